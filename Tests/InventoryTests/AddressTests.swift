@@ -90,6 +90,7 @@ import Testing
     @Test(arguments: [
         "", "bc:24:11:aa:bb", "bc:24:11:aa:bb:01:02", "bc:24-11:aa:bb:01", "bc:24:11:aa:bb:0g",
         "bc2:4:11:aa:bb:01", "bc24.11aa.bb0", "+c:24:11:aa:bb:01", "bc:24:11:aa:bb:٠١",
+        "bc.24.11.aa.bb.01", "bc24:11aa:bb01", "bc2411aabb0`", "bc2411aabb0G", "bc24110aa0bb01",
     ])
     func malformedMACsAreRefused(text: String) {
         #expect(MACAddress(text) == nil)

@@ -3,13 +3,16 @@ import Records
 
 extension DomainName {
     /// Labels put in front one by one: the first of `labels` ends up next to `parent`.
-    fileprivate init(_ labels: some Sequence<String>, under parent: DomainName) {
-        self = labels.reduce(parent) { name, label in
-            guard let longer = DomainName(label: label.utf8, in: name) else {
-                preconditionFailure("reverse names are at most 74 octets long: \(label) in \(name)")
-            }
-            return longer
+    fileprivate init(_ labels: [String], under parent: DomainName) {
+        var wire: [UInt8] = []
+        for label in labels.reversed() {
+            wire.append(UInt8(label.utf8.count))
+            wire += label.utf8
         }
+        guard let name = DomainName(wire: wire + parent.wire) else {
+            preconditionFailure("reverse names are at most 74 octets long: \(labels) in \(parent)")
+        }
+        self = name
     }
 
     /// The name of an address in the reverse tree.

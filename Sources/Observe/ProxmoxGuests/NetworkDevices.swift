@@ -2,21 +2,21 @@ import Inventory
 
 /// A configuration's netN and ipconfigN (PVE::QemuServer::Network, PVE::LXC::Config).
 enum NetworkDevices {
-    /// N is 0...31.
-    private static let count = 32
+    /// The keys of each device: N is 0...31.
+    private static let keys = (0..<32).map { (device: "net\($0)", cloudInit: "ipconfig\($0)") }
 
     /// The interfaces, sorted by key, each with the addresses that the configuration gives it.
     static func interfaces(in members: [String: String], kind: Guest.Kind) -> [GuestInterface] {
         let hasCloudInit = kind == .qemu && Self.hasCloudInit(members)
-        let interfaces = (0..<count).compactMap { index -> GuestInterface? in
-            guard let text = members["net\(index)"] else { return nil }
+        let interfaces = keys.compactMap { key -> GuestInterface? in
+            guard let text = members[key.device] else { return nil }
             let properties = PropertyString(text)
-            var interface = interface(key: "net\(index)", properties, kind: kind)
+            var interface = interface(key: key.device, properties, kind: kind)
             switch kind {
             case .lxc:
                 interface.addresses = containerAddresses(properties)
             case .qemu where hasCloudInit:
-                let wish = members["ipconfig\(index)"] ?? ""
+                let wish = members[key.cloudInit] ?? ""
                 interface.addresses = cloudInitAddresses(PropertyString(wish))
             case .qemu:
                 break

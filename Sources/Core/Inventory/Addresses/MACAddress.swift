@@ -12,25 +12,24 @@ package struct MACAddress: Hashable, Sendable {
     /// Reads the forms in use, in either case: `bc:24:11:aa:bb:01`, `BC-24-11-AA-BB-01`,
     /// `bc24.11aa.bb01` and `bc2411aabb01`. `nil` for anything else.
     package init?(_ text: some StringProtocol) {
-        guard let digits = Self.digits(of: text), let bits = UInt64(digits, radix: 16) else {
-            return nil
+        let octets = Array(text.utf8)
+        let form: (groupLength: Int, separator: UInt8?)
+        switch octets.count {
+        case 12: form = (12, nil)
+        case 14: form = (4, UInt8(ascii: "."))
+        case 17: form = (2, octets[2] == UInt8(ascii: "-") ? octets[2] : UInt8(ascii: ":"))
+        default: return nil
+        }
+        var bits: UInt64 = 0
+        for (index, octet) in octets.enumerated() {
+            if index % (form.groupLength + 1) == form.groupLength {
+                guard octet == form.separator else { return nil }
+            } else {
+                guard let digit = octet.hexDigitValue else { return nil }
+                bits = bits << 4 | UInt64(digit)
+            }
         }
         self.bits = bits
-    }
-
-    /// The twelve digits of a text in one of the forms that are read; `nil` for any other.
-    private static func digits(of text: some StringProtocol) -> String? {
-        let separators: [(separator: Character, groupLength: Int)] = [(":", 2), ("-", 2), (".", 4)]
-        var digits = String(text)
-        if let (separator, length) = separators.first(where: { text.contains($0.separator) }) {
-            let groups = digits.split(separator: separator, omittingEmptySubsequences: false)
-            guard groups.allSatisfy({ $0.utf8.count == length }) else { return nil }
-            digits = groups.joined()
-        }
-        guard digits.utf8.count == 12, digits.allSatisfy({ $0.isASCII && $0.isHexDigit }) else {
-            return nil
-        }
-        return digits
     }
 
     /// The group bit is set: never the address of one interface.

@@ -15,6 +15,13 @@ extension UInt8 {
     /// A digit 0-9.
     package var isDigit: Bool { self >= UInt8(ascii: "0") && self <= UInt8(ascii: "9") }
 
+    /// The value of a digit 0-9 or a letter a-f in either case; `nil` for any other octet.
+    package var hexDigitValue: UInt8? {
+        if isDigit { return self - UInt8(ascii: "0") }
+        let letter = asciiLowercased &- UInt8(ascii: "a")
+        return letter < 6 ? 10 + letter : nil
+    }
+
     /// A-Z as a-z, any other octet as it is (RFC 4343 section 3).
     package var asciiLowercased: UInt8 {
         self >= UInt8(ascii: "A") && self <= UInt8(ascii: "Z") ? self | 0x20 : self

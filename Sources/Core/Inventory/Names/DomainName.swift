@@ -42,7 +42,12 @@ package struct DomainName: Hashable, Sendable {
         guard (1...63).contains(label.count), parent.wire.count + label.count + 1 <= 255 else {
             return nil
         }
-        wire = [UInt8(label.count)] + label.map(\.asciiLowercased) + parent.wire
+        var wire: [UInt8] = []
+        wire.reserveCapacity(1 + label.count + parent.wire.count)
+        wire.append(UInt8(label.count))
+        for octet in label { wire.append(octet.asciiLowercased) }
+        wire += parent.wire
+        self.wire = wire
     }
 
     /// Reads presentation form (RFC 1035 section 5.1): labels between dots, `\DDD` and `\X` for
@@ -217,19 +222,25 @@ private enum DomainNameText {
 
     static func presentation(of name: DomainName) -> String {
         guard name.wire.count > 1 else { return "." }
-        return name.labels.map { $0.map(presentation).joined() + "." }.joined()
+        var text: [UInt8] = []
+        text.reserveCapacity(name.wire.count)
+        for label in name.labels {
+            for octet in label { write(octet, to: &text) }
+            text.append(UInt8(ascii: "."))
+        }
+        return String(decoding: text, as: UTF8.self)
     }
 
-    private static func presentation(of octet: UInt8) -> String {
+    private static func write(_ octet: UInt8, to text: inout [UInt8]) {
+        let (backslash, zero) = (UInt8(ascii: "\\"), UInt8(ascii: "0"))
         switch octet {
-        case UInt8(ascii: "."), UInt8(ascii: "\\"), UInt8(ascii: "\""), UInt8(ascii: ";"),
+        case UInt8(ascii: "."), backslash, UInt8(ascii: "\""), UInt8(ascii: ";"),
             UInt8(ascii: "("), UInt8(ascii: ")"), UInt8(ascii: "@"), UInt8(ascii: "$"):
-            "\\" + String(Unicode.Scalar(octet))
+            text += [backslash, octet]
         case 0x21...0x7E:
-            String(Unicode.Scalar(octet))
+            text.append(octet)
         default:
-            "\\" + String(repeating: "0", count: octet < 10 ? 2 : octet < 100 ? 1 : 0)
-                + String(octet)
+            text += [backslash, zero + octet / 100, zero + octet / 10 % 10, zero + octet % 10]
         }
     }
 }

@@ -283,8 +283,10 @@ struct Collector {
             now.map { now in cycle.touched.filter { guests[$0]?.isAwaited(now: now) ?? false } }
             ?? []
         cycle.touched.subtract(awaited)
-        collection.reports = cycle.touched.compactMap { guests[$0] }
-            .compactMap { builder.report($0) }.sorted { $0.guest.id < $1.guest.id }
+        // In the order of their numbers, which is that of their ids.
+        collection.reports = cycle.touched.sorted().compactMap { vmid in
+            guests[vmid].flatMap(builder.report)
+        }
         for report in collection.reports { guests[report.guest.id.vmid]?.wasReported = true }
         // Proxmox leaves out zones that the token may not see.
         let seesZones = permissions?.holds("SDN.Audit", on: "/sdn/zones") ?? true
