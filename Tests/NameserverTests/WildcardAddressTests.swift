@@ -44,4 +44,24 @@ import Testing
             #expect(number(transfer["code"]) == 0, "\(transfer)")
         }
     }
+
+    /// dig takes no answer from another address than it asked, and the kernel would choose
+    /// 127.0.0.1.
+    @Test(arguments: ["0.0.0.0", "127.0.0.2"])
+    func anAnswerComesFromTheAddressThatWasAsked(listening: String) async throws {
+        let place = try DnstapPlace()
+        let reader = try await place.reader()
+        try await withServer(
+            exampleStore(), address: listening,
+            change: { $0.dnstap = DnstapSettings(socketPath: place.socket) }
+        ) { endpoint, server in
+            try await eventually { server.dnstap?.isRead == true }
+            let words = "-r -b 127.0.0.1 @127.0.0.2 -p \(endpoint.port) +short +time=10 +tries=1"
+            let output = try Command.run(
+                "dig", words.split(separator: " ").map(String.init) + ["mail.example.com"])
+            #expect(output.contains("192.0.2.25"))
+            try await eventually { server.dnstap?.written == 2 }
+        }
+        #expect(try reader.lines().map { $0.server.prefix(10) } == ["127.0.0.2:", "127.0.0.2:"])
+    }
 }

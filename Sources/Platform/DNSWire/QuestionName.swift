@@ -9,7 +9,7 @@ package enum QuestionName {
     /// room for 255 octets, receives the name with A-Z as a-z (RFC 4343 section 3); it is as long
     /// as the name in the message. `nil` if the name runs beyond the end of the message, is longer
     /// than 255 octets, or has a compression pointer or another special label.
-    static func read(
+    package static func read(
         from message: Span<UInt8>, at start: Int, into canonical: inout MutableSpan<UInt8>
     ) -> Int? {
         var offset = start

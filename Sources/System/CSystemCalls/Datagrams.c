@@ -23,7 +23,6 @@ struct pipam_datagrams {
     unsigned received;
     size_t query_octets;
     size_t answer_octets;
-    bool keeps_interface;
     struct mmsghdr *queries;
     struct mmsghdr *answers;
     struct iovec *query_parts;
@@ -46,17 +45,23 @@ static int set(int socket, int level, int name, int value)
    send fragments, and fragments can be poisoned (RFC 9715). */
 static int prepare4(int socket)
 {
-    int status = set(socket, IPPROTO_IP, IP_PKTINFO, 1);
-    return status != 0 ? status
-                       : set(socket, IPPROTO_IP, IP_MTU_DISCOVER, IP_PMTUDISC_OMIT);
+    return set(socket, IPPROTO_IP, IP_MTU_DISCOVER, IP_PMTUDISC_OMIT);
 }
 
 static int prepare6(int socket)
 {
-    int status = set(socket, IPPROTO_IPV6, IPV6_RECVPKTINFO, 1);
-    if (status == 0) status = set(socket, IPPROTO_IPV6, IPV6_V6ONLY, 1);
+    int status = set(socket, IPPROTO_IPV6, IPV6_V6ONLY, 1);
     if (status == 0) status = set(socket, IPPROTO_IPV6, IPV6_MTU_DISCOVER, IPV6_PMTUDISC_OMIT);
     return status != 0 ? status : set(socket, IPPROTO_IPV6, IPV6_MTU, LEAST_IPV6_MTU);
+}
+
+/* A socket for all addresses has to be told where each query arrived, to answer from there. One
+   that is bound to an address answers from it anyway, and the kernel has less to do. */
+static int ask_for_destinations(int socket, const struct pipam_datagram_options *options)
+{
+    if (memcmp(options->address, &in6addr_any, options->address_octets) != 0) return 0;
+    return options->address_octets == 4 ? set(socket, IPPROTO_IP, IP_PKTINFO, 1)
+                                        : set(socket, IPPROTO_IPV6, IPV6_RECVPKTINFO, 1);
 }
 
 static int prepare(int socket, const struct pipam_datagram_options *options)
@@ -66,6 +71,7 @@ static int prepare(int socket, const struct pipam_datagram_options *options)
         .tv_usec = options->wake_milliseconds % 1000 * 1000,
     };
     int status = options->address_octets == 4 ? prepare4(socket) : prepare6(socket);
+    if (status == 0) status = ask_for_destinations(socket, options);
     if (status == 0 && options->shares_port) status = set(socket, SOL_SOCKET, SO_REUSEPORT, 1);
     if (status == 0 && setsockopt(socket, SOL_SOCKET, SO_RCVTIMEO, &wait, sizeof wait) != 0)
         status = -errno;
@@ -143,14 +149,13 @@ static void point_at_rooms(struct pipam_datagrams *batch)
 }
 
 struct pipam_datagrams *pipam_datagrams_create(
-    unsigned capacity, size_t query_octets, size_t answer_octets, bool keeps_interface)
+    unsigned capacity, size_t query_octets, size_t answer_octets)
 {
     struct pipam_datagrams *batch = calloc(1, sizeof *batch);
     if (batch == NULL) return NULL;
     batch->capacity = capacity;
     batch->query_octets = query_octets;
     batch->answer_octets = answer_octets;
-    batch->keeps_interface = keeps_interface;
     batch->queries = calloc(capacity, sizeof *batch->queries);
     batch->answers = calloc(capacity, sizeof *batch->answers);
     batch->query_parts = calloc(capacity, sizeof *batch->query_parts);
@@ -258,10 +263,10 @@ void pipam_datagrams_set_answer(struct pipam_datagrams *batch, unsigned index, s
     batch->answer_lengths[index] = octets <= batch->answer_octets ? octets : 0;
 }
 
-/* Builds the control message that makes an answer leave from where its query arrived. */
-static void set_source(
-    const struct pipam_datagrams *batch, struct msghdr *query, union control *room,
-    struct msghdr *answer)
+/* Builds the control message that makes an answer leave from the address that its query arrived at.
+   The routing table chooses the interface, except for link-local addresses: with asymmetric routes
+   the kernel would take a far client for a neighbour, and lose the answer. */
+static void set_source(struct msghdr *query, union control *room, struct msghdr *answer)
 {
     for (struct cmsghdr *part = CMSG_FIRSTHDR(query); part; part = CMSG_NXTHDR(query, part)) {
         bool is4 = part->cmsg_level == IPPROTO_IP && part->cmsg_type == IP_PKTINFO;
@@ -272,14 +277,13 @@ static void set_source(
             struct in_pktinfo info;
             memcpy(&info, CMSG_DATA(part), sizeof info);
             info.ipi_spec_dst = info.ipi_addr;
-            if (!batch->keeps_interface) info.ipi_ifindex = 0;
+            info.ipi_ifindex = 0;
             memcpy(CMSG_DATA(&room->align), &info, sizeof info);
             answer->msg_controllen = sizeof room->room4;
         } else {
             struct in6_pktinfo info;
             memcpy(&info, CMSG_DATA(part), sizeof info);
-            if (!batch->keeps_interface && !IN6_IS_ADDR_LINKLOCAL(&info.ipi6_addr))
-                info.ipi6_ifindex = 0;
+            if (!IN6_IS_ADDR_LINKLOCAL(&info.ipi6_addr)) info.ipi6_ifindex = 0;
             memcpy(CMSG_DATA(&room->align), &info, sizeof info);
             answer->msg_controllen = sizeof room->room6;
         }
@@ -302,7 +306,7 @@ static unsigned gather(struct pipam_datagrams *batch)
         answer->msg_namelen = query->msg_namelen;
         answer->msg_iov = &batch->answer_parts[count];
         answer->msg_iovlen = 1;
-        set_source(batch, query, &batch->answer_controls[count], answer);
+        set_source(query, &batch->answer_controls[count], answer);
         count++;
     }
     return count;

@@ -3,6 +3,13 @@ import Inventory
 import NIOCore
 
 extension ClientAddress {
+    init(_ address: IPAddress) {
+        switch address {
+        case .v4(let address): self.init(ipv4: address.bits.bigEndian)
+        case .v6(let address): self.init(ipv6: address.high.bigEndian, address.low.bigEndian)
+        }
+    }
+
     /// `nil` for what is no internet address.
     init?(_ address: SocketAddress?) {
         switch address {

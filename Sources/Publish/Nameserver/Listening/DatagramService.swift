@@ -100,12 +100,12 @@ private struct DatagramWorker: Sendable {
     /// Receives, answers and sends until the service ends. Between two receives nothing is locked,
     /// allocated or counted in a place that others write to.
     func run() throws(NameserverError) {
-        let batch = try DatagramBatch(
-            answerOctets: settings.payloadOctets, keepsInterface: settings.keepsInterface)
+        let batch = try DatagramBatch(answerOctets: settings.payloadOctets)
         var responder = Responder(
             payloadOctets: settings.payloadOctets, settings: settings.answersAsTold,
             counters: counters)
         var reader = SnapshotReader(store: store)
+        var prefetcher = NodePrefetcher()
         let transfers = TransferHandler(
             admission: admission, store: store, payloadOctets: settings.payloadOctets)
         let tap = dnstap.map { DnstapRecorder($0) }
@@ -119,6 +119,7 @@ private struct DatagramWorker: Sendable {
             let snapshot = reader.snapshot
             let seconds = CoarseClock.seconds
             let arrivedAt = tap?.now() ?? 0
+            prefetcher.prefetch(for: batch, count: UInt32(received), in: snapshot.view)
             for index in 0..<UInt32(received) {
                 let size = batch.answer(index) { query, client, room in
                     if TransferRequest.mayConcern(query),

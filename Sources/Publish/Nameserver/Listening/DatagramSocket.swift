@@ -46,17 +46,15 @@ final class DatagramSocket: Sendable {
 struct DatagramBatch: ~Copyable {
     /// Messages per system call. More would wait longer for little: the calls' share of the cost
     /// per message is small from here on.
-    private static let capacity: UInt32 = 64
+    static let capacity: UInt32 = 64
     /// The longest query taken in octets; longer ones are dropped.
     private static let queryOctets = 4_096
 
     private let batch: OpaquePointer
     private let answerOctets: Int
 
-    init(answerOctets: Int, keepsInterface: Bool) throws(NameserverError) {
-        guard
-            let batch = pipam_datagrams_create(
-                Self.capacity, Self.queryOctets, answerOctets, keepsInterface)
+    init(answerOctets: Int) throws(NameserverError) {
+        guard let batch = pipam_datagrams_create(Self.capacity, Self.queryOctets, answerOctets)
         else { throw .workerFailed(reason: "no memory for messages") }
         self.batch = batch
         self.answerOctets = answerOctets
@@ -71,6 +69,14 @@ struct DatagramBatch: ~Copyable {
         pipam_datagrams_receive(batch, socket)
     }
 
+    /// One message, valid until the next receive.
+    @inline(__always)
+    func query(_ index: UInt32) -> UnsafeBufferPointer<UInt8> {
+        var octets = 0
+        let start = pipam_datagrams_query(batch, index, &octets)
+        return UnsafeBufferPointer(start: start, count: octets)
+    }
+
     /// Answers one message with the closure. Returns the size of the answer; `nil` if there is
     /// none. Messages from port 0 get none: nobody can receive there.
     @inline(__always)
@@ -79,9 +85,7 @@ struct DatagramBatch: ~Copyable {
         with respond: (Span<UInt8>, ClientAddress, UnsafeMutableRawBufferPointer) -> Int?
     ) -> Int? {
         guard pipam_datagrams_peer_port(batch, index) != 0 else { return nil }
-        var octets = 0
-        let query = UnsafeBufferPointer(
-            start: pipam_datagrams_query(batch, index, &octets), count: octets)
+        let query = query(index)
         let room = UnsafeMutableRawBufferPointer(
             start: pipam_datagrams_answer(batch, index), count: answerOctets)
         guard let size = respond(query.span, client(index), room) else { return nil }
@@ -94,15 +98,14 @@ struct DatagramBatch: ~Copyable {
         _ index: UInt32, _ answerOctets: Int?, to tap: DnstapRecorder, reaching endpoint: Endpoint,
         arrivedAt: UInt64, in snapshot: TableSnapshot
     ) {
-        var octets = 0
-        let query = UnsafeRawBufferPointer(
-            start: pipam_datagrams_query(batch, index, &octets), count: octets)
+        let query = UnsafeRawBufferPointer(query(index))
         let answer = answerOctets.map {
             UnsafeRawBufferPointer(start: pipam_datagrams_answer(batch, index), count: $0)
         }
         let peer = DnstapPeer(
             client: client(index), clientPort: pipam_datagrams_peer_port(batch, index),
-            server: server(index), serverPort: endpoint.port, transport: .udp)
+            server: server(index) ?? ClientAddress(endpoint.address), serverPort: endpoint.port,
+            transport: .udp)
         tap.take(query, answer, of: peer, arrivedAt: arrivedAt, in: snapshot)
     }
 
@@ -113,11 +116,11 @@ struct DatagramBatch: ~Copyable {
         return Self.address(octets, count)
     }
 
-    /// The address that a message was sent to.
-    private func server(_ index: UInt32) -> ClientAddress {
+    /// The address that a message was sent to; `nil` if the socket has only one.
+    private func server(_ index: UInt32) -> ClientAddress? {
         var octets: UnsafePointer<UInt8>?
         let count = pipam_datagrams_local_address(batch, index, &octets)
-        return Self.address(octets, count)
+        return count > 0 ? Self.address(octets, count) : nil
     }
 
     @inline(__always)

@@ -76,6 +76,11 @@ struct TableView: BitwiseCopyable {
         return NodeView(base: chunks[Int(reference >> Self.offsetBits)] + offset)
     }
 
+    @inline(__always)
+    func slot(_ index: Int) -> UnsafePointer<Slot> {
+        pages[index / Self.slotsPerPage] + index % Self.slotsPerPage
+    }
+
     /// The node of the ancestor-or-self of a name with so many labels, in a certain zone or in the
     /// first that has it.
     @inline(__always)
@@ -84,7 +89,7 @@ struct TableView: BitwiseCopyable {
         let tag = UInt32(truncatingIfNeeded: ancestor.hash)
         var index = Int(tag) & slotMask
         while true {
-            let slot = pages[index / Self.slotsPerPage][index % Self.slotsPerPage]
+            let slot = slot(index).pointee
             if slot.reference == 0 { return nil }
             if slot.tag == tag {
                 let node = node(slot.reference)
@@ -96,6 +101,16 @@ struct TableView: BitwiseCopyable {
             }
             index = (index + 1) & slotMask
         }
+    }
+
+    /// The node that a lookup with this tag compares first. Its memory is not read.
+    func firstNode(tagged tag: UInt32) -> NodeView? {
+        var index = Int(tag) & slotMask
+        while case let slot = slot(index).pointee, slot.reference != 0 {
+            if slot.tag == tag { return node(slot.reference) }
+            index = (index + 1) & slotMask
+        }
+        return nil
     }
 
     @inline(__always)
@@ -123,7 +138,7 @@ struct TableView: BitwiseCopyable {
         let tag = UInt32(truncatingIfNeeded: ancestor.hash)
         var index = Int(tag) & slotMask
         while true {
-            let slot = pages[index / Self.slotsPerPage][index % Self.slotsPerPage]
+            let slot = slot(index).pointee
             if slot.reference == 0 { return nil }
             if slot.tag == tag {
                 let node = node(slot.reference)

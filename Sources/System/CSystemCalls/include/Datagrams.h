@@ -28,10 +28,9 @@ void pipam_datagram_close(int socket);
 /* Up to `capacity` received messages and the answers to them. Belongs to one thread. */
 struct pipam_datagrams;
 
-/* Makes a batch; null if memory is short. With `keeps_interface` an answer leaves by the interface
-   its query came in by, without it the routing table decides; link-local peers always keep it. */
+/* Makes a batch; null if memory is short. */
 struct pipam_datagrams *pipam_datagrams_create(
-    unsigned capacity, size_t query_octets, size_t answer_octets, bool keeps_interface);
+    unsigned capacity, size_t query_octets, size_t answer_octets);
 void pipam_datagrams_destroy(struct pipam_datagrams *batch);
 
 /* Waits for a message, and takes all that have arrived. Returns their number, 0 after the time-out.
@@ -50,7 +49,8 @@ uint16_t pipam_datagrams_peer_port(const struct pipam_datagrams *batch, unsigned
 size_t pipam_datagrams_peer_address(
     const struct pipam_datagrams *batch, unsigned index, const uint8_t **octets);
 
-/* The address that the message was sent to, in the same form. */
+/* The address that the message was sent to, in the same form; none on a socket that is bound to one
+   address. */
 size_t pipam_datagrams_local_address(
     const struct pipam_datagrams *batch, unsigned index, const uint8_t **octets);
 
