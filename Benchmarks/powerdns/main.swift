@@ -56,12 +56,12 @@ func publish(_ sets: [RecordSet], places: Set<DomainName>?) async throws -> Int 
     let survey = try await provider.survey(desired.keys)
     precondition(survey.homeless.isEmpty, "homeless: \(survey.homeless.first.debugDescription)")
     let reading = try await provider.read("\(zone)", places: places)
-    var standing = Planner<RecordSetKey, RecordSet>.ZoneContext()
-    standing.isForced = true
+    var context = Planner<RecordSetKey, RecordSet>.ZoneContext()
+    context.isForced = true
     let plan = Planner(
         zone: "\(zone)", desired: desired, found: reading.entries,
         impossible: reading.impossible(among: desired.keys)
-    ).plan(standing)
+    ).plan(context)
     precondition(plan.conflicts.isEmpty, "conflicts: \(plan.conflicts[0])")
     let chunks = plan.chunks(provider.chunkLimit, octets: provider.octets)
     for chunk in chunks {

@@ -60,7 +60,7 @@ import Testing
         let told = Self.contacts(1, 4, 5)
         #expect(introductions.take(told, from: Self.identity(4), knowledge()))
         #expect(known(introductions) == [4, 5])
-        // Contacts that are known already are no news; nor are members in the node's own state.
+        // Contacts that are known already are no change; nor are members in the node's own state.
         #expect(!introductions.take(told, from: Self.identity(5), knowledge()))
         #expect(
             !introductions.take(Self.contacts(1, 2, 4, 5), from: Self.identity(4), knowledge()))

@@ -24,9 +24,9 @@ import Zones
             #expect(forced.zones.held.isEmpty && forced.zones.brakes.isEmpty)
             var expected = contents(forced.zones)
             for set in state.zones.held.flatMap(\.sets) {
-                #expect(set.standing != set.wanted)
+                #expect(set.current != set.wanted)
                 #expect(expected[set.key] == set.wanted)
-                expected[set.key] = set.standing
+                expected[set.key] = set.current
             }
             #expect(contents(state.zones) == expected)
             for id in state.guests.keys {
@@ -37,9 +37,9 @@ import Zones
 
     /// The zones contain what a guest's status lists as published.
     private func expectTruth(
-        of standing: ReplicatedState.PublicationStatus, in state: ReplicatedState
+        of status: ReplicatedState.PublicationStatus, in state: ReplicatedState
     ) {
-        for claim in standing.published {
+        for claim in status.published {
             let type = claim.address?.address.recordType ?? .cname
             let data = claim.address?.address.octets ?? claim.target?.wire ?? []
             let set = state.zones.set(RecordSetKey(owner: claim.name, type: type))

@@ -96,8 +96,8 @@ import Zones
         // The server is still known, and what changed meanwhile is owed.
         try test.configure { $0.ipamServers = servers }
         #expect(owed(test) == [1, 2] && test.state.isApproved(ipamServer: Self.name))
-        let standing = test.state.guestLedgers[Self.name]?.standing
-        #expect(standing?.recentCount(atSeconds: test.time) == 2)
+        let zone = test.state.guestLedgers[Self.name]?.zone
+        #expect(zone?.recentCount(atSeconds: test.time) == 2)
         // Another address means another server.
         try test.configure { $0.ipamServers[Self.name]?.address = "https://other" }
         #expect(owed(test) == [1, 2] && !test.state.isApproved(ipamServer: Self.name))

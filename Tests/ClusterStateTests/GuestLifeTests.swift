@@ -254,7 +254,7 @@ import Zones
     @Test mutating func aHostThatIsSilentKeepsItsAddresses() throws {
         let address = try #require(IPAddress("10.0.1.11"))
         try apply(.reportHosts([Host(name: "pve1", addresses: [address])]))
-        #expect(!state.isNews([Host(name: "pve1", addresses: [])]))
+        #expect(!state.isChange([Host(name: "pve1", addresses: [])]))
         try apply(.reportHosts([Host(name: "pve1", addresses: [])]))
         #expect(try lookUp("pve1.example.com", .a) == ["10.0.1.11"])
     }
@@ -274,13 +274,13 @@ import Zones
         #expect(findings(last) == [.nameFull(full, limit: ZoneSet.recordLimit)])
     }
 
-    @Test mutating func newsIsWhatWouldChangeSomething() throws {
+    @Test mutating func onlyADifferenceIsAChange() throws {
         let first = try report(101, "web1", "10.0.5.10/24")
-        #expect(state.isNews(first))
+        #expect(state.isChange(first))
         try apply(.reportGuests([first]))
-        #expect(!state.isNews(first))
-        #expect(!state.isNews(try report(101, "web1", nil)))
-        #expect(state.isNews(try report(101, "web1", "10.0.5.11/24")))
+        #expect(!state.isChange(first))
+        #expect(!state.isChange(try report(101, "web1", nil)))
+        #expect(state.isChange(try report(101, "web1", "10.0.5.11/24")))
     }
 
     @Test mutating func onlyTheZonesOfAChangedNameGetASerial() throws {

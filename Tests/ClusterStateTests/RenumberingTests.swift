@@ -57,7 +57,7 @@ import Zones
     }
 
     /// An address for cloud-init is only configured, as long as nobody sees it in the guest.
-    @Test func anAddressThatNobodySeesIsNoNews() throws {
+    @Test func anAddressThatNobodySeesIsNoSighting() throws {
         var test = try StateUnderTest()
         for network in ["10.0.0", "10.0.1"] {
             let reports = try moved(0..<20, test, to: network) { guest in

@@ -46,10 +46,10 @@ import Testing
 
     @Test func placesAndLinksAreInASnapshot() throws {
         var state = try Self.state([Self.guest(100, tag: 5, live: 5)])
-        #expect(state.isNews(Self.links))
+        #expect(state.isChange(Self.links))
         let before = state.digest
         _ = try state.apply(Command(.reportLinks(Self.links), atSeconds: 3))
-        #expect(!state.isNews(Self.links) && state.digest != before)
+        #expect(!state.isChange(Self.links) && state.digest != before)
         let restored = try ReplicatedState(snapshot: state.snapshot())
         #expect(restored.digest == state.digest && restored.links == ["pve1": Self.links])
         #expect(restored.guests == state.guests)
@@ -59,9 +59,9 @@ import Testing
     @Test func theFirstLevelKeepsNone() throws {
         let report = Self.guest(100, tag: 5, live: 5)
         let state = try Self.state([report], level: 1)
-        #expect(!state.isNews(Self.links))
+        #expect(!state.isChange(Self.links))
         #expect(state.guests.values.first?.guest.interfaces[0].attachment == nil)
-        #expect(!state.isNews(state.readable(report)))
+        #expect(!state.isChange(state.readable(report)))
     }
 
     /// Level 1 has no addresses from neighbour tables.

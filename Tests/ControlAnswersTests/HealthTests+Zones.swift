@@ -143,22 +143,22 @@ extension HealthTests {
 
     @Test func zonesThatDifferAreTold() throws {
         let zone = try #require(DomainName("example.com"))
-        var standing = ComparisonResults.ZoneResult()
-        let zones = { (standing: ComparisonResults.ZoneResult) in
-            ZoneProblems(SigningHealth(), comparison: [zone: standing], nowSeconds: now)
+        var result = ComparisonResults.ZoneResult()
+        let zones = { (result: ComparisonResults.ZoneResult) in
+            ZoneProblems(SigningHealth(), comparison: [zone: result], nowSeconds: now)
         }
-        #expect(zones(standing).comparison.isEmpty)
-        standing.withheldSerial = SerialNumber(7)
-        let check = HealthReport(parts, view, zones: zones(standing), nowSeconds: now).checks
+        #expect(zones(result).comparison.isEmpty)
+        result.withheldSerial = SerialNumber(7)
+        let check = HealthReport(parts, view, zones: zones(result), nowSeconds: now).checks
             .first { $0.name == "zones" }
         #expect(check?.isHealthy == false)
         let problem = try #require(
-            ProblemList(parts, view, zones: zones(standing), nowSeconds: now).all.first)
+            ProblemList(parts, view, zones: zones(result), nowSeconds: now).all.first)
         #expect(problem.about == "zone example.com." && problem.message.contains("serial 7"))
         #expect(problem.remedy.contains("restart the agent"))
-        standing = ComparisonResults.ZoneResult(
+        result = ComparisonResults.ZoneResult(
             disputedSerial: SerialNumber(8), strangers: ["pve3"])
-        let messages = zones(standing).comparison.map(\.report.message)
+        let messages = zones(result).comparison.map(\.report.message)
         #expect(messages.count == 2 && messages[1].contains("on pve3"))
     }
 }

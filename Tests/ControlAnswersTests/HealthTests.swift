@@ -57,9 +57,9 @@ import Zones
     }
 
     private mutating func take(_ report: PublishingReport) {
-        var standing = ProviderStatus(name: "powerdns")
-        standing.take(report, for: PublishingRequest(.show), atSeconds: now)
-        parts.providers["powerdns"] = standing
+        var status = ProviderStatus(name: "powerdns")
+        status.take(report, for: PublishingRequest(.show), atSeconds: now)
+        parts.providers["powerdns"] = status
     }
 
     private func key(_ label: String) throws -> RecordSetKey {

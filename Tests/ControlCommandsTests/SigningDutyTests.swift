@@ -51,8 +51,8 @@ import Zones
                 parts: PartStatus(startedSeconds: cluster.seconds), collectNow: { nil },
                 reconcilers: Reconcilers(), statistics: { nil }, signing: signing, host: "pve1")
             let clock = clock
-            await alone.stateStore.listen { news in
-                for command in news.commands { signing.results.count(command.body) }
+            await alone.stateStore.listen { applied in
+                for command in applied.commands { signing.results.count(command.body) }
                 signing.signal.send()
             }
             let duty = SigningDuty(
@@ -278,8 +278,8 @@ import Zones
             lab.signing.results.current[apex]?.expiresSeconds != nil
         }
         let expiry = try #require(await lab.metric(name).first)
-        let standing = try #require(lab.signing.results.current[apex]?.expiresSeconds)
-        #expect(abs(expiry - Double(standing)) <= 3_600)
+        let expected = try #require(lab.signing.results.current[apex]?.expiresSeconds)
+        #expect(abs(expiry - Double(expected)) <= 3_600)
         #expect(await lab.metric("pipam_zone_signatures") == [Double(zone.signatureCount)])
         #expect(await lab.metric("pipam_signed_zones") == [1])
         #expect(await lab.metric("pipam_zone_unsigned_sets") == [0])

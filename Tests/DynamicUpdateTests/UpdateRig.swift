@@ -75,14 +75,14 @@ struct UpdateRig {
             let places = narrowed.map { $0.filter { "\($0)".hasSuffix(zone) } }
             if places?.isEmpty == true { continue }
             let reading = try await provider.read(zone, places: places)
-            var standing = Planner<RecordSetKey, RecordSet>.ZoneContext()
-            standing.isForced = true
-            standing.adopts = adopts
+            var context = Planner<RecordSetKey, RecordSet>.ZoneContext()
+            context.isForced = true
+            context.adopts = adopts
             let plan = Planner(
                 zone: zone, desired: Dictionary(uniqueKeysWithValues: wanted.map { ($0.key, $0) }),
                 found: reading.entries, impossible: reading.impossible(among: wanted.map(\.key))
             )
-            .plan(standing)
+            .plan(context)
             cycle.plans.append(plan)
         }
         try between()

@@ -20,7 +20,7 @@ import Testing
         }
     }
 
-    private func news(_ reports: [GuestReport], gone: [GuestID] = []) -> CollectionChanges {
+    private func changes(_ reports: [GuestReport], gone: [GuestID] = []) -> CollectionChanges {
         var collection = Collection()
         collection.reports = reports
         collection.gone = gone
@@ -28,8 +28,8 @@ import Testing
             collection, reports: reports, duty: .everything, state: ReplicatedState())
     }
 
-    private func reported(_ news: CollectionChanges) -> [GuestReport] {
-        news.portions.flatMap(\.self).flatMap { body -> [GuestReport] in
+    private func reported(_ changes: CollectionChanges) -> [GuestReport] {
+        changes.portions.flatMap(\.self).flatMap { body -> [GuestReport] in
             guard case .reportGuests(let reports) = body else { return [] }
             return reports
         }
@@ -42,34 +42,34 @@ import Testing
 
     @Test func longNotesInChineseOnEveryGuest() throws {
         let reports = try reports(200, notes: String(repeating: "\u{7db2}\u{7ad9}", count: 8_000))
-        let news = news(reports)
-        #expect(news.portions.allSatisfy { octets($0) <= StateStore.maximumOctets })
-        #expect(reported(news) == reports)
-        #expect(news.changed == reports.map(\.guest.id))
-        #expect(news.problems.isEmpty)
+        let changes = changes(reports)
+        #expect(changes.portions.allSatisfy { octets($0) <= StateStore.maximumOctets })
+        #expect(reported(changes) == reports)
+        #expect(changes.changed == reports.map(\.guest.id))
+        #expect(changes.problems.isEmpty)
     }
 
     @Test func shortNotesGoInFewPortions() throws {
-        let news = news(try reports(600, notes: "a web server"))
-        #expect(news.portions.count == 3)
-        #expect(news.portions.allSatisfy { $0.count == 1 })
+        let changes = changes(try reports(600, notes: "a web server"))
+        #expect(changes.portions.count == 3)
+        #expect(changes.portions.allSatisfy { $0.count == 1 })
     }
 
     @Test func aGuestThatFitsNoEntryHoldsNobodyBack() throws {
         var reports = try reports(3, notes: "")
         reports[1].guest.comment = String(repeating: "x", count: 1 << 20)
-        let news = news(reports)
-        #expect(reported(news) == [reports[0], reports[2]])
-        #expect(news.changed == [reports[0].guest.id, reports[2].guest.id])
-        let problem = try #require(news.problems.first)
+        let changes = changes(reports)
+        #expect(reported(changes) == [reports[0], reports[2]])
+        #expect(changes.changed == [reports[0].guest.id, reports[2].guest.id])
+        let problem = try #require(changes.problems.first)
         #expect(problem.scope == .guest(102))
         #expect(problem.message.contains("guest 102") && problem.remedy.contains("notes"))
     }
 
     @Test func manyGuestsThatAreGoneAtOnce() throws {
         let gone = try reports(300, notes: "").map(\.guest.id)
-        let news = news([], gone: gone)
-        #expect(news.gone.map(\.id) == gone)
-        #expect(news.portions.allSatisfy { octets($0) <= StateStore.maximumOctets })
+        let changes = changes([], gone: gone)
+        #expect(changes.gone.map(\.id) == gone)
+        #expect(changes.portions.allSatisfy { octets($0) <= StateStore.maximumOctets })
     }
 }

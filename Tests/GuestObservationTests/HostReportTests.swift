@@ -162,7 +162,7 @@ import Testing
 
     /// A report without changes must equal what is known, or it would be proposed again for ever.
     @Test(arguments: [GuestReport.AddressKnowledge.observed, .unknown(reason: "silent")])
-    func tellingAgainIsNoNews(knowledge: GuestReport.AddressKnowledge) {
+    func tellingAgainIsNoChange(knowledge: GuestReport.AddressKnowledge) {
         let empty = Guest(id: Self.told(.running).guest.id, kind: .qemu, node: "pve1")
         let known = empty.updated(
             by: Self.report(Self.machine, beside: Self.told(.running, knowledge)))

@@ -128,7 +128,7 @@ import Testing
 
     // MARK: Notices
 
-    /// For each notice, whether it is news to a member; for each of the member's turns, whether it
+    /// For each notice, whether it is new to a member; for each of the member's turns, whether it
     /// leaves the list to others.
     private func answers(to steps: [Step]) -> [Bool] {
         var notices = ListNotices()

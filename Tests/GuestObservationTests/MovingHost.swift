@@ -119,7 +119,7 @@ struct MovingHost: ~Copyable {
         _ = await watch.turn(&progress)
     }
 
-    /// Lets the agent review its guests, as after half a minute without news.
+    /// Lets the agent review its guests, as after half a minute without changes.
     mutating func review() async {
         progress.nextReview = .now
         _ = await watch.turn(&progress)

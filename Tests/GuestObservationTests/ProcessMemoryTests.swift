@@ -20,7 +20,7 @@ import Testing
         // Code and relocated data still work.
         #expect(String(describing: Date(timeIntervalSince1970: 0)).contains("1970"))
         var memory = MemoryReclaimer()
-        for news in [1, 0, 0, 1_000] { memory.collected(inFull: true, news: news) }
+        for changed in [1, 0, 0, 1_000] { memory.collected(inFull: true, changed: changed) }
         #expect(try fileKilobytes() > 0)
     }
 }

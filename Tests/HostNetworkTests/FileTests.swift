@@ -46,8 +46,8 @@ import Testing
     }
 
     @Test func guestsAndTheirPlacesAreRead() {
-        let news = guests.look(at: files)
-        #expect(news == GuestFiles.Changes(guests: [100], changesPlaces: true))
+        let changes = guests.look(at: files)
+        #expect(changes == GuestFiles.Changes(guests: [100], changesPlaces: true))
         #expect(guests.node == "pve1" && guests.isComplete && guests.problem == nil)
         #expect(guests.own[100]?.settings == ["name": "web", "net0": "virtio"])
         #expect(guests.places == GuestPlaces(nodes: [100: "pve1", 200: "pve2"], isCertain: true))

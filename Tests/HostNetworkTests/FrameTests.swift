@@ -37,10 +37,10 @@ import Testing
             ], hasPendingChanges: true)
 
     private static let frames: [HostFrame] = [
-        .begin(node: "pve1"), .standing(problem: ""),
+        .begin(node: "pve1"), .heartbeat(problem: ""),
         .places(GuestPlaces(nodes: [200: "pve1", 100: "pve2"], isCertain: true)),
         .zones(["vnet1": "blue"]), .guest(guest),
-        .complete, .departed(vmid: 200), .standing(problem: "away"), .links(links),
+        .complete, .departed(vmid: 200), .heartbeat(problem: "away"), .links(links),
     ]
 
     private static var stream: [UInt8] {

@@ -53,10 +53,10 @@ import Testing
         try #require(parts.count == 2 + 3 * Self.commands.count)
         for (number, (command, isTold)) in Self.commands.enumerated() {
             let found = Array(parts.dropFirst(2 + 3 * number).prefix(3))
-            var news = LinkChanges()
-            news.take(found[0], from: nil)
+            var changes = LinkChanges()
+            changes.take(found[0], from: nil)
             let list = try Self.table(found[1], found[2])
-            let told = table.after(news.links)
+            let told = table.after(changes.links)
             #expect(told == (isTold ? list : nil), "\(command)")
             table = list
         }

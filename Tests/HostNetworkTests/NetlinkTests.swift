@@ -107,9 +107,9 @@ import Testing
     }
 
     @Test func ofOtherNamespacesEventsNameTheNumberAlone() {
-        var news = LinkChanges()
-        news.take(Self.message(type: 20, sequence: 0)[...], from: 5)
-        #expect(news == LinkChanges(namespaces: [5]))
+        var changes = LinkChanges()
+        changes.take(Self.message(type: 20, sequence: 0)[...], from: 5)
+        #expect(changes == LinkChanges(namespaces: [5]))
         var addresses = LinkChanges()
         addresses.take(Self.message(type: 20, sequence: 0)[...], from: nil)
         #expect(addresses == LinkChanges())
@@ -117,21 +117,21 @@ import Testing
 
     /// An event that cannot be read causes a new list.
     @Test func anEventWithoutALinkLeadsToAList() {
-        var news = LinkChanges()
-        news.take(Self.message(type: 16, sequence: 0, body: [0, 0])[...], from: nil)
-        #expect(news == LinkChanges(concernsHost: true))
+        var changes = LinkChanges()
+        changes.take(Self.message(type: 16, sequence: 0, body: [0, 0])[...], from: nil)
+        #expect(changes == LinkChanges(concernsHost: true))
     }
 
     /// The event of a port that leaves its bridge has the same type as that of a removed link.
     @Test func aPortThatLeavesIsNotGone() {
         let body: [UInt8] = [0, 0, 0, 0, 9, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0]
-        var news = LinkChanges()
+        var changes = LinkChanges()
         for family in [UInt8(AF_BRIDGE), 0] {
-            news.take(
+            changes.take(
                 Self.message(type: 17, sequence: 0, body: [family] + body.dropFirst())[...],
                 from: nil)
         }
-        #expect(news.links == [.vlans(index: 9, nil), .gone(index: 9)])
+        #expect(changes.links == [.vlans(index: 9, nil), .gone(index: 9)])
     }
 
     private static func message(

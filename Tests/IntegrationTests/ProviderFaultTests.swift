@@ -8,7 +8,7 @@ extension PublishingTests {
     /// need, all is right again in the end, and the status reports the fault.
     @Suite struct ProviderFaults {
         private static let count = 12
-        private static let standing = Set((101..<101 + count).map { "vm\($0).example.com. A" })
+        private static let published = Set((101..<101 + count).map { "vm\($0).example.com. A" })
 
         /// An agent that has published its guests, and a watch that their names stay.
         private func start(
@@ -16,7 +16,7 @@ extension PublishingTests {
         ) async throws -> (PublishingLab, NameWatch) {
             let lab = try await PublishingLab(SampleGuest.several(Self.count), adjust: adjust)
             try await lab.start()
-            let watch = NameWatch(lab.powerDNS, Self.standing)
+            let watch = NameWatch(lab.powerDNS, Self.published)
             _ = try await lab.powerDNS.counts()
             return (lab, watch)
         }

@@ -26,7 +26,7 @@ import Testing
         return (cluster, agent)
     }
 
-    private func standing(_ agent: RunningAgent) throws -> JSONValue {
+    private func status(_ agent: RunningAgent) throws -> JSONValue {
         let answer = try agent.answer("zone", "dnssec", "status", "example.com.")
         guard case .array(let zones)? = answer["zones"] else {
             Issue.record("\(answer)")
@@ -37,8 +37,8 @@ import Testing
 
     private func waitUntilSigned(_ agent: RunningAgent) async throws {
         try await eventually("the zone is signed") {
-            let standing = try standing(agent)
-            return standing["state"]?.text == "signed" && standing["waiting"]?.integer == 0
+            let status = try status(agent)
+            return status["state"]?.text == "signed" && status["waiting"]?.integer == 0
         }
     }
 
@@ -179,7 +179,7 @@ import Testing
         }
         let new = try verify(agent)
         #expect(try delve(agent, new, "vm101.example.com", "A").contains("fully validated"))
-        let standing = try standing(agent)
-        #expect(standing["algorithm"]?.text == "ed25519")
+        let status = try status(agent)
+        #expect(status["algorithm"]?.text == "ed25519")
     }
 }

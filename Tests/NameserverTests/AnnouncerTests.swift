@@ -9,13 +9,13 @@ import Zones
 /// Secondaries get no notices of zones that are withheld from them.
 @Suite struct AnnouncerTests {
     private final class Told: Sendable {
-        let news = Mutex<[[DomainName: RecordSet?]]>([])
+        let changes = Mutex<[[DomainName: RecordSet?]]>([])
 
-        /// The news since the last call: the zones that exist, and those that are gone.
+        /// The changes since the last call: the zones that exist, and those that are gone.
         func take() -> [(there: Set<DomainName>, gone: Set<DomainName>)] {
-            news.withLock { news in
-                defer { news = [] }
-                return news.map { told in
+            changes.withLock { changes in
+                defer { changes = [] }
+                return changes.map { told in
                     (
                         Set(told.filter { $0.value != nil }.keys),
                         Set(told.filter { $0.value == nil }.keys)
@@ -34,7 +34,7 @@ import Zones
             .replaced(apex: other, sets: [soa("example.net.")]),
         ])
         announcer.withhold([other])
-        announcer.begin { news in told.news.withLock { $0.append(news) } }
+        announcer.begin { changes in told.changes.withLock { $0.append(changes) } }
         #expect(told.take().map(\.there) == [[one]])
         announcer.withhold([one])
         let change = told.take()

@@ -36,8 +36,8 @@ import Zones
     ) async throws -> SecondaryStatus {
         let deadline = ContinuousClock.now + patience
         while true {
-            let standing = try #require(server.transferStatistics.secondaries.first)
-            if isDone(standing) || ContinuousClock.now > deadline { return standing }
+            let status = try #require(server.transferStatistics.secondaries.first)
+            if isDone(status) || ContinuousClock.now > deadline { return status }
             try await Task.sleep(for: .milliseconds(5))
         }
     }
@@ -50,18 +50,18 @@ import Zones
             settings.transfer.secondaries = [.init(endpoint: secondary.endpoint)]
         }
         try await withServer(try store(["example.com.": []]), change: change) { _, server in
-            var standing = try #require(server.transferStatistics.secondaries.first)
+            var status = try #require(server.transferStatistics.secondaries.first)
             // On a busy machine an answer may come after the notice was repeated.
-            for _ in 0..<20 where standing.refusals.isEmpty {
+            for _ in 0..<20 where status.refusals.isEmpty {
                 guard let (notice, sender) = try secondary.receive() else { continue }
                 try secondary.send(
                     Self.answer(notice, code: code, hasQuestion: hasQuestion), to: sender)
-                standing = try await wait(for: server, within: .seconds(5)) {
+                status = try await wait(for: server, within: .seconds(5)) {
                     !$0.refusals.isEmpty
                 }
             }
-            #expect(standing.refusals == [Self.zone: NoticeRefusal(code: UInt16(code))])
-            #expect(standing.unheard.isEmpty && standing.heard.isEmpty && !standing.isSilent)
+            #expect(status.refusals == [Self.zone: NoticeRefusal(code: UInt16(code))])
+            #expect(status.unheard.isEmpty && status.heard.isEmpty && !status.isSilent)
             #expect(server.transfers[.noticeRefused] == 1)
             // Without the answer there would be a notice every second; earlier ones are still read.
             var notices = 0
@@ -84,8 +84,8 @@ import Zones
             let (notice, sender) = try #require(try secondary.receive())
             try secondary.send(
                 Self.answer(notice, code: 9, hasQuestion: true, error: 17), to: sender)
-            let standing = try await wait(for: server) { !$0.refusals.isEmpty }
-            #expect(standing.refusals[Self.zone]?.description == "NOTAUTH (BADKEY)")
+            let status = try await wait(for: server) { !$0.refusals.isEmpty }
+            #expect(status.refusals[Self.zone]?.description == "NOTAUTH (BADKEY)")
         }
     }
 
@@ -98,8 +98,8 @@ import Zones
         try await withServer(try store(["example.com.": []]), change: change) { _, server in
             let (notice, sender) = try #require(try secondary.receive())
             try secondary.send(Self.answer(notice, code: 4, hasQuestion: false), to: sender)
-            let standing = try await wait(for: server) { !$0.refusals.isEmpty }
-            #expect(standing.lastingRefusal?.zone == Self.zone && standing.heard.isEmpty)
+            let status = try await wait(for: server) { !$0.refusals.isEmpty }
+            #expect(status.lastingRefusal?.zone == Self.zone && status.heard.isEmpty)
         }
     }
 
@@ -150,9 +150,9 @@ import Zones
                     : Self.answer(octets, code: 0, hasQuestion: true)
                 try secondary.send(answer, to: sender)
             }
-            let standing = try await wait(for: server) { !$0.ahead.isEmpty }
-            #expect(standing.ahead == [Self.zone: SerialNumber(2_026_122_401)])
-            #expect(standing.refusals.isEmpty && standing.unheard.isEmpty)
+            let status = try await wait(for: server) { !$0.ahead.isEmpty }
+            #expect(status.ahead == [Self.zone: SerialNumber(2_026_122_401)])
+            #expect(status.refusals.isEmpty && status.unheard.isEmpty)
             // The zone's serial goes on from there.
             try store.publish([
                 .replaced(apex: Self.zone, sets: [soa("example.com.", serial: 2_026_122_402)])

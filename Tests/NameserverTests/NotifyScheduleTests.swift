@@ -127,21 +127,21 @@ import Testing
     }
 
     @Test mutating func manyZonesAreToldInParts() {
-        var news: [String: Int] = [:]
+        var counts: [String: Int] = [:]
         for number in 0..<500 {
             let apex = "z\(number).example"
             schedule.take([name(apex): soa(apex)], now: 0)
         }
         var rounds = 0
-        while news.values.reduce(0, +) < 1_000, rounds < 100 {
+        while counts.values.reduce(0, +) < 1_000, rounds < 100 {
             // All at the same time: nothing is repeated before everything was sent once.
             let notices = due(2_000)
             #expect(notices.count <= NotifySchedule.burst)
-            for notice in notices { news["\(notice.secondary) \(notice.apex)", default: 0] += 1 }
+            for notice in notices { counts["\(notice.secondary) \(notice.apex)", default: 0] += 1 }
             rounds += 1
         }
-        #expect(news.count == 1_000)
-        #expect(news.values.allSatisfy { $0 == 1 })
+        #expect(counts.count == 1_000)
+        #expect(counts.values.allSatisfy { $0 == 1 })
         #expect(rounds == (1_000 + NotifySchedule.burst - 1) / NotifySchedule.burst)
     }
 }

@@ -198,9 +198,9 @@ import Zones
             }
             #expect(server.transfers[.noticeHeard] == 1)
             #expect((server.transfers[.noticeLost] ?? 0) >= 2)
-            let standing = try #require(server.transferStatistics.secondaries.first)
-            #expect(standing.heard[name("example.com")] != nil)
-            #expect(standing.unheard[name("example.com")] == nil)
+            let status = try #require(server.transferStatistics.secondaries.first)
+            #expect(status.heard[name("example.com")] != nil)
+            #expect(status.unheard[name("example.com")] == nil)
             // A change is announced again.
             try store.publish([
                 .updated(

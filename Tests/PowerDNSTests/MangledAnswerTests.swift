@@ -91,15 +91,15 @@ import Testing
         let wanted = try "abcdefgh".map { try Sample.set("\($0).example.net.", .a, "10.0.0.9") }
         for desired in [[], wanted] {
             for adopts in [false, true] {
-                var standing = Planner<RecordSetKey, RecordSet>.ZoneContext()
-                standing.isForced = true
-                standing.adopts = adopts
+                var context = Planner<RecordSetKey, RecordSet>.ZoneContext()
+                context.isForced = true
+                context.adopts = adopts
                 let plan = Planner(
                     zone: "example.net.",
                     desired: Dictionary(uniqueKeysWithValues: desired.map { ($0.key, $0) }),
                     found: reading.entries,
                     impossible: reading.impossible(among: desired.map(\.key))
-                ).plan(standing)
+                ).plan(context)
                 for step in plan.groups.flatMap(\.steps) {
                     #expect(try isHarmless(step), "\(step)")
                 }

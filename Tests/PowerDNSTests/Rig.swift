@@ -86,7 +86,7 @@ struct Rig {
                 zone: zone, desired: Dictionary(uniqueKeysWithValues: wanted.map { ($0.key, $0) }),
                 found: reading.entries, impossible: reading.impossible(among: wanted.map(\.key))
             )
-            .plan(Self.standing(adopts: adopts))
+            .plan(Self.context(adopts: adopts))
             cycle.plans.append(plan)
             let chunks = plan.chunks(provider.chunkLimit, octets: provider.octets)
             for chunk in chunks {
@@ -98,11 +98,11 @@ struct Rig {
         return cycle
     }
 
-    private static func standing(adopts: Bool) -> Planner<RecordSetKey, RecordSet>.ZoneContext {
-        var standing = Planner<RecordSetKey, RecordSet>.ZoneContext()
-        standing.isForced = true
-        standing.adopts = adopts
-        return standing
+    private static func context(adopts: Bool) -> Planner<RecordSetKey, RecordSet>.ZoneContext {
+        var context = Planner<RecordSetKey, RecordSet>.ZoneContext()
+        context.isForced = true
+        context.adopts = adopts
+        return context
     }
 
     /// Runs cycles until nothing is left to do, also after transient errors; returns how many it

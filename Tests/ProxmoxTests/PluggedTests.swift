@@ -11,7 +11,7 @@ import Testing
     @Test func anInterfaceThatWasPluggedInIsLookedForAgainAndAgain() throws {
         var cluster = try Machine.cluster()
         _ = try cluster.collect(.full, list: Self.list)
-        cluster.collector.expectNews(of: [100, 999], now: cluster.now)
+        cluster.collector.expectChanges(of: [100, 999], now: cluster.now)
         _ = try cluster.collect(.changes, list: Self.list)
         #expect(cluster.asked.contains(Machine.config))
         var pauses: [Int] = []

@@ -84,7 +84,7 @@ struct SimulatedCluster {
         let read = try #require(
             ResourceList(
                 document: body, digest,
-                isWanted: { collector.isNews($0, on: $1, in: .cluster) }))
+                isWanted: { collector.isChange($0, on: $1, in: .cluster) }))
         asked = []
         self.collector.begin(.changes, list: read, digest: digest, known: [:], now: now)
         run()

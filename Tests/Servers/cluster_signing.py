@@ -32,7 +32,7 @@ def done(agent, path, body):
     raise RuntimeError('{0} {1}: {2} {3}'.format(path, body, status, answer))
 
 
-def standing(agent):
+def signing_status(agent):
     """The state of the zone's signing."""
     return agent.ask('GET', '/v1/signing?zone=' + ZONE)[1]['zones'][0]
 
@@ -80,7 +80,7 @@ def carry_out(agents):
     wait('there is the zone', lambda: agents[0].ask('GET', '/v1/zones/' + ZONE)[0] == 200)
     wait('it is to be signed', lambda: done(agents[1], '/v1/signing/enable', {
         'zone': ZONE, 'key_ttl': 1, 'propagation': 1, 'parent_ttl': 1}))
-    wait('it is signed', lambda: standing(agents[1])['state'] == 'signed')
+    wait('it is signed', lambda: signing_status(agents[1])['state'] == 'signed')
     begun = time.monotonic()
     wait('it gets another algorithm', lambda: done(agents[2], '/v1/signing/roll', {
         'zone': ZONE, 'algorithm': 'ed25519'}))
@@ -94,7 +94,7 @@ def carry_out(agents):
     killed.append(replace_leader(agents))
 
     def is_over():
-        keys = standing(agents[0])['keys']
+        keys = signing_status(agents[0])['keys']
         return [(key['algorithm'], key['stage']) for key in keys] == [('ed25519', 'active')]
     wait('the old key is gone', is_over)
     for agent in agents:

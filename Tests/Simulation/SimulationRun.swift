@@ -64,7 +64,7 @@ package struct SimulationRun {
         let end = cluster.now.later(milliseconds: Self.convergenceMilliseconds)
         while watch.violation == nil, !hasConverged {
             guard cluster.now < end else {
-                watch.report("no agreement after everything was healed: \(standing)")
+                watch.report("no agreement after everything was healed: \(summary)")
                 return
             }
             cluster.run(until: cluster.now.later(milliseconds: Self.stepMilliseconds))
@@ -89,7 +89,7 @@ package struct SimulationRun {
         }
     }
 
-    private var standing: String {
+    private var summary: String {
         let nodes = cluster.nodes.map { node in
             let index = node.life.map { "\($0.state.index)/\($0.submissions.count)" } ?? "down"
             return "\(node.slot):\(index)\(node.isGone ? " gone" : "")"

@@ -135,8 +135,8 @@ import Zones
         #expect(publisher.published == before)
         publisher.setRefusing(false)
         try await alone.stateStore.propose(try reports("web3"), atSeconds: cluster.seconds + 3)
-        let standing = await alone.stateStore.state.zones.replacements
-        #expect(publisher.published == before + standing)
+        let zones = await alone.stateStore.state.zones.replacements
+        #expect(publisher.published == before + zones)
         #expect(await alone.stateStore.publishingProblem == nil)
     }
 

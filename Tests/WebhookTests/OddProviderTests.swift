@@ -73,7 +73,7 @@ import Testing
         let rig = try await WebhookRig("{\"no_txt\": true, \"ttl\": 0}")
         let desired = try Self.guests()
         try await rig.cycle(desired)
-        let standing = try await rig.lines()
+        let former = try await rig.lines()
         let marks = KeptMarks()
         let fresh = try WebhookRig.provider(rig.server, marks)
         _ = try await rig.writes()
@@ -84,12 +84,12 @@ import Testing
                 == Array(repeating: .unmarked(isEqual: true), count: 4))
         #expect(try await rig.cycle([], with: fresh).isSettled)
         #expect(try await rig.writes() == 0)
-        #expect(try await rig.lines() == standing)
+        #expect(try await rig.lines() == former)
 
         #expect(try await rig.cycle(desired, with: fresh, adopts: true).done.count == 4)
         #expect(try await rig.cycle(desired, with: fresh).isSettled)
         #expect(await marks.marks().count == 4)
-        #expect(try await rig.lines() == standing)
+        #expect(try await rig.lines() == former)
     }
 
     @Test(arguments: ["{}", "{\"no_txt\": true}"])

@@ -89,7 +89,7 @@ import Zones
         #expect(zones.commit(atSeconds: 20).isEmpty)
         let held = try #require(zones.held.first)
         #expect(held.sets.count == 20 && held.sinceSeconds == 20)
-        #expect(held.sets.allSatisfy { $0.standing?.data != $0.wanted?.data })
+        #expect(held.sets.allSatisfy { $0.current?.data != $0.wanted?.data })
         let waiting = try claim("web7", 107).claim
         #expect(zones.objection(to: waiting, of: guest(7)) == .braked(try name("web7")))
         try claim(0..<20)
@@ -191,7 +191,7 @@ import Zones
             ZoneBrake(
                 window: brake.window,
                 held: brake.held.values.map {
-                    HeldSet(key: $0.key, standing: $0.standing, wanted: nil)
+                    HeldSet(key: $0.key, current: $0.current, wanted: nil)
                 }, reason: brake.reason, sinceSeconds: brake.sinceSeconds)
         }
         other.restore(settings, hosts: [], brakes: saved)

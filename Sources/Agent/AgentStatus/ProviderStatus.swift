@@ -27,7 +27,7 @@ package struct ProviderStatus: Sendable {
         /// Somebody else's entry has the same content, so it can be adopted.
         package var isAdoptable = false
         /// What the provider has, one line each; empty if it has nothing or was not asked.
-        package var standing: [String] = []
+        package var current: [String] = []
         /// What the provider should have, one line each.
         package var wanted: [String] = []
         /// The guest that an object at an IPAM server belongs to.
@@ -88,7 +88,7 @@ package struct ProviderStatus: Sendable {
         }
         if report.failure == nil { lastSuccessSeconds = seconds }
         // A plan to adopt or remove entries does not show which ones are missing or wrong.
-        guard request.tellsStanding else {
+        guard request.comparesWithState else {
             for zone in report.zones { zones[zone.zone]?.entries += zone.growth }
             return
         }
@@ -138,10 +138,10 @@ package struct ProviderStatus: Sendable {
         // Record sets that exist only at the provider are not in `lookedAt`.
         for step in steps { open[step.key] = nil }
         for conflict in plan.conflicts {
-            let (standing, wanted) = conflict.lines
+            let (current, wanted) = conflict.lines
             open[conflict.key] = OpenEntry(
                 zone: report.zone, cause: .conflict, reason: conflict.reason.description,
-                isAdoptable: conflict.reason == .unmarked(isEqual: true), standing: standing,
+                isAdoptable: conflict.reason == .unmarked(isEqual: true), current: current,
                 wanted: wanted)
         }
         note(report.refused.map { ($0.key, $0.value) }, .conflict, report.zone)
@@ -192,7 +192,7 @@ extension ProviderStatus {
         for conflict in objects.conflicts {
             openObjects[conflict.object] = OpenEntry(
                 zone: report.zone, cause: .conflict, reason: conflict.reason,
-                isAdoptable: conflict.isAdoptable, standing: conflict.standing,
+                isAdoptable: conflict.isAdoptable, current: conflict.current,
                 guest: conflict.guest)
         }
         if let brake = objects.brake {

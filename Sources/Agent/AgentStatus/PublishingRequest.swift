@@ -41,7 +41,7 @@ package struct PublishingRequest: Hashable, Sendable {
 
     /// The request compares the provider with the state, so its report shows which entries are
     /// missing or wrong.
-    package var tellsStanding: Bool {
+    package var comparesWithState: Bool {
         switch intent {
         case .show, .write, .approve: true
         case .adopt, .clean: false
@@ -49,7 +49,7 @@ package struct PublishingRequest: Hashable, Sendable {
     }
 
     /// The request writes what is due.
-    package var bringsIntoStep: Bool { tellsStanding && mayWrite }
+    package var bringsIntoStep: Bool { comparesWithState && mayWrite }
 
     /// The request may change the provider.
     package var mayWrite: Bool {

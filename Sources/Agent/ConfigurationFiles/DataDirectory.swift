@@ -15,17 +15,17 @@ package enum DataDirectory {
         var manner = GuardedDirectory.Manner()
         manner.step = step
         if geteuid() == 0 { manner.owner = agentOwner() }
-        let standing = try GuardedDirectory.make(path: path, manner: manner).standing()
-        guard standing.mode & 0o022 == 0 else {
+        let ownership = try GuardedDirectory.make(path: path, manner: manner).ownership()
+        guard ownership.mode & 0o022 == 0 else {
             throw .refused(
                 reason: "users other than its owner can write to \(path)",
                 remedy: "chmod 0700 \(path)")
         }
-        guard geteuid() == 0 || standing.owner.user == geteuid() else {
+        guard geteuid() == 0 || ownership.owner.user == geteuid() else {
             throw .refused(
                 reason: "\(path) is another user's", remedy: "run this as its owner or as root")
         }
-        manner.owner = geteuid() == 0 ? standing.owner : nil
+        manner.owner = geteuid() == 0 ? ownership.owner : nil
         return try GuardedDirectory.make(path: path, manner: manner)
     }
 

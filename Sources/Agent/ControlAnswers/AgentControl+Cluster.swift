@@ -18,7 +18,7 @@ extension AgentControl {
         let own = view.members[cluster?.identity.node ?? NodeID(high: 0, low: 0)]
         return ClusterStatusAnswer(
             time: now, id: cluster?.current.map { "\($0.cluster)" }, name: cluster?.current?.name,
-            node: node, standing: standing(own), role: status.map { role($0, own) },
+            node: node, standing: membership(own), role: status.map { role($0, own) },
             leader: status?.leader.flatMap { view.node(of: $0.number) },
             term: status?.term ?? 0, commitIndex: status?.commit ?? 0, appliedIndex: view.index,
             level: view.level, highestLevel: view.commonLevel,
@@ -76,11 +76,11 @@ extension AgentControl {
             name: name ?? cluster?.nodeName ?? host, id: id.map { "\($0)" } ?? "")
     }
 
-    private func standing(_ own: Member?) -> ClusterStatusAnswer.Membership {
+    private func membership(_ own: Member?) -> ClusterStatusAnswer.Membership {
         if own != nil { return .member }
         guard let cluster, cluster.current != nil else { return .unjoined }
         if cluster.wasRemoved { return .removed }
-        return cluster.joinReply?.standing == .waiting ? .awaitingReplace : .joining
+        return cluster.joinReply?.state == .waiting ? .awaitingReplace : .joining
     }
 
     private func role(_ status: ReplicaStatus, _ own: Member?) -> ClusterStatusAnswer.Role {

@@ -36,7 +36,7 @@ extension AgentControl {
         guard let replica = ReplicaID(member.replica) else { return nil }
         // A member that does not answer is not compared.
         let octets = try? await cluster.ask(
-            replica, PeerQuestion.standing.octets, within: digestPatience)
+            replica, PeerQuestion.stateDigest.octets, within: digestPatience)
         return octets.flatMap { PeerJSON.decode(StateReply.self, $0) }
     }
 }

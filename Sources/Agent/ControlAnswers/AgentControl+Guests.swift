@@ -14,18 +14,18 @@ extension AgentControl {
         return GuestListAnswer(
             index: state.index,
             guests: guests.sorted().compactMap { id in
-                guard let entry = state.guests[id], let standing = state.publicationStatus(of: id)
+                guard let entry = state.guests[id], let status = state.publicationStatus(of: id)
                 else {
                     return nil
                 }
-                return GuestListAnswer.GuestSummary(entry, standing)
+                return GuestListAnswer.GuestSummary(entry, status)
             })
     }
 
     package func guest(_ vmid: UInt32) async throws(ControlError) -> GuestAnswer {
         let state = await stateStore.state
         guard let id = state.guests.keys.filter({ $0.vmid == vmid }).max(),
-            let entry = state.guests[id], let standing = state.publicationStatus(of: id)
+            let entry = state.guests[id], let status = state.publicationStatus(of: id)
         else {
             throw .notFound(
                 "no guest \(vmid) is known",
@@ -33,7 +33,7 @@ extension AgentControl {
                     + "again")
         }
         let view = GuestView(
-            entry: entry, standing: standing, state: state, providers: recordView(of: state),
+            entry: entry, status: status, state: state, providers: recordView(of: state),
             nowSeconds: WallClock.nowSeconds())
         return view.answer
     }
@@ -51,22 +51,22 @@ extension ReplicatedState {
 }
 
 extension GuestListAnswer.GuestSummary {
-    fileprivate init(_ entry: GuestEntry, _ standing: ReplicatedState.PublicationStatus) {
+    fileprivate init(_ entry: GuestEntry, _ status: ReplicatedState.PublicationStatus) {
         let guest = entry.guest
         self.init(
             vmid: guest.id.vmid, type: guest.kind.rawValue, node: guest.node,
             status: guest.runState.rawValue, name: guest.name, isGone: entry.goneAtSeconds != nil,
-            names: Set(standing.published.map(\.name)).sorted().map(\.description),
-            addresses: Set(standing.published.compactMap { $0.address?.address }).sorted()
+            names: Set(status.published.map(\.name)).sorted().map(\.description),
+            addresses: Set(status.published.compactMap { $0.address?.address }).sorted()
                 .map(\.description),
-            unpublished: standing.findings.count { $0.reason != .notRoutable })
+            unpublished: status.findings.count { $0.reason != .notRoutable })
     }
 }
 
 /// Builds the answer about one guest.
 private struct GuestView {
     let entry: GuestEntry
-    let standing: ReplicatedState.PublicationStatus
+    let status: ReplicatedState.PublicationStatus
     let state: ReplicatedState
     let providers: RecordView
     let nowSeconds: UInt64
@@ -102,11 +102,11 @@ private struct GuestView {
     // MARK: Names
 
     private var names: [GuestAnswer.Item] {
-        let published = Set(standing.published.map(\.name))
+        let published = Set(status.published.map(\.name))
         let items = published.sorted().map(publishedName) + heldNames(without: published)
         let addresses = Set(addressItems.map(\.text))
         // Findings about anything but an address are listed with the names.
-        let refused = standing.findings.filter { !addresses.contains($0.subject) }.map { finding in
+        let refused = status.findings.filter { !addresses.contains($0.subject) }.map { finding in
             GuestAnswer.Item(
                 value: finding.subject, origin: origin(ofFinding: finding.subject),
                 isPublished: false, reason: finding.reason.description)
@@ -115,7 +115,7 @@ private struct GuestView {
     }
 
     private func publishedName(_ name: DomainName) -> GuestAnswer.Item {
-        let claims = standing.published.filter { $0.name == name }
+        let claims = status.published.filter { $0.name == name }
         let since = entry.nameStamps[name]?.seconds
         return item(
             name.description, origin: claims.first.map(origin) ?? "", since: since,
@@ -129,16 +129,16 @@ private struct GuestView {
             guard let apex = state.zones.apex(of: name), let brake = state.zones.brakes[apex],
                 keys.contains(where: { brake.held[$0] != nil })
             else { return nil }
-            let standing = keys.compactMap { state.zones.set($0) }
+            let sets = keys.compactMap { state.zones.set($0) }
             let since = entry.nameStamps[name]?.seconds
             return GuestAnswer.Item(
                 value: name.description, origin: hostOrigin(name), since: since,
                 ageSeconds: since.map { nowSeconds - min($0, nowSeconds) },
-                isPublished: !standing.isEmpty,
+                isPublished: !sets.isEmpty,
                 reason: "the brake keeps it as it was: \(brake.reason?.description ?? ""); "
                     + "pipamctl plan show",
                 zone: apex.description,
-                records: standing.flatMap { set in
+                records: sets.flatMap { set in
                     set.presentations.map {
                         GuestAnswer.Record(
                             name: name.description, type: set.key.type.description,
@@ -202,8 +202,8 @@ private struct GuestView {
     private var addresses: [GuestAnswer.Item] {
         var seen: Set<String> = []
         return addressItems.filter { seen.insert($0.text).inserted }.map { address in
-            let claims = standing.published.filter { $0.address == address.scoped }
-            let finding = standing.findings.first { $0.subject == address.text }
+            let claims = status.published.filter { $0.address == address.scoped }
+            let finding = status.findings.first { $0.subject == address.text }
             return item(
                 address.text, origin: address.found.origin.sentence,
                 interface: address.interface.key,
@@ -233,7 +233,7 @@ private struct GuestView {
 
     /// Why nothing of the guest is published.
     private var guestReason: String {
-        standing.findings.first { $0.subject == "guest" }?.reason.description
+        status.findings.first { $0.subject == "guest" }?.reason.description
             ?? "no name leads to it"
     }
 }

@@ -88,12 +88,12 @@ struct HealthReport {
                 : ProblemText(
                     "held back in our own zones: \(braked); see pipamctl plan show, then run "
                         + "pipamctl plan apply --force"), well: "holds nothing back")
-        for standing in parts.providers.values.sorted(by: { $0.name < $1.name }) {
-            if silent.contains(standing.name) {
+        for provider in parts.providers.values.sorted(by: { $0.name < $1.name }) {
+            if silent.contains(provider.name) {
                 check(
-                    standing.name, ProblemText("does not answer; see pipamctl status"), well: "")
+                    provider.name, ProblemText("does not answer; see pipamctl status"), well: "")
             } else {
-                checkProvider(standing, view)
+                checkProvider(provider, view)
             }
         }
         let clock = ProblemList(parts, view, nowSeconds: nowSeconds).all.first {
@@ -150,24 +150,24 @@ struct HealthReport {
             }, well: "hear of changes")
     }
 
-    private mutating func checkProvider(_ standing: ProviderStatus, _ view: StateView) {
-        let name = standing.name
-        if let failure = standing.failure {
+    private mutating func checkProvider(_ provider: ProviderStatus, _ view: StateView) {
+        let name = provider.name
+        if let failure = provider.failure {
             return check(name, ProblemText("\(failure)"), well: "")
         }
-        for (zone, state) in standing.zones.sorted(by: { $0.key < $1.key }) {
+        for (zone, state) in provider.zones.sorted(by: { $0.key < $1.key }) {
             if let obstacle = state.obstacle {
                 return check(name, ProblemText("\(zone): \(obstacle)"), well: "")
             }
         }
-        if let held = standing.entries(.held).first?.open {
+        if let held = provider.entries(.held).first?.open {
             return check(
                 name,
                 ProblemText(
                     "\(held.zone ?? ""): \(held.reason); see pipamctl plan show, then run pipamctl "
                         + "plan apply --force"), well: "")
         }
-        let state = standing.state(view)
+        let state = provider.state(view)
         check(name, nil, well: "answers, \(state.rawValue.replacing("_", with: " "))")
     }
 }

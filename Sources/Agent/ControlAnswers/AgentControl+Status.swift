@@ -35,7 +35,7 @@ extension AgentControl {
     }
 
     /// The agent's status in one line for systemd. Asks no other host or provider.
-    package func standing() async -> String {
+    package func statusLine() async -> String {
         let parts = parts.current
         let view = await stateView(parts)
         let problem = ProblemList(
@@ -186,16 +186,16 @@ extension AgentControl {
     }
 
     private static func provider(
-        _ standing: ProviderStatus, _ view: StateView
+        _ provider: ProviderStatus, _ view: StateView
     ) -> StatusAnswer.Provider {
-        let held = standing.entries(.held)
+        let held = provider.entries(.held)
         return StatusAnswer.Provider(
-            name: standing.name, server: standing.server, state: standing.state(view),
-            owedEntries: (view.pending[standing.name] ?? 0) + standing.count(.drifted),
-            conflicts: standing.count(.conflict), lastSuccessAt: standing.lastSuccessSeconds,
-            nextAttemptAt: standing.failure == nil ? nil : standing.nextAttemptSeconds,
-            problem: standing.failure?.reason, remedy: standing.failure?.remedy,
-            zones: standing.zones.sorted { $0.key < $1.key }.map { name, zone in
+            name: provider.name, server: provider.server, state: provider.state(view),
+            owedEntries: (view.pending[provider.name] ?? 0) + provider.count(.drifted),
+            conflicts: provider.count(.conflict), lastSuccessAt: provider.lastSuccessSeconds,
+            nextAttemptAt: provider.failure == nil ? nil : provider.nextAttemptSeconds,
+            problem: provider.failure?.reason, remedy: provider.failure?.remedy,
+            zones: provider.zones.sorted { $0.key < $1.key }.map { name, zone in
                 StatusAnswer.ProviderZone(
                     name: name, isApproved: zone.isApproved, entries: zone.entries,
                     heldSteps: held.count { $0.open.zone == name },
@@ -229,7 +229,7 @@ struct StateView: Sendable {
     let braked: [(zone: String, reason: String, count: Int)]
 
     init(
-        _ state: borrowing ReplicatedState, _ standings: [String: ProviderStatus],
+        _ state: borrowing ReplicatedState, _ statuses: [String: ProviderStatus],
         clockOffset: Int64 = 0
     ) {
         self.clockOffset = clockOffset
@@ -241,11 +241,11 @@ struct StateView: Sendable {
         hasDomain = !state.settings.naming.mappings.isEmpty
         let providers = state.providers
         let ledgers = state.guestLedgers
-        owed = standings.keys.reduce(into: [:]) {
+        owed = statuses.keys.reduce(into: [:]) {
             $0[$1] = (providers[$1]?.owed.count ?? 0) + (ledgers[$1]?.owed.count ?? 0)
         }
         var former: [String: Set<String>] = [:]
-        for name in standings.keys {
+        for name in statuses.keys {
             for zone in (providers[name]?.zones ?? [:]).keys
             where !state.concernsOurZones(zone, at: name) {
                 former[name, default: []].insert(zone)
@@ -253,13 +253,13 @@ struct StateView: Sendable {
         }
         self.former = former
         abandoned = state.abandonedProviders.mapValues { $0.zones.keys.sorted() }
-        pending = standings.mapValues { standing in
-            if let ledger = ledgers[standing.name] {
+        pending = statuses.mapValues { provider in
+            if let ledger = ledgers[provider.name] {
                 // An open entry belongs to an object, but guests are owed.
-                let open = Set(standing.openObjects.values.compactMap(\.guest))
+                let open = Set(provider.openObjects.values.compactMap(\.guest))
                 return ledger.owed.keys.count { !open.contains($0) }
             }
-            return providers[standing.name]?.owed.keys.count { standing.open[$0] == nil } ?? 0
+            return providers[provider.name]?.owed.keys.count { provider.open[$0] == nil } ?? 0
         }
         braked = state.zones.held.map {
             ($0.apex.description, $0.reason.description, $0.sets.count)

@@ -42,7 +42,7 @@ extension AgentControl {
 
     /// The comparison of this node's zones with those of the other members.
     func comparisonMetrics() -> [MetricFamily] {
-        let standings = comparison.current.values
+        let results = comparison.current.values
         return [
             .gauge(
                 "pipam_zones_confirmed",
@@ -51,11 +51,11 @@ extension AgentControl {
             .gauge(
                 "pipam_zones_withheld",
                 "Zones kept from secondaries here, since most voters have something else.",
-                Double(standings.count { $0.withheldSerial != nil })),
+                Double(results.count { $0.withheldSerial != nil })),
             .gauge(
                 "pipam_zones_disputed",
                 "Zones that differ between hosts without a majority for either.",
-                Double(standings.count { $0.disputedSerial != nil })),
+                Double(results.count { $0.disputedSerial != nil })),
         ]
     }
 

@@ -26,8 +26,8 @@ extension AgentControl {
     /// consequences show in the zones anyway.
     private func signersProblems() async -> [String: String] {
         guard let cluster, cluster.current != nil, await !stateStore.lead.isOurs else {
-            let own = signing.results.current.compactMap { apex, standing in
-                standing.problem.map { ("\(apex)", $0) }
+            let own = signing.results.current.compactMap { apex, result in
+                result.problem.map { ("\(apex)", $0) }
             }
             return Dictionary(uniqueKeysWithValues: own)
         }

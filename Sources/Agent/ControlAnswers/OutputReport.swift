@@ -103,11 +103,11 @@ package struct OutputReport: Encodable, Sendable {
     package init(_ state: ReplicatedState, problems: [Problem]) {
         let zones = state.zones
         guests = state.guests.keys.sorted().compactMap { id in
-            guard let entry = state.guests[id], let standing = state.publicationStatus(of: id)
+            guard let entry = state.guests[id], let publication = state.publicationStatus(of: id)
             else {
                 return nil
             }
-            return GuestLine(entry.guest, standing, in: zones)
+            return GuestLine(entry.guest, publication, in: zones)
         }
         self.zones = zones.zones.values.sorted { $0.apex < $1.apex }.map { zone in
             ZoneLine(
@@ -121,7 +121,7 @@ package struct OutputReport: Encodable, Sendable {
 
 extension OutputReport.GuestLine {
     fileprivate init(
-        _ guest: Guest, _ standing: ReplicatedState.PublicationStatus, in zones: ZoneSet
+        _ guest: Guest, _ publication: ReplicatedState.PublicationStatus, in zones: ZoneSet
     ) {
         vmid = guest.id.vmid
         type = guest.kind.rawValue
@@ -136,12 +136,12 @@ extension OutputReport.GuestLine {
         memoryBytes = guest.memoryBytes
         diskBytes = guest.diskBytes
         interfaces = guest.interfaces.map(OutputReport.InterfaceLine.init)
-        records = Self.records(standing.published, in: zones)
+        records = Self.records(publication.published, in: zones)
         // Every guest has a loopback address, shown only if it alone explains missing records.
         let saysNothing =
-            standing.published.isEmpty
-            && standing.findings.allSatisfy { $0.reason == .notRoutable }
-        unpublished = standing.findings.map {
+            publication.published.isEmpty
+            && publication.findings.allSatisfy { $0.reason == .notRoutable }
+        unpublished = publication.findings.map {
             .init(
                 subject: $0.subject, reason: "\($0.reason)",
                 isOfInterest: saysNothing || $0.reason != .notRoutable)

@@ -57,9 +57,9 @@ struct ProblemList {
             add("secondary \(secondary.endpoint)", problem.message, problem.remedy)
         }
         addListener("control socket", parts.control)
-        for standing in parts.providers.values.sorted(by: { $0.name < $1.name }) {
-            add(standing)
-            addFormerZones(of: standing.name, view.former[standing.name] ?? [])
+        for provider in parts.providers.values.sorted(by: { $0.name < $1.name }) {
+            add(provider)
+            addFormerZones(of: provider.name, view.former[provider.name] ?? [])
         }
         for (name, zones) in view.abandoned.sorted(by: { $0.key < $1.key }) {
             add(
@@ -151,11 +151,11 @@ struct ProblemList {
         }
     }
 
-    private mutating func add(_ standing: ProviderStatus) {
-        if let failure = standing.failure { add(standing.name, failure.reason, failure.remedy) }
-        let held = Dictionary(grouping: standing.entries(.held).map(\.open)) { $0.zone ?? "" }
-        for (name, zone) in standing.zones.sorted(by: { $0.key < $1.key }) {
-            let about = "\(standing.name) \(name)"
+    private mutating func add(_ provider: ProviderStatus) {
+        if let failure = provider.failure { add(provider.name, failure.reason, failure.remedy) }
+        let held = Dictionary(grouping: provider.entries(.held).map(\.open)) { $0.zone ?? "" }
+        for (name, zone) in provider.zones.sorted(by: { $0.key < $1.key }) {
+            let about = "\(provider.name) \(name)"
             if let obstacle = zone.obstacle.map(ProblemText.init) {
                 add(about, obstacle.message, obstacle.remedy)
             } else if !zone.isApproved {
@@ -164,7 +164,7 @@ struct ProblemList {
                     "see pipamctl plan show, then run pipamctl plan apply")
             }
             if let sets = held[name] {
-                let word = standing.openObjects.isEmpty ? "record set" : "object"
+                let word = provider.openObjects.isEmpty ? "record set" : "object"
                 add(
                     about, "\(Wording.count(sets.count, word)) \(sets[0].reason)",
                     "see pipamctl plan show; if it is right, run pipamctl plan apply --force")
@@ -173,25 +173,25 @@ struct ProblemList {
                 add(about, warning.message, warning.remedy)
             }
         }
-        addConflicts(standing)
-        addDrift(standing)
+        addConflicts(provider)
+        addDrift(provider)
     }
 
-    private mutating func addDrift(_ standing: ProviderStatus) {
-        let drifted = standing.entries(.drifted)
+    private mutating func addDrift(_ provider: ProviderStatus) {
+        let drifted = provider.entries(.drifted)
         guard let first = drifted.first?.description else { return }
         let others = drifted.count > 1 ? " and \(drifted.count - 1) more" : ""
         add(
-            standing.name, "changed there by somebody else: \(first)\(others)",
+            provider.name, "changed there by somebody else: \(first)\(others)",
             "see pipamctl plan show; pipam reconcile corrects it")
     }
 
-    private mutating func addConflicts(_ standing: ProviderStatus) {
-        let conflicts = standing.entries(.conflict)
+    private mutating func addConflicts(_ provider: ProviderStatus) {
+        let conflicts = provider.entries(.conflict)
         guard let first = conflicts.first else { return }
         let others = conflicts.count > 1 ? ", and \(conflicts.count - 1) more" : ""
         add(
-            standing.name, "\(first.description) cannot be written: \(first.open.reason)\(others)",
+            provider.name, "\(first.description) cannot be written: \(first.open.reason)\(others)",
             "pipamctl conflicts lists them")
     }
 }

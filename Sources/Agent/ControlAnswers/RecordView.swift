@@ -10,7 +10,7 @@ struct RecordView {
     struct Provider {
         let name: String
         let owed: [RecordSetKey: UInt64]
-        let standing: ProviderStatus?
+        let status: ProviderStatus?
         /// The record sets that the provider should have; `nil` for all.
         var wanted: Set<RecordSetKey>?
     }
@@ -24,7 +24,7 @@ struct RecordView {
     func states(of key: RecordSetKey) -> [EntryState] {
         guard key.type.isForProviders, !hostsOwn.contains(key) else { return [] }
         return providers.compactMap { provider in
-            if let open = provider.standing?.open[key] {
+            if let open = provider.status?.open[key] {
                 return EntryState(
                     provider: provider.name, state: open.state, reason: open.reason)
             }
@@ -33,7 +33,7 @@ struct RecordView {
                 return EntryState(provider: provider.name, state: .inStep)
             }
             if isPaused { return EntryState(provider: provider.name, state: .paused) }
-            guard let failure = provider.standing?.failure else {
+            guard let failure = provider.status?.failure else {
                 return EntryState(provider: provider.name, state: .behind)
             }
             return EntryState(
@@ -78,12 +78,12 @@ extension ProviderStatus.OpenEntry {
 extension AgentControl {
     /// The state of record sets according to `state`.
     func recordView(of state: ReplicatedState) -> RecordView {
-        let standings = parts.current.providers
+        let statuses = parts.current.providers
         return RecordView(
             providers: state.providers.keys.sorted().map { name in
                 let hasView = state.settings.providers[name]?.view != nil
                 return RecordView.Provider(
-                    name: name, owed: state.providers[name]?.owed ?? [:], standing: standings[name],
+                    name: name, owed: state.providers[name]?.owed ?? [:], status: statuses[name],
                     wanted: hasView ? Set(state.wantedSets(for: name).keys) : nil)
             }, isPaused: state.isPublishingPaused, hostsOwn: state.zones.hostsOwnSets)
     }

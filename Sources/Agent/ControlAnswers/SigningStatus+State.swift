@@ -31,7 +31,7 @@ extension SigningPolicy {
 extension SigningStatus {
     /// The status of a zone that has signing enabled.
     package init(
-        _ apex: DomainName, in zones: ZoneSet, standing: SigningResults.ZoneResult?
+        _ apex: DomainName, in zones: ZoneSet, result: SigningResults.ZoneResult?
     ) {
         guard let signed = zones.signed[apex] else {
             preconditionFailure("\(apex) is not signed")
@@ -44,9 +44,9 @@ extension SigningStatus {
             algorithm: SigningAlgorithm(signed.policy.algorithm),
             denial: signed.policy.denial(of: apex) == .nsec ? .nsec : .nsec3,
             serial: zones.zones[apex]?.serial.number ?? 0, waiting: signed.open.count,
-            expires: standing?.expiresSeconds, nextStep: standing?.nextSeconds,
-            task: standing?.task,
-            problem: isThere ? standing?.problem : "there is no such zone any more",
+            expires: result?.expiresSeconds, nextStep: result?.nextSeconds,
+            task: result?.task,
+            problem: isThere ? result?.problem : "there is no such zone any more",
             keys: signed.keys.map { SigningKeyItem($0, of: apex) })
     }
 }

@@ -74,7 +74,7 @@ extension AgentControl {
                 id: "\(view.cluster)", name: view.name,
                 node: ClusterNode(
                     name: cluster.nodeName, id: "\(start.identity.node)"),
-                standing: try await standing(of: start.identity.node, cluster))
+                standing: try await membership(of: start.identity.node, cluster))
         } catch let error as ControlError {
             throw error
         } catch let error as OperationError {
@@ -86,13 +86,13 @@ extension AgentControl {
     }
 
     /// Waits until the node is a member or needs a person, or until the time is over.
-    private func standing(
+    private func membership(
         of node: NodeID, _ cluster: ClusterRuntime
     ) async throws -> ClusterStatusAnswer.Membership {
         let deadline = ContinuousClock.now + Self.joinPatience
         while ContinuousClock.now < deadline {
             if await stateStore.read({ $0.members[node] != nil }) { return .member }
-            switch cluster.joinReply?.standing {
+            switch cluster.joinReply?.state {
             case .waiting: return .awaitingReplace
             case .refused:
                 throw ControlError.conflict(

@@ -160,14 +160,14 @@ extension AgentControl {
     }
 
     private func ownConflicts() -> ConflictListAnswer {
-        let standings = parts.current.providers.values.sorted { $0.name < $1.name }
+        let providers = parts.current.providers.values.sorted { $0.name < $1.name }
         return ConflictListAnswer(
-            conflicts: standings.flatMap { standing in
-                standing.entries(.conflict).map { entry in
+            conflicts: providers.flatMap { provider in
+                provider.entries(.conflict).map { entry in
                     Conflict(
-                        provider: standing.name, zone: entry.open.zone ?? "", name: entry.name,
+                        provider: provider.name, zone: entry.open.zone ?? "", name: entry.name,
                         type: entry.type, reason: entry.open.reason,
-                        isAdoptable: entry.open.isAdoptable, standing: entry.open.standing,
+                        isAdoptable: entry.open.isAdoptable, standing: entry.open.current,
                         wanted: entry.open.wanted)
                 }
             })
@@ -264,11 +264,11 @@ extension PublishingReport {
 
     private func conflicts(in zone: ZoneReport) -> [Conflict] {
         let planned = (zone.plan?.conflicts ?? []).map { conflict in
-            let (standing, wanted) = conflict.lines
+            let (current, wanted) = conflict.lines
             return Conflict(
                 provider: provider, zone: zone.zone, name: conflict.key.owner.description,
                 type: conflict.key.type.description, reason: conflict.reason.description,
-                isAdoptable: conflict.reason == .unmarked(isEqual: true), standing: standing,
+                isAdoptable: conflict.reason == .unmarked(isEqual: true), standing: current,
                 wanted: wanted)
         }
         let refused = zone.refused.sorted { $0.key < $1.key }.map { key, reason in
@@ -330,8 +330,8 @@ extension ZonePlan.Step {
 
     init(_ held: HeldSet) {
         let action: ZonePlan.Action =
-            held.wanted == nil ? .remove : held.standing == nil ? .create : .change
-        self.init(action, held.key, held.standing, held.wanted)
+            held.wanted == nil ? .remove : held.current == nil ? .create : .change
+        self.init(action, held.key, held.current, held.wanted)
     }
 
     private init(

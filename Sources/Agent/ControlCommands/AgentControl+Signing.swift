@@ -24,13 +24,13 @@ extension AgentControl {
     /// The signed zones in this node's state.
     private func ownSigning(of zone: String?) async throws(ControlError) -> SigningListAnswer {
         let now = WallClock.nowSeconds()
-        let standings = signing.results.current
+        let results = signing.results.current
         let (index, zones) = await stateStore.read { state in
             let names = state.zones.signed.keys.filter { zone == nil || "\($0)" == zone }
             return (
                 state.index,
                 names.sorted().map {
-                    SigningStatus($0, in: state.zones, standing: standings[$0])
+                    SigningStatus($0, in: state.zones, result: results[$0])
                 }
             )
         }

@@ -84,7 +84,7 @@ package struct ClusterWatch: Sendable {
             let started = ContinuousClock.now
             let duty = await duty()
             await source.leave(host.seenContainers(at: started))
-            await source.expectNews(of: host.takePlugged())
+            await source.expectChanges(of: host.takePlugged())
             let depth = progress.schedule.next(
                 at: started, in: duty.scope, isAskedFor: requests.isAskedFor,
                 isQuiet: host.isQuiet(in: duty.scope, at: started)
@@ -138,17 +138,17 @@ package struct ClusterWatch: Sendable {
             progress.schedule.take(collection)
             let isFull = collection.endsFullCollection
             if depth != .due { progress.reported.reportAnswer() }
-            let news = await news(of: collection, duty)
-            let problems = collection.problems + news.problems
+            let changes = await changes(of: collection, duty)
+            let problems = collection.problems + changes.problems
             progress.reported.report(problems, isFull: isFull)
             note(problems, of: collection, depth)
             notifyOthers(collection, duty, interval: progress.schedule.listInterval)
-            let touched = try await propose(news, duty)
+            let touched = try await propose(changes, duty)
             parts.update { $0.keepingProblem = nil }
             if !touched.isEmpty {
                 await progress.findings.report(on: stateStore, lookingAt: touched)
             }
-            progress.memory.collected(inFull: isFull, news: touched.count)
+            progress.memory.collected(inFull: isFull, changed: touched.count)
             // Missing privileges may have been granted since.
             let isWell = progress.isTokenTested && parts.current.source.gaps.isEmpty
             if isFull, !isWell { await testToken(&progress) }
@@ -201,7 +201,7 @@ package struct ClusterWatch: Sendable {
         notifier.post(Dictionary(notices, uniquingKeysWith: { $1 }))
     }
 
-    private func news(of collection: Collection, _ duty: WatchDuty) async -> CollectionChanges {
+    private func changes(of collection: Collection, _ duty: WatchDuty) async -> CollectionChanges {
         let reports = collection.reports.map(notes.applied(to:))
         let (fallbackHosts, keepsNeighbours) = (fallbackHosts, keepsNeighbours)
         // Keep no copy of the state: the next command would have to duplicate it.
@@ -213,23 +213,23 @@ package struct ClusterWatch: Sendable {
     }
 
     /// Proposes the changes, and returns the guests that they are about.
-    private func propose(_ news: CollectionChanges, _ duty: WatchDuty) async throws -> Set<GuestID>
+    private func propose(_ changes: CollectionChanges, _ duty: WatchDuty) async throws -> Set<GuestID>
     {
-        for portion in news.portions {
+        for portion in changes.portions {
             try await stateStore.propose(
                 portion, atSeconds: WallClock.nowSeconds(), covering: duty.covered,
                 isOrdered: true)
         }
-        parts.update { $0.source.lastChanged = news.changed.count }
-        if !news.changed.isEmpty {
-            logger.info("guests changed", metadata: ["changed": "\(news.changed.count)"])
+        parts.update { $0.source.lastChanged = changes.changed.count }
+        if !changes.changed.isEmpty {
+            logger.info("guests changed", metadata: ["changed": "\(changes.changed.count)"])
         }
-        for (id, name) in news.gone {
+        for (id, name) in changes.gone {
             logger.notice(
                 "guest deleted; its records are removed after ten minutes",
                 metadata: ["guest": "\(id)", "name": "\(name ?? "-")"])
         }
-        return Set(news.changed + news.gone.map(\.id))
+        return Set(changes.changed + changes.gone.map(\.id))
     }
 }
 

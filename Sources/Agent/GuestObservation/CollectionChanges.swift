@@ -34,7 +34,7 @@ package struct CollectionChanges: Sendable {
         let hosts = isFirst ? fallbackHosts : collection.hosts
         let guests = state.guests
         var pieces: [Command.Body] = []
-        if duty.isLeader, !hosts.isEmpty, state.isNews(hosts) { pieces.append(.reportHosts(hosts)) }
+        if duty.isLeader, !hosts.isEmpty, state.isChange(hosts) { pieces.append(.reportHosts(hosts)) }
         if duty.isLeader, let publishing = collection.sdnPublishing,
             publishing != state.sdnPublishing
         {
@@ -45,7 +45,7 @@ package struct CollectionChanges: Sendable {
                 keepsNeighbours
                 ? report.keepingNeighbours(of: guests[report.guest.id]?.guest) : report
             let readable = state.readable(report)
-            if state.isNews(readable) { pieces.append(.reportGuests([readable])) }
+            if state.isChange(readable) { pieces.append(.reportGuests([readable])) }
         }
         gone = collection.gone.filter { guests[$0]?.goneAtSeconds == nil }
             .map { ($0, guests[$0]?.guest.name) }

@@ -53,8 +53,8 @@ package final class CollectionRequests: Sendable {
 
     /// Another member has read the list.
     package func take(_ notice: ListNotice) {
-        let isNews = notices.withLock { $0.take(notice, now: .now) }
-        if isNews { signal.send() }
+        let isChanged = notices.withLock { $0.take(notice, now: .now) }
+        if isChanged { signal.send() }
     }
 
     /// Whether another member reads the list and has seen nothing new of this node's guests.

@@ -24,10 +24,10 @@ struct FindingReporter {
         for start in stride(from: 0, to: all.count, by: Self.portionGuests) {
             let portion = all[start..<min(start + Self.portionGuests, all.count)]
             // Keep no copy of the state: the next command would have to duplicate it.
-            let standings = await stateStore.read { state in
+            let statuses = await stateStore.read { state in
                 portion.map { ($0, state.publicationStatus(of: $0)?.findings ?? []) }
             }
-            for (id, findings) in standings {
+            for (id, findings) in statuses {
                 report(findings.filter(\.reason.isAlarming), of: id)
             }
         }

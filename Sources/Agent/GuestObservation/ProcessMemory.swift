@@ -22,7 +22,7 @@ package enum ProcessMemory {
 
 /// Decides when memory is returned: after a burst of work.
 ///
-///     busy --a full collection without news--> at rest --news--> busy
+///     busy --a full collection without changes--> at rest --changes--> busy
 struct MemoryReclaimer {
     /// Changes of more guests are a burst. During a burst the next collection needs the memory
     /// again, so it is returned only after so many of them.
@@ -34,11 +34,11 @@ struct MemoryReclaimer {
     /// Called after a collection. A full one reads a long list, which fragments the memory whatever
     /// it found.
     ///
-    /// - `news`: how many guests were new or changed.
-    mutating func collected(inFull isFull: Bool, news: Int) {
-        if news > 0 {
+    /// - `changed`: how many guests were new or changed.
+    mutating func collected(inFull isFull: Bool, changed: Int) {
+        if changed > 0 {
             isAtRest = false
-            looksInBurst = news > Self.burst.guests ? looksInBurst + 1 : 0
+            looksInBurst = changed > Self.burst.guests ? looksInBurst + 1 : 0
             if looksInBurst % Self.burst.looks == 0 { ProcessMemory.trim() }
         } else if isFull {
             if isAtRest { ProcessMemory.trim() } else { ProcessMemory.settle() }

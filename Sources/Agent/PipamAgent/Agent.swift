@@ -168,7 +168,7 @@ package struct Agent: Sendable {
                     {
                         await Task.pause(for: .seconds(1))
                     }
-                }, standing: { await control.standing() })
+                }, statusLine: { await control.statusLine() })
         }
     }
 
@@ -211,18 +211,18 @@ package struct Agent: Sendable {
         let (signing, marks, reservationsChanged) = (signing, marks, reservationsChanged)
         let claimsEnded = claimsEnded
         await stateStore.followJournals { [store] in store.keep($0) }
-        await stateStore.listen { news in
-            feed.take(news.commands)
-            for command in news.commands {
+        await stateStore.listen { applied in
+            feed.take(applied.commands)
+            for command in applied.commands {
                 logger.log(command.changes)
                 signing.results.count(command.body)
                 if command.body.bringsMarks { marks.send() }
                 if command.body.mayEndClaims { claimsEnded.send() }
             }
-            if news.changesMembers { cluster.membersChanged() }
+            if applied.changesMembers { cluster.membersChanged() }
             reconcilers.wake()
             signing.signal.send()
-            if news.changesReservations { reservationsChanged.send() }
+            if applied.changesReservations { reservationsChanged.send() }
         }
         cluster.onLeadChange {
             reconcilers.wake()

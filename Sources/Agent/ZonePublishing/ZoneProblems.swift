@@ -28,7 +28,7 @@ package struct ZoneProblems: Sendable {
     /// - `knows`: whether this node has the secret with this number.
     package init(
         _ signingHealth: SigningHealth, told: [String: String] = [:],
-        comparison standings: [DomainName: ComparisonResults.ZoneResult] = [:],
+        comparison results: [DomainName: ComparisonResults.ZoneResult] = [:],
         knows: (UInt64) -> Bool = { _ in true }, nowSeconds: UInt64
     ) {
         isSigning = !signingHealth.zones.isEmpty || !told.isEmpty
@@ -41,7 +41,7 @@ package struct ZoneProblems: Sendable {
             add(zone, nowSeconds: nowSeconds)
             addSecrets(of: zone, signingHealth.spreads, knows)
         }
-        for (apex, standing) in standings.sorted(by: { $0.key < $1.key }) { add(standing, apex) }
+        for (apex, result) in results.sorted(by: { $0.key < $1.key }) { add(result, apex) }
     }
 
     private mutating func addSigning(
@@ -98,8 +98,8 @@ package struct ZoneProblems: Sendable {
 
     // MARK: Comparison
 
-    private mutating func add(_ standing: ComparisonResults.ZoneResult, _ apex: DomainName) {
-        if let serial = standing.withheldSerial {
+    private mutating func add(_ result: ComparisonResults.ZoneResult, _ apex: DomainName) {
+        if let serial = result.withheldSerial {
             addComparison(
                 apex,
                 "not what most voters have at serial \(serial.number): secondaries get nothing of "
@@ -107,7 +107,7 @@ package struct ZoneProblems: Sendable {
                 "restart the agent; if it stays, take this host out with pipamctl cluster remove, "
                     + "empty its data_dir, and let it join again")
         }
-        if let serial = standing.disputedSerial {
+        if let serial = result.disputedSerial {
             addComparison(
                 apex,
                 "hosts have different content at serial \(serial.number), and no majority says "
@@ -115,8 +115,8 @@ package struct ZoneProblems: Sendable {
                 "compare pipamctl zone show --zonefile \(apex) on the hosts, and restart the agent "
                     + "of the one that is wrong")
         }
-        if !standing.strangers.isEmpty {
-            let names = standing.strangers.joined(separator: ", ")
+        if !result.strangers.isEmpty {
+            let names = result.strangers.joined(separator: ", ")
             addComparison(
                 apex, "on \(names) not what most voters have: secondaries get it from the others",
                 "see pipamctl status there")

@@ -145,7 +145,7 @@ package struct ReplicatedState: Sendable {
     }
 
     /// The list of hosts differs from the one in the state, so that a command is due.
-    package func isNews(_ hosts: [Host]) -> Bool { merged(hosts) != self.hosts }
+    package func isChange(_ hosts: [Host]) -> Bool { merged(hosts) != self.hosts }
 
     /// The new list of hosts. Hosts that were reported without addresses keep those that were
     /// known.
@@ -158,14 +158,14 @@ package struct ReplicatedState: Sendable {
     }
 
     /// The report would change something, and the node may report about this guest.
-    package func isNews(
+    package func isChange(
         _ report: GuestReport, from node: NodeID, covering coveredNodes: [String] = []
     ) -> Bool {
-        speaker(node, covering: coveredNodes)(report.guest.node) && isNews(report)
+        speaker(node, covering: coveredNodes)(report.guest.node) && isChange(report)
     }
 
     /// The report would change something.
-    package func isNews(_ report: GuestReport) -> Bool {
+    package func isChange(_ report: GuestReport) -> Bool {
         guard let entry = guests[report.guest.id], entry.goneAtSeconds == nil else { return true }
         return entry.guest.updated(by: report) != entry.guest
     }

@@ -69,8 +69,8 @@ extension ZoneSet {
         zoneCuts[outer] = cuts
         fixedCounts[outer, default: 0] += cuts.sets.count - former.count
         return Set(former.keys).union(cuts.sets.keys).compactMap { key in
-            let step = HeldSet(key: key, standing: zones[outer]?.set(key), wanted: cuts.sets[key])
-            return step.standing == step.wanted ? nil : step
+            let step = HeldSet(key: key, current: zones[outer]?.set(key), wanted: cuts.sets[key])
+            return step.current == step.wanted ? nil : step
         }
     }
 

@@ -174,7 +174,7 @@ extension ZoneSet {
         guard !rules.separatesZones, key.type == .ns, zones[key.owner] != nil,
             let outer = key.owner.parent.flatMap(apex)
         else { return nil }
-        return (outer, HeldSet(key: key, standing: zones[outer]?.set(key), wanted: wanted))
+        return (outer, HeldSet(key: key, current: zones[outer]?.set(key), wanted: wanted))
     }
 }
 
@@ -227,7 +227,7 @@ extension ZoneSet {
     /// The guest whose records already have all data of a static set; `nil` if none does.
     package func guest(saying set: RecordSet) -> GuestID? {
         guard rules.sharesNames, RecordType.ofGuests.contains(set.key.type),
-            let standing = self.set(set.key), set.data.allSatisfy({ standing.data.contains($0) })
+            let current = self.set(set.key), set.data.allSatisfy({ current.data.contains($0) })
         else { return nil }
         return occupants(of: set.key.owner, losingTo: set.key.type).min()
     }

@@ -39,7 +39,7 @@ package struct ZoneSet: Sendable {
     var index = ClaimIndex()
     var touched = TouchedNames()
     /// What changed since the last commit because guests were seen with other addresses.
-    var news = GuestChanges()
+    var guestChanges = GuestChanges()
     /// Why record sets changed the last time.
     package internal(set) var origins = ChangeOrigins()
     /// How many record sets the last commit compared: tests measure a commit by this.
@@ -54,7 +54,7 @@ package struct ZoneSet: Sendable {
     package mutating func setClaims(_ claims: [StampedClaim], of guest: GuestID) {
         let previous = index.claims(of: guest)
         guard previous != claims else { return }
-        if rules.believesSightings { news.note(from: previous, to: claims) }
+        if rules.believesSightings { guestChanges.note(from: previous, to: claims) }
         touch(previous)
         index.replace(of: guest, with: claims)
         touch(claims)
@@ -74,14 +74,14 @@ package struct ZoneSet: Sendable {
             guard let apex = apex(of: key.owner), !staysHeld(key, wanted, in: apex) else {
                 continue
             }
-            let set = HeldSet(key: key, standing: zones[apex]?.set(key), wanted: wanted)
+            let set = HeldSet(key: key, current: zones[apex]?.set(key), wanted: wanted)
             open[apex, default: []].append(set)
             count(set, in: apex)
         }
         let (isOperators, divided) = (touched.isOperators, touched.outerZones)
         origins = ChangeOrigins()
         if !isOperators { markSightings(in: &open) }
-        news = GuestChanges()
+        guestChanges = GuestChanges()
         lastTouchedCount = open.values.reduce(0) { $0 + $1.count }
         touched = TouchedNames()
         // Names only: a second reference to the brakes would have everything held copied.
@@ -108,7 +108,7 @@ package struct ZoneSet: Sendable {
         guard let wasOwnName = touched.wasOwn[set.key.owner] else { return }
         let former = touched.formerTypes[set.key.owner]
         let wasOwn = rules.sharesNames ? former?.contains(set.key.type) ?? false : wasOwnName
-        let before = wasOwn && set.standing != nil ? 1 : 0
+        let before = wasOwn && set.current != nil ? 1 : 0
         let after = isOwn(set.key) && set.wanted != nil ? 1 : 0
         fixedCounts[apex, default: 0] += after - before
     }
@@ -305,7 +305,7 @@ extension ZoneSet {
             }
         }
         touched = TouchedNames()
-        news = GuestChanges()
+        guestChanges = GuestChanges()
     }
 
     private mutating func findInnerZones() {

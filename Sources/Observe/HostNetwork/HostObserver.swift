@@ -26,7 +26,7 @@ package final class HostObserver {
     private let fileEvents = FileEvents()
     private let server: FrameServer
     private var model = HostModel()
-    private var news = LinkChanges()
+    private var changes = LinkChanges()
     /// The last error of the kernel; `nil` after links were listed successfully.
     private var problem: String?
 
@@ -37,7 +37,7 @@ package final class HostObserver {
     private var nextAttempt = ContinuousClock.now
     /// When links are listed even if no event asks for it.
     private var nextCheck = ContinuousClock.now
-    private var nextStanding = ContinuousClock.now
+    private var nextHeartbeat = ContinuousClock.now
     private var nextRound = ContinuousClock.now
     private var rounds = 0
     private var hasLookedAtNeighbours = false
@@ -47,7 +47,7 @@ package final class HostObserver {
     /// The shortest time between two reads of these files, however much is written on this host.
     private static let filePause = Duration.milliseconds(100)
     /// If the agent hears nothing for six times as long, it takes the observer for hung.
-    private static let standingInterval = Duration.seconds(5)
+    private static let heartbeatInterval = Duration.seconds(5)
     /// How often guests without interfaces are checked: no event tells that they start or stop.
     private static let roundInterval = Duration.seconds(15)
     /// Those with interfaces are checked in every fourth round, since they cause events.
@@ -64,7 +64,7 @@ package final class HostObserver {
         events = try LinkEvents()
         kernel = try NetlinkSocket()
         server = try FrameServer(path: settings.socketPath)
-        news.isIncomplete = true
+        changes.isIncomplete = true
     }
 
     /// Observes and reports for ever. Throws if the kernel's events cannot be received any more.
@@ -72,7 +72,7 @@ package final class HostObserver {
         while true {
             let heard = server.wait(
                 until: nextTurn, orFor: [events.descriptor, fileEvents.descriptor])
-            if heard.contains(events.descriptor) { news.add(try events.take()) }
+            if heard.contains(events.descriptor) { changes.add(try events.take()) }
             if heard.contains(fileEvents.descriptor) {
                 fileEvents.take()
                 nextFileLook = min(nextFileLook, lastFileLook + Self.filePause)
@@ -86,8 +86,8 @@ package final class HostObserver {
     }
 
     private var nextTurn: ContinuousClock.Instant {
-        var times = [nextFileLook, nextStanding, nextRound, nextCheck]
-        if news.concernsHost || news.isIncomplete { times.append(nextList) }
+        var times = [nextFileLook, nextHeartbeat, nextRound, nextCheck]
+        if changes.concernsHost || changes.isIncomplete { times.append(nextList) }
         if let look = model.runs.nextLook { times.append(look) }
         return times.min() ?? nextFileLook
     }
@@ -95,14 +95,14 @@ package final class HostObserver {
     private var nextList: ContinuousClock.Instant { max(nextAttempt, linkBudget.nextLook) }
 
     private func turn(at now: ContinuousClock.Instant) {
-        if !news.namespaces.isSubset(of: model.namespaces.keys) { news.concernsHost = true }
+        if !changes.namespaces.isSubset(of: model.namespaces.keys) { changes.concernsHost = true }
         if now >= nextCheck {
             nextCheck = now + Self.checkInterval
-            news.concernsHost = true
+            changes.concernsHost = true
         }
-        if !news.links.isEmpty { takeEvents(now) }
-        if news.concernsHost || news.isIncomplete, now >= nextList { listLinks(now) }
-        if !news.namespaces.isEmpty { lookIntoContainers() }
+        if !changes.links.isEmpty { takeEvents(now) }
+        if changes.concernsHost || changes.isIncomplete, now >= nextList { listLinks(now) }
+        if !changes.namespaces.isEmpty { lookIntoContainers() }
         if now >= nextFileLook {
             nextFileLook = now + Self.fileInterval
             lastFileLook = now
@@ -115,21 +115,21 @@ package final class HostObserver {
         if now >= nextRound {
             nextRound = now + Self.roundInterval
             // The kernel sends no event when a port of Open vSwitch gets another VLAN.
-            if files.hasSwitch { news.concernsHost = true }
+            if files.hasSwitch { changes.concernsHost = true }
             rounds += 1
             for vmid in model.files.own.keys
             where !model.hasInterfaces(vmid) || rounds % Self.roundsForAll == 0 {
                 lookAtProcesses(of: vmid, now)
             }
             // Without events from containers, all of them have to be read.
-            news.namespaces.formUnion(
+            changes.namespaces.formUnion(
                 events.hearsContainers ? model.unseenNamespaces : Set(model.namespaces.keys))
             if server.isAskedForNeighbours { lookAtNeighbours() }
         }
         for vmid in model.runs.due(at: now) { lookAtProcesses(of: vmid, now) }
-        if now >= nextStanding {
-            nextStanding = now + Self.standingInterval
-            server.tell(.standing)
+        if now >= nextHeartbeat {
+            nextHeartbeat = now + Self.heartbeatInterval
+            server.tell(.heartbeat)
         }
         if model.files.isComplete, !server.isOpen {
             server.isOpen = true
@@ -143,13 +143,13 @@ package final class HostObserver {
 
     /// Applies events to the known links, which is quicker than a list of thousands.
     private func takeEvents(_ now: ContinuousClock.Instant) {
-        let events = news.links
-        news.links = []
+        let events = changes.links
+        changes.links = []
         // The kernel's events say too little about the ports of Open vSwitch.
-        guard !news.concernsHost, !news.isIncomplete, !files.hasSwitch, now >= nextList,
+        guard !changes.concernsHost, !changes.isIncomplete, !files.hasSwitch, now >= nextList,
             let table = linkBudget.pay(for: { model.table.after(events) })
         else {
-            news.concernsHost = true
+            changes.concernsHost = true
             return
         }
         take(table, now)
@@ -157,19 +157,19 @@ package final class HostObserver {
     }
 
     private func listLinks(_ now: ContinuousClock.Instant) {
-        let mustLookInside = news.isIncomplete
-        news.concernsHost = false
-        news.isIncomplete = false
+        let mustLookInside = changes.isIncomplete
+        changes.concernsHost = false
+        changes.isIncomplete = false
         do throws(HostNetworkError) {
             let table = try linkBudget.pay { () throws(HostNetworkError) in
                 try LinkTable(askedOf: kernel, besides: files.switchDatabase)
             }
             note(nil)
             take(table, now)
-            if mustLookInside { news.namespaces.formUnion(model.namespaces.keys) }
+            if mustLookInside { changes.namespaces.formUnion(model.namespaces.keys) }
         } catch {
             note("\(error)")
-            news.isIncomplete = true
+            changes.isIncomplete = true
             nextAttempt = .now + Self.retryInterval
         }
     }
@@ -178,7 +178,7 @@ package final class HostObserver {
         let links = model.links
         let found = model.take(table)
         if model.links != links { server.tell(.links) }
-        news.namespaces.formUnion(found.namespaces)
+        changes.namespaces.formUnion(found.namespaces)
         // A guest that migrates away loses its configuration before its interfaces. The files are
         // read again, so that the report is not older than that.
         if !found.guests.isEmpty { nextFileLook = now }
@@ -190,14 +190,14 @@ package final class HostObserver {
     }
 
     private func lookIntoContainers() {
-        let numbers = news.namespaces
-        news.namespaces = []
+        let numbers = changes.namespaces
+        changes.namespaces = []
         for number in numbers {
             guard let container = model.namespaces[number] else { continue }
             // If the namespace cannot be read, the container's interfaces are unknown, and the list
             // of links shows whether the container still exists.
             let interfaces = try? container.look(with: kernel)
-            if interfaces == nil { news.concernsHost = true }
+            if interfaces == nil { changes.concernsHost = true }
             if let vmid = model.take(interfaces, in: number) { server.tell(.guest(vmid)) }
         }
         if events.ownNumber == nil { events.ownNumber = try? kernel.ownNumber() }
@@ -212,15 +212,15 @@ package final class HostObserver {
         // Watch before reading, so that no change between the two is missed.
         if let node = model.files.node { fileEvents.watch(files.guestFolders(of: node)) }
         let former = model.files.problem
-        let news = model.files.look(at: files, withOthers: server.isAskedForOthers)
-        if !news.guests.isEmpty { model.cards = nil }
-        if news.changesPlaces { server.tell(.places) }
-        if news.changesZones { server.tell(.zones) }
+        let changes = model.files.look(at: files, withOthers: server.isAskedForOthers)
+        if !changes.guests.isEmpty { model.cards = nil }
+        if changes.changesPlaces { server.tell(.places) }
+        if changes.changesZones { server.tell(.zones) }
         if files.hasPendingNetwork != model.hasPendingChanges {
             model.hasPendingChanges.toggle()
             server.tell(.links)
         }
-        for vmid in news.guests {
+        for vmid in changes.guests {
             if model.files.own[vmid] == nil {
                 model.runs.forget(vmid)
             } else {
@@ -228,8 +228,8 @@ package final class HostObserver {
             }
             server.tell(.guest(vmid))
         }
-        for vmid in news.others { server.tell(ofOther: vmid) }
-        if model.files.problem != former { server.tell(.standing) }
+        for vmid in changes.others { server.tell(ofOther: vmid) }
+        if model.files.problem != former { server.tell(.heartbeat) }
     }
 
     private func lookAtProcesses(of vmid: UInt32, _ now: ContinuousClock.Instant) {
@@ -246,7 +246,7 @@ package final class HostObserver {
     private func note(_ problem: String?) {
         guard problem != self.problem else { return }
         self.problem = problem
-        server.tell(.standing)
+        server.tell(.heartbeat)
     }
 
     // MARK: Frames
@@ -264,7 +264,7 @@ package final class HostObserver {
         case .guest(let vmid): model.guest(vmid).map(HostFrame.guest) ?? .departed(vmid: vmid)
         case .other(let vmid): model.files.other(vmid, in: files)
         case .complete: .complete
-        case .standing: .standing(problem: model.files.problem ?? problem ?? "")
+        case .heartbeat: .heartbeat(problem: model.files.problem ?? problem ?? "")
         }
     }
 }

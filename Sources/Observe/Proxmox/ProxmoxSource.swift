@@ -74,7 +74,7 @@ package actor ProxmoxSource {
 
     /// Something happened to these guests that the cluster's list does not show, such as an
     /// interface that was plugged in. The next collections read them and ask their agents.
-    package func expectNews(of vmids: Set<UInt32>) { collector.expectNews(of: vmids, now: .now) }
+    package func expectChanges(of vmids: Set<UInt32>) { collector.expectChanges(of: vmids, now: .now) }
 
     /// The observer reports the addresses of these containers, so the API is asked only for those
     /// of others.
@@ -145,9 +145,9 @@ package actor ProxmoxSource {
         let digest = answer.isSuccess ? ListDigest(answer.body) : nil
         let guests =
             scope.includesHosts ? digest.map { guestLists.follow($0) } ?? [:] : [:]
-        let standing = (answer.body.count, guests)
+        let status = (answer.body.count, guests)
         if let digest, depth == .changes, collector.resume(digest, in: scope, now: .now) {
-            return standing
+            return status
         }
         let list = try read(answer, digest, scope)
         if list.uptimes.isEmpty, collector.permissions?.mayShowGuests == false {
@@ -156,7 +156,7 @@ package actor ProxmoxSource {
         let guestsKnown = await known()
         collector.begin(
             depth, in: scope, list: list, digest: digest, known: guestsKnown, now: .now)
-        return standing
+        return status
     }
 
     private func read(
@@ -165,7 +165,7 @@ package actor ProxmoxSource {
         if let digest,
             let list = ResourceList(
                 document: answer.body, digest,
-                isWanted: { collector.isNews($0, on: $1, in: scope) })
+                isWanted: { collector.isChange($0, on: $1, in: scope) })
         {
             return list
         }

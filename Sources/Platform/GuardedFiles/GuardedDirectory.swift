@@ -121,7 +121,7 @@ package final class GuardedDirectory: Sendable {
     }
 
     /// The directory's owner and the lower twelve bits of its mode.
-    package func standing() throws(OperationError) -> (owner: Owner, mode: UInt32) {
+    package func ownership() throws(OperationError) -> (owner: Owner, mode: UInt32) {
         var status = pipam_file_status()
         guard pipam_status_of_descriptor(descriptor, &status) == 0 else {
             throw OperationError("reading", path)

@@ -17,7 +17,7 @@ struct Draft {
     let setLimit: Int
     let isServed: Bool
     /// The zone's own sets as they are to be; `nil` for those that are to be removed.
-    var news: [RecordSetKey: RecordSet?] = [:]
+    var changes: [RecordSetKey: RecordSet?] = [:]
     /// Sets that stay and may need signatures, or may need none any more.
     var affected: Set<RecordSetKey> = []
     /// Names whose types changed, or that a delegation hides or no longer hides.
@@ -215,7 +215,7 @@ extension ZoneSigner {
         let after = Self.types(before, key.type, set != nil)
         let isDivided = divides(key, with: set != nil)
         draft.reckon(set, neighbours: draft.isServed && before != after ? 2 : 0)
-        draft.news[key] = .some(set)
+        draft.changes[key] = .some(set)
         guard before != after else { return }
         let wasCut = tree.isCut(key.owner, before)
         tree.setTypes(after, at: key.owner)
@@ -239,10 +239,10 @@ extension ZoneSigner {
     /// Signs the changed sets, and updates the sets of the chain beside them.
     private mutating func settle(_ content: Content, _ draft: inout Draft) {
         draft.affected.remove(soaKey)
-        for (key, set) in draft.news {
+        for (key, set) in draft.changes {
             if let set { put(set, content, &draft) } else { remove(key, content, &draft) }
         }
-        for key in draft.affected where draft.news[key] == nil {
+        for key in draft.affected where draft.changes[key] == nil {
             guard let set = content.published(key),
                 tree.isSigned(key) == set.signatures.isEmpty
             else { continue }

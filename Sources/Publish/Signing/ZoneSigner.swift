@@ -193,8 +193,8 @@ extension ZoneSigner {
                 published[mark] == nil && published[.init(owner: apex, type: .nsec)] != nil
             }
         guard isOtherKind else { return }
-        let news = missing.filter { $0.type == .nsec || $0.type == .nsec3 }
-        transition = [mark] + news.sorted(by: >)
+        let denials = missing.filter { $0.type == .nsec || $0.type == .nsec3 }
+        transition = [mark] + denials.sorted(by: >)
         pending.subtract(transition)
     }
 

@@ -4,12 +4,12 @@ import TerminalText
 extension ClusterStatusAnswer {
     package var text: String {
         guard let id else {
-            return "\(node.name) belongs to no cluster yet: \(standingLine)".printable + "\n"
+            return "\(node.name) belongs to no cluster yet: \(membershipLine)".printable + "\n"
                 + section("Not settled", pending.map { $0.line(now: time) })
         }
         let title = name.map { "cluster \($0) (\(id))" } ?? "cluster \(id)"
         let lines = [
-            title, "node \(node.name) (\(node.id)): \(standingLine)", leaderLine, quorumLine,
+            title, "node \(node.name) (\(node.id)): \(membershipLine)", leaderLine, quorumLine,
             "level \(level)" + levelNote, logLine, digestLine,
         ]
         return lines.map { $0.printable + "\n" }.joined() + digestTable
@@ -29,7 +29,7 @@ extension ClusterStatusAnswer {
             || pending.contains { $0.remedy != nil }
     }
 
-    private var standingLine: String {
+    private var membershipLine: String {
         switch standing {
         case .unjoined: "waiting for pipamctl cluster join"
         case .joining: "joining"

@@ -49,13 +49,13 @@ import Testing
 
     private func service(
         _ listener: Listener, _ parts: PartStatus,
-        turn: @escaping @Sendable () async -> Void = {}, standing: String = "all is well"
+        turn: @escaping @Sendable () async -> Void = {}, statusLine: String = "all is well"
     ) throws -> ReadinessService {
         let environment = ["NOTIFY_SOCKET": listener.name, "WATCHDOG_USEC": "2000"]
         let manager = try #require(ServiceManager(environment: environment))
         #expect(manager.watchdogInterval == .milliseconds(2))
         return ReadinessService(
-            manager: manager, parts: parts, turn: turn, standing: { standing },
+            manager: manager, parts: parts, turn: turn, statusLine: { statusLine },
             patience: .seconds(3_600))
     }
 

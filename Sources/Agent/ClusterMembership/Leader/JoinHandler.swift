@@ -17,22 +17,22 @@ struct JoinHandler: Sendable {
     func answer(_ wish: JoinCandidate) async -> JoinReply {
         guard let request = wish.request else {
             return JoinReply(
-                standing: .refused, reason: "the request to join is invalid", contacts: [])
+                state: .refused, reason: "the request to join is invalid", contacts: [])
         }
         if let member = await stateStore.read({ $0.members[request.node] }) {
             guard member.replica == wish.replica else {
                 return JoinReply(
-                    standing: .refused,
+                    state: .refused,
                     reason: "node \(request.node) is a member under another number; empty its "
                         + "data_dir, so that it joins as a new node", contacts: [])
             }
             if member.addresses != request.addresses { await move(member, as: request) }
-            return JoinReply(standing: .member, reason: "", contacts: await contacts())
+            return JoinReply(state: .member, reason: "", contacts: await contacts())
         }
         do {
             return try await admit(request, wish)
         } catch {
-            return JoinReply(standing: .leaderless, reason: "\(error)", contacts: [])
+            return JoinReply(state: .leaderless, reason: "\(error)", contacts: [])
         }
     }
 
@@ -54,13 +54,13 @@ struct JoinHandler: Sendable {
         case .admitted(let replaced):
             return try await add(request, wish, replacing: replaced)
         case .refused(let refusal) where refusal.reason == .nameHeld:
-            return JoinReply(standing: .waiting, reason: "\(refusal)", contacts: [])
+            return JoinReply(state: .waiting, reason: "\(refusal)", contacts: [])
         case .refused(let refusal) where refusal.reason == .alreadyMember:
-            return JoinReply(standing: .joining, reason: "", contacts: await contacts())
+            return JoinReply(state: .joining, reason: "", contacts: await contacts())
         case .refused(let refusal):
-            return JoinReply(standing: .refused, reason: "\(refusal)", contacts: [])
+            return JoinReply(state: .refused, reason: "\(refusal)", contacts: [])
         default:
-            return JoinReply(standing: .leaderless, reason: "no answer", contacts: [])
+            return JoinReply(state: .leaderless, reason: "no answer", contacts: [])
         }
     }
 
@@ -71,7 +71,7 @@ struct JoinHandler: Sendable {
             node: request.node, replica: wish.replica, name: request.name, kind: request.kind,
             addresses: request.addresses, version: request.version, level: request.level)
         guard let id = ReplicaID(wish.replica) else {
-            return JoinReply(standing: .refused, reason: "replica 0 is nobody", contacts: [])
+            return JoinReply(state: .refused, reason: "replica 0 is nobody", contacts: [])
         }
         let keepsHistory = await stateStore.read(\.rules.keepsHistory)
         let author = wish.author.map { CommandAuthor($0, host: request.name) }
@@ -83,7 +83,7 @@ struct JoinHandler: Sendable {
             logger.notice(
                 "a node joins", metadata: ["name": "\(request.name)", "id": "\(request.node)"])
         }
-        return JoinReply(standing: .joining, reason: "", contacts: await contacts())
+        return JoinReply(state: .joining, reason: "", contacts: await contacts())
     }
 
     private func contacts() async -> [JoinReply.Contact] {

@@ -73,8 +73,8 @@ struct LeaderDuties: Sendable {
         guard status.role == .leader else { return }
         let (members, strangers) = await stateStore.read { ($0.memberList, $0.strangers) }
         // A member that was replaced is about to be removed, so it does not count.
-        let standings = members.filter { $0.successor == nil }.map { standing(of: $0, in: status) }
-        let step = keeping.step(standings, leader: status.id.number, at: now)
+        let memberStates = members.filter { $0.successor == nil }.map { memberState(of: $0, in: status) }
+        let step = keeping.step(memberStates, leader: status.id.number, at: now)
         report(silent(members, keeping, at: now))
         if handOver(members, status) { return }
         if let gone = leaving(members, strangers, status) {
@@ -86,7 +86,7 @@ struct LeaderDuties: Sendable {
         }
     }
 
-    private func standing(of member: Member, in status: ReplicaStatus) -> VoterSelection.MemberState
+    private func memberState(of member: Member, in status: ReplicaStatus) -> VoterSelection.MemberState
     {
         let progress = ReplicaID(member.replica).flatMap { status.progress[$0] }
         let isSelf = member.replica == status.id.number
@@ -113,9 +113,9 @@ struct LeaderDuties: Sendable {
         let own = members.first { $0.replica == status.id.number }
         guard own?.kind == .witness else { return false }
         let successor = members.first { member in
-            let standing = standing(of: member, in: status)
-            return member.kind == .full && member.isVoter && standing.isActive
-                && standing.isCaughtUp
+            let memberState = memberState(of: member, in: status)
+            return member.kind == .full && member.isVoter && memberState.isActive
+                && memberState.isCaughtUp
         }
         guard let id = successor.flatMap({ ReplicaID($0.replica) }) else { return false }
         logger.notice("a witness leads; handing over", metadata: ["to": "\(successor?.name ?? "")"])
@@ -140,7 +140,7 @@ struct LeaderDuties: Sendable {
         for member in members {
             guard let successor = member.successor,
                 let next = members.first(where: { $0.node == successor }),
-                standing(of: next, in: status).isCaughtUp, next.isVoter || !member.isVoter
+                memberState(of: next, in: status).isCaughtUp, next.isVoter || !member.isVoter
             else { continue }
             return ReplicaID(member.replica)
         }

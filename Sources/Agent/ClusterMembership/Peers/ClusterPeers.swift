@@ -88,7 +88,7 @@ final class ClusterPeers: PeerHandler {
             return PeerJSON.encode(await answer(wish, mayAskLeader: isItself))
         case (.control(let octets), .member):
             return await parts.withLock { $0 }?.control(octets) ?? []
-        case (.standing, .member):
+        case (.stateDigest, .member):
             return PeerJSON.encode(await stateStore.read { StateReply($0) })
         case (.digests(let questions), .member):
             return PeerJSON.encode(await stateStore.digests.answer(questions))
@@ -100,7 +100,7 @@ final class ClusterPeers: PeerHandler {
             return [1]
         case (.introduction, .member): return [1]
         case (.join, .anonymous), (.introduction, .anonymous), (.control, .anonymous),
-            (.control, .certified), (.standing, .anonymous), (.standing, .certified),
+            (.control, .certified), (.stateDigest, .anonymous), (.stateDigest, .certified),
             (.digests, .anonymous), (.digests, .certified), (.list, .anonymous),
             (.list, .certified):
             return []
@@ -115,7 +115,7 @@ final class ClusterPeers: PeerHandler {
     }
 
     private func answer(_ wish: JoinCandidate, mayAskLeader: Bool) async -> JoinReply {
-        let nobody = JoinReply(standing: .leaderless, reason: "nobody leads", contacts: [])
+        let nobody = JoinReply(state: .leaderless, reason: "nobody leads", contacts: [])
         guard let parts = parts.withLock({ $0 }) else { return nobody }
         let lead = await stateStore.lead
         if lead.isOurs { return await parts.joins.answer(wish) }

@@ -62,9 +62,9 @@ struct PeerIntroductions: Sendable {
         let new = told.filter { node, _ in
             !knowledge.members.contains(node) && knowledge.allows(node)
         }
-        let isNews = new.contains { peers[$0.key] != $0.value }
+        let isChanged = new.contains { peers[$0.key] != $0.value }
         peers = new
-        return isNews
+        return isChanged
     }
 
     /// Forgets members that the state knows by now, even as former ones. Returns the others.

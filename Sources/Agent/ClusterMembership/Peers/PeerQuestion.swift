@@ -15,7 +15,7 @@ package enum PeerQuestion: Hashable, Sendable {
     /// A request of the control API that only the leader can answer.
     case control([UInt8])
     /// Asks for the index and digest of a node's state.
-    case standing
+    case stateDigest
     /// Tells a node that may have been away for long who the members are: see `PeerIntroductions`.
     case introduction([JoinReply.Contact])
     /// Asks for the digests of zones at certain serials.
@@ -29,7 +29,7 @@ package enum PeerQuestion: Hashable, Sendable {
         case .enrolment(let octets): [1] + octets
         case .join(let wish): [2] + PeerJSON.encode(wish)
         case .control(let octets): [3] + octets
-        case .standing: [4]
+        case .stateDigest: [4]
         case .introduction(let contacts): [5] + PeerJSON.encode(contacts)
         case .digests(let questions): [6] + PeerJSON.encode(questions)
         case .list(let notice): [7] + PeerJSON.encode(notice)
@@ -46,7 +46,7 @@ package enum PeerQuestion: Hashable, Sendable {
             guard let wish = PeerJSON.decode(JoinCandidate.self, rest) else { return nil }
             self = .join(wish)
         case 3: self = .control(rest)
-        case 4 where rest.isEmpty: self = .standing
+        case 4 where rest.isEmpty: self = .stateDigest
         case 5:
             guard let contacts = PeerJSON.decode([JoinReply.Contact].self, rest) else {
                 return nil
@@ -118,11 +118,17 @@ package struct JoinReply: Codable, Hashable, Sendable {
         var addresses: [String]
     }
 
-    package var standing: State
+    package var state: State
     /// The reason in words; may be empty.
     package var reason: String
     /// All members, if the node was let in; otherwise empty.
     var contacts: [Contact]
+
+    /// Members of every version read these keys.
+    private enum CodingKeys: String, CodingKey {
+        case state = "standing"
+        case reason, contacts
+    }
 
     /// All members in the state.
     static func everybody(

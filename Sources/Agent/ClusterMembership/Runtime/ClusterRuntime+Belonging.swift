@@ -19,7 +19,7 @@ extension ClusterRuntime {
         if view.bootstrapNode == identity.node { await found(view) }
         while !Task.isCancelled, await !isMember() {
             await askToJoin(view)
-            if joinReply?.standing == .refused { markRemoved() }
+            if joinReply?.state == .refused { markRemoved() }
             await Task.pause(for: .seconds(2))
         }
         ready.yield()
@@ -74,7 +74,7 @@ extension ClusterRuntime {
                 guard let reply = PeerJSON.decode(JoinReply.self, octets) else { continue }
                 joinObstacle.withLock { $0 = nil }
                 take(reply, network)
-                if reply.standing != .leaderless { return }
+                if reply.state != .leaderless { return }
             }
         }
     }
@@ -82,11 +82,11 @@ extension ClusterRuntime {
     /// Records a refusal. A member that cannot be reached says nothing about this node.
     private func note(_ error: PeerError) {
         guard case .refused = error else { return }
-        let isNews = joinObstacle.withLock { obstacle in
+        let isChanged = joinObstacle.withLock { obstacle in
             defer { obstacle = "\(error)" }
             return obstacle != "\(error)"
         }
-        if isNews { logger.error("joining the cluster: \(error); \(obstacleRemedy)") }
+        if isChanged { logger.error("joining the cluster: \(error); \(obstacleRemedy)") }
     }
 
     /// What to do when members refuse this node's certificate.
@@ -106,8 +106,8 @@ extension ClusterRuntime {
     }
 
     func take(_ reply: JoinReply, _ network: PeerNetwork) {
-        defer { standing.withLock { $0 = reply } }
-        switch reply.standing {
+        defer { lastJoinReply.withLock { $0 = reply } }
+        switch reply.state {
         case .member, .joining:
             network.update(peers: reply.contacts.compactMap(\.peer))
         case .waiting, .refused:
@@ -160,7 +160,7 @@ extension ClusterRuntime {
         guard let view = start.view else { return false }
         for _ in 0..<5 {
             await askToJoin(view)
-            if joinReply?.standing == .refused { return true }
+            if joinReply?.state == .refused { return true }
             try? await Task.sleep(for: .seconds(1))
         }
         return false

@@ -94,11 +94,11 @@ extension ClusterRuntime {
                 return listeningProblem.withLock { $0 = nil }
             } catch {
                 let problem = PeerListening.problem(error)
-                let isNews = listeningProblem.withLock { known in
+                let isChanged = listeningProblem.withLock { known in
                     defer { known = problem }
                     return known != problem
                 }
-                if isNews { logger.error("\(problem), retrying every \(Self.listenInterval)") }
+                if isChanged { logger.error("\(problem), retrying every \(Self.listenInterval)") }
             }
             await Task.pause(for: Self.listenInterval)
         }

@@ -75,7 +75,7 @@ package final class ClusterRuntime: Service {
     let restoration: AsyncStream<Void>.Continuation
     /// Why no member accepted this node's request to join; `nil` if one did or none was asked.
     let joinObstacle = Mutex<String?>(nil)
-    let standing = Mutex<JoinReply?>(nil)
+    let lastJoinReply = Mutex<JoinReply?>(nil)
     /// An unanswered request to join, repeated unchanged: a token is good for one request.
     package let openJoin = Mutex<(token: String, pending: TokenEnrolment.Pending)?>(nil)
     /// An unanswered request to renew the certificate.
@@ -187,7 +187,7 @@ package final class ClusterRuntime: Service {
     package var obstacle: String? { joinObstacle.withLock { $0 } }
 
     /// The last answer to this node's request to join; `nil` if there is none.
-    package var joinReply: JoinReply? { standing.withLock { $0 } }
+    package var joinReply: JoinReply? { lastJoinReply.withLock { $0 } }
 
     /// Continues the start after this host got what it needs to join a cluster.
     package func enter(_ start: ClusterStart) {

@@ -126,27 +126,27 @@ package final class SettingsProposer: Sendable {
         if case .hidden(let reason) = sight {
             let problem =
                 "cannot read the shared settings, keeping the current ones: \(reason)"
-            let isNews = state.withLock { state in
+            let isChanged = state.withLock { state in
                 state.blindLooks += state.problem == nil || state.blindLooks > 0 ? 1 : 0
                 state.problem = problem
                 // The first failure is not logged: the file is back soon if pve-cluster restarts,
                 // or if a new copy is being made for the agent.
                 return state.blindLooks == 2
             }
-            if isNews { logger.warning("\(problem)") }
+            if isChanged { logger.warning("\(problem)") }
             return
         }
         state.withLock { $0.blindLooks = 0 }
         let known = loaded
         if let reading = known.shared, reading.sight != sight || !reading.isCurrent {
-            try await takeNews(since: known)
+            try await reload(since: known)
         } else {
             state.withLock { $0.problem = nil }
         }
         try await proposeIfDue()
     }
 
-    private func takeNews(since known: ConfigurationFile.Loaded) async throws {
+    private func reload(since known: ConfigurationFile.Loaded) async throws {
         let new: ConfigurationFile.Loaded
         do {
             new = try load()
@@ -199,11 +199,11 @@ package final class SettingsProposer: Sendable {
     }
 
     private func logWaiting(_ keys: [String]) {
-        let isNews = state.withLock { state in
+        let isChanged = state.withLock { state in
             defer { state.waitingKeys = keys }
             return !keys.isEmpty && state.waitingKeys != keys
         }
-        guard isNews else { return }
+        guard isChanged else { return }
         logger.notice(
             "some settings take effect when all members run this version",
             metadata: ["keys": "\(keys.joined(separator: ", "))"])

@@ -27,9 +27,9 @@ struct StaticReview {
         scope: ZoneAudit.Scope = ZoneAudit.Scope(), _ state: ReplicatedState
     ) {
         let zones = state.zones
-        let standing = { (key: RecordSetKey) in zones.statics[zones.place(of: key, in: scope.zone)]
+        let current = { (key: RecordSetKey) in zones.statics[zones.place(of: key, in: scope.zone)]
         }
-        let real = changes.filter { standing($0.key) != $0.value }
+        let real = changes.filter { current($0.key) != $0.value }
         let audit = ZoneAudit(real, in: zones, scope: scope)
         errors = audit.errors()
         warnings = audit.warnings()
@@ -47,15 +47,15 @@ struct StaticReview {
         self.apex = apex
         version = state.staticVersion
         counts = (
-            real.count { $0.value != nil && standing($0.key) == nil },
-            real.count { $0.value != nil && standing($0.key) != nil },
+            real.count { $0.value != nil && current($0.key) == nil },
+            real.count { $0.value != nil && current($0.key) != nil },
             real.count { $0.value == nil }
         )
         differences = real.keys.sorted().prefix(RecordChangeAnswer.listed).map { key in
             let wanted = real[key] ?? nil
             return RecordDifference(
                 name: key.owner.description, type: key.type.description, ttl: wanted?.ttlSeconds,
-                from: standing(key)?.presentations ?? [], to: wanted?.presentations ?? [])
+                from: current(key)?.presentations ?? [], to: wanted?.presentations ?? [])
         }
     }
 
@@ -70,7 +70,7 @@ struct StaticReview {
                 let set = changes[RecordSetKey(owner: owner, type: type)] ?? nil
             else { return nil }
             let targets = set.data.lazy.compactMap { type.target(of: $0) }
-            guard let address = targets.compactMap(IPv4Address.init(standingIn:)).first else {
+            guard let address = targets.compactMap(IPv4Address.init(writtenAs:)).first else {
                 return nil
             }
             return RecordRemark(
@@ -106,7 +106,7 @@ struct StaticReview {
 
 extension IPv4Address {
     /// The address at the beginning of a name; `nil` for reverse names.
-    fileprivate init?(standingIn name: DomainName) {
+    fileprivate init?(writtenAs name: DomainName) {
         guard !name.isAtOrBelow(.inAddrArpa), name.labelCount >= 4 else { return nil }
         self.init(
             name.labels.prefix(4).map { String(decoding: $0, as: UTF8.self) }.joined(separator: ".")

@@ -129,7 +129,7 @@ package final class HostView: Sendable {
     /// Removes guests from a collection that the host reports itself. What only the API knows about
     /// them becomes part of the host's reports.
     func take(from collection: inout Collection) {
-        let isNews = values.withLock { values in
+        let isChanged = values.withLock { values in
             guard values.isAuthority(at: .now) else { return false }
             let picture = values.picture
             var others: [GuestReport] = []
@@ -150,7 +150,7 @@ package final class HostView: Sendable {
             collection.gone.removeAll { picture.guests[$0.vmid] != nil }
             return !values.changed.isEmpty
         }
-        if isNews { signal.send() }
+        if isChanged { signal.send() }
     }
 
     /// Containers that need not be read through the API, since the host knows their addresses.
@@ -197,7 +197,7 @@ extension HostFrame {
         switch self {
         case .guest(let guest): guest.kind == .qemu
         case .places, .departed, .complete: true
-        case .begin, .zones, .links, .elsewhere, .standing: false
+        case .begin, .zones, .links, .elsewhere, .heartbeat: false
         }
     }
 }

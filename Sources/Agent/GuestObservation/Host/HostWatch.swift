@@ -95,29 +95,29 @@ package struct HostWatch: Sendable {
         let due = progress.gracePeriods.due(at: now)
         var others = progress.owed.union(due)
         others.formUnion(await guestsToReportAgain(&progress, now))
-        let news = view.withValues { HostChanges(taking: &$0, besides: others, at: now) }
+        let changes = view.withValues { HostChanges(taking: &$0, besides: others, at: now) }
         // Without a report nothing else ends these periods, and the next turn would come at once.
-        progress.gracePeriods.end(of: due.subtracting(news.guests.map(\.vmid)))
-        updateStatus(heardAny: news.isAuthority)
-        guard news.isAuthority else {
+        progress.gracePeriods.end(of: due.subtracting(changes.guests.map(\.vmid)))
+        updateStatus(heardAny: changes.isAuthority)
+        guard changes.isAuthority else {
             // From now on the API's reports count, beginning with its last ones.
             defer { progress.hadAuthority = false }
-            if await propose(Array(news.reports.values), gone: []) { return true }
-            view.withValues { $0.reports.merge(news.reports) { newer, _ in newer } }
+            if await propose(Array(changes.reports.values), gone: []) { return true }
+            view.withValues { $0.reports.merge(changes.reports) { newer, _ in newer } }
             return false
         }
         progress.hadAuthority = true
-        let reports = await reports(of: news, &progress, now)
+        let reports = await reports(of: changes, &progress, now)
         // If an API is configured, it decides which guests are gone.
         let isAlone = configuration.proxmox.urls.isEmpty
         let gone = await stateStore.read { state in
-            guard isAlone, let places = news.places else { return [GuestID]() }
-            return state.guests(missingFrom: places) { $0 == news.node }
+            guard isAlone, let places = changes.places else { return [GuestID]() }
+            return state.guests(missingFrom: places) { $0 == changes.node }
         }
-        let hasLinks = await propose(news.links)
+        let hasLinks = await propose(changes.links)
         let isTaken = await propose(reports, gone: gone) && hasLinks
-        progress.owed = isTaken ? [] : Set(news.guests.map(\.vmid))
-        if !isTaken, news.places != nil { view.withValues { $0.changesPlaces = true } }
+        progress.owed = isTaken ? [] : Set(changes.guests.map(\.vmid))
+        if !isTaken, changes.places != nil { view.withValues { $0.changesPlaces = true } }
         return isTaken
     }
 
@@ -139,13 +139,13 @@ package struct HostWatch: Sendable {
     }
 
     private func reports(
-        of news: HostChanges, _ progress: inout Progress, _ now: ContinuousClock.Instant
+        of changes: HostChanges, _ progress: inout Progress, _ now: ContinuousClock.Instant
     ) async -> [GuestReport] {
         let builder = HostReport(
-            cluster: cluster, node: news.node,
-            routingDomains: configuration.proxmox.routingDomains, zones: news.zones,
+            cluster: cluster, node: changes.node,
+            routingDomains: configuration.proxmox.routingDomains, zones: changes.zones,
             takesNeighbours: configuration.takesNeighbours)
-        let guests = news.guests.map { ($0, builder.configuration(of: $0)) }
+        let guests = changes.guests.map { ($0, builder.configuration(of: $0)) }
         let ids = guests.map { builder.id(of: $0, $1) }
         let known = await stateStore.read { state in
             let guests = state.guests
@@ -153,7 +153,7 @@ package struct HostWatch: Sendable {
         }
         return zip(guests, known).map { found, known in
             let (host, configuration) = found
-            let told = news.reports[host.vmid]
+            let told = changes.reports[host.vmid]
             let report = builder.report(of: host, configuration, beside: told, known: known)
             return progress.notes.applied(
                 to: progress.gracePeriods.applied(to: report, known: known, at: now))
@@ -162,13 +162,13 @@ package struct HostWatch: Sendable {
 
     private func propose(_ reports: [GuestReport], gone: [GuestID]) async -> Bool {
         guard !reports.isEmpty || !gone.isEmpty else { return true }
-        let news = await stateStore.read { state in
+        let changes = await stateStore.read { state in
             CollectionChanges(
                 Collection(reports: reports, gone: gone), reports: reports, duty: Self.duty,
                 keepsNeighbours: configuration.takesNeighbours, state: state)
         }
         do throws(StateStoreError) {
-            for portion in news.portions {
+            for portion in changes.portions {
                 try await stateStore.propose(
                     portion, atSeconds: WallClock.nowSeconds(), isOrdered: true)
             }
@@ -180,7 +180,7 @@ package struct HostWatch: Sendable {
     }
 
     private func propose(_ links: HostLinks?) async -> Bool {
-        guard let links, await stateStore.read({ $0.isNews(links) }) else { return true }
+        guard let links, await stateStore.read({ $0.isChange(links) }) else { return true }
         do throws(StateStoreError) {
             try await stateStore.propose(
                 [.reportLinks(links)], atSeconds: WallClock.nowSeconds(), isOrdered: true)
@@ -194,15 +194,15 @@ package struct HostWatch: Sendable {
     /// Updates the observer's status, and logs changes of it.
     private func updateStatus(heardAny: Bool) {
         let former = parts.current.host
-        var standing = PartStatus.HostSource(
+        var status = PartStatus.HostSource(
             lastHeardSeconds: former?.lastHeardSeconds, problem: view.problem)
-        if heardAny, standing.problem == nil { standing.lastHeardSeconds = WallClock.nowSeconds() }
-        guard standing != former else { return }
-        parts.update { $0.host = standing }
-        if let problem = standing.problem, problem != former?.problem {
+        if heardAny, status.problem == nil { status.lastHeardSeconds = WallClock.nowSeconds() }
+        guard status != former else { return }
+        parts.update { $0.host = status }
+        if let problem = status.problem, problem != former?.problem {
             logger.warning(
                 "pipam-observer does not report this host's guests: \(problem), trying again")
-        } else if standing.problem == nil, heardAny,
+        } else if status.problem == nil, heardAny,
             former?.lastHeardSeconds == nil || former?.problem != nil
         {
             logger.notice("this host reports its own guests")

@@ -125,7 +125,7 @@ package struct OtherHostsWatch: Sendable {
     private func propose(
         _ reports: [GuestReport], _ places: GuestPlaces, besides own: String, _ duty: WatchDuty
     ) async -> Bool {
-        let news = await stateStore.read { state in
+        let changes = await stateStore.read { state in
             let gone = state.guests(missingFrom: places) { node in
                 node != own && duty.scope.contains(node)
             }
@@ -134,7 +134,7 @@ package struct OtherHostsWatch: Sendable {
                 keepsNeighbours: configuration.takesNeighbours, state: state)
         }
         do throws(StateStoreError) {
-            for portion in news.portions {
+            for portion in changes.portions {
                 try await stateStore.propose(
                     portion, atSeconds: WallClock.nowSeconds(), covering: duty.covered,
                     isOrdered: true)
@@ -166,14 +166,14 @@ final class OtherGuests: Sendable {
     /// Stores the observer's reports. The end of a stream changes nothing.
     func take(_ event: ObserverConnection.Event) {
         guard case .frames(let frames) = event else { return }
-        let isNews = values.withLock { values in
+        let isChanged = values.withLock { values in
             for case .elsewhere(let node, let guest) in frames {
                 values.guests[guest.vmid] = Guest(node: node, host: guest)
                 values.changed.insert(guest.vmid)
             }
             return !values.changed.isEmpty
         }
-        if isNews { signal.send() }
+        if isChanged { signal.send() }
     }
 
     /// The guests that have changed since the last call, and those in `others`.

@@ -30,7 +30,7 @@ package struct ClusterDirectory: Equatable, Sendable {
 
     /// The directory `ownFolder` in a data directory.
     package static func own(in data: GuardedDirectory) throws(OperationError) -> Self {
-        ClusterDirectory(own: "\(data.path)/\(ownFolder)", owner: try data.standing().owner)
+        ClusterDirectory(own: "\(data.path)/\(ownFolder)", owner: try data.ownership().owner)
     }
 
     /// Whether it is in a data directory.
@@ -120,13 +120,13 @@ package struct ClusterDirectory: Equatable, Sendable {
     /// name.
     private func check(_ directory: GuardedDirectory) throws(OperationError) {
         guard proxmoxRoot == nil else { return }
-        let standing = try directory.standing()
-        guard standing.mode & 0o022 == 0 else {
+        let ownership = try directory.ownership()
+        guard ownership.mode & 0o022 == 0 else {
             throw .refused(
                 reason: "users other than its owner can write to \(path)",
                 remedy: "chmod 0700 \(path), and look for files in it that you did not expect")
         }
-        guard standing.owner.user == geteuid() || geteuid() == 0 else {
+        guard ownership.owner.user == geteuid() || geteuid() == 0 else {
             throw .refused(
                 reason: "\(path) is another user's",
                 remedy: "run this as its owner or as root")

@@ -45,7 +45,7 @@ struct EnrolmentSurvey {
         } catch {
             credentialProblem = "\(error)"
         }
-        let owner = try data.standing().owner
+        let owner = try data.ownership().owner
         if let found = try CredentialFiles.owner(in: data), found.user != owner.user {
             credentials = nil
             credentialProblem = "the key is not the agent's"

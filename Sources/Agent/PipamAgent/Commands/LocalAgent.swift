@@ -175,16 +175,16 @@ struct LocalAgent: Sendable {
         collection.completeHosts(from: await stateStore.read(\.hosts))
         let notes = GuestNotesReader()
         let reports = collection.reports.map(notes.applied(to:))
-        let news = await stateStore.read { [collection] state in
+        let applied = await stateStore.read { [collection] state in
             CollectionChanges(
                 collection, reports: reports, duty: .everything, keepsNeighbours: true, state: state
             )
         }
-        for portion in news.portions {
+        for portion in applied.portions {
             try await stateStore.propose(
                 portion, atSeconds: WallClock.nowSeconds(), isOrdered: true)
         }
-        return news.problems
+        return applied.problems
     }
 }
 

@@ -85,10 +85,10 @@ extension NameserverService {
         var told: DnstapStatus?
         while !Task.isCancelled {
             await Task.pause(for: Self.sampleInterval)
-            guard let standing = server.dnstap.flatMap(DnstapStatus.init), standing != told
+            guard let status = server.dnstap.flatMap(DnstapStatus.init), status != told
             else { continue }
-            told = standing
-            switch standing {
+            told = status
+            switch status {
             case .isRead: logger.notice("dnstap is read", metadata: ["socket": "\(socket)"])
             case .isNotRead(let problem):
                 logger.warning(

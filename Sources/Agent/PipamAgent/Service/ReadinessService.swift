@@ -13,7 +13,7 @@ struct ReadinessService: Service {
     /// Returns when the agent's main parts have answered.
     let turn: @Sendable () async -> Void
     /// The agent's status in one line.
-    let standing: @Sendable () async -> String
+    let statusLine: @Sendable () async -> String
     /// How long to wait for a name server that cannot listen, for example because its port is
     /// taken. The other parts work without it, so systemd must not stop the agent for that.
     var patience = Duration.seconds(20)
@@ -22,7 +22,7 @@ struct ReadinessService: Service {
         await cancelWhenGracefulShutdown {
             await waitForNameServer()
             guard !Task.isCancelled else { return }
-            var told = await standing()
+            var told = await statusLine()
             manager.notify("READY=1", "STATUS=\(told)")
             // Twice within the watchdog's time, as sd_watchdog_enabled(3) recommends.
             let interval = manager.watchdogInterval.map { $0 / 2 } ?? Self.usualInterval
@@ -30,7 +30,7 @@ struct ReadinessService: Service {
                 // If a part hangs, this does not return, and systemd ends the process.
                 await turn()
                 manager.notify("WATCHDOG=1")
-                let now = await standing()
+                let now = await statusLine()
                 if now != told { manager.notify("STATUS=\(now)") }
                 told = now
                 await Task.pause(for: min(interval, Self.usualInterval))

@@ -187,8 +187,8 @@ package struct RestorePlan: Sendable {
     /// Restores the decisions of people: approved zones, hidden guests and paused publishing.
     private mutating func addDecisions() {
         for (provider, ledger) in old.providers.sorted(by: { $0.key < $1.key }) {
-            for (zone, standing) in ledger.zones.sorted(by: { $0.key < $1.key })
-            where standing.approvedAtSeconds != nil {
+            for (zone, entry) in ledger.zones.sorted(by: { $0.key < $1.key })
+            where entry.approvedAtSeconds != nil {
                 commands.append(.approve(provider: provider, zone: zone))
             }
         }

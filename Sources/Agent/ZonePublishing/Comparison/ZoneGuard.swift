@@ -60,7 +60,7 @@ package struct ZoneGuard: Service {
         let digests = await stateStore.digests
         let answers = await answers(of: members.filter { $0.node != node }, to: digests)
         let before = results.current
-        var standings: [DomainName: ComparisonResults.ZoneResult] = [:]
+        var faults: [DomainName: ComparisonResults.ZoneResult] = [:]
         var confirmed = 0
         for apex in digests.zones {
             let majority = ZoneMajority(
@@ -70,14 +70,14 @@ package struct ZoneGuard: Service {
                     ZoneMajority.Voice(
                         node: member.node, isVoter: member.isVoter, sums: answer[apex] ?? [:])
                 })
-            let standing = standing(after: before[apex] ?? .init(), majority, members)
-            if !standing.isWell { standings[apex] = standing }
+            let result = result(after: before[apex] ?? .init(), majority, members)
+            if !result.isWell { faults[apex] = result }
             if majority.verdict == .confirmed { confirmed += 1 }
         }
-        results.replace(with: standings, confirmed: confirmed)
+        results.replace(with: faults, confirmed: confirmed)
         withhold(results.withheld)
-        for apex in Set(before.keys).union(standings.keys).sorted() {
-            logChange(apex, from: before[apex] ?? .init(), to: standings[apex] ?? .init())
+        for apex in Set(before.keys).union(faults.keys).sorted() {
+            logChange(apex, from: before[apex] ?? .init(), to: faults[apex] ?? .init())
         }
     }
 
@@ -108,24 +108,24 @@ package struct ZoneGuard: Service {
         }
     }
 
-    private func standing(
+    private func result(
         after former: ComparisonResults.ZoneResult, _ majority: ZoneMajority, _ members: [Member]
     ) -> ComparisonResults.ZoneResult {
-        var standing = former
-        standing.disputedSerial = nil
+        var result = former
+        result.disputedSerial = nil
         switch majority.verdict {
         case .confirmed:
-            standing.withheldSerial = nil
+            result.withheldSerial = nil
             let nodes = Set(majority.strangers)
-            standing.strangers = members.filter { nodes.contains($0.node) }.map(\.name)
+            result.strangers = members.filter { nodes.contains($0.node) }.map(\.name)
         case .outvoted(let serial):
-            standing.withheldSerial = serial
-            standing.strangers = []
-        case .disputed(let serial): standing.disputedSerial = serial
+            result.withheldSerial = serial
+            result.strangers = []
+        case .disputed(let serial): result.disputedSerial = serial
         // Without enough answers, an earlier result stays.
-        case .unknown: standing.disputedSerial = former.disputedSerial
+        case .unknown: result.disputedSerial = former.disputedSerial
         }
-        return standing
+        return result
     }
 
     private func logChange(
@@ -149,8 +149,8 @@ package struct ZoneGuard: Service {
                 "hosts have different zones at one serial, and no majority says what is right",
                 metadata: metadata)
         }
-        let news = present.strangers.filter { !former.strangers.contains($0) }
-        for name in news {
+        let added = present.strangers.filter { !former.strangers.contains($0) }
+        for name in added {
             metadata["host"] = "\(name)"
             logger.warning("a host has another zone than most voters", metadata: metadata)
         }

@@ -85,7 +85,7 @@ extension GuestReconciler {
             work.isApproved = state.isApproved(ipamServer: name)
             work.brake = state.settings.brake
             work.recent =
-                state.guestLedgers[name]?.standing.recentCount(
+                state.guestLedgers[name]?.zone.recentCount(
                     atSeconds: WallClock.nowSeconds()) ?? 0
             return work
         }
@@ -123,7 +123,7 @@ extension GuestReconciler {
             zone.objects?.conflicts += objects.steps.compactMap { step in
                 refusals[step].map { Self.conflict(step, $0) }
             }
-            if request.tellsStanding { try await oweChanged(objects, &zone, work) }
+            if request.comparesWithState { try await oweChanged(objects, &zone, work) }
         }
         report.zones = [zone]
     }
@@ -150,7 +150,7 @@ extension GuestReconciler {
             only =
                 work.isApproved
                 ? Set(work.owed.filter { parked[$0.key] != $0.value }.map(\.key)) : []
-        } else if work.guests.isEmpty, request.tellsStanding {
+        } else if work.guests.isEmpty, request.comparesWithState {
             // An agent that lost its data knows no guests yet, and must not remove theirs.
             only = []
         }

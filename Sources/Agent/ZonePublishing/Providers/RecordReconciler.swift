@@ -81,12 +81,12 @@ extension RecordReconciler {
         let work = await work(for: request, under: try await term())
         let survey = try await provider.survey(work.keys)
         report.server = survey.server
-        if request.tellsStanding { try await oweChangedZones(work) }
+        if request.comparesWithState { try await oweChangedZones(work) }
         report.lookedAt = work.keys
         report.homeless = survey.homeless.filter { key, _ in
             work.wanted[key] != nil && !work.optional.contains(key)
         }
-        if request.tellsStanding, !report.homeless.isEmpty { try await owe(&report, work) }
+        if request.comparesWithState, !report.homeless.isEmpty { try await owe(&report, work) }
         if request.mayWrite {
             // Unwanted records that have no zone there do not exist any more.
             let gone = Set(survey.homeless.keys).subtracting(report.homeless.keys)
@@ -303,7 +303,7 @@ extension RecordReconciler {
         report.plan = plan
         let steps = plan.groups.flatMap(\.steps)
         report.drifted = Set(steps.map(\.key).filter { work.owed[$0] == nil })
-        if request.tellsStanding { try await oweEdited(plan, work) }
+        if request.comparesWithState { try await oweEdited(plan, work) }
         guard request.mayWrite, report.isApproved || request.needsNoApproval else { return }
         let open = plan.openKeys
         // A plan to adopt or remove records does not show which ones are correct.

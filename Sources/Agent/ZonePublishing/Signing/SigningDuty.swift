@@ -79,14 +79,14 @@ package struct SigningDuty: Service {
             return .zero
         } catch {
             signers[apex] = nil
-            var standing = former ?? .init()
-            let since = standing.failingSince ?? .now
-            standing.failingSince = since
+            var result = former ?? .init()
+            let since = result.failingSince ?? .now
+            result.failingSince = since
             // A node that was down learns the cluster's time and secrets only a moment later.
             let mayPass = error is SigningProblem || error is SecretError
             let isTold = !mayPass || ContinuousClock.now - since >= Self.retry
-            standing.problem = isTold ? "\(error)" : former?.problem
-            results.put(standing, of: apex)
+            result.problem = isTold ? "\(error)" : former?.problem
+            results.put(result, of: apex)
             if isTold, former?.problem == nil {
                 logger.error("a zone cannot be signed: \(error)", metadata: ["zone": "\(apex)"])
             }

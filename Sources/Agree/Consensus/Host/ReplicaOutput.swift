@@ -82,12 +82,12 @@ final class ReplicaOutput: Sendable {
 
     /// Called when the log cannot be written, so that this replica neither leads nor follows.
     func halt(_ error: ConsensusError) {
-        let (status, isNews) = state.withLock { state in
+        let (status, isChanged) = state.withLock { state in
             defer { state.problem = "\(error)" }
             return (state.status, state.problem == nil)
         }
         if let status { publish(status.withoutLead) }
-        guard isNews else { return }
+        guard isChanged else { return }
         logger.error("\(error); DNS still answers, changes wait until the log can be written")
     }
 
@@ -107,9 +107,9 @@ final class ReplicaOutput: Sendable {
     /// Publishes a status, and notifies watchers if role, leader, term or members changed.
     func publish(_ status: ReplicaStatus) {
         let watchers = state.withLock { state in
-            let isNews = state.status.map { !$0.isAlike(status) } ?? true
+            let isChanged = state.status.map { !$0.isAlike(status) } ?? true
             state.status = status
-            return isNews ? Array(state.watchers.values) : []
+            return isChanged ? Array(state.watchers.values) : []
         }
         for watcher in watchers { watcher.yield(status) }
     }

@@ -42,23 +42,23 @@ extension HeldSet {
         guard message.data.allSatisfy({ $0.count <= RecordSet.dataLimitOctets }) else {
             throw .meaningless(field: "held_set.data")
         }
-        let standing =
+        let current =
             message.data.isEmpty
             ? nil
             : RecordSet(
                 owner: key.owner, type: key.type, ttlSeconds: message.ttlSeconds,
                 data: message.data.map { Array($0) })
         self.init(
-            key: key, standing: standing, wanted: nil, known: message.known.map { Array($0) },
+            key: key, current: current, wanted: nil, known: message.known.map { Array($0) },
             isFromSettings: message.isFromSettings)
     }
 
     fileprivate var message: MessageHeldSet {
         var message = MessageHeldSet()
         message.key = key.message
-        if let standing {
-            message.ttlSeconds = standing.ttlSeconds
-            message.data = standing.data.map(Self.bytes)
+        if let current {
+            message.ttlSeconds = current.ttlSeconds
+            message.data = current.data.map(Self.bytes)
         }
         message.known = known.map(Self.bytes)
         message.isFromSettings = isFromSettings

@@ -31,8 +31,8 @@ extension GuestLedger {
             message.name = name
             message.address = address
             message.isFormer = isFormer
-            if let seconds = standing.approvedAtSeconds { message.approvedAtSeconds = seconds }
-            message.recent = standing.recent.messages
+            if let seconds = zone.approvedAtSeconds { message.approvedAtSeconds = seconds }
+            message.recent = zone.recent.messages
             message.owed = owed.dropFirst(start).prefix(Self.owedBatch).map { id, index in
                 var message = MessageGuestLedger.Owed()
                 message.guest = id.message
@@ -62,9 +62,9 @@ extension ReplicatedState {
         let known = message.isFormer ? formerGuestLedgers : guestLedgers
         var ledger = known[message.name] ?? GuestLedger()
         ledger.address = message.address
-        ledger.standing.approvedAtSeconds =
+        ledger.zone.approvedAtSeconds =
             message.hasApprovedAtSeconds ? message.approvedAtSeconds : nil
-        ledger.standing.recent = Brake.Window(message.recent)
+        ledger.zone.recent = Brake.Window(message.recent)
         for owed in message.owed {
             ledger.owe(GuestID(owed.guest, cluster: cluster), since: owed.index)
         }

@@ -9,7 +9,7 @@ package struct GuestLedger: Hashable, Sendable {
     /// The server's address that the ledger is for.
     package internal(set) var address = ""
     /// The approval, and what the brake counts.
-    package internal(set) var standing = ProviderZone()
+    package internal(set) var zone = ProviderZone()
 
     package init() {}
 

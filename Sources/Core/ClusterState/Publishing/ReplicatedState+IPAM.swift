@@ -10,7 +10,7 @@ extension ReplicatedState {
     package func isApproved(ipamServer name: String) -> Bool {
         guard let ledger = guestLedgers[name] else { return false }
         return settings.ipamServers[name]?.isAutomaticallyApproved ?? false
-            || ledger.standing.approvedAtSeconds != nil
+            || ledger.zone.approvedAtSeconds != nil
     }
 }
 
@@ -74,6 +74,6 @@ extension ReplicatedState {
         if settings.ipamServers[report.server]?.isAutomaticallyApproved ?? false {
             approve("", at: report.server)
         }
-        guestLedgers[report.server]?.standing.recent.add(report.counted, atSeconds: clockSeconds)
+        guestLedgers[report.server]?.zone.recent.add(report.counted, atSeconds: clockSeconds)
     }
 }

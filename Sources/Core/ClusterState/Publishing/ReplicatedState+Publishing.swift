@@ -205,15 +205,15 @@ extension ReplicatedState {
 
     /// The brake forgets what was done in a zone of a provider, or at an IPAM server.
     mutating func clearWindow(of zone: String, at provider: String) {
-        guestLedgers[provider]?.standing.recent.clear()
+        guestLedgers[provider]?.zone.recent.clear()
         providers[provider]?.zones[zone]?.recent.clear()
     }
 
     /// Lets a zone of a provider, or an IPAM server, be written to. The time of the first approval
     /// is kept.
     mutating func approve(_ zone: String, at provider: String) {
-        if let known = guestLedgers[provider]?.standing {
-            guestLedgers[provider]?.standing.approvedAtSeconds =
+        if let known = guestLedgers[provider]?.zone {
+            guestLedgers[provider]?.zone.approvedAtSeconds =
                 known.approvedAtSeconds ?? clockSeconds
         }
         guard providers[provider] != nil else { return }

@@ -2,7 +2,7 @@ package import Inventory
 
 extension ReplicatedState {
     /// The links differ from those in the state, and the cluster's level keeps links.
-    package func isNews(_ links: HostLinks) -> Bool {
+    package func isChange(_ links: HostLinks) -> Bool {
         rules.keepsAttachments && self.links[links.node] != links
     }
 

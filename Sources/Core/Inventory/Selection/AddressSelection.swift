@@ -159,8 +159,8 @@ package struct AddressSelection {
         for (since, candidate) in byAge {
             let address = candidate.address.address
             let matureAt = since + Self.maturitySeconds
-            if let standing = kept[candidate.address.network] {
-                verdicts[address] = .onePerPrefix(kept: standing)
+            if let chosen = kept[candidate.address.network] {
+                verdicts[address] = .onePerPrefix(kept: chosen)
             } else if matureAt > nowSeconds {
                 verdicts[address] = .maturing(untilSeconds: matureAt)
             } else {

@@ -80,17 +80,17 @@ package struct IPAMConflict: Hashable, Sendable {
     /// Somebody else made it, and it can be adopted.
     package let isAdoptable: Bool
     /// What is there, as people read it; empty if nothing is.
-    package let standing: [String]
+    package let current: [String]
 
     package init(
         _ object: IPAMObjectName, of guest: GuestID?, reason: String, isAdoptable: Bool = false,
-        standing: [String] = []
+        current: [String] = []
     ) {
         self.object = object
         self.guest = guest
         self.reason = reason
         self.isAdoptable = isAdoptable
-        self.standing = standing
+        self.current = current
     }
 }
 

@@ -7,7 +7,7 @@ package struct HeldSet: Hashable, Sendable {
     package let key: RecordSetKey
     /// The set that is published; `nil` if there is none. A new set is held only if another held
     /// one, such as a CNAME, excludes it.
-    package let standing: RecordSet?
+    package let current: RecordSet?
     /// The set that there would be without the brake; `nil` if it would be removed.
     package internal(set) var wanted: RecordSet?
     /// Data in `wanted` that no longer counts as a sighting: it was seen when the set was held, or
@@ -20,11 +20,11 @@ package struct HeldSet: Hashable, Sendable {
 
     /// A change that is not a sighting.
     package init(
-        key: RecordSetKey, standing: RecordSet?, wanted: RecordSet?,
+        key: RecordSetKey, current: RecordSet?, wanted: RecordSet?,
         known: [[UInt8]] = [], isFromSettings: Bool = false
     ) {
         self.key = key
-        self.standing = standing
+        self.current = current
         self.wanted = wanted
         self.known = known
         self.isFromSettings = isFromSettings
@@ -32,7 +32,7 @@ package struct HeldSet: Hashable, Sendable {
     }
 
     private init(sighting set: HeldSet) {
-        (key, standing, wanted) = (set.key, set.standing, set.wanted)
+        (key, current, wanted) = (set.key, set.current, set.wanted)
         (known, isFromSettings, isSighting) = ([], false, true)
     }
 
@@ -42,12 +42,12 @@ package struct HeldSet: Hashable, Sendable {
     /// The brake counts it: a removal or change that is not a sighting. A change of the time to
     /// live alone does not count, since only the operator can make it.
     var isCounted: Bool {
-        guard let standing, !isSighting else { return false }
-        return standing.data != wanted?.data
+        guard let current, !isSighting else { return false }
+        return current.data != wanted?.data
     }
 
     /// The set would be removed.
-    var isRemoval: Bool { standing != nil && wanted == nil }
+    var isRemoval: Bool { current != nil && wanted == nil }
 }
 
 /// What the brake holds in one zone, for people.
@@ -125,7 +125,7 @@ package struct ZoneBrake: Hashable, Sendable {
     func obstructs(_ key: RecordSetKey) -> Bool {
         RecordType.ofGuests.contains { type in
             let other = RecordSetKey(owner: key.owner, type: type)
-            return other.excludes(key) && held[other]?.standing != nil
+            return other.excludes(key) && held[other]?.current != nil
         }
     }
 }

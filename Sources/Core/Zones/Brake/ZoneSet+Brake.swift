@@ -50,7 +50,7 @@ extension ZoneSet {
         }
         let data = claim.address?.address.octets ?? claim.target?.wire ?? []
         return held.wanted?.data.contains(data) ?? false
-            && !(held.standing?.data.contains(data) ?? false)
+            && !(held.current?.data.contains(data) ?? false)
     }
 }
 
@@ -71,19 +71,19 @@ extension ZoneSet {
         for set in touched {
             brake.release(set.key)
         }
-        let open = touched.filter { $0.standing != $0.wanted }
+        let open = touched.filter { $0.current != $0.wanted }
         for set in open where set.isCounted && !isOperators {
             brake.hold(set)
         }
         var steps = isOperators ? open : []
         for set in open where !set.isCounted && !isOperators {
-            if set.standing == nil, brake.obstructs(set.key) {
+            if set.current == nil, brake.obstructs(set.key) {
                 brake.hold(set)
             } else {
                 steps.append(set)
             }
         }
-        let additions = steps.count { $0.standing == nil } + brake.waiting
+        let additions = steps.count { $0.current == nil } + brake.waiting
         let moved = steps.count { $0.isSighting && $0.wanted == nil }
         let count = guestSetCount(apex) - brake.removals - moved + additions
         if !judge(&brake, resultingIn: count, atSeconds: seconds) {
@@ -199,11 +199,11 @@ extension ZoneSet {
     private func loss(of set: RecordSet, in apex: DomainName, heldAs former: HeldSet?) -> HeldSet {
         let wanted = zones[apex]?.set(set.key)
         guard rules.believesSightings else {
-            return HeldSet(key: set.key, standing: set, wanted: wanted)
+            return HeldSet(key: set.key, current: set, wanted: wanted)
         }
         let isSame = former.map { $0.wanted?.data == wanted?.data } ?? false
         return HeldSet(
-            key: set.key, standing: set, wanted: wanted,
+            key: set.key, current: set, wanted: wanted,
             known: isSame ? former?.known ?? [] : wanted?.data ?? [],
             isFromSettings: isSame ? former?.isFromSettings ?? false : true)
     }
@@ -211,13 +211,13 @@ extension ZoneSet {
     /// Puts the held sets back in their place, and removes those that they exclude.
     private mutating func restore(_ apex: DomainName, _ brake: inout ZoneBrake) {
         for set in brake.held.values.sorted(by: { $0.key < $1.key }) {
-            _ = zones[apex]?.replace(set.key, with: set.standing)
+            _ = zones[apex]?.replace(set.key, with: set.current)
             for type in RecordType.ofGuests {
                 let other = RecordSetKey(owner: set.key.owner, type: type)
-                guard set.standing != nil, set.key.excludes(other), brake.held[other] == nil,
+                guard set.current != nil, set.key.excludes(other), brake.held[other] == nil,
                     let wanted = zones[apex]?.set(other)
                 else { continue }
-                brake.hold(HeldSet(key: other, standing: nil, wanted: wanted))
+                brake.hold(HeldSet(key: other, current: nil, wanted: wanted))
                 _ = zones[apex]?.replace(other, with: nil)
             }
         }
@@ -230,14 +230,14 @@ extension ZoneSet {
             var brake = saved
             for var set in saved.held.values {
                 set.wanted = zones[apex]?.set(set.key)
-                if set.wanted == set.standing {
+                if set.wanted == set.current {
                     brake.release(set.key)
                 } else {
                     brake.hold(set)
                 }
             }
             for set in brake.held.values {
-                _ = zones[apex]?.replace(set.key, with: set.standing)
+                _ = zones[apex]?.replace(set.key, with: set.current)
             }
             if brake.held.isEmpty { _ = brake.releaseAll() }
             brakes[apex] = brake.isEmpty ? nil : brake

@@ -13,7 +13,7 @@ extension ZoneSet {
         for apex in Array(open.keys) {
             let sets = (open.removeValue(forKey: apex) ?? []).map { judged($0, in: apex) }
             for set in sets {
-                if set.standing == nil { origins.additions.insert(set.key) }
+                if set.current == nil { origins.additions.insert(set.key) }
                 guard set.isSighting else { continue }
                 origins.sightings.insert(set.key)
                 pointers.formUnion(self.pointers(leftBy: set))
@@ -50,9 +50,9 @@ extension ZoneSet {
 
     /// The PTR records of the addresses that a name loses, if they point to this name.
     private func pointers(leftBy set: HeldSet) -> [RecordSetKey] {
-        guard set.key.type != .ptr, let standing = set.standing else { return [] }
+        guard set.key.type != .ptr, let current = set.current else { return [] }
         let staying = Set(set.wanted?.data ?? [])
-        return standing.data.filter { !staying.contains($0) }.compactMap { data in
+        return current.data.filter { !staying.contains($0) }.compactMap { data in
             guard let owner = IPAddress(octets: data).flatMap({ pointerOwner(of: $0) }) else {
                 return nil
             }
@@ -67,7 +67,7 @@ extension ZoneSet {
 extension ZoneSet {
     /// The set as a sighting if it is one, else with what the brake has to remember of it.
     private func judged(_ set: HeldSet, in apex: DomainName) -> HeldSet {
-        guard let standing = set.standing, standing.data != set.wanted?.data,
+        guard let current = set.current, current.data != set.wanted?.data,
             set.key.type != .cname
         else { return set }
         let former = brakes[apex]?.held[set.key]
@@ -81,7 +81,7 @@ extension ZoneSet {
                 || set.wanted == nil && !isFromSettings && hasMovedElsewhere(set.key)
         guard !isSighting else { return set.asSighting }
         return HeldSet(
-            key: set.key, standing: set.standing, wanted: set.wanted,
+            key: set.key, current: set.current, wanted: set.wanted,
             known: known.union(seen).sorted { $0.lexicographicallyPrecedes($1) }
                 .suffix(Self.recordLimit), isFromSettings: isFromSettings)
     }
@@ -92,11 +92,11 @@ extension ZoneSet {
     /// - `seen`: addresses that are wanted and that a running guest has under the name.
     private func isAddressSighting(_ set: HeldSet, seen: Set<[UInt8]>) -> Bool {
         guard let wanted = set.wanted else { return false }
-        let gained = seen.subtracting(set.standing?.data ?? [])
+        let gained = seen.subtracting(set.current?.data ?? [])
         if gained.contains(where: isFresh) { return true }
-        let lost = Set(set.standing?.data ?? []).subtracting(wanted.data)
+        let lost = Set(set.current?.data ?? []).subtracting(wanted.data)
         if lost.isEmpty { return gained.count == set.growth }
-        return lost.allSatisfy { news.isOutdated($0, at: set.key.owner) }
+        return lost.allSatisfy { guestChanges.isOutdated($0, at: set.key.owner) }
     }
 
     /// The PTR record of an address changes because another guest is seen to have the address, or
@@ -105,11 +105,11 @@ extension ZoneSet {
     /// - `seen`: names that are wanted and whose guest is seen to have the address.
     private func isPointerSighting(_ set: HeldSet, seen: Set<[UInt8]>) -> Bool {
         guard let address = address(ofPointer: set.key.owner) else { return false }
-        if news.fresh.contains(address), !seen.isSubset(of: set.standing?.data ?? []) {
+        if guestChanges.fresh.contains(address), !seen.isSubset(of: set.current?.data ?? []) {
             return true
         }
-        let names = (set.standing?.data ?? []).compactMap { DomainName(wire: $0) }
-        return names.contains { news.isOutdated(address.octets, at: $0) }
+        let names = (set.current?.data ?? []).compactMap { DomainName(wire: $0) }
+        return names.contains { guestChanges.isOutdated(address.octets, at: $0) }
     }
 
     /// A name loses its last address of one type because its guest has a new one: either of the
@@ -127,13 +127,13 @@ extension ZoneSet {
             guard claim.claim.name == key.owner, let address = claim.hostAddress,
                 address.address.recordType == key.type, claim.evidence?.isSeen ?? false
             else { return false }
-            return news.fresh.contains(address.address)
+            return guestChanges.fresh.contains(address.address)
                 && Set(index.places(of: address).map(\.guest)).count == 2
         }
     }
 
     private func isFresh(_ octets: [UInt8]) -> Bool {
-        IPAddress(octets: octets).map(news.fresh.contains) ?? false
+        IPAddress(octets: octets).map(guestChanges.fresh.contains) ?? false
     }
 
     /// The data that a set gets from addresses seen on running guests: these addresses, or in a PTR
@@ -178,5 +178,5 @@ package struct ChangeOrigins: Sendable {
 
 extension HeldSet {
     /// How many records the set would gain; negative if it would lose some.
-    fileprivate var growth: Int { (wanted?.data.count ?? 0) - (standing?.data.count ?? 0) }
+    fileprivate var growth: Int { (wanted?.data.count ?? 0) - (current?.data.count ?? 0) }
 }

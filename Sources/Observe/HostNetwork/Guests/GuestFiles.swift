@@ -76,21 +76,21 @@ struct GuestFiles {
         node = members.node
         // A host that belongs to a cluster and sees none has not reached the others yet.
         let isCertain = members.isQuorate ?? !files.belongsToCluster
-        var news = Changes()
-        news.changesPlaces = takePlaces(of: list, isCertain: isCertain)
+        var changes = Changes()
+        changes.changesPlaces = takePlaces(of: list, isCertain: isCertain)
         // Counters that began anew cannot be compared with the former ones.
         let isRestarted = new.start != versions?.start
-        news.guests = takeOwn(list, on: members.node, files, readsAll: isRestarted)
-        news.others = takeOthers(
+        changes.guests = takeOwn(list, on: members.node, files, readsAll: isRestarted)
+        changes.others = takeOthers(
             withOthers ? list : nil, besides: members.node, tellsAll: isRestarted)
-        news.guests.formUnion(own.keys.filter { groups.pools[$0] != self.groups.pools[$0] })
-        news.changesZones = groups.zones != self.groups.zones
-        let hasNewAddresses = news.changesZones || assigned != self.assigned
+        changes.guests.formUnion(own.keys.filter { groups.pools[$0] != self.groups.pools[$0] })
+        changes.changesZones = groups.zones != self.groups.zones
+        let hasNewAddresses = changes.changesZones || assigned != self.assigned
         self.groups = groups
         self.assigned = assigned
-        news.guests.formUnion(takeAssigned(of: hasNewAddresses ? Set(own.keys) : news.guests))
+        changes.guests.formUnion(takeAssigned(of: hasNewAddresses ? Set(own.keys) : changes.guests))
         versions = new
-        return news
+        return changes
     }
 
     private mutating func takePlaces(of list: GuestList, isCertain: Bool) -> Bool {

@@ -67,24 +67,24 @@ final class LinkEvents {
 
     /// The changes that have arrived; does not wait.
     func take() throws(HostNetworkError) -> LinkChanges {
-        var news = LinkChanges()
+        var changes = LinkChanges()
         for _ in 0..<Self.maximumDatagrams {
             var namespace: Int32 = -1
             let length = buffer.withUnsafeMutableBytes {
                 pipam_netlink_receive(descriptor, $0.baseAddress, $0.count, &namespace)
             }
             switch length {
-            case Int(-EAGAIN): return news
-            case Int(-ENOBUFS): news.isIncomplete = true
+            case Int(-EAGAIN): return changes
+            case Int(-ENOBUFS): changes.isIncomplete = true
             case ..<0: throw .failed("recvmsg of events", length)
             default:
                 // The beginning of a truncated datagram is used too; a full list follows.
-                news.take(
+                changes.take(
                     buffer[..<min(length, buffer.count)],
                     from: namespace < 0 || namespace == ownNumber ? nil : namespace)
-                if length > buffer.count { news.isIncomplete = true }
+                if length > buffer.count { changes.isIncomplete = true }
             }
         }
-        return news
+        return changes
     }
 }

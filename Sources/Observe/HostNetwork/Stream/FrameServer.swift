@@ -6,7 +6,7 @@ import Glibc
 final class FrameServer {
     /// What a frame is about.
     enum Topic: Hashable {
-        case begin, places, zones, links, complete, standing
+        case begin, places, zones, links, complete, heartbeat
         case guest(UInt32)
         /// A guest of another host.
         case other(UInt32)
@@ -18,7 +18,7 @@ final class FrameServer {
     private let path: String
     private let listener: Int32
     private var clients: [Client] = []
-    /// Everything is known, so that clients get a whole picture. Before, they get only `standing`.
+    /// Everything is known, so that clients get a whole picture. Before, they get only heartbeats.
     var isOpen = false
 
     /// Throws if no socket can be opened at the path.
@@ -51,7 +51,7 @@ final class FrameServer {
 
     /// Queues a topic that has changed, for all clients.
     func tell(_ topic: Topic) {
-        for client in clients where client.hasBegun || topic == .standing { client.add(topic) }
+        for client in clients where client.hasBegun || topic == .heartbeat { client.add(topic) }
     }
 
     /// Queues a guest of another host, for the clients that asked for these.
@@ -96,7 +96,7 @@ final class FrameServer {
         // Drop the oldest client: somebody is waiting for the newest.
         if clients.count >= Self.maximumClients { clients.removeFirst() }
         clients.append(client)
-        if !isOpen { client.add(.standing) }
+        if !isOpen { client.add(.heartbeat) }
     }
 
     /// Writes as much as the clients take.
@@ -144,7 +144,7 @@ private final class Client {
 
     func begin(_ guests: [UInt32]) {
         hasBegun = true
-        topics = [.begin, .standing, .places, .zones, .links]
+        topics = [.begin, .heartbeat, .places, .zones, .links]
         topics += guests.map { .guest($0) } + [.complete]
         waiting = Set(topics)
     }

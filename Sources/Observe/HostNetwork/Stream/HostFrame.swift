@@ -21,7 +21,7 @@ package enum HostFrame: Hashable, Sendable {
     case complete
     /// The observer works. `problem` says what it cannot see and why, and is empty if it sees
     /// everything. This is sent regularly, even if nothing changes.
-    case standing(problem: String)
+    case heartbeat(problem: String)
 
     /// The version of this format; it has to be the same at both ends.
     static let version: UInt8 = 4
@@ -37,7 +37,7 @@ package enum HostFrame: Hashable, Sendable {
         case .guest: 3
         case .departed: 4
         case .complete: 5
-        case .standing: 6
+        case .heartbeat: 6
         case .zones: 7
         case .links: 8
         case .elsewhere: 9
@@ -60,7 +60,7 @@ package enum HostFrame: Hashable, Sendable {
             writer.put(guest)
         case .departed(let vmid): writer.put(vmid)
         case .complete: break
-        case .standing(let problem): writer.put(problem)
+        case .heartbeat(let problem): writer.put(problem)
         }
         return writer.finished
     }
@@ -77,7 +77,7 @@ package enum HostFrame: Hashable, Sendable {
         case 3: self = .guest(try reader.guest())
         case 4: self = .departed(vmid: try reader.u32())
         case 5: self = .complete
-        case 6: self = .standing(problem: try reader.text())
+        case 6: self = .heartbeat(problem: try reader.text())
         case 7: self = .zones(try reader.texts())
         case 8: self = .links(try reader.links())
         case 9: self = .elsewhere(node: try reader.text(), try reader.guest())

@@ -37,7 +37,7 @@ package struct HostPicture: Hashable, Sendable {
             return vmid
         case .elsewhere: break
         case .complete: isWhole = true
-        case .standing(let problem): self.problem = problem.isEmpty ? nil : problem
+        case .heartbeat(let problem): self.problem = problem.isEmpty ? nil : problem
         }
         return nil
     }

@@ -104,8 +104,8 @@ struct Collector {
     }
 
     /// Something happened to these guests that the list does not show.
-    func expectNews(of vmids: Set<UInt32>, now: ContinuousClock.Instant) {
-        for vmid in vmids { guests[vmid]?.expectNews(now: now) }
+    func expectChanges(of vmids: Set<UInt32>, now: ContinuousClock.Instant) {
+        for vmid in vmids { guests[vmid]?.expectChanges(now: now) }
     }
 
     /// The observer reports the interfaces of exactly these containers, so they are not asked for.
@@ -118,7 +118,7 @@ struct Collector {
     // MARK: Begin
 
     /// Whether a guest's entry has changed since it was last handled, and has to be read.
-    func isNews(_ item: ListDigest.Item, on node: String, in scope: CollectionScope) -> Bool {
+    func isChange(_ item: ListDigest.Item, on node: String, in scope: CollectionScope) -> Bool {
         scope.contains(node) && guests[item.vmid]?.listDigest != item.value
     }
 

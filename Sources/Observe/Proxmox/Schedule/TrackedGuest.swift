@@ -102,7 +102,7 @@ final class TrackedGuest {
 
     /// Something happened to it that the list does not show, such as an interface that was plugged
     /// in: read its configuration, and ask for its interfaces several times in any case.
-    func expectNews(now: ContinuousClock.Instant) {
+    func expectChanges(now: ContinuousClock.Instant) {
         wantsConfiguration = true
         isBehind = true
         isUrgent = true

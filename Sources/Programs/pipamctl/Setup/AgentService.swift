@@ -36,16 +36,16 @@ struct AgentService {
 
     /// Makes the agent use the new settings, and starts it if it does not run. Settings of this
     /// host alone, such as addresses to listen at, need a restart.
-    func takeUp(hasOwnNews: Bool) throws(ControlError) {
+    func takeUp(isOwnFileChanged: Bool) throws(ControlError) {
         guard let manager else {
             // The agent notices changes of the shared file by itself.
-            if hasOwnNews {
+            if isOwnFileChanged {
                 StandardStreams.complain(
                     "pipamctl: systemd does not run here; restart the agent, then run this again")
             }
             return
         }
-        let verb = hasOwnNews ? "restart" : "reload-or-restart"
+        let verb = isOwnFileChanged ? "restart" : "reload-or-restart"
         let result = try manager.run([verb, "pipam.service"], deadline: .seconds(180))
         guard result.status == 0 else {
             throw .unavailable(

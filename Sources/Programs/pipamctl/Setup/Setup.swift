@@ -255,7 +255,7 @@ struct Setup: AsyncParsableCommand {
             throw .conflict(
                 "\(error)", remedy: "the files were not changed; correct that and run this again")
         }
-        try service.takeUp(hasOwnNews: plan.settings.own.isChanged)
+        try service.takeUp(isOwnFileChanged: plan.settings.own.isChanged)
     }
 
     /// Tests the first name, and prints how to use the names on other machines.

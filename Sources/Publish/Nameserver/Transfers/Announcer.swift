@@ -19,12 +19,12 @@ struct Announcer {
 
     /// Keeps these zones from the listener, and no others.
     mutating func withhold(_ apexes: Set<DomainName>) {
-        var news: [DomainName: RecordSet?] = [:]
+        var announced: [DomainName: RecordSet?] = [:]
         for apex in apexes.symmetricDifference(withheld) {
-            news[apex] = .some(apexes.contains(apex) ? nil : authorities[apex])
+            announced[apex] = .some(apexes.contains(apex) ? nil : authorities[apex])
         }
         withheld = apexes
-        if !news.isEmpty { listener?(news) }
+        if !announced.isEmpty { listener?(announced) }
     }
 
     mutating func end() {
@@ -32,7 +32,7 @@ struct Announcer {
     }
 
     mutating func take(_ changes: [ZoneChange]) {
-        var news: [DomainName: RecordSet?] = [:]
+        var announced: [DomainName: RecordSet?] = [:]
         for change in changes {
             let apex = change.apex
             let authority: RecordSet?
@@ -44,9 +44,9 @@ struct Announcer {
                 authority = difference.changed.first { $0.isAuthority(of: apex) }
             }
             authorities[apex] = authority
-            if !withheld.contains(apex) { news[apex] = .some(authority) }
+            if !withheld.contains(apex) { announced[apex] = .some(authority) }
         }
-        listener?(news)
+        listener?(announced)
     }
 }
 

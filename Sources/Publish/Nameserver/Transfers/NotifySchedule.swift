@@ -61,8 +61,8 @@ struct NotifySchedule {
     }
 
     /// Takes the present SOA sets of changed zones, and schedules notices of them.
-    mutating func take(_ news: [DomainName: RecordSet?], now: Int64) {
-        for (apex, authority) in news {
+    mutating func take(_ changes: [DomainName: RecordSet?], now: Int64) {
+        for (apex, authority) in changes {
             authorities[apex] = authority
             for secondary in 0..<secondaries where zones[secondary]?.contains(apex) ?? true {
                 let key = Key(secondary: secondary, apex: apex)

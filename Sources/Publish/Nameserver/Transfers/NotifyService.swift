@@ -38,8 +38,8 @@ final class NotifyService: Sendable {
             throw .workerFailed(reason: "nobody can be told of changes: \(error)")
         }
         guard let core else { return }
-        store.announce { news in
-            eventLoop.execute { core.value.take(news) }
+        store.announce { changes in
+            eventLoop.execute { core.value.take(changes) }
         }
     }
 
@@ -128,16 +128,16 @@ private final class NotifyCore {
         askAgainLater()
     }
 
-    func take(_ news: [DomainName: RecordSet?]) {
-        schedule.take(news, now: now)
-        for (apex, authority) in news {
+    func take(_ changes: [DomainName: RecordSet?]) {
+        schedule.take(changes, now: now)
+        for (apex, authority) in changes {
             let serial = authority?.serial
             for index in secondaries.indices {
                 if authority == nil { forget(Sent(secondary: index, apex: apex)) }
-                admission.update(secondary: index) { standing in
+                admission.update(secondary: index) { status in
                     // Another member of the cluster may have notified it before.
-                    guard let later = standing.ahead[apex], let serial else { return }
-                    if !later.isLater(than: serial) { standing.ahead[apex] = nil }
+                    guard let later = status.ahead[apex], let serial else { return }
+                    if !later.isLater(than: serial) { status.ahead[apex] = nil }
                 }
             }
         }
@@ -148,11 +148,11 @@ private final class NotifyCore {
         sessions[sent] = nil
         serials[sent] = nil
         questions[sent] = nil
-        admission.update(secondary: sent.secondary) { standing in
-            standing.heard[sent.apex] = nil
-            standing.unheard[sent.apex] = nil
-            standing.refusals[sent.apex] = nil
-            standing.ahead[sent.apex] = nil
+        admission.update(secondary: sent.secondary) { status in
+            status.heard[sent.apex] = nil
+            status.unheard[sent.apex] = nil
+            status.refusals[sent.apex] = nil
+            status.ahead[sent.apex] = nil
         }
     }
 
@@ -265,10 +265,10 @@ private final class NotifyCore {
         sessions[sent] = nil
         admission.count(.noticeHeard)
         let serial = serials.removeValue(forKey: sent)
-        admission.update(secondary: sent.secondary) { standing in
-            standing.unheard[sent.apex] = nil
-            standing.refusals[sent.apex] = nil
-            standing.heard[sent.apex] = serial ?? standing.heard[sent.apex]
+        admission.update(secondary: sent.secondary) { status in
+            status.unheard[sent.apex] = nil
+            status.refusals[sent.apex] = nil
+            status.heard[sent.apex] = serial ?? status.heard[sent.apex]
         }
         ask(sent)
     }
@@ -286,8 +286,8 @@ private final class NotifyCore {
     /// shows that until the zone changes.
     private func askAgainLater() {
         eventLoop.assumeIsolated().scheduleTask(in: Self.serialInterval) { [self] in
-            for (index, standing) in admission.secondaries.enumerated() {
-                for apex in standing.ahead.keys { ask(Sent(secondary: index, apex: apex)) }
+            for (index, status) in admission.secondaries.enumerated() {
+                for apex in status.ahead.keys { ask(Sent(secondary: index, apex: apex)) }
             }
             askAgainLater()
         }
@@ -312,11 +312,11 @@ private final class NotifyCore {
             : schedule.refuse(apex, secondary: secondary, id: id, now: now)
         guard isTaken else { return }
         admission.count(.noticeRefused)
-        admission.update(secondary: secondary) { standing in
+        admission.update(secondary: secondary) { status in
             var refusal = refusal
-            refusal.count += standing.refusals[apex]?.count ?? 0
-            standing.refusals[apex] = refusal
-            standing.unheard[apex] = nil
+            refusal.count += status.refusals[apex]?.count ?? 0
+            status.refusals[apex] = refusal
+            status.unheard[apex] = nil
         }
     }
 }

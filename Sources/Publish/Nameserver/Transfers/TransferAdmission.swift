@@ -15,7 +15,7 @@ final class TransferAdmission: Sendable {
     private let running = Atomic<Int>(0)
     private let counts = InlineArray<9, Atomic<UInt64>> { _ in Atomic(0) }
     private let notes = Mutex<[TransferNote]>([])
-    private let standings: Mutex<[SecondaryStatus]>
+    private let statuses: Mutex<[SecondaryStatus]>
 
     /// How many notes are kept between two calls of `takeNotes`. The counts have all events.
     private static let noteLimit = 64
@@ -24,7 +24,7 @@ final class TransferAdmission: Sendable {
         self.settings = settings
         keys = Dictionary(settings.keys.map { ($0.name, $0) }) { first, _ in first }
         allowedKeys = settings.allowedKeys.union(settings.secondaries.compactMap(\.key))
-        standings = Mutex(
+        statuses = Mutex(
             settings.secondaries.map { SecondaryStatus(endpoint: $0.endpoint) })
         allowedAddresses = Set(
             settings.secondaries.lazy.filter { $0.key == nil }.map(\.endpoint.address))
@@ -80,11 +80,11 @@ final class TransferAdmission: Sendable {
 
     /// Changes what is known of a secondary.
     func update(secondary index: Int, _ change: (inout SecondaryStatus) -> Void) {
-        standings.withLock { change(&$0[index]) }
+        statuses.withLock { change(&$0[index]) }
     }
 
     /// How far each secondary was notified.
-    var secondaries: [SecondaryStatus] { standings.withLock { $0 } }
+    var secondaries: [SecondaryStatus] { statuses.withLock { $0 } }
 
     /// How many transfers there are now.
     var underWay: Int { running.load(ordering: .relaxed) }

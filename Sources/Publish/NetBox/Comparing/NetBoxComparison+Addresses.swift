@@ -95,12 +95,12 @@ extension NetBoxComparison {
 
     private mutating func conflict(
         _ address: IPAMGuest.Address, _ guest: IPAMGuest, _ reason: String,
-        isAdoptable: Bool = false, standing: [String] = []
+        isAdoptable: Bool = false, current: [String] = []
     ) {
         plan.conflicts.append(
             IPAMConflict(
                 object(address, guest), of: guest.id, reason: reason, isAdoptable: isAdoptable,
-                standing: standing))
+                current: current))
     }
 
     /// Somebody else's address can be taken over if it is on the guest's interface, or on none.
@@ -124,7 +124,7 @@ extension NetBoxComparison {
                         + "pipamctl adopt \(plan.place) takes it over"
                     : "the address at NetBox belongs to \(whose); \(remedy(for: row, place))",
                 isAdoptable: isAdoptable,
-                standing: [row.fields[.address] ?? "", row.fields[.dnsName] ?? ""].filter {
+                current: [row.fields[.address] ?? "", row.fields[.dnsName] ?? ""].filter {
                     !$0.isEmpty
                 })
         }

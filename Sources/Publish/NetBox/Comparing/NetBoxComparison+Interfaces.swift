@@ -77,7 +77,7 @@ extension NetBoxComparison {
                     object(interface, guest), of: guest.id,
                     reason: "somebody made an interface that seems to be this one; pipamctl adopt "
                         + "\(plan.place) takes it over", isAdoptable: true,
-                    standing: ["interface \(row.fields[.name] ?? "")"]))
+                    current: ["interface \(row.fields[.name] ?? "")"]))
             return
         }
         let fields = wanted.interface(interface, vlan: vlan(of: interface))

@@ -58,7 +58,7 @@ extension NetBoxComparison {
                     IPAMObjectName(
                         kind: NetBoxModel.machine.word, name: copy.fields[.name] ?? ""), of: nil,
                     reason: "it bears the mark of another VM; empty its \(GuestMark.field)",
-                    standing: ["VM \(copy.id)"]))
+                    current: ["VM \(copy.id)"]))
         }
     }
 
@@ -181,7 +181,7 @@ extension NetBoxComparison {
                     object, of: guest(of: row),
                     reason: "its guest does not have it any more, and others put something on it; "
                         + "move or delete that there",
-                    standing: left.compactMap { $0.fields[.address] }))
+                    current: left.compactMap { $0.fields[.address] }))
             return
         }
         let operation = NetBoxOperation(

@@ -7,13 +7,13 @@ import Planning
 extension NetBoxComparison {
     /// Reports others' machines that a guest seems to be, and what taking one over would do.
     mutating func report(_ strangers: [NetBoxRow], insteadOf guest: IPAMGuest) {
-        let standing = strangers.map { "VM \($0.fields[.name] ?? "") (\($0.id))" }
+        let current = strangers.map { "VM \($0.fields[.name] ?? "") (\($0.id))" }
         guard strangers.count == 1, let stranger = strangers.first else {
             plan.conflicts.append(
                 IPAMConflict(
                     object(guest), of: guest.id,
                     reason: "there are \(strangers.count) VMs that it may be; rename or delete all "
-                        + "but one there", standing: standing))
+                        + "but one there", current: current))
             return
         }
         let name = (stranger.fields[.name] ?? "").lowercased()
@@ -26,7 +26,7 @@ extension NetBoxComparison {
                 reason: "somebody made \(isNamed ? "this VM" : "a VM with its hardware address"); "
                     + "pipamctl adopt \(plan.place) takes it over"
                     + consequences(of: guest, in: stranger),
-                isAdoptable: true, standing: standing))
+                isAdoptable: true, current: current))
     }
 
     /// What changes once a machine is taken over, and what stays.

@@ -47,7 +47,7 @@ extension PHPIPAMComparison {
             IPAMConflict(
                 IPAMObjectName(kind: "address", name: row.address.description), of: nil,
                 reason: "it bears the mark of another address; empty its "
-                    + (networks.markField ?? PHPIPAMField.owner.rawValue), standing: [row.label]))
+                    + (networks.markField ?? PHPIPAMField.owner.rawValue), current: [row.label]))
     }
 
     private mutating func remove(_ row: PHPIPAMRow, of guest: IPAMGuest) {

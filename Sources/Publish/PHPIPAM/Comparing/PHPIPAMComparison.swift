@@ -153,12 +153,12 @@ extension PHPIPAMComparison {
 
     private mutating func conflict(
         _ address: IPAMGuest.Address, _ guest: IPAMGuest, _ reason: String,
-        _ standing: [PHPIPAMRow], isAdoptable: Bool = false
+        _ current: [PHPIPAMRow], isAdoptable: Bool = false
     ) {
         plan.conflicts.append(
             IPAMConflict(
                 object(address, guest), of: guest.id, reason: reason, isAdoptable: isAdoptable,
-                standing: standing.map(\.label)))
+                current: current.map(\.label)))
     }
 
     /// Somebody else's address can be taken over if all its fields fit the guest.
