@@ -42,7 +42,13 @@ import Testing
     }
 
     /// One of the checks that the agent makes every five seconds.
-    private func look() async throws { try await files.take(files.loaded.shared?.file.look()) }
+    /// Checks the shared file once; `heard` counts the changes that are applied.
+    private func look(_ heard: Heard = Heard()) async throws {
+        try await files.take(files.loaded.shared?.file.look()) { [files] loaded in
+            await heard.take(loaded.configuration.skippedNetworks.count)
+            try await files.replace(with: loaded)
+        }
+    }
 
     private func skipped() async -> [String] {
         await alone.stateStore.read { $0.settings.naming.selection.skipped.map(\.description) }
@@ -151,16 +157,11 @@ import Testing
 
     @Test func whoeverWantsToKnowIsHandedWhatIsNew() async throws {
         let heard = Heard()
-        let files = files
-        files.hand { loaded in
-            await heard.take(loaded.configuration.skippedNetworks.count)
-            try await files.replace(with: loaded)
-        }
-        try await look()
+        try await look(heard)
         try proxmox.write(
             "skip_cidrs = [\"10.6.0.0/16\", \"10.7.0.0/16\"]", to: "pipam/cluster.toml")
-        try await look()
-        try await look()
+        try await look(heard)
+        try await look(heard)
         #expect(await heard.counts == [2])
     }
 

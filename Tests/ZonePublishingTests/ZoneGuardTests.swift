@@ -36,10 +36,9 @@ import Zones
             id = NodeID(high: 1, low: number)
             let store = ZoneStore()
             self.store = store
-            let stateStore = StateStore(node: NodeID(high: 1, low: 1), incarnation: 1) {
-                try store.publish($0)
-            }
-            await stateStore.followJournals { store.keep($0) }
+            let stateStore = StateStore(
+                node: NodeID(high: 1, low: 1), incarnation: 1, keepJournals: { store.keep($0) },
+                publish: { try store.publish($0) })
             let log = ImmediateLog(stateStore)
             await stateStore.attach(log)
             alone = AloneKeeper(stateStore: stateStore, log: log)

@@ -59,7 +59,7 @@ extension PublishingReport.Objects {
             Conflict(
                 provider: provider, zone: zone, name: conflict.object.name,
                 type: conflict.object.kind, reason: conflict.reason,
-                isAdoptable: conflict.isAdoptable, current: conflict.current)
+                isAdoptable: conflict.isAdoptable, standing: conflict.current)
         }
     }
 

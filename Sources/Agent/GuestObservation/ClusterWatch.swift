@@ -213,8 +213,9 @@ package struct ClusterWatch: Sendable {
     }
 
     /// Proposes the changes, and returns the guests that they are about.
-    private func propose(_ changes: CollectionChanges, _ duty: WatchDuty) async throws -> Set<GuestID>
-    {
+    private func propose(_ changes: CollectionChanges, _ duty: WatchDuty) async throws -> Set<
+        GuestID
+    > {
         for portion in changes.portions {
             try await stateStore.propose(
                 portion, atSeconds: WallClock.nowSeconds(), covering: duty.covered,

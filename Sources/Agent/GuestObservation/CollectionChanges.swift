@@ -34,7 +34,9 @@ package struct CollectionChanges: Sendable {
         let hosts = isFirst ? fallbackHosts : collection.hosts
         let guests = state.guests
         var pieces: [Command.Body] = []
-        if duty.isLeader, !hosts.isEmpty, state.isChange(hosts) { pieces.append(.reportHosts(hosts)) }
+        if duty.isLeader, !hosts.isEmpty, state.isChange(hosts) {
+            pieces.append(.reportHosts(hosts))
+        }
         if duty.isLeader, let publishing = collection.sdnPublishing,
             publishing != state.sdnPublishing
         {

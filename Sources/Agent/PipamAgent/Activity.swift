@@ -1,5 +1,4 @@
 import AddressAllocation
-import ClusterMembership
 import GuestObservation
 import ServiceLifecycle
 import ZonePublishing
@@ -15,7 +14,8 @@ struct Activity: LastingWork {
     let publishing: [ReconcilerLoop]
     /// The IPAM servers, which know addresses that others hold.
     let addressServers: [AddressServers.Entry]
-    let files: SettingsProposer
+    /// Follows the settings file that hosts share, until the task is cancelled.
+    let followSettings: @Sendable () async -> Void
 
     /// Runs until the task is cancelled.
     func run() async {
@@ -25,7 +25,7 @@ struct Activity: LastingWork {
             }
             group.addTask { await hostWatch.run() }
             group.addTask { await otherHosts?.run() }
-            group.addTask { await files.run() }
+            group.addTask { await followSettings() }
             for loop in publishing {
                 group.addTask { await loop.run() }
             }

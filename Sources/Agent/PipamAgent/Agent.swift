@@ -50,6 +50,9 @@ package struct Agent: Sendable {
     /// Sent when claims of addresses may have ended.
     private let claimsEnded = Signal()
     private let files: SettingsProposer
+    /// The activities for configurations that were read again; only the latest counts.
+    private let replacements = AsyncStream.makeStream(
+        of: Activity.self, bufferingPolicy: .bufferingNewest(1))
     private let manager: ServiceManager?
     private let threshold: LogThreshold
     private let logger: Logger
@@ -80,8 +83,8 @@ package struct Agent: Sendable {
         self.store = store
         feed = EventFeed(logger: logger)
         cluster = try await ClusterRuntime(
-            configuration: loaded.configuration, publish: { try store.publish($0) },
-            logger: logger)
+            configuration: loaded.configuration, keepJournals: { store.keep($0) },
+            publish: { try store.publish($0) }, logger: logger)
         signing = SigningServices(secrets: cluster.secrets)
         files = SettingsProposer(loaded, stateStore: cluster.stateStore, logger: logger) {
             try ConfigurationFile.load(path: path, environment: environment)
@@ -91,20 +94,13 @@ package struct Agent: Sendable {
     /// Runs until SIGTERM or SIGINT. SIGHUP reads the configuration again.
     package func run() async throws {
         let configuration = loaded.configuration
-        let (replacements, continuation) = AsyncStream.makeStream(
-            of: Activity.self, bufferingPolicy: .bufferingNewest(1))
-        let control = control
-        cluster.forward { await control.answerForwarded($0) }
-        cluster.onListNotice { [requests] in requests.take($0) }
-        files.hand { try await take($0, continuation) }
-        await listen()
         let readAgain: @Sendable () async throws -> Void = {
-            try await take(
-                try ConfigurationFile.load(path: path, environment: environment), continuation)
+            try await take(try ConfigurationFile.load(path: path, environment: environment))
         }
         var services: [any Service] =
             control.services(configuration, logger: logger) + [
-                cluster, LateEnrolment(cluster: cluster, logger: logger),
+                ClusterService(cluster: cluster, handlers: clusterHandlers),
+                LateEnrolment(cluster: cluster, logger: logger),
                 ReloadService(parts: parts, manager: manager, logger: logger, reload: readAgain),
                 ClusterAccessWatch(
                     dataDirectory: configuration.dataDirectory, logger: logger, reload: readAgain),
@@ -115,7 +111,7 @@ package struct Agent: Sendable {
                 try nameservers(configuration) + services + [
                     ActivityService(
                         isReady: { await cluster.isReady() }, first: { await firstActivity() },
-                        replacements: replacements),
+                        replacements: replacements.stream),
                     SigningDuty(stateStore: stateStore, signing: signing, logger: logger),
                     AllocationDuty(
                         stateStore: stateStore, servers: addressServers, changed: claimsEnded,
@@ -205,29 +201,31 @@ package struct Agent: Sendable {
         ]
     }
 
-    /// Passes applied commands to the parts that follow them, from the first entry on.
-    private func listen() async {
-        let (feed, cluster, logger, reconcilers) = (feed, cluster, logger, reconcilers)
-        let (signing, marks, reservationsChanged) = (signing, marks, reservationsChanged)
-        let claimsEnded = claimsEnded
-        await stateStore.followJournals { [store] in store.keep($0) }
-        await stateStore.listen { applied in
-            feed.take(applied.commands)
-            for command in applied.commands {
-                logger.log(command.changes)
-                signing.results.count(command.body)
-                if command.body.bringsMarks { marks.send() }
-                if command.body.mayEndClaims { claimsEnded.send() }
-            }
-            if applied.changesMembers { cluster.membersChanged() }
-            reconcilers.wake()
-            signing.signal.send()
-            if applied.changesReservations { reservationsChanged.send() }
+    private var clusterHandlers: ClusterHandlers {
+        var handlers = ClusterHandlers()
+        handlers.applied = { follow($0) }
+        handlers.leadChanged = { wakePublishing() }
+        handlers.listRead = { requests.take($0) }
+        handlers.answerForwarded = { [control] in await control.answerForwarded($0) }
+        return handlers
+    }
+
+    /// Passes applied commands to the parts that follow them.
+    private func follow(_ applied: StateStore.AppliedChanges) {
+        feed.take(applied.commands)
+        for command in applied.commands {
+            logger.log(command.changes)
+            signing.results.count(command.body)
+            if command.body.bringsMarks { marks.send() }
+            if command.body.mayEndClaims { claimsEnded.send() }
         }
-        cluster.onLeadChange {
-            reconcilers.wake()
-            signing.signal.send()
-        }
+        wakePublishing()
+        if applied.changesReservations { reservationsChanged.send() }
+    }
+
+    private func wakePublishing() {
+        reconcilers.wake()
+        signing.signal.send()
     }
 
     /// The activity for the first configuration. If files cannot be read, it tries again: those in
@@ -270,7 +268,7 @@ package struct Agent: Sendable {
             hosts: MemberHosts(stateStore: stateStore, logger: logger),
             publishing: try publishingLoops(loaded.configuration, cluster: markingCluster),
             addressServers: try loaded.configuration.makeAddressServers(cluster: markingCluster),
-            files: files)
+            followSettings: { await files.run { try await take($0) } })
     }
 
     /// From now on, the control API uses this activity's providers.
@@ -322,9 +320,7 @@ package struct Agent: Sendable {
     }
 
     /// Puts a new configuration into force. Throws, and keeps the old one, if it cannot be used.
-    private func take(
-        _ new: ConfigurationFile.Loaded, _ continuation: AsyncStream<Activity>.Continuation
-    ) async throws {
+    private func take(_ new: ConfigurationFile.Loaded) async throws {
         _ = try ClusterSettings(new.configuration).resolvedZones()
         Self.log(new, to: logger)
         if new.configuration.fixedAtStart != loaded.configuration.fixedAtStart {
@@ -343,7 +339,7 @@ package struct Agent: Sendable {
                 logger.warning("cannot pass the settings to the cluster: \(error), trying again")
             }
             show(activity, under: new)
-            continuation.yield(activity)
+            replacements.continuation.yield(activity)
         } else if loaded.configuration.cluster.role == .full {
             // The settings are proposed once there is a cluster.
             try await files.replace(with: new)

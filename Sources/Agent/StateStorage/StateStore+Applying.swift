@@ -125,7 +125,7 @@ extension StateStore: StateMachine {
         for change in changes {
             journals[change.apex] = .some(state.zones.journals[change.apex])
         }
-        showJournals(journals)
+        keepJournals(journals)
         do {
             try publish(changes)
             publishingProblem = nil

@@ -41,6 +41,7 @@ package actor StateStore {
     let ticking = Signal()
     let outbox: AsyncStream<[UInt8]>.Continuation
     private let outgoing: AsyncStream<[UInt8]>
+    let keepJournals: JournalReader
     let publish: Publisher
     /// The digests of the zones at their latest serials.
     package var digests = DigestHistory()
@@ -49,7 +50,6 @@ package actor StateStore {
     var listener: Listener = { _ in }
     /// Records the history; `nil` without one.
     var recorder: HistoryRecorder?
-    var showJournals: JournalReader = { _ in }
 
     /// The unit of time for submissions.
     private static let tick = Duration.milliseconds(500)
@@ -68,7 +68,10 @@ package actor StateStore {
     /// The state is empty until a log is attached.
     ///
     /// - `incarnation`: higher than at any earlier start of the node.
-    package init(node: NodeID, incarnation: UInt64, publish: @escaping Publisher) {
+    package init(
+        node: NodeID, incarnation: UInt64, keepJournals: @escaping JournalReader = { _ in },
+        publish: @escaping Publisher
+    ) {
         var settings = Submissions.Settings()
         settings.retryTicks = Self.retry
         settings.deadlineTicks = Self.deadline
@@ -76,6 +79,7 @@ package actor StateStore {
         started = clock.now
         // A proposal that this queue drops is repeated later.
         (outgoing, outbox) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1_024))
+        self.keepJournals = keepJournals
         self.publish = publish
     }
 
@@ -95,11 +99,6 @@ package actor StateStore {
     /// Records the history in this log from now on.
     package func record(in history: HistoryLog) {
         recorder = HistoryRecorder(history)
-    }
-
-    /// Sets what gets the journals of changed zones.
-    package func followJournals(_ reader: @escaping JournalReader) {
-        showJournals = reader
     }
 
     /// Reads the state without copying it. While a copy existed, the next command would have to

@@ -74,7 +74,9 @@ package actor ProxmoxSource {
 
     /// Something happened to these guests that the cluster's list does not show, such as an
     /// interface that was plugged in. The next collections read them and ask their agents.
-    package func expectChanges(of vmids: Set<UInt32>) { collector.expectChanges(of: vmids, now: .now) }
+    package func expectChanges(of vmids: Set<UInt32>) {
+        collector.expectChanges(of: vmids, now: .now)
+    }
 
     /// The observer reports the addresses of these containers, so the API is asked only for those
     /// of others.

@@ -73,7 +73,9 @@ struct LeaderDuties: Sendable {
         guard status.role == .leader else { return }
         let (members, strangers) = await stateStore.read { ($0.memberList, $0.strangers) }
         // A member that was replaced is about to be removed, so it does not count.
-        let memberStates = members.filter { $0.successor == nil }.map { memberState(of: $0, in: status) }
+        let memberStates = members.filter { $0.successor == nil }.map {
+            memberState(of: $0, in: status)
+        }
         let step = keeping.step(memberStates, leader: status.id.number, at: now)
         report(silent(members, keeping, at: now))
         if handOver(members, status) { return }
@@ -86,7 +88,8 @@ struct LeaderDuties: Sendable {
         }
     }
 
-    private func memberState(of member: Member, in status: ReplicaStatus) -> VoterSelection.MemberState
+    private func memberState(of member: Member, in status: ReplicaStatus)
+        -> VoterSelection.MemberState
     {
         let progress = ReplicaID(member.replica).flatMap { status.progress[$0] }
         let isSelf = member.replica == status.id.number

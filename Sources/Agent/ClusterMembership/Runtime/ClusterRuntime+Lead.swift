@@ -13,7 +13,7 @@ extension ClusterRuntime {
     /// The leader reports the guests of a member that has been silent for this long.
     private static let silence = Duration.seconds(30)
 
-    func followLead(_ host: ReplicaHost) async {
+    func followLead(_ host: ReplicaHost, _ leadChanged: () -> Void) async {
         var last: ReplicaID?
         for await status in host.statusChanges() {
             if status.leader != last {
@@ -26,7 +26,7 @@ extension ClusterRuntime {
                     metadata: ["leader": "\(name ?? "nobody")", "term": "\(status.term)"])
                 if last != nil { await stateStore.proposeAgain() }
             }
-            leadChanged.withLock { $0 }()
+            leadChanged()
         }
     }
 

@@ -15,7 +15,7 @@ import Threads
 /// Opening the log and the network.
 extension ClusterRuntime {
     func open(
-        _ view: ClusterView, _ decision: StartDecision
+        _ view: ClusterView, _ decision: StartDecision, _ handlers: ClusterHandlers
     ) async throws -> Membership {
         guard let id = ReplicaID(identity.replica.number) else {
             preconditionFailure("replica 0 is nobody")
@@ -32,13 +32,10 @@ extension ClusterRuntime {
                 host: host,
                 joins: JoinHandler(
                     cluster: view.cluster, stateStore: stateStore, replica: handle, logger: logger),
-                control: { [self] octets in
-                    let answer = forwarding.withLock { $0 }
-                    return await answer(octets)
-                },
+                control: handlers.answerForwarded,
                 ask: { [self] in try? await ask($0, $1, within: .seconds(5)) },
                 introduced: { [self] in await take($0, from: $1) },
-                listed: { [self] notice in listNotices.withLock { $0 }(notice) }))
+                listed: handlers.listRead))
         return Membership(cluster: view.cluster, name: view.name, network: network, host: host)
     }
 

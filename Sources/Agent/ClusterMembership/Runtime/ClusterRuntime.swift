@@ -15,7 +15,7 @@ package import Threads
 
 /// This node's membership in its cluster: the log, the connections to other members, and the tasks
 /// that keep both running. A host without a cluster waits here until it is enrolled.
-package final class ClusterRuntime: Service {
+package final class ClusterRuntime: Sendable {
     /// What exists once the log is open.
     package struct Membership: Sendable {
         /// The cluster's id.
@@ -62,7 +62,6 @@ package final class ClusterRuntime: Service {
     let leaderless = Mutex<ContinuousClock.Instant?>(.now)
     private let joined: AsyncStream<ClusterStart>
     private let join: AsyncStream<ClusterStart>.Continuation
-    let leadChanged = Mutex<@Sendable () -> Void>({})
     private let memberChanges: AsyncStream<Void>
     private let memberChange: AsyncStream<Void>.Continuation
     private let endings: AsyncStream<Void>
@@ -83,12 +82,12 @@ package final class ClusterRuntime: Service {
     /// The user who let this node join by a token, if that was since the agent's start.
     package let joinAuthor = Mutex<ControlAuthor?>(nil)
     private let removed = Mutex(false)
-    let forwarding = Mutex<@Sendable ([UInt8]) async -> [UInt8]>({ _ in [] })
-    let listNotices = Mutex<@Sendable (ListNotice) -> Void>({ _ in })
 
     /// Reads or makes this node's identity, and locks its data. Nothing listens before `run`.
     package init(
-        configuration: Configuration, publish: @escaping StateStore.Publisher, logger: Logger
+        configuration: Configuration,
+        keepJournals: @escaping StateStore.JournalReader = { _ in },
+        publish: @escaping StateStore.Publisher, logger: Logger
     ) async throws {
         self.configuration = configuration
         var logger = logger
@@ -104,7 +103,8 @@ package final class ClusterRuntime: Service {
             ? nil : try SealingKey.take(in: DataDirectory.open(configuration.dataDirectory))
         begun = Mutex(start)
         stateStore = StateStore(
-            node: start.identity.node, incarnation: start.identity.incarnation, publish: publish)
+            node: start.identity.node, incarnation: start.identity.incarnation,
+            keepJournals: keepJournals, publish: publish)
         history = HistoryLog(
             directory: "\(configuration.dataDirectory)/history",
             keptSeconds: UInt64(configuration.historyDays) * 86_400, logger: logger)
@@ -129,24 +129,6 @@ package final class ClusterRuntime: Service {
 
     /// On the leader: the silent members, and for how long they have been silent.
     package var silentMembers: [NodeID: Duration] { silent.withLock { $0 } }
-
-    /// Sets what answers requests that other nodes forward to this one as the leader.
-    package func forward(to answer: @escaping @Sendable ([UInt8]) async -> [UInt8]) {
-        forwarding.withLock { $0 = answer }
-    }
-
-    /// Sets what is called when the leader has read the list of guests.
-    package func onListNotice(_ call: @escaping @Sendable (ListNotice) -> Void) {
-        listNotices.withLock { $0 = call }
-    }
-
-    /// Sets what is called whenever the leader may have changed.
-    package func onLeadChange(_ call: @escaping @Sendable () -> Void) {
-        leadChanged.withLock { $0 = call }
-    }
-
-    /// To be called when members or their addresses changed: updates the connections.
-    package func membersChanged() { memberChange.yield() }
 
     /// Waits until this node belongs to a cluster. `false` if the agent is stopped before.
     package func isReady() async -> Bool {
@@ -197,7 +179,11 @@ package final class ClusterRuntime: Service {
 
     /// Runs until the task is cancelled or the log fails. A failure ends the agent: a node must not
     /// go on without knowing what it confirmed to others.
-    package func run() async throws {
+    package func run(calling handlers: ClusterHandlers = ClusterHandlers()) async throws {
+        await stateStore.listen { [memberChange] applied in
+            if applied.changesMembers { memberChange.yield() }
+            handlers.applied(applied)
+        }
         try await withGracefulShutdownHandler { [self] in
             var start = start
             if start.decision == nil {
@@ -210,7 +196,7 @@ package final class ClusterRuntime: Service {
                 guard let entered = await joined.first(where: { _ in true }) else { return }
                 start = entered
             }
-            try await run(from: start)
+            try await run(from: start, handlers)
         } onGracefulShutdown: { [self] in
             // Leadership is passed on, so that the others need not wait for an election time-out.
             ending.yield()
@@ -218,10 +204,10 @@ package final class ClusterRuntime: Service {
         }
     }
 
-    private func run(from start: ClusterStart) async throws {
+    private func run(from start: ClusterStart, _ handlers: ClusterHandlers) async throws {
         guard let view = start.view, let decision = start.decision else { return }
         defer { history.finish() }
-        let membership = try await open(view, decision)
+        let membership = try await open(view, decision, handlers)
         self.membership.withLock { $0 = membership }
         try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask { [self] in
@@ -231,7 +217,7 @@ package final class ClusterRuntime: Service {
             }
             group.addTask { try await membership.host.run() }
             group.addTask { [self] in await stateStore.run() }
-            group.addTask { [self] in await followLead(membership.host) }
+            group.addTask { [self] in await followLead(membership.host, handlers.leadChanged) }
             group.addTask { [self] in
                 for await _ in memberChanges { await updatePeers() }
             }

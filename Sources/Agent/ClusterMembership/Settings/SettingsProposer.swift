@@ -17,8 +17,8 @@ import Threads
 /// While a shared file cannot be read, nothing is proposed. A file that is gone counts as removed
 /// only if its directory is there.
 package final class SettingsProposer: Sendable {
-    /// Called with a changed configuration, to apply it to the running agent.
-    package typealias Listener = @Sendable (ConfigurationFile.Loaded) async throws -> Void
+    /// Applies a changed configuration to the running agent. It has to call `replace`.
+    package typealias Applier = @Sendable (ConfigurationFile.Loaded) async throws -> Void
 
     private struct State {
         var loaded: ConfigurationFile.Loaded
@@ -32,8 +32,6 @@ package final class SettingsProposer: Sendable {
         var problem: String?
         /// How many times in a row the shared file could not be read.
         var blindLooks = 0
-        /// Called with a changed shared file. If `nil`, only the cluster's settings are updated.
-        var listener: Listener?
     }
 
     private let state: Mutex<State>
@@ -74,11 +72,6 @@ package final class SettingsProposer: Sendable {
     /// Why the shared file is not in force, with the remedy; `nil` if it is.
     package var problem: String? { state.withLock { $0.problem } }
 
-    /// Sets who applies a changed shared file. The listener has to call `replace`.
-    package func hand(newsTo listener: @escaping Listener) {
-        state.withLock { $0.listener = listener }
-    }
-
     /// Stores a configuration that was read again, and proposes its settings where no person has to
     /// choose.
     package func replace(with loaded: ConfigurationFile.Loaded) async throws {
@@ -91,14 +84,14 @@ package final class SettingsProposer: Sendable {
     }
 
     /// Checks the shared file regularly, until the task is cancelled.
-    package func run() async {
+    package func run(applying apply: Applier) async {
         var told = ""
         var failed: (sight: SharedSettingsFile.Sight?, retryAt: ContinuousClock.Instant)?
         while !Task.isCancelled {
             let sight = loaded.shared?.file.look()
             if failed == nil || failed?.sight != sight || .now >= failed?.retryAt ?? .now {
                 do {
-                    try await take(sight)
+                    try await take(sight, applying: apply)
                     (told, failed) = ("", nil)
                 } catch {
                     // The error names the file, which may be the shared one.
@@ -122,7 +115,7 @@ package final class SettingsProposer: Sendable {
 
     /// Applies what a check of the shared file found; `nil` on a host without one. If the file is
     /// invalid, throws and changes nothing.
-    func take(_ sight: SharedSettingsFile.Sight?) async throws {
+    func take(_ sight: SharedSettingsFile.Sight?, applying apply: Applier) async throws {
         if case .hidden(let reason) = sight {
             let problem =
                 "cannot read the shared settings, keeping the current ones: \(reason)"
@@ -139,14 +132,14 @@ package final class SettingsProposer: Sendable {
         state.withLock { $0.blindLooks = 0 }
         let known = loaded
         if let reading = known.shared, reading.sight != sight || !reading.isCurrent {
-            try await reload(since: known)
+            try await reload(since: known, apply)
         } else {
             state.withLock { $0.problem = nil }
         }
         try await proposeIfDue()
     }
 
-    private func reload(since known: ConfigurationFile.Loaded) async throws {
+    private func reload(since known: ConfigurationFile.Loaded, _ apply: Applier) async throws {
         let new: ConfigurationFile.Loaded
         do {
             new = try load()
@@ -158,11 +151,9 @@ package final class SettingsProposer: Sendable {
         }
         // The file may have disappeared since the check.
         guard new.sharedProblem == nil else { return }
-        guard new.configuration != known.configuration,
-            let listener = state.withLock({ $0.listener })
-        else { return try await replace(with: new) }
+        guard new.configuration != known.configuration else { return try await replace(with: new) }
         logger.notice("the settings that hosts share have changed")
-        try await listener(new)
+        try await apply(new)
     }
 
     /// Keeps a copy for a start at which the shared file cannot be read.

@@ -1,0 +1,15 @@
+package import StateStorage
+
+/// What a running cluster calls in the rest of the agent. Each does nothing unless it is set.
+package struct ClusterHandlers: Sendable {
+    /// Called after commands were applied, from the log's first entry on.
+    package var applied: StateStore.Listener = { _ in }
+    /// Called whenever the leader may have changed.
+    package var leadChanged: @Sendable () -> Void = {}
+    /// Called when the leader has read the list of guests.
+    package var listRead: @Sendable (ListNotice) -> Void = { _ in }
+    /// Answers a request of the control API that another node forwards to this one as the leader.
+    package var answerForwarded: @Sendable ([UInt8]) async -> [UInt8] = { _ in [] }
+
+    package init() {}
+}
