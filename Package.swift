@@ -449,20 +449,9 @@ let tests: [Target] = [
             "RecordFiles", "TestSupport",
         ],
         path: "Tests/ZoneServer", swiftSettings: strict),
-    // Starts the servers that tests run against.
+    // Starts the servers that tests run against: Debian's, and the scripts of Tests/Servers.
     .target(
-        name: "TestServers", dependencies: ["HTTPClient"], path: "Tests/Servers",
-        exclude: [
-            "install", "canned.py", "children.py", "cluster_agents.py", "cluster_checks.py",
-            "cluster_checks_test.py", "cluster_clients.py", "cluster_dns.py", "cluster_faults.py",
-            "cluster_guests.py", "cluster_network.py", "cluster_return.py", "cluster_scenario.py",
-            "cluster_signing.py", "cluster_trouble.py", "control_api.toml", "control_connect.py",
-            "control_hooks.py", "control_relay.py", "dns_differential.py", "dns_peers.py",
-            "dns_relay.py", "dns_signed.py", "dns_tls.py", "dns_zones.py", "fakepve_cluster.py",
-            "http_server.py", "mixed_cluster.py", "netbox.py", "powerdns.py", "powerdns_proxy.py",
-            "proxy_client.py", "proxy_cluster.py", "proxy_dhcp.py",
-            "pve_traps.py", "serving.py", "upgrade_cluster.py",
-        ],
+        name: "TestServers", dependencies: ["HTTPClient"], path: "Tests/TestServers",
         swiftSettings: strict),
     suite("HTTPClientTests", "HTTPClient", "OpenSSL", "TestServers"),
     suite(

@@ -21,7 +21,8 @@ import Testing
                     try client.send(query.wire, to: endpoint)
                 }
                 for _ in cases {
-                    let answer = try #require(try client.receive().flatMap { TestAnswer($0.octets) })
+                    let answer = try #require(
+                        try client.receive().flatMap { TestAnswer($0.octets) })
                     let asked = cases[Int(answer.id)]
                     #expect(answer.code == asked.code && answer.answer.count == asked.records)
                 }

@@ -23,7 +23,7 @@ package actor TestServer {
     private static let root = URL(fileURLWithPath: #filePath)
         .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent()
 
-    /// Starts a script of this folder and waits until it is ready.
+    /// Starts a script of Tests/Servers and waits until it is ready.
     package init(_ script: String, _ arguments: [String] = []) async throws {
         let python = Self.root.appendingPathComponent(".build/servers/bin/python").path
         guard FileManager.default.isExecutableFile(atPath: python) else {
