@@ -149,7 +149,7 @@ let edges: [Target] = [
         path: "Sources/Agree/Consensus", swiftSettings: strict),
     .target(
         name: "PeerConnections",
-        dependencies: ["Consensus", "OpenSSL", "Threads", log, nioCore, nioPosix],
+        dependencies: ["Inventory", "Consensus", "OpenSSL", "Threads", log, nioCore, nioPosix],
         path: "Sources/Agree/PeerConnections", swiftSettings: strict),
 ]
 
@@ -423,7 +423,8 @@ let tests: [Target] = [
     suite("ConsensusTests", "Consensus", "log-child", log),
     suite("OpenSSLTests", "OpenSSL"),
     suite(
-        "PeerConnectionsTests", "Consensus", "PeerConnections", "OpenSSL", log, nioCore, nioPosix),
+        "PeerConnectionsTests", "Inventory", "Consensus", "PeerConnections", "OpenSSL", log,
+        nioCore, nioPosix),
     suite(
         "SigningTests", "Inventory", "Records", "Zones", "Signing", "OpenSSL", "TestServers",
         "TestSupport"),

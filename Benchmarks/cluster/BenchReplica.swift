@@ -1,3 +1,4 @@
+import Inventory
 import Consensus
 import FoundationEssentials
 import Logging
@@ -33,7 +34,11 @@ struct BenchReplica {
             settings: PeerSettings(
                 cluster: "bench", identity: BenchAuthority.identity(number), replica: id,
                 incarnation: Self.incarnation,
-                listen: ["127.0.0.1:\(peerPorts[Int(number) - 1])"]),
+                listen: [
+                    Endpoint(
+                        address: .v4(IPv4Address(bits: 0x7F00_0001)),
+                        port: UInt16(peerPorts[Int(number) - 1]))
+                ]),
             credentials: BenchCredentials(directory: directory, number: number), handler: relay,
             logger: logger)
         _ = try await network.start()

@@ -31,7 +31,7 @@ import Zones
     private func configuration(_ listen: String...) throws -> Configuration {
         var configuration = Configuration()
         configuration.nameserver.listen = try listen.map {
-            Configuration.ListenAddress(try #require(IPAddress($0)), port: 53)
+            Endpoint(address: try #require(IPAddress($0)), port: 53)
         }
         return configuration
     }
@@ -47,7 +47,7 @@ import Zones
     func aNameServerWhereTheHostIsOrWhereNobodyElseIsIsRight(listen: [String]) throws {
         var configuration = Configuration()
         configuration.nameserver.listen = try listen.map {
-            Configuration.ListenAddress(try #require(IPAddress($0)), port: 53)
+            Endpoint(address: try #require(IPAddress($0)), port: 53)
         }
         #expect(NameServerCheck.problem(try state(), configuration, node: "pve1") == nil)
     }

@@ -50,7 +50,7 @@ import Testing
     }
 
     @Test func aTakenPortOfTheNameServerIsToldWithTheRemedy() throws {
-        let endpoint = Endpoint(address: try #require(IPAddress("192.0.2.1")))
+        let endpoint = Endpoint(address: try #require(IPAddress("192.0.2.1")), port: 53)
         let problem = { (error: NameserverError) in
             NameserverListening.problem(error) { _, _ in "dnsmasq (process 7)" }
         }

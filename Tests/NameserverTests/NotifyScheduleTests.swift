@@ -120,7 +120,7 @@ import Testing
     ])
     func aSecondaryElsewhereIsNotNotifiedFromLoopback(target: String, source: String) throws {
         let own = try ["127.0.0.1", "::1", "192.0.2.1"].map {
-            Endpoint(address: try #require(IPAddress($0)))
+            Endpoint(address: try #require(IPAddress($0)), port: 53)
         }
         let target = try #require(IPAddress(target))
         #expect(NotifyService.source(for: target, among: own) == IPAddress(source))

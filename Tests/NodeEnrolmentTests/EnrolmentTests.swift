@@ -1,3 +1,4 @@
+import Inventory
 import ConfigurationFiles
 import Foundation
 import GuardedFiles

@@ -1,3 +1,4 @@
+import Inventory
 import ClusterState
 import ConfigurationFiles
 import Foundation

@@ -74,7 +74,7 @@ import Testing
                     Peer(
                         replica: nodes[1].replica, identity: nodes[1].peer.identity,
                         addresses: [
-                            nodes[0].address, "127.0.0.1:1", "nowhere", nodes[1].address,
+                            nodes[0].address, "127.0.0.1:1", "no address", nodes[1].address,
                         ])
                 ])
                 nodes[1].network.update(peers: [nodes[0].peer, node.peer])
@@ -85,7 +85,7 @@ import Testing
         }
     }
 
-    @Test(arguments: ["[::1]:0", "localhost:0"])
+    @Test(arguments: ["[::1]:0", "127.0.0.2:0"])
     func otherKindsOfAddressWork(listen: String) async throws {
         let authority = try TestAuthority()
         try await withNode(1, authority.credentials(1)) { node in

@@ -1,3 +1,4 @@
+import Inventory
 import Foundation
 import HTTPClient
 import HTTPServer
@@ -18,7 +19,7 @@ struct RunningProxy {
         _ body: (RunningProxy) async throws -> Void
     ) async throws {
         var settings = SmartProxySettings()
-        let endpoint = SmartProxySettings.Endpoint(host: "127.0.0.1", port: 0)
+        let endpoint = Endpoint(address: RunningProxy.loopback, port: 0)
         if tls == nil {
             settings.httpEndpoints = [endpoint]
         } else {
@@ -65,4 +66,8 @@ struct RunningProxy {
 
 extension HTTPResponse {
     var text: String { String(decoding: body, as: UTF8.self) }
+}
+
+extension RunningProxy {
+    static let loopback = IPAddress.v4(IPv4Address(bits: 0x7F00_0001))
 }

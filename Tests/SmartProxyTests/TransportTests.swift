@@ -1,3 +1,4 @@
+import Inventory
 import Foundation
 import HTTPClient
 import HTTPServer
@@ -91,7 +92,7 @@ import Testing
         let port = free.withLock { $0 }
         try await RunningProxy.with(change: {
             $0.trustedHosts = ["foreman.example.com"]
-            $0.httpEndpoints = hosts.map { SmartProxySettings.Endpoint(host: $0, port: port) }
+            $0.httpEndpoints = hosts.compactMap { Endpoint($0, defaultPort: port) }
         }) { proxy in
             let answer = try await proxy.send(.post, "/dns/", form: Self.made)
             #expect(answer.status == 200, "\(answer.text)")
@@ -113,7 +114,7 @@ import Testing
         try await RunningProxy.with { proxy in
             var settings = SmartProxySettings()
             settings.httpEndpoints = [proxy.port, 0].map { port in
-                SmartProxySettings.Endpoint(host: "127.0.0.1", port: UInt16(port))
+                Endpoint(address: RunningProxy.loopback, port: UInt16(port))
             }
             let server = SmartProxyServer(
                 service: proxy.service, settings: settings,

@@ -91,7 +91,8 @@ enum ImportRules {
             .agree, "Consensus",
             ["GuardedFiles", "OpenSSL", "Threads", "CEtcdRaft", "CSystemCalls", "Logging"]),
         Target(
-            .agree, "PeerConnections", nio.union(["Consensus", "OpenSSL", "Threads", "Logging"])),
+            .agree, "PeerConnections",
+            nio.union(["Inventory", "Consensus", "OpenSSL", "Threads", "Logging"])),
         Target(.platform, "OpenSSL", nio.union(["COpenSSL"])),
         Target(.platform, "DNSWire", ["OpenSSL"]),
         Target(.platform, "Threads", ["CSystemCalls"]),

@@ -1,3 +1,5 @@
+package import Inventory
+
 extension Configuration {
     /// This host's part in the cluster of agents, and how it finds the others.
     package struct Cluster: Equatable, Sendable {
@@ -20,7 +22,7 @@ extension Configuration {
         }
 
         /// The port of a member unless the configuration names another.
-        package static let port: UInt16 = 8_553
+        package static let port = MemberAddress.usualPort
         /// Proxmox's replicated directory.
         package static let proxmoxRoot = "/etc/pve"
 
@@ -29,7 +31,7 @@ extension Configuration {
         /// The settings that hosts share; `nil`: Proxmox's file, if there is one; empty: none.
         package var settingsFile: String?
         /// Where this host listens for other members; `nil`: at its management address.
-        package var listen: [ListenAddress]?
+        package var listen: [Endpoint]?
         /// `host:port` or `[address]:port`, told to the others; empty: the addresses of `listen`.
         package var advertise: [String] = []
         /// Whether it reads guests and answers DNS, or only votes.

@@ -32,9 +32,9 @@ extension Configuration {
         }
 
         /// Where it listens with TLS; `nil`: at the node's management address.
-        package var listen: [ListenAddress]?
+        package var listen: [Endpoint]?
         /// Where it listens without TLS.
-        package var httpListen: [ListenAddress] = []
+        package var httpListen: [Endpoint] = []
         /// `nil` if it listens without TLS only.
         package var files: Files?
         /// Names of clients, in lower case; `nil` for all that have a certificate.

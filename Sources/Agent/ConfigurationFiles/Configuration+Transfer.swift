@@ -23,7 +23,7 @@ extension Configuration {
         /// A secondary name server.
         package struct Secondary: Equatable, Sendable {
             /// Where notifications are sent to.
-            package var address: ListenAddress
+            package var address: Endpoint
             /// The name of the key that both sign with.
             package var key: DomainName?
             /// It may transfer zones over TLS only.

@@ -81,7 +81,7 @@ package struct Configuration: Equatable, Sendable {
     /// The socket for `pipamctl`.
     package var control = Control()
     /// Where metrics are served; `nil`: nowhere.
-    package var metrics: ListenAddress? = .metrics
+    package var metrics: Endpoint? = Self.usualMetrics
     /// The NetBox in which guests are entered; `nil` if there is none.
     package var netBox: NetBox?
     /// The phpIPAM in which guests' addresses are entered; `nil` if there is none.
@@ -225,7 +225,7 @@ extension Configuration {
         /// Whether it runs.
         package var isEnabled = true
         /// Where it listens, UDP and TCP; `nil`: at the node's management address.
-        package var listen: [ListenAddress]?
+        package var listen: [Endpoint]?
         /// The number of threads that answer UDP at each address.
         package var workers = 1
         /// The largest answer over UDP, 512...4,096 octets.
@@ -294,7 +294,7 @@ extension Configuration {
         /// PEM file of its key, an absolute path.
         package var keyFile: String
         /// Where it listens; `nil`: at the addresses of the name server.
-        package var listen: [ListenAddress]?
+        package var listen: [Endpoint]?
         /// The most connections at one time.
         package var connections = 256
         /// The time after which a handshake is ended.
@@ -307,25 +307,8 @@ extension Configuration {
         }
     }
 
-    /// An address and port to listen at.
-    package struct ListenAddress: Hashable, Sendable {
-        /// The address; all zeros for every address of the host.
-        package var address: IPAddress
-        /// 1...65535.
-        package var port: UInt16
-
-        package init(_ address: IPAddress, port: UInt16) {
-            self.address = address
-            self.port = port
-        }
-
-        /// Where metrics are served unless the configuration says otherwise.
-        package static let metrics = ListenAddress(
-            .v4(IPv4Address(bits: 0x7F00_0001)), port: 9_553)
-
-        /// Whether it stands for all addresses of its family.
-        package var isWildcard: Bool { address.octets.allSatisfy { $0 == 0 } }
-    }
+    /// Where metrics are served unless the configuration says otherwise.
+    static let usualMetrics = Endpoint(address: .v4(IPv4Address(bits: 0x7F00_0001)), port: 9_553)
 
     /// When removals and changes of records are held back.
     package struct Brake: Equatable, Sendable {
@@ -440,16 +423,6 @@ extension Configuration {
         package init(url: String, token: Secret) {
             self.url = url
             self.token = token
-        }
-    }
-}
-
-extension Configuration.ListenAddress: CustomStringConvertible {
-    /// `192.0.2.1:53` or `[2001:db8::1]:53`.
-    package var description: String {
-        switch address {
-        case .v4: "\(address):\(port)"
-        case .v6: "[\(address)]:\(port)"
         }
     }
 }

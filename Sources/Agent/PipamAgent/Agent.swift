@@ -370,7 +370,7 @@ extension Configuration {
     fileprivate struct FixedSettings: Equatable {
         let nameserver: Nameserver
         let control: Control
-        let metrics: ListenAddress?
+        let metrics: Endpoint?
         let smartProxy: SmartProxy?
         let cluster: Cluster
         let dataDirectory: String

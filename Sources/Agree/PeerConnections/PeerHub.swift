@@ -1,3 +1,4 @@
+import Inventory
 import Consensus
 import Logging
 import NIOCore
@@ -137,7 +138,7 @@ final class PeerHub {
             target: target, hello: hello(purpose), limits: settings.limits, log: log,
             events: events)
         started(connection)
-        guard !isStopped, let address = PeerAddress(target.address) else {
+        guard !isStopped, let address = MemberAddress(target.address) else {
             let bound = NIOLoopBound(connection, eventLoop: loop)
             return loop.execute { bound.value.fail("it is not an address") }
         }

@@ -1,3 +1,4 @@
+import Inventory
 package import Consensus
 import Glibc
 package import Logging
@@ -52,31 +53,26 @@ package final class PeerNetwork: PeerTransport {
     /// settings is replaced by the one that the kernel chose. If it throws, it listens nowhere and
     /// can be called again. `run` has to be called too.
     package func start() async throws(PeerError) -> [String] {
-        var channels: [(host: String, port: Int, channel: any Channel)] = []
-        let all = settings.listen.compactMap { PeerAddress($0) }
-        for text in settings.listen {
+        var channels: [(endpoint: Endpoint, channel: any Channel)] = []
+        for endpoint in settings.listen {
             do {
-                guard let address = PeerAddress(text) else {
-                    throw PeerError.cannotListen(
-                        address: text, reason: "it is not an address and port")
-                }
                 let channel = try await PeerSockets.listen(
-                    address, among: all, for: hub, on: loop)
-                channels.append((address.host, address.port, channel))
+                    endpoint, among: settings.listen, for: hub, on: loop)
+                channels.append((endpoint, channel))
             } catch {
-                for (_, _, channel) in channels { try? await channel.close() }
-                if let error = error as? PeerError { throw error }
+                for (_, channel) in channels { try? await channel.close() }
                 // The system's own words, without the name of the call.
                 let code = (error as? IOError)?.errnoCode
-                if code == EADDRNOTAVAIL { throw .addressNotHere(text) }
+                if code == EADDRNOTAVAIL { throw .addressNotHere("\(endpoint)") }
                 throw .cannotListen(
-                    address: text, reason: code.map { String(cString: strerror($0)) } ?? "\(error)")
+                    address: "\(endpoint)",
+                    reason: code.map { String(cString: strerror($0)) } ?? "\(error)")
             }
         }
-        return channels.map { host, port, channel in
+        return channels.map { endpoint, channel in
             execute { $0.listens(on: channel) }
-            return
-                "\(host.contains(":") ? "[\(host)]" : host):\(channel.localAddress?.port ?? port)"
+            let port = channel.localAddress?.port.flatMap(UInt16.init(exactly:))
+            return "\(Endpoint(address: endpoint.address, port: port ?? endpoint.port))"
         }
     }
 

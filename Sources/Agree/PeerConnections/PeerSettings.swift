@@ -1,3 +1,4 @@
+package import Inventory
 package import Consensus
 import NIOCore
 
@@ -11,14 +12,14 @@ package struct PeerSettings: Sendable {
     package var replica: ReplicaID
     /// Grows with each start, so that others notice when the disk was replaced by an older copy.
     package var incarnation: UInt64
-    /// The addresses to listen on, each `host:port`.
-    package var listen: [String]
+    /// Where to listen for other nodes.
+    package var listen: [Endpoint]
     /// Sizes, numbers and times.
     package var limits: PeerLimits
 
     package init(
         cluster: String, identity: String, replica: ReplicaID, incarnation: UInt64,
-        listen: [String], limits: PeerLimits = PeerLimits()
+        listen: [Endpoint], limits: PeerLimits = PeerLimits()
     ) {
         self.cluster = cluster
         self.identity = identity
@@ -72,31 +73,6 @@ package struct PeerLimits: Sendable {
     package var snapshotStall = Duration.seconds(30)
 
     package init() {}
-}
-
-/// `host:port`, with an IPv6 address in brackets.
-struct PeerAddress: Hashable, Sendable {
-    let host: String
-    let port: Int
-
-    /// The host is written as an IPv6 address.
-    var isIPv6: Bool { host.contains(":") }
-
-    /// `nil` if the text is not in this form.
-    init?(_ text: String) {
-        guard let colon = text.lastIndex(of: ":"),
-            let port = UInt16(text[text.index(after: colon)...])
-        else { return nil }
-        var host = text[..<colon]
-        if host.hasPrefix("["), host.hasSuffix("]") {
-            host = host.dropFirst().dropLast()
-        } else if host.contains(":") {
-            return nil
-        }
-        guard !host.isEmpty else { return nil }
-        self.host = String(host)
-        self.port = Int(port)
-    }
 }
 
 extension Duration {

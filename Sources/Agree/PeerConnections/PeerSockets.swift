@@ -1,3 +1,4 @@
+import Inventory
 import Glibc
 import NIOCore
 import NIOPosix
@@ -15,7 +16,7 @@ enum PeerSockets {
 
     /// Dials for `connection`, which is told whether it worked.
     static func connect(
-        _ address: PeerAddress, with connection: DialledConnection, tls: TLSContext,
+        _ address: MemberAddress, with connection: DialledConnection, tls: TLSContext,
         limits: PeerLimits, on loop: any EventLoop
     ) {
         let bound = NIOLoopBound(connection, eventLoop: loop)
@@ -32,10 +33,10 @@ enum PeerSockets {
                 }
             }
         let opening: EventLoopFuture<any Channel>
-        if let literal = try? SocketAddress(ipAddress: address.host, port: address.port) {
+        if let literal = try? SocketAddress(ipAddress: address.host, port: Int(address.port)) {
             opening = bootstrap.connect(to: literal)
         } else {
-            opening = bootstrap.connect(host: address.host, port: address.port)
+            opening = bootstrap.connect(host: address.host, port: Int(address.port))
         }
         opening.whenFailure { error in
             bound.value.fail("\(error)")
@@ -45,7 +46,7 @@ enum PeerSockets {
     /// Accepts connections for `hub`. A socket on `::` accepts IPv4 too, unless `all` has an IPv4
     /// address with the same port.
     static func listen(
-        _ address: PeerAddress, among all: [PeerAddress], for hub: NIOLoopBoundBox<PeerHub?>,
+        _ endpoint: Endpoint, among all: [Endpoint], for hub: NIOLoopBoundBox<PeerHub?>,
         on loop: any EventLoop
     ) async throws -> any Channel {
         let bootstrap = ServerBootstrap(group: loop)
@@ -62,11 +63,11 @@ enum PeerSockets {
                 guard let hub = hub.value else { return channel.close() }
                 return hub.accept(channel)
             }
-        if address.isIPv6, all.contains(where: { !$0.isIPv6 && $0.port == address.port }) {
+        if endpoint.isIPv6, all.contains(where: { !$0.isIPv6 && $0.port == endpoint.port }) {
             _ = bootstrap.serverChannelOption(
                 ChannelOptions.Types.SocketOption(level: .ipv6, name: .ipv6_v6only), value: 1)
         }
-        return try await bootstrap.bind(host: address.host, port: address.port).get()
+        return try await bootstrap.bind(host: "\(endpoint.address)", port: Int(endpoint.port)).get()
     }
 
     /// The remote address. On `::` the kernel writes an IPv4 address as an IPv6 one.

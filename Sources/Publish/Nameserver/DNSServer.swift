@@ -1,3 +1,4 @@
+package import Inventory
 import NIOCore
 
 /// The name server: listens on its endpoints over UDP and TCP, on others over TLS, and answers from

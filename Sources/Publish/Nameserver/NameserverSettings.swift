@@ -1,29 +1,5 @@
 package import Inventory
 
-/// An address and a port to listen on.
-package struct Endpoint: Hashable, Sendable {
-    /// The address. A name server in a cluster binds the node's own, never the wildcard.
-    package let address: IPAddress
-    /// The port; 0 lets the kernel choose one, the same for UDP and TCP.
-    package let port: UInt16
-
-    /// By default, the port is 53.
-    package init(address: IPAddress, port: UInt16 = 53) {
-        self.address = address
-        self.port = port
-    }
-}
-
-extension Endpoint: CustomStringConvertible {
-    /// `192.0.2.1:53` or `[2001:db8::1]:53`.
-    package var description: String {
-        switch address {
-        case .v4: "\(address):\(port)"
-        case .v6: "[\(address)]:\(port)"
-        }
-    }
-}
-
 /// The transport protocol of a message.
 package enum Transport: String, Sendable, BitwiseCopyable, CustomStringConvertible {
     case udp = "UDP"

@@ -1,3 +1,4 @@
+package import Inventory
 package import HTTPServer
 package import Logging
 import ServiceLifecycle
@@ -17,12 +18,12 @@ package struct SmartProxyServer: Service {
 
     private let responder: ProxyResponder
     private let tls: ListenerTLS
-    private var endpoints: [(place: SmartProxySettings.Endpoint, isTLS: Bool)]
+    private var endpoints: [(place: Endpoint, isTLS: Bool)]
     /// The ports of all endpoints with an address of IPv4, which `::` must leave to them.
     private let portsOfIPv4: Set<UInt16>
     private let logger: Logger
     private let holder: @Sendable (UInt16) -> String?
-    private let whenListening: @Sendable (SmartProxySettings.Endpoint, _ isTLS: Bool) -> Void
+    private let whenListening: @Sendable (Endpoint, _ isTLS: Bool) -> Void
 
     /// - `service`: carries out the requests.
     /// - `tls`: our certificate for HTTPS, and the authorities of clients.
@@ -33,7 +34,7 @@ package struct SmartProxyServer: Service {
         service: any ProvisioningService, settings: SmartProxySettings, tls: ListenerTLS,
         log: RequestLog, logger: Logger,
         holder: @escaping @Sendable (UInt16) -> String? = { _ in nil },
-        whenListening: @escaping @Sendable (SmartProxySettings.Endpoint, _ isTLS: Bool) -> Void
+        whenListening: @escaping @Sendable (Endpoint, _ isTLS: Bool) -> Void
     ) {
         responder = ProxyResponder(service: service, settings: settings, log: log, logger: logger)
         self.tls = tls
@@ -70,7 +71,7 @@ package struct SmartProxyServer: Service {
     }
 
     private func listen(
-        at endpoint: SmartProxySettings.Endpoint, _ tls: ListenerTLS?
+        at endpoint: Endpoint, _ tls: ListenerTLS?
     ) async throws {
         let listener = HTTPListener(
             limits: HTTPListener.Limits(
@@ -79,12 +80,12 @@ package struct SmartProxyServer: Service {
             tls: tls, logger: logger, respond: responder.respond)
         do {
             try await listener.run(
-                host: endpoint.host, port: Int(endpoint.port),
+                host: "\(endpoint.address)", port: Int(endpoint.port),
                 isIPv6Only: endpoint.isIPv6 && portsOfIPv4.contains(endpoint.port)
             ) { port in
                 whenListening(
-                    SmartProxySettings.Endpoint(
-                        host: endpoint.host, port: UInt16(exactly: port) ?? endpoint.port),
+                    Endpoint(
+                        address: endpoint.address, port: UInt16(exactly: port) ?? endpoint.port),
                     tls != nil)
             }
         } catch is CancellationError {

@@ -1,3 +1,5 @@
+package import Inventory
+
 /// The endpoints, clients and modules of the Smart Proxy.
 package struct SmartProxySettings: Hashable, Sendable {
     /// The form of External IPAM's answer to whether an address is taken.
@@ -6,20 +8,6 @@ package struct SmartProxySettings: Hashable, Sendable {
         case plugin
         /// That of the Smart Proxy's own core, for Foreman 3.3 and later.
         case core
-    }
-
-    /// An address to listen at.
-    package struct Endpoint: Hashable, Sendable {
-        package let host: String
-        /// 0 lets the kernel choose.
-        package let port: UInt16
-
-        package init(host: String, port: UInt16) {
-            self.host = host
-            self.port = port
-        }
-
-        var isIPv6: Bool { host.contains(":") }
     }
 
     /// The endpoints of HTTPS.
@@ -45,11 +33,4 @@ package struct SmartProxySettings: Hashable, Sendable {
 
     /// By default every client with a certificate of the authority may use all modules.
     package init() {}
-}
-
-extension SmartProxySettings.Endpoint: CustomStringConvertible {
-    /// `192.0.2.1:8443` or `[2001:db8::1]:8443`.
-    package var description: String {
-        isIPv6 ? "[\(host)]:\(port)" : "\(host):\(port)"
-    }
 }

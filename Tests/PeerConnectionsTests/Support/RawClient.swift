@@ -1,3 +1,4 @@
+import Inventory
 import NIOCore
 import NIOPosix
 import OpenSSL
@@ -25,7 +26,7 @@ final class RawClient: Sendable {
 
     /// Connects, with TLS if there is a context.
     static func connect(_ address: String, tls: TLSContext?) async throws -> RawClient {
-        guard let address = PeerAddress(address) else { throw PeerError.stopped }
+        guard let address = MemberAddress(address) else { throw PeerError.stopped }
         let seen = WaitableState(State())
         let channel = try await ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton)
             .channelInitializer { channel in
@@ -40,7 +41,7 @@ final class RawClient: Sendable {
                     return channel.eventLoop.makeFailedFuture(error)
                 }
             }
-            .connect(host: address.host, port: address.port).get()
+            .connect(host: address.host, port: Int(address.port)).get()
         return RawClient(seen: seen, channel: channel)
     }
 

@@ -1,8 +1,10 @@
+import Inventory
 import Consensus
 import Foundation
 import Logging
 import OpenSSL
 import Synchronization
+import Testing
 
 @testable import PeerConnections
 
@@ -103,7 +105,7 @@ func withNode<Value: Sendable>(
         settings: PeerSettings(
             cluster: "test", identity: TestAuthority.identity(number),
             replica: testReplica(number), incarnation: incarnation,
-            listen: [listen] + others,
+            listen: try ([listen] + others).map(endpoint),
             limits: limits),
         credentials: source, handler: handler,
         logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
@@ -164,4 +166,10 @@ extension RecordingHandler {
             state.messages.contains { $0.from == replica && $0.octets == octets }
         }
     }
+}
+
+/// Reads `address:port`, where the port may be 0.
+private func endpoint(_ text: String) throws -> Endpoint {
+    let bare = text.hasSuffix(":0") ? String(text.dropLast(2)) : text
+    return try #require(Endpoint(bare, defaultPort: 0))
 }

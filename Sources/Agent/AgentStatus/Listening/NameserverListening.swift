@@ -1,3 +1,4 @@
+package import Inventory
 package import Nameserver
 
 /// Explains to operators why the name server does not listen.

@@ -68,7 +68,7 @@ extension ClusterRuntime {
         let settings = PeerSettings(
             cluster: "\(view.cluster)", identity: identity.uri(in: view.cluster), replica: id,
             incarnation: identity.incarnation,
-            listen: try configuration.cluster.listenAddresses().map(\.description))
+            listen: try configuration.cluster.listenAddresses())
         let network = try PeerNetwork(
             settings: settings,
             credentials: CredentialsReader(

@@ -58,9 +58,7 @@ extension ClusterRuntime {
     /// The serials that the secondaries in this host's configuration have. A lost host may have
     /// sent them later serials than this one knows, and they would ignore earlier ones.
     private func serialsOfSecondaries() async -> [DomainName: SerialNumber] {
-        let servers = configuration.nameserver.transfer.secondaries.map {
-            Endpoint(address: $0.address.address, port: $0.address.port)
-        }
+        let servers = configuration.nameserver.transfer.secondaries.map(\.address)
         guard !servers.isEmpty else { return [:] }
         let zones = await stateStore.read { $0.zones.zones.keys.sorted() }
         let answer = await SecondarySerials.ask(servers, for: zones, within: Self.patience)

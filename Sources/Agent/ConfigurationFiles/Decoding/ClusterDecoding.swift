@@ -56,13 +56,13 @@ extension ConfigurationDecoder {
 
     private mutating func peerAddresses(
         _ section: ConfigurationSection
-    ) -> [Configuration.ListenAddress]? {
+    ) -> [Endpoint]? {
         guard let elements = section.elements("listen") else { return nil }
-        var addresses: [Configuration.ListenAddress] = []
+        var addresses: [Endpoint] = []
         for element in elements {
             guard let text = element.text else { continue }
             guard
-                let address = Self.listenAddress(
+                let address = Endpoint(
                     text, defaultPort: Configuration.Cluster.port)
             else {
                 report(
@@ -85,7 +85,7 @@ extension ConfigurationDecoder {
     }
 
     private mutating func advertisedAddresses(
-        _ section: ConfigurationSection, listen: [Configuration.ListenAddress]?
+        _ section: ConfigurationSection, listen: [Endpoint]?
     ) -> [String] {
         var addresses: [String] = []
         let elements = section.elements("advertise") ?? []
@@ -115,7 +115,7 @@ extension ConfigurationDecoder {
 
     private mutating func nodeName(_ section: ConfigurationSection) -> String? {
         guard let name = section.text("node") else { return nil }
-        guard NodeName.isValid(name) else {
+        guard HostLabel(name) != nil else {
             report(
                 section, "node",
                 "found \"\(name)\", wanted a name of letters, digits and hyphens, as Proxmox "

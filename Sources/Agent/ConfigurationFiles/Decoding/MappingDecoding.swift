@@ -68,7 +68,7 @@ extension ConfigurationDecoder {
         var services: Set<String> = []
         for element in section.elements("services") ?? [] {
             guard let text = element.text else { continue }
-            if HostNameText.isLabel(text) {
+            if HostLabel(text) != nil {
                 services.insert(text.asciiLowercased)
             } else {
                 report(
@@ -127,21 +127,5 @@ package enum HostNameText {
     /// "xn--mller-kva.example" for "müller.example"; a text that is no name is unchanged.
     package static func ascii(_ text: String) -> String {
         (try? InternationalName.ascii(text)) ?? text
-    }
-
-    /// 1...63 letters, digits and '-', but no '-' at either end (RFC 1123 section 2.1).
-    static func isLabel(_ text: some StringProtocol) -> Bool {
-        let octets = text.utf8
-        return (1...63).contains(octets.count) && octets.first != UInt8(ascii: "-")
-            && octets.reversed().first != UInt8(ascii: "-")
-            && octets.allSatisfy { $0.isLetterOrDigit || $0 == UInt8(ascii: "-") }
-    }
-
-    /// Labels between dots, one dot at the end allowed, at most 253 octets without it.
-    package static func isHostName(_ text: some StringProtocol) -> Bool {
-        let name = text.hasSuffix(".") ? text.dropLast() : text[...]
-        return (1...253).contains(name.utf8.count)
-            && name.split(separator: ".", omittingEmptySubsequences: false)
-                .allSatisfy { isLabel($0) }
     }
 }

@@ -52,12 +52,12 @@ extension ConfigurationDecoder {
 
     mutating func listenAddresses(
         _ section: ConfigurationSection, defaultPort: UInt16
-    ) -> [Configuration.ListenAddress]? {
+    ) -> [Endpoint]? {
         guard let elements = section.elements("listen") else { return nil }
-        var addresses: [Configuration.ListenAddress] = []
+        var addresses: [Endpoint] = []
         for element in elements {
             guard let text = element.text else { continue }
-            guard let address = Self.listenAddress(text, defaultPort: defaultPort) else {
+            guard let address = Endpoint(text, defaultPort: defaultPort) else {
                 report(
                     section, "listen", line: element.line,
                     "found \"\(text)\", wanted an address such as 192.0.2.1:\(defaultPort) or "
@@ -84,16 +84,4 @@ extension ConfigurationDecoder {
         return addresses
     }
 
-    /// `address:port`, `[address]:port` or an address alone.
-    static func listenAddress(
-        _ text: String, defaultPort: UInt16
-    ) -> Configuration.ListenAddress? {
-        if let address = IPAddress(text) {
-            return Configuration.ListenAddress(address, port: defaultPort)
-        }
-        guard let (host, port) = HostAndPort.split(text[...]) else { return nil }
-        let bare = host.hasPrefix("[") ? host.dropFirst().dropLast() : host
-        guard let address = IPAddress(bare) else { return nil }
-        return Configuration.ListenAddress(address, port: port ?? defaultPort)
-    }
 }

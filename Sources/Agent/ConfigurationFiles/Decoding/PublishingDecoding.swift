@@ -98,7 +98,7 @@ extension ConfigurationDecoder {
     }
 
     private static func updateServer(_ text: String) -> Configuration.DynamicUpdate? {
-        if let address = listenAddress(text, defaultPort: 53) {
+        if let address = Endpoint(text, defaultPort: 53) {
             guard !address.isWildcard, address.port != 0 else { return nil }
             var server = Configuration.DynamicUpdate(host: "\(address.address)")
             server.port = address.port
@@ -141,11 +141,11 @@ extension ConfigurationDecoder {
     }
 
     /// `[metrics]`; `nil` when they are off.
-    mutating func decodeMetrics(_ section: ConfigurationSection) -> Configuration.ListenAddress? {
+    mutating func decodeMetrics(_ section: ConfigurationSection) -> Endpoint? {
         guard section.boolean("enabled") ?? true else { return nil }
-        guard let text = section.text("listen") else { return .metrics }
-        let port = Configuration.ListenAddress.metrics.port
-        guard let address = Self.listenAddress(text, defaultPort: port) else {
+        guard let text = section.text("listen") else { return Configuration.usualMetrics }
+        let port = Configuration.usualMetrics.port
+        guard let address = Endpoint(text, defaultPort: port) else {
             report(section, "listen", "found \"\(text)\", wanted an address such as 127.0.0.1:9553")
             return nil
         }

@@ -84,12 +84,12 @@ extension ConfigurationDecoder {
 
     private mutating func addresses(
         _ section: ConfigurationSection, _ key: String, port: UInt16
-    ) -> [Configuration.ListenAddress]? {
+    ) -> [Endpoint]? {
         guard let elements = section.elements(key) else { return nil }
-        var addresses: [Configuration.ListenAddress] = []
+        var addresses: [Endpoint] = []
         for element in elements {
             guard let text = element.text else { continue }
-            guard let address = Self.listenAddress(text, defaultPort: port) else {
+            guard let address = Endpoint(text, defaultPort: port) else {
                 report(
                     section, key, line: element.line,
                     "found \"\(text)\", wanted an address such as 192.0.2.1:\(port)")

@@ -7,7 +7,7 @@ import Records
 extension ConfigurationDecoder {
     /// `nil` if there is none, or if it has a problem, which was reported.
     mutating func decodeTLS(
-        _ section: ConfigurationSection, beside plain: [Configuration.ListenAddress]?
+        _ section: ConfigurationSection, beside plain: [Endpoint]?
     ) -> Configuration.TLS? {
         guard section.line != nil else { return nil }
         guard let certificate = section.text("certificate_file"),

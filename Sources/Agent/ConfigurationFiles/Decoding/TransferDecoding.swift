@@ -133,7 +133,7 @@ extension ConfigurationDecoder {
                 }
                 continue
             }
-            guard let address = Self.listenAddress(text, defaultPort: 53), !address.isWildcard
+            guard let address = Endpoint(text, defaultPort: 53), !address.isWildcard
             else {
                 report(
                     own, "address",

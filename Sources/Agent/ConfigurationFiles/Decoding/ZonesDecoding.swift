@@ -185,15 +185,15 @@ extension ConfigurationDecoder {
     /// A single label is a name in every zone; more labels are a whole name.
     private static func zoneRelativeName(_ text: String) -> Configuration.ZoneName? {
         let text = HostNameText.ascii(text)
-        if HostNameText.isLabel(text) { return .inEachZone(text.asciiLowercased) }
-        guard HostNameText.isHostName(text) else { return nil }
+        if HostLabel(text) != nil { return .inEachZone(text.asciiLowercased) }
+        guard HostLabel.isHostName(text) else { return nil }
         return DomainName(text).map(Configuration.ZoneName.absolute)
     }
 
     /// A name that one of our zones can have: labels as in host names, and not the root.
     func zoneName(_ text: String) -> DomainName? {
         let text = HostNameText.ascii(text)
-        return HostNameText.isHostName(text) ? DomainName(text) : nil
+        return HostLabel.isHostName(text) ? DomainName(text) : nil
     }
 
     /// The message for a text that is no name of a zone.

@@ -158,7 +158,7 @@ enum GuestSettingsDecoder {
                     reason: "mapping: found \"\(pair.key.prefix(80))\", wanted a network such as "
                         + "10.0.0.0/8")
             }
-            guard let text = pair.node.text.map(HostNameText.ascii), HostNameText.isHostName(text),
+            guard let text = pair.node.text.map(HostNameText.ascii), HostLabel.isHostName(text),
                 let domain = DomainName(text)
             else {
                 throw wanted("a domain such as example.com", pair, pair.node)

@@ -1,3 +1,4 @@
+package import Inventory
 import ClusterState
 package import ConfigurationFiles
 import GuardedFiles
@@ -103,7 +104,7 @@ extension Enrolment {
     ) throws -> EnrolmentRequest {
         let cluster = configuration.cluster
         let node = cluster.node ?? LocalHost.name()
-        guard NodeName.isValid(node) else {
+        guard HostLabel(node) != nil else {
             throw OperationError.refused(
                 reason: "the host name \"\(node)\" is not a node name",
                 remedy: "set cluster.node in the configuration")
@@ -174,11 +175,11 @@ extension ClusterDirectory {
 extension Configuration.Cluster {
     /// Where this host listens for its peers. Throws if nothing is configured and the host has no
     /// address of its own.
-    package func listenAddresses() throws -> [Configuration.ListenAddress] {
+    package func listenAddresses() throws -> [Endpoint] {
         if let listen { return listen }
         do {
             return try LocalHost.managementAddresses().map {
-                Configuration.ListenAddress($0, port: Self.port)
+                Endpoint(address: $0, port: Self.port)
             }
         } catch {
             throw OperationError.refused(

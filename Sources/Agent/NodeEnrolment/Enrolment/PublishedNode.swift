@@ -1,3 +1,4 @@
+package import Inventory
 package import ClusterState
 package import ConfigurationFiles
 import GuardedFiles
@@ -54,7 +55,7 @@ extension PublishedNode: VersionedDocument {
     }
 
     var objection: String? {
-        guard NodeName.isValid(name) else { return "the name is not a host name" }
+        guard HostLabel(name) != nil else { return "the name is not a host name" }
         guard (1...MemberAddress.maximumCount).contains(addresses.count) else {
             return "\(addresses.count) addresses, wanted 1...\(MemberAddress.maximumCount)"
         }

@@ -2,7 +2,7 @@ import ClusterState
 package import ConfigurationFiles
 import Control
 package import GuardedFiles
-import Inventory
+package import Inventory
 package import OpenSSL
 
 /// The request of a host that joins with a token. The sender has shown no certificate, so every
@@ -74,7 +74,7 @@ package struct AdmissionRequest: Equatable, Sendable {
         guard reader.number(UInt8.self) == Self.version,
             let identifier = reader.octets(JoinToken.identifierOctets),
             let replica = reader.number(UInt64.self).flatMap(ReplicaNumber.init),
-            let name = reader.text(maximumOctets: 63), NodeName.isValid(name),
+            let name = reader.text(maximumOctets: 63), HostLabel(name) != nil,
             let role = reader.text(maximumOctets: 16).flatMap(
                 Configuration.Cluster.Role.init(rawValue:)),
             let count = reader.number(UInt8.self),

@@ -1,7 +1,7 @@
 package import ClusterState
 package import ConfigurationFiles
 package import GuardedFiles
-import Inventory
+package import Inventory
 import OpenSSL
 import Synchronization
 

@@ -1,4 +1,4 @@
-package import ConfigurationFiles
+import ConfigurationFiles
 package import GuardedFiles
 package import Inventory
 package import OpenSSL

@@ -52,7 +52,7 @@ extension SigningRequest: VersionedDocument {
 
     var objection: String? {
         guard let newcomer else { return nil }
-        guard NodeName.isValid(newcomer.name), newcomer.program.utf8.count <= 64,
+        guard HostLabel(newcomer.name) != nil, newcomer.program.utf8.count <= 64,
             (1...MemberAddress.maximumCount).contains(newcomer.addresses.count)
         else { return "it names no host" }
         return nil

@@ -1,3 +1,4 @@
+package import Inventory
 import ClusterState
 package import ConfigurationFiles
 package import GuardedFiles

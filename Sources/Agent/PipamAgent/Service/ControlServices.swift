@@ -63,7 +63,7 @@ extension AgentControl {
     }
 
     private func metricsService(
-        _ address: Configuration.ListenAddress, _ logger: Logger
+        _ address: Endpoint, _ logger: Logger
     ) -> any Service {
         var settings = MetricsServer.Settings()
         settings.host = address.address.description

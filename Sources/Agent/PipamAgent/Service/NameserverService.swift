@@ -1,3 +1,4 @@
+import Inventory
 import AgentStatus
 import Logging
 import Nameserver

@@ -15,7 +15,7 @@ extension NameserverSettings {
         if let listen = nameserver.listen {
             endpoints = Self.endpoints(listen)
         } else {
-            endpoints = try LocalHost.managementAddresses().map { Endpoint(address: $0) }
+            endpoints = try LocalHost.managementAddresses().map { Endpoint(address: $0, port: 53) }
         }
         self.init(endpoints: endpoints)
         workersPerEndpoint = nameserver.workers
@@ -44,9 +44,8 @@ extension NameserverSettings {
 
     /// The endpoints to listen on. `::` also stands for all IPv4 addresses, as in most servers,
     /// unless the list has an IPv4 address with the same port.
-    private static func endpoints(_ listen: [Configuration.ListenAddress]) -> [Endpoint] {
-        let endpoints = listen.map { Endpoint(address: $0.address, port: $0.port) }
-        let portsOfIPv4 = Set(endpoints.filter { $0.address.octets.count == 4 }.map(\.port))
+    private static func endpoints(_ endpoints: [Endpoint]) -> [Endpoint] {
+        let portsOfIPv4 = Set(endpoints.filter { !$0.isIPv6 }.map(\.port))
         return endpoints.flatMap { endpoint in
             let isAlone =
                 endpoint.address == .v6(IPv6Address(high: 0, low: 0))

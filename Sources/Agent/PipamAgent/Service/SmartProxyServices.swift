@@ -104,23 +104,17 @@ extension SmartProxySettings {
     init(_ proxy: Configuration.SmartProxy) throws(ManagementAddressError) {
         self.init()
         if let listen = proxy.listen {
-            httpsEndpoints = listen.map { Endpoint($0) }
+            httpsEndpoints = listen
         } else if proxy.files != nil {
             httpsEndpoints = try LocalHost.managementAddresses().map {
-                Endpoint(host: "\($0)", port: 8443)
+                Endpoint(address: $0, port: 8443)
             }
         }
-        httpEndpoints = proxy.httpListen.map { Endpoint($0) }
+        httpEndpoints = proxy.httpListen
         trustedHosts = proxy.trustedHosts
         modules = Set(proxy.modules.compactMap { ProxyModule(rawValue: $0) })
         version = proxy.version
         dialect = IPAMDialect(rawValue: proxy.dialect) ?? .plugin
-    }
-}
-
-extension SmartProxySettings.Endpoint {
-    fileprivate init(_ address: Configuration.ListenAddress) {
-        self.init(host: "\(address.address)", port: address.port)
     }
 }
 

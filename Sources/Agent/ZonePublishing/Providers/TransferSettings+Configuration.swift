@@ -12,9 +12,7 @@ extension TransferSettings {
         allowedKeys = Set(transfer.allowedKeys.map(\.wire))
         secondaries = transfer.secondaries.map { secondary in
             var known = Secondary(
-                endpoint: Endpoint(
-                    address: secondary.address.address, port: secondary.address.port),
-                key: secondary.key?.wire,
+                endpoint: secondary.address, key: secondary.key?.wire,
                 demand: secondary.publicKeys.isEmpty
                     ? (secondary.isOverTLSOnly ? .tls : .none)
                     : .publicKeys(secondary.publicKeys))

@@ -1,3 +1,4 @@
+import Inventory
 import NIOCore
 import NIOPosix
 package import OpenSSL
@@ -31,7 +32,7 @@ package enum PeerJoin {
         _ text: String, _ authority: CertificateFingerprint, _ patience: Duration,
         on loop: any EventLoop, question: @escaping @Sendable ([UInt8]) -> [UInt8]
     ) async throws(PeerError) -> [UInt8] {
-        guard let address = PeerAddress(text) else {
+        guard let address = MemberAddress(text) else {
             throw .unreachable(peer: text, reason: "it is not an address")
         }
         let tls: TLSContext
@@ -56,7 +57,7 @@ package enum PeerJoin {
                     return channel.eventLoop.makeFailedFuture(error)
                 }
             }
-            .connect(host: address.host, port: address.port)
+            .connect(host: address.host, port: Int(address.port))
         opening.whenFailure {
             promise.fail(PeerError.unreachable(peer: text, reason: "\($0)"))
         }

@@ -14,6 +14,14 @@ package struct HostLabel: Hashable, Sendable {
         self.text = text.asciiLowercased
     }
 
+    /// Whether a text is legal labels between dots, at most 253 octets; a dot may end it.
+    package static func isHostName(_ text: some StringProtocol) -> Bool {
+        let name = text.hasSuffix(".") ? text.dropLast() : text[...]
+        return (1...253).contains(name.utf8.count)
+            && name.split(separator: ".", omittingEmptySubsequences: false)
+                .allSatisfy { HostLabel($0) != nil }
+    }
+
     /// The nearest legal label to a text, for an operator to consider: every run of other
     /// characters as one hyphen, cut to 63. `nil` if nothing legal is left.
     package static func suggestion(for text: some StringProtocol) -> String? {

@@ -1,3 +1,4 @@
+import Inventory
 import Glibc
 
 extension NameserverError {

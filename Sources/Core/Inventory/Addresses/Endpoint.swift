@@ -1,0 +1,34 @@
+/// An IP address and a port: where a server listens, or where it is asked.
+package struct Endpoint: Hashable, Sendable {
+    package let address: IPAddress
+    /// To listen at 0 lets the kernel choose one.
+    package let port: UInt16
+
+    package init(address: IPAddress, port: UInt16) {
+        self.address = address
+        self.port = port
+    }
+
+    /// Reads `address:port`, `[address]:port` or an address alone; `nil` for any other text, and
+    /// for port 0.
+    package init?(_ text: String, defaultPort: UInt16) {
+        if let address = IPAddress(text) {
+            self.init(address: address, port: defaultPort)
+            return
+        }
+        guard let (host, port) = HostAndPort.split(text[...]),
+            let address = IPAddress(host.hasPrefix("[") ? host.dropFirst().dropLast() : host)
+        else { return nil }
+        self.init(address: address, port: port ?? defaultPort)
+    }
+
+    /// It stands for all of a host's addresses of one family.
+    package var isWildcard: Bool { address.octets.allSatisfy { $0 == 0 } }
+
+    package var isIPv6: Bool { address.bitWidth == 128 }
+}
+
+extension Endpoint: CustomStringConvertible {
+    /// `192.0.2.1:53` or `[2001:db8::1]:53`.
+    package var description: String { isIPv6 ? "[\(address)]:\(port)" : "\(address):\(port)" }
+}
