@@ -156,70 +156,6 @@ extension Configuration {
         }
     }
 
-    /// The zones that are served, and the records that all of them have.
-    package struct Zones: Equatable, Sendable {
-        /// Forward zones, sorted. Those of `dns.zones`, else the topmost domains of the mappings.
-        package var apexes: [DomainName] = []
-        /// Networks whose reverse zones are served; `nil`: those of the mappings.
-        package var reverseNetworks: [CIDR]?
-        /// Networks longer than /24 get zones of their own (RFC 2317).
-        package var usesRFC2317 = false
-        /// The zone that lists the others for secondaries (RFC 9432).
-        package var catalog: DomainName?
-        /// Time to live of guests' records.
-        package var guestTTLSeconds: UInt32 = 60
-        /// Time to live of static records.
-        package var staticTTLSeconds: UInt32 = 300
-        /// Time to live of NS records and the addresses of name servers.
-        package var nameServerTTLSeconds: UInt32 = 3_600
-        /// REFRESH of the SOA (RFC 1035 section 3.3.13).
-        package var soaRefreshSeconds: UInt32 = 300
-        /// RETRY of the SOA (RFC 1035 section 3.3.13).
-        package var soaRetrySeconds: UInt32 = 60
-        /// EXPIRE of the SOA (RFC 1035 section 3.3.13).
-        package var soaExpireSeconds: UInt32 = 1_209_600
-        /// How long resolvers may cache that a name does not exist, and the SOA's own time to live
-        /// (RFC 2308 section 4).
-        package var soaMinimumSeconds: UInt32 = 10
-        /// The mailbox that the SOA names, as a domain name.
-        package var contact = ZoneName.inEachZone("hostmaster")
-        /// Sorted by name. Empty: the Proxmox hosts.
-        package var nameServers: [NameServer] = []
-        /// Names that no guest gets; sorted.
-        package var reservedNames: [ZoneName] = []
-
-        package init() {}
-    }
-
-    /// A name server of all our zones.
-    package struct NameServer: Equatable, Sendable {
-        /// The target of the NS records.
-        package var name: ZoneName
-        /// Sorted. Empty only for a name outside our zones.
-        package var addresses: [IPAddress]
-
-        package init(name: ZoneName, addresses: [IPAddress]) {
-            self.name = name
-            self.addresses = addresses
-        }
-    }
-
-    /// A name that may have been given without its domain.
-    package enum ZoneName: Hashable, Sendable {
-        /// One label, directly below each zone; for a name server, below the first zone only.
-        case inEachZone(String)
-        /// The whole name.
-        case absolute(DomainName)
-
-        /// The name as it stands in a zone; `nil` if the two together are too long.
-        package func name(in zone: DomainName) -> DomainName? {
-            switch self {
-            case .inEachZone(let label): DomainName(label: Array(label.utf8), in: zone)
-            case .absolute(let name): name
-            }
-        }
-    }
-
     /// pipam's name server on this host.
     package struct Nameserver: Equatable, Sendable {
         /// Whether it runs.
@@ -423,15 +359,6 @@ extension Configuration {
         package init(url: String, token: Secret) {
             self.url = url
             self.token = token
-        }
-    }
-}
-
-extension Configuration.ZoneName: CustomStringConvertible {
-    package var description: String {
-        switch self {
-        case .inEachZone(let label): label
-        case .absolute(let name): name.description
         }
     }
 }

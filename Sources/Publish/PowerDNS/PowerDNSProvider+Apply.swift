@@ -6,10 +6,6 @@ import ProviderHTTP
 package import Records
 
 extension PowerDNSProvider {
-    /// What the server says when a zone's backend keeps no comments.
-    private static let noComments = "does not support editing comments"
-    /// What the server says when the API cannot write to the backend at all.
-    private static let noRecords = "does not support editing records"
     /// If a connection breaks at a shorter body, the length was not the cause.
     private static let longBodyOctets = 256 << 10
 
@@ -83,7 +79,7 @@ extension PowerDNSProvider {
             do {
                 let response = try await client.send(
                     .patch, state.path ?? "", body: body, deadline: left)
-                guard try note(response, to: patch, of: zone, &queue) else {
+                guard try queue.take(response, to: patch, of: zone) else {
                     return .withoutComments
                 }
                 if response.isSuccess { noteChange(of: zone, response, raised: serial) }
@@ -122,39 +118,5 @@ extension PowerDNSProvider {
         return PatchQueue(
             groups, refused: refused, done: done, suspects: state.suspects,
             failures: state.failures)
-    }
-
-    /// Updates the queue after an answer. `false` if the backend keeps no comments, so that nothing
-    /// was written.
-    private func note(
-        _ response: HTTPResponse, to patch: PatchQueue.Patch, of zone: String,
-        _ queue: inout PatchQueue
-    ) throws(ProviderError) -> Bool {
-        let failure = ProviderError(response, to: "PATCH \(zone)")
-        // False if the server itself seems to fail. `end` decides that after the last answer.
-        var isServerWell = true
-        switch response.status {
-        case 200...299:
-            queue.accept(patch)
-        case 422:
-            let text = PowerDNSClient.text(of: response)
-            if text.contains(Self.noComments) { return false }
-            if text.contains(Self.noRecords) {
-                throw ProviderError(
-                    .permanent, reason: failure.reason,
-                    remedy: "move \(zone) to a backend that the API can write to")
-            }
-            queue.refuse(patch, reason: text)
-        case 400, 413:
-            if !queue.shorten(patch) { queue.refuse(patch, reason: failure.reason) }
-        // A web page comes from a proxy in front of the server.
-        case 500 where WebPage(response) == nil:
-            isServerWell = queue.fail(patch, reason: "\(failure)")
-        default:
-            throw failure
-        }
-        if isServerWell, queue.isEmpty { isServerWell = queue.end() }
-        guard isServerWell else { throw failure }
-        return true
     }
 }

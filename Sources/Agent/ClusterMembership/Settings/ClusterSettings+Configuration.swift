@@ -76,13 +76,7 @@ extension ZoneSettings {
     fileprivate init(_ zones: Configuration.Zones) {
         self.init()
         catalog = zones.catalog
-        times.guest = zones.guestTTLSeconds
-        times.fixed = zones.staticTTLSeconds
-        times.nameServer = zones.nameServerTTLSeconds
-        times.refresh = zones.soaRefreshSeconds
-        times.retry = zones.soaRetrySeconds
-        times.expire = zones.soaExpireSeconds
-        times.negative = zones.soaMinimumSeconds
+        times = zones.times
         contact =
             switch zones.contact {
             case .inEachZone(let label): HostLabel(label).map(Mailbox.inEachZone)

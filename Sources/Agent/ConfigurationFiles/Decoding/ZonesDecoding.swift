@@ -1,3 +1,4 @@
+import Zones
 import Documents
 import Inventory
 import Records
@@ -11,17 +12,17 @@ extension ConfigurationDecoder {
         zones.reverseNetworks = reverseNetworks(section)
         zones.usesRFC2317 = section.boolean("rfc2317") ?? false
         zones.catalog = catalog(section, beside: zones.apexes)
-        zones.guestTTLSeconds = section.ttlSeconds("ttl_guest") ?? zones.guestTTLSeconds
-        zones.staticTTLSeconds = section.ttlSeconds("ttl_static") ?? zones.staticTTLSeconds
-        zones.nameServerTTLSeconds = section.ttlSeconds("ttl_ns") ?? zones.nameServerTTLSeconds
-        zones.soaRefreshSeconds = section.ttlSeconds("soa_refresh") ?? zones.soaRefreshSeconds
-        zones.soaRetrySeconds = section.ttlSeconds("soa_retry") ?? zones.soaRetrySeconds
-        zones.soaExpireSeconds = section.ttlSeconds("soa_expire") ?? zones.soaExpireSeconds
-        zones.soaMinimumSeconds = section.ttlSeconds("soa_minimum") ?? zones.soaMinimumSeconds
+        zones.times.guest = section.ttlSeconds("ttl_guest") ?? zones.times.guest
+        zones.times.fixed = section.ttlSeconds("ttl_static") ?? zones.times.fixed
+        zones.times.nameServer = section.ttlSeconds("ttl_ns") ?? zones.times.nameServer
+        zones.times.refresh = section.ttlSeconds("soa_refresh") ?? zones.times.refresh
+        zones.times.retry = section.ttlSeconds("soa_retry") ?? zones.times.retry
+        zones.times.expire = section.ttlSeconds("soa_expire") ?? zones.times.expire
+        zones.times.negative = section.ttlSeconds("soa_minimum") ?? zones.times.negative
         zones.contact = contact(section) ?? zones.contact
         zones.nameServers = nameServers(section.section("name_servers"), in: zones.apexes)
         zones.reservedNames = reservedNames(section)
-        if zones.soaExpireSeconds <= zones.soaRefreshSeconds + zones.soaRetrySeconds {
+        if zones.times.expire <= zones.times.refresh + zones.times.retry {
             report(
                 section, "soa_expire",
                 "must be longer than soa_refresh and soa_retry together, or secondaries stop "

@@ -50,8 +50,8 @@ package enum GuestNotes {
         } else {
             reading = read(block)
         }
-        if reading.problem != nil || IgnoreSetting.isBesideFence(of: block),
-            blocks.contains(where: IgnoreSetting.isIn)
+        if reading.problem != nil || IgnoreFallback.isBesideFence(of: block),
+            blocks.contains(where: IgnoreFallback.isIn)
         {
             reading.settings.isIgnored = true
         }

@@ -20,7 +20,7 @@ enum MisplacedSettings {
         }
         var reading = GuestNotes.Reading(
             problem: "it stands in a list, a quote or one line; begin its lines at the left margin")
-        reading.settings.isIgnored = IgnoreSetting.isIn(block)
+        reading.settings.isIgnored = IgnoreFallback.isIn(block)
         return reading
     }
 
@@ -72,7 +72,7 @@ enum MisplacedSettings {
     private static func isBelowHeading(_ lines: [Substring]) -> Bool {
         var lines = lines
         for block in FencedBlocks.find(in: Array(lines.joined(separator: "\n").utf8)) {
-            if isHeading(block.info[...]), IgnoreSetting.isIn(block) { return true }
+            if isHeading(block.info[...]), IgnoreFallback.isIn(block) { return true }
             guard !settingsLanguages.contains(block.language.asciiLowercased) else { continue }
             for index in block.lineIndices.clamped(to: lines.indices) { lines[index] = "" }
         }
@@ -80,7 +80,7 @@ enum MisplacedSettings {
             guard isHeading(lines[index]) else { return false }
             let below = lines[(index + 1)...].prefix { !$0.allSatisfy(\.isWhitespace) }
             let text = below.joined(separator: "\n")
-            return IgnoreSetting.isIn(
+            return IgnoreFallback.isIn(
                 FencedBlocks.Block(info: "pipam", firstLine: 1, content: Array(text.utf8)))
         }
     }
@@ -107,7 +107,7 @@ enum MisplacedSettings {
         }
         let isRefusal = Bool(written: words[1]) == false || refusals.contains(words[1])
         return isOrder && !isDenied
-            && (isRefusal || IgnoreSetting.otherWords.contains(words[1])
+            && (isRefusal || IgnoreFallback.otherWords.contains(words[1])
                 || isProhibition(words[1...]))
     }
 
@@ -117,7 +117,7 @@ enum MisplacedSettings {
     private static func isProhibition(_ words: ArraySlice<String>) -> Bool {
         let words = words.filter { !["do", "t", "in", "be"].contains($0) }
         return words.count > 1 && ["not", "don", "dont"].contains(words[0])
-            && IgnoreSetting.oppositeWords.contains(words[1])
+            && IgnoreFallback.oppositeWords.contains(words[1])
     }
 
     /// Whether "pipam: ignore" follows other text: "web server (pipam: ignore)".

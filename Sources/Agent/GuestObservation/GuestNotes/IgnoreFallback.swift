@@ -3,7 +3,7 @@ import Inventory
 
 /// Decides whether a guest asks to be ignored if its block cannot be read. In doubt it does: a
 /// missing name is noticed, but a name that was published by mistake cannot be taken back.
-enum IgnoreSetting {
+enum IgnoreFallback {
     /// Whether a line, or a part of one, has the key `ignore` with a value other than no.
     static func isIn(_ block: FencedBlocks.Block) -> Bool {
         let text = String(decoding: block.content, as: UTF8.self)

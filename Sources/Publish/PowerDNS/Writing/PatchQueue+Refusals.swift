@@ -1,0 +1,43 @@
+import HTTPClient
+import Planning
+import ProviderHTTP
+
+extension PatchQueue {
+    /// What the server says when a zone's backend keeps no comments.
+    private static let noComments = "does not support editing comments"
+    /// What the server says when the API cannot write to the backend at all.
+    private static let noRecords = "does not support editing records"
+
+    /// Updates the queue after an answer. `false` if the backend keeps no comments, so that nothing
+    /// was written.
+    mutating func take(
+        _ response: HTTPResponse, to patch: Patch, of zone: String
+    ) throws(ProviderError) -> Bool {
+        let failure = ProviderError(response, to: "PATCH \(zone)")
+        // False if the server itself seems to fail. `end` decides that after the last answer.
+        var isServerWell = true
+        switch response.status {
+        case 200...299:
+            accept(patch)
+        case 422:
+            let text = PowerDNSClient.text(of: response)
+            if text.contains(Self.noComments) { return false }
+            if text.contains(Self.noRecords) {
+                throw ProviderError(
+                    .permanent, reason: failure.reason,
+                    remedy: "move \(zone) to a backend that the API can write to")
+            }
+            refuse(patch, reason: text)
+        case 400, 413:
+            if !shorten(patch) { refuse(patch, reason: failure.reason) }
+        // A web page comes from a proxy in front of the server.
+        case 500 where WebPage(response) == nil:
+            isServerWell = fail(patch, reason: "\(failure)")
+        default:
+            throw failure
+        }
+        if isServerWell, isEmpty { isServerWell = end() }
+        guard isServerWell else { throw failure }
+        return true
+    }
+}
