@@ -1,6 +1,6 @@
-import Inventory
 import Consensus
 import FoundationEssentials
+import Inventory
 import Logging
 import NIOCore
 import NIOPosix

@@ -1,7 +1,7 @@
-import Inventory
 import ConfigurationFiles
 import Foundation
 import GuardedFiles
+import Inventory
 import NodeEnrolment
 import OpenSSL
 import Synchronization

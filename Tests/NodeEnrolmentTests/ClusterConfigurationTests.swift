@@ -1,6 +1,6 @@
-import Inventory
 import ConfigurationFiles
 import Documents
+import Inventory
 import NodeEnrolment
 import Testing
 

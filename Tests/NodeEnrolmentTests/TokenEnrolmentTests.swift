@@ -1,8 +1,8 @@
-import Inventory
 import ClusterState
 import ConfigurationFiles
 import Foundation
 import GuardedFiles
+import Inventory
 import NodeEnrolment
 import OpenSSL
 import Testing

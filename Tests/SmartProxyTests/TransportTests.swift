@@ -1,7 +1,7 @@
-import Inventory
 import Foundation
 import HTTPClient
 import HTTPServer
+import Inventory
 import Logging
 import OpenSSL
 import SmartProxy

@@ -8,14 +8,14 @@ import Zones
 extension StateStore: StateMachine {
     /// Applies entries and publishes the zones that changed.
     package func apply(_ entries: [CommittedEntry]) throws {
-        var report = AppliedChanges()
+        var summary = AppliedChanges()
         var changes: [ZoneChange] = []
         var actions: [Submissions.Action] = []
         for entry in entries {
             switch entry.content {
             case .command(let octets):
                 let applied = try apply(octets, at: entry.index)
-                report.take(applied, held: state.zones.heldCounts)
+                summary.take(applied, held: state.zones.heldCounts)
                 note(applied.changes.map(\.apex))
                 changes += applied.changes
                 actions += submissions.applied(applied, nowTicks: nowTicks)
@@ -25,7 +25,7 @@ extension StateStore: StateMachine {
                     learners: now.learners.map(\.number))
                 let effect = try state.apply(change, index: entry.index)
                 recorder?.take(change, effect, in: state)
-                report.changesMembers = true
+                summary.changesMembers = true
             case .empty:
                 try state.skip(to: entry.index)
             }
@@ -34,7 +34,7 @@ extension StateStore: StateMachine {
         perform(actions)
         wakeReaders()
         wakeFollowers()
-        if !report.isEmpty { listener(report) }
+        if !summary.isEmpty { listener(summary) }
     }
 
     private func apply(_ octets: [UInt8], at index: UInt64) throws -> Applied {

@@ -1,5 +1,5 @@
-import Inventory
 import Consensus
+import Inventory
 import Logging
 import NIOCore
 import NIOPosix

@@ -1,6 +1,6 @@
-import Inventory
 package import Consensus
 import Glibc
+import Inventory
 package import Logging
 import NIOCore
 import NIOPosix

@@ -1,5 +1,5 @@
-package import Inventory
 package import Consensus
+package import Inventory
 import NIOCore
 
 /// This node's identity and addresses on the network between nodes.

@@ -1,5 +1,5 @@
-import Inventory
 import Glibc
+import Inventory
 import NIOCore
 import NIOPosix
 import OpenSSL

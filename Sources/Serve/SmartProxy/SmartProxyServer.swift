@@ -1,5 +1,5 @@
-package import Inventory
 package import HTTPServer
+package import Inventory
 package import Logging
 import ServiceLifecycle
 

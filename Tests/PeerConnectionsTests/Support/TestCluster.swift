@@ -1,6 +1,6 @@
-import Inventory
 import Consensus
 import Foundation
+import Inventory
 import Logging
 import OpenSSL
 import Synchronization

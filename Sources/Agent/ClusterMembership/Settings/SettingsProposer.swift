@@ -18,7 +18,7 @@ import Threads
 /// only if its directory is there.
 package final class SettingsProposer: Sendable {
     /// Applies a changed configuration to the running agent. It has to call `replace`.
-    package typealias Applier = @Sendable (ConfigurationFile.Loaded) async throws -> Void
+    package typealias Apply = @Sendable (ConfigurationFile.Loaded) async throws -> Void
 
     private struct State {
         var loaded: ConfigurationFile.Loaded
@@ -84,7 +84,7 @@ package final class SettingsProposer: Sendable {
     }
 
     /// Checks the shared file regularly, until the task is cancelled.
-    package func run(applying apply: Applier) async {
+    package func run(applying apply: Apply) async {
         var told = ""
         var failed: (sight: SharedSettingsFile.Sight?, retryAt: ContinuousClock.Instant)?
         while !Task.isCancelled {
@@ -115,7 +115,7 @@ package final class SettingsProposer: Sendable {
 
     /// Applies what a check of the shared file found; `nil` on a host without one. If the file is
     /// invalid, throws and changes nothing.
-    func take(_ sight: SharedSettingsFile.Sight?, applying apply: Applier) async throws {
+    func take(_ sight: SharedSettingsFile.Sight?, applying apply: Apply) async throws {
         if case .hidden(let reason) = sight {
             let problem =
                 "cannot read the shared settings, keeping the current ones: \(reason)"
@@ -139,7 +139,7 @@ package final class SettingsProposer: Sendable {
         try await proposeIfDue()
     }
 
-    private func reload(since known: ConfigurationFile.Loaded, _ apply: Applier) async throws {
+    private func reload(since known: ConfigurationFile.Loaded, _ apply: Apply) async throws {
         let new: ConfigurationFile.Loaded
         do {
             new = try load()

@@ -1,7 +1,7 @@
-import Zones
 import Documents
 import Inventory
 import Records
+import Zones
 
 extension ConfigurationDecoder {
     /// `[dns]`. Mappings must have been decoded before: they give the zones without `zones`.

@@ -1,7 +1,7 @@
-package import Inventory
 import ClusterState
 package import ConfigurationFiles
 import GuardedFiles
+package import Inventory
 import Threads
 
 /// Enrolment with the settings of the configuration.

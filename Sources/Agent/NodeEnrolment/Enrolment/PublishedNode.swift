@@ -1,7 +1,7 @@
-package import Inventory
 package import ClusterState
 package import ConfigurationFiles
 import GuardedFiles
+package import Inventory
 package import OpenSSL
 
 /// `nodes/<uuid>.json`: a node's data for the other nodes. Written by root on the node itself, or

@@ -1,7 +1,7 @@
-package import Inventory
 import ClusterState
 package import ConfigurationFiles
 package import GuardedFiles
+package import Inventory
 import OpenSSL
 
 /// Joining a cluster with a token, on the new host, and renewing its certificate later.

@@ -175,16 +175,16 @@ struct LocalAgent: Sendable {
         collection.completeHosts(from: await stateStore.read(\.hosts))
         let notes = GuestNotesReader()
         let reports = collection.reports.map(notes.applied(to:))
-        let applied = await stateStore.read { [collection] state in
+        let changes = await stateStore.read { [collection] state in
             CollectionChanges(
                 collection, reports: reports, duty: .everything, keepsNeighbours: true, state: state
             )
         }
-        for portion in applied.portions {
+        for portion in changes.portions {
             try await stateStore.propose(
                 portion, atSeconds: WallClock.nowSeconds(), isOrdered: true)
         }
-        return applied.problems
+        return changes.problems
     }
 }
 

@@ -1,5 +1,5 @@
-import Inventory
 import AgentStatus
+import Inventory
 import Logging
 import Nameserver
 import ServiceLifecycle

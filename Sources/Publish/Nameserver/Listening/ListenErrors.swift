@@ -1,5 +1,5 @@
-import Inventory
 import Glibc
+import Inventory
 
 extension NameserverError {
     /// What an errno means when an endpoint is bound.
