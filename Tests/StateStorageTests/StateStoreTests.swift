@@ -1,6 +1,7 @@
 import ClusterState
 import Consensus
 import Inventory
+import Records
 import Synchronization
 import Testing
 import Zones
@@ -136,7 +137,7 @@ import Zones
         publisher.setRefusing(false)
         try await alone.stateStore.propose(try reports("web3"), atSeconds: cluster.seconds + 3)
         let zones = await alone.stateStore.state.zones.replacements
-        #expect(publisher.published == before + zones)
+        #expect(publisher.published.sortingSets == (before + zones).sortingSets)
         #expect(await alone.stateStore.publishingProblem == nil)
     }
 
@@ -155,7 +156,7 @@ import Zones
         let after = await stateStore.state
         #expect(after.index == before.index)
         #expect(after.digest == before.digest)
-        #expect(other.published == before.zones.replacements)
+        #expect(other.published.sortingSets == before.zones.replacements.sortingSets)
     }
 
     @Test(.timeLimit(.minutes(1))) func aSnapshotIsSeenByThoseWhoWait() async throws {
@@ -225,6 +226,16 @@ import Zones
         await submission.value
         await #expect(throws: StateStoreError.stopped) {
             try await stateStore.propose([.advance], atSeconds: 1)
+        }
+    }
+}
+
+extension [ZoneChange] {
+    /// The same changes, with the sets of whole zones in canonical order.
+    fileprivate var sortingSets: [ZoneChange] {
+        map { change in
+            guard case .replaced(let apex, let sets) = change else { return change }
+            return .replaced(apex: apex, sets: sets.sorted { $0.key < $1.key })
         }
     }
 }

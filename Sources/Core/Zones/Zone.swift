@@ -51,9 +51,10 @@ package struct Zone: Hashable, Sendable {
     }
 
     /// Every set in canonical order, the SOA included.
-    package var allSets: [RecordSet] {
-        (sets.values + [soa]).sorted { $0.key < $1.key }
-    }
+    package var allSets: [RecordSet] { unsortedSets.sorted { $0.key < $1.key } }
+
+    /// The same in no particular order.
+    var unsortedSets: [RecordSet] { sets.values + [soa] }
 
     /// The set of one name and type.
     package func set(_ key: RecordSetKey) -> RecordSet? {

@@ -3,7 +3,7 @@ package import Records
 
 /// What happened to one zone: what a name server, a journal or a provider has to follow.
 package enum ZoneChange: Hashable, Sendable {
-    /// The zone is new or was rebuilt: its whole content, whatever was there before.
+    /// The zone is new or was rebuilt: its whole content in any order, whatever was there before.
     case replaced(apex: DomainName, sets: [RecordSet])
     /// Some sets changed. The SOA set is always among the changed ones.
     case updated(ZoneDifference)

@@ -145,6 +145,8 @@ package struct ZoneSet: Sendable {
 extension ZoneSet {
     private func wantedSets() -> [RecordSetKey: RecordSet?] {
         var wanted: [RecordSetKey: RecordSet?] = [:]
+        // Most names have an entry for A, AAAA and CNAME.
+        wanted.reserveCapacity(3 * touched.names.count + touched.addresses.count)
         for name in touched.names {
             guard touched.wasOwn[name] != nil || rules.sharesNames || !isOwn(name) else {
                 continue
@@ -367,11 +369,13 @@ extension ZoneSet {
         return changes
     }
 
-    /// Every zone as a whole, for a reader that has none yet.
+    /// Every zone as a whole, for a reader that has none yet. The sets are not sorted: a starting
+    /// agent waits for this, and the name server sorts them faster.
     package var replacements: [ZoneChange] {
         zones.values.sorted { $0.apex < $1.apex }.map { zone in
-            let served = isServedSigned(zone.apex) ? signed[zone.apex]?.allSets : nil
-            return .replaced(apex: zone.apex, sets: served ?? zone.allSets)
+            let served = isServedSigned(zone.apex) ? signed[zone.apex]?.sets : nil
+            return .replaced(
+                apex: zone.apex, sets: served.map { Array($0.values) } ?? zone.unsortedSets)
         }
     }
 }
