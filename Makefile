@@ -8,27 +8,20 @@ BUILD_PACKAGES := libldns-dev libidn2-dev libssl-dev libcurl4-openssl-dev libjan
 # Libraries that an `import Foundation` in a dependency would link: half of the program, ICU above
 # all. Nothing of ours needs them; if that changes, the link fails (docs/decisions/0006).
 UNLINKED := Foundation FoundationInternationalization CoreFoundation _FoundationICU
-# A third of the program: equal functions once, short relocations (glibc 2.36), no exported names,
-# nothing that packaging/smaller.ld leaves out.
-SMALL := --icf=all -z pack-relative-relocs --no-export-dynamic \
-    -T $(CURDIR)/packaging/smaller.ld
+# No flag of the link may change what a program does: TOMLKit, for one, needs the tables for unwinding.
 # Debian wants all symbols bound at the start; equal sources make equal programs in any folder.
 RELEASE := swift build -c release --static-swift-stdlib --disable-local-rpath -Xswiftc -use-ld=lld \
-    $(addprefix -Xlinker ,$(SMALL) -z now) -Xcc -ffile-prefix-map=$(CURDIR)=. \
+    -Xlinker -z -Xlinker now -Xcc -ffile-prefix-map=$(CURDIR)=. \
     $(addprefix -Xswiftc ,-file-prefix-map $(CURDIR)=.) $(foreach library,$(UNLINKED),\
     $(addprefix -Xswiftc ,-Xfrontend -disable-autolink-library -Xfrontend $(library)))
 SECONDS ?= 600
 # What tests are made of. Built by name: `--build-tests` would build the programs and tests of every
 # package that Package.swift names, more than a thousand files of C++ among them.
-TESTED := pipam pipamctl pipam-observer control-fixture log-child simulate zone-server pipamPackageTests
-# Tests that are run one target after the other, and one test of them after the other.
-TURNS := NodeEnrolmentTests StateStorageTests ZonePublishingTests GuestObservationTests \
-    ControlCommandsTests PipamAgentTests PeerConnectionsTests ConsensusTests SetupTests \
-    HostNetworkTests WebhookTests SmartProxyTests
-# Real clusters, which mostly wait, and simulated ones, which take what is left of the processor.
-CLUSTERS := ClusterTests SimulationTests
-empty :=
-filter_of = ^($(subst $(empty) $(empty),|,$(1)))\.
+TESTED := control-fixture log-child simulate zone-server pipamPackageTests
+# The folder of the programs that tests start. With .build/debug no package is built.
+SHIPPED := .build/shipped
+export PIPAM_PROGRAMS ?= $(SHIPPED)
+PROGRAMS := $(if $(filter $(SHIPPED),$(PIPAM_PROGRAMS)),shipped,build)
 # The consensus engine: etcd's, as an archive that SwiftPM finds through pkg-config.
 ENGINE := .build/etcdraft
 export PKG_CONFIG_PATH := $(CURDIR)/$(ENGINE)$(if $(PKG_CONFIG_PATH),:$(PKG_CONFIG_PATH))
@@ -44,7 +37,7 @@ dependencies:
 	        || missing="$$missing $$package"; \
 	done; \
 	if [ -n "$$missing" ]; then \
-	    echo "installing$$missing (needs root)"; \
+	    echo "installing from Debian, with what they depend on (needs root):$$missing"; \
 	    as_root=; [ "$$(id -u)" = 0 ] || as_root=sudo; \
 	    $$as_root apt-get update -q && \
 	    $$as_root env DEBIAN_FRONTEND=noninteractive \
@@ -76,6 +69,18 @@ deb: BUILD_PACKAGES += debhelper
 deb: release ## Build the Debian package into .build/packages
 	@packaging/build
 
+.PHONY: shipped
+shipped: deb ## Unpack the programs of the package into .build/shipped, where tests find them
+	@rm -rf $(SHIPPED) && mkdir $(SHIPPED)
+	@dpkg-deb --fsys-tarfile .build/packages/pipam_*.deb | \
+	    tar -x -C $(SHIPPED) --strip-components=3 --wildcards './usr/*bin/pipam*'
+
+.PHONY: downloads
+downloads: BUILD_PACKAGES += apt-utils gnupg
+downloads: dependencies ## Put the package of make deb, checksums and apt's files into .build/downloads
+	@[ -n "$(URL)" ] || { sed -n '2,4p' packaging/downloads; exit 2; }
+	@packaging/downloads '$(URL)' '$(KEY)' '$(TAG)'
+
 .PHONY: repository
 repository: BUILD_PACKAGES += apt-utils gnupg
 repository: dependencies ## Add the package of make deb to an apt repository (URL=... KEY=who signs)
@@ -88,13 +93,9 @@ package-check: dependencies ## Check the package of make deb, and install it in 
 	@Tests/Package/check .build/packages/pipam_*.deb
 
 .PHONY: install-test
-install-test: BUILD_PACKAGES += debhelper mmdebstrap
-install-test: build ## Pack the debug programs, and install them in a chroot (root)
-	@COMPRESSION=gzip DPKG_DEB_COMPRESSOR_LEVEL=1 DEB_BUILD_OPTIONS='nostrip noautodbgsym' \
-	    PROGRAMS=.build/debug PACKAGES=.build/install-test packaging/build > .build/install-test.log 2>&1 \
-	    || { cat .build/install-test.log; exit 1; }
-	@RUNTIME=$$(readelf -d .build/debug/pipam | sed -n 's/.*runpath: \[\([^]:]*\).*/\1/p') \
-	    Tests/Package/chroot-install .build/install-test/pipam_*.deb \
+install-test: BUILD_PACKAGES += mmdebstrap
+install-test: dependencies ## Install the package of make deb in a chroot of this Debian (root)
+	@Tests/Package/chroot-install .build/packages/pipam_*.deb \
 	    "$$(. /etc/os-release && echo "$$VERSION_CODENAME")"
 
 .PHONY: vm-test
@@ -103,29 +104,16 @@ vm-test: servers ## Try the package of make deb under systemd (SUITE=bookworm, O
 	@Tests/Package/run .build/packages/pipam_*.deb $(ONLY)
 
 .PHONY: demo
-demo: servers build ## Show the main job on a made-up cluster (DEMO=keep stays up)
+demo: ## Show the main job on a made-up cluster (DEMO=keep stays up)
+	@echo "The demo installs what is missing of these, and starts no service:"
+	@echo "  to build pipam, from Debian: $(BUILD_PACKAGES)"
+	@echo "  to show it, from Debian: PowerDNS with SQLite, dig, Python"
+	@echo "  a simulated Proxmox, from PyPI into .build/servers: fakepve"
+	@Tests/Servers/install demo
+	@$(MAKE) --no-print-directory build
 	@.build/servers/bin/python Tests/Demo/demo.py
 
-.PHONY: test
-test: dependencies ## Everything that a change must pass
-	@$(MAKE) --no-print-directory --jobs=3 --output-sync=target servers engine lint
-	@for product in $(TESTED); do swift build --product $$product || exit 1; done
-	@# Whatever watches the clock, and whatever wants the processor for itself, is run by itself. If
-	@# all others ran at once, an answer could wait for minutes until its test has a thread.
-	SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH=16 Tests/again --skip '$(call filter_of,$(TURNS) $(CLUSTERS))'
-	@for tests in $(TURNS); do \
-	    echo "# $$tests" && Tests/again --no-parallel --filter "^$$tests\." || exit 1; \
-	done
-	@echo "# $(CLUSTERS)"
-	@Tests/again --filter '$(call filter_of,$(CLUSTERS))'
-	@LAYOUTS=optional $(MAKE) --no-print-directory layout-test
-	@$(MAKE) --no-print-directory --jobs=2 --output-sync=target fuzz install-test SECONDS=5
-
-.PHONY: layout-test
-layout-test: BUILD_PACKAGES += user-mode-linux
-layout-test: dependencies ## Follow guests' frames through real bridges, in user-mode Linux
-	swift build --product pipam-observer
-	@Tests/Layouts/run .build/debug/pipam-observer
+include Tests/rules.mk
 
 .PHONY: mixed-test
 mixed-test: servers ## One cluster of etcd 3.4 and 3.5 (OLD=pipam of Debian 12 NEW=of 13)
@@ -138,14 +126,13 @@ upgrade-test: servers ## Upgrade a cluster under queries (OLD=pipam of the relea
 	.build/servers/bin/python Tests/Servers/upgrade_cluster.py --old '$(OLD)' --new '$(NEW)'
 
 .PHONY: netbox-test
-netbox-test: servers engine ## Show guests at a real NetBox (ARGS="--guests 60 --rounds 5" for less)
-	swift build --product pipam
-	swift build --product pipamctl
+netbox-test: BUILD_PACKAGES += debhelper
+netbox-test: servers engine $(PROGRAMS) ## Show guests at a real NetBox (ARGS="--guests 60 --rounds 5" for less)
 	PIPAM_TESTS=NetBoxTests swift build --product pipamPackageTests
 	Tests/NetBox/server swift test --skip-build --no-parallel --filter '^NetBoxTests\.'
 	Tests/NetBox/server .build/servers/bin/python Tests/Servers/netbox_guests.py \
-	    --program .build/debug/pipam $(ARGS)
-	.build/servers/bin/python Tests/Servers/ipam_servers.py --program .build/debug/pipam
+	    --program $(PIPAM_PROGRAMS)/pipam $(ARGS)
+	.build/servers/bin/python Tests/Servers/ipam_servers.py --program $(PIPAM_PROGRAMS)/pipam
 
 .PHONY: bench
 bench: BENCHED := $(if $(filter netbox,$(ONLY)),netbox-bench,collect-bench powerdns-bench netbox-bench \
@@ -183,8 +170,10 @@ mutants: engine ## Plant faults and demand that the simulation finds each (ONLY=
 include Tests/Fuzz/rules.mk
 
 .PHONY: lint
-lint: ## Check the format; the walls between modules are checked by TidyTests
+lint: BUILD_PACKAGES += shellcheck python3-venv
+lint: dependencies ## Check Swift's format and the scripts; TidyTests checks the walls between modules
 	swift format lint --strict --recursive --parallel Sources Tests Package.swift
+	@Tests/Lint/run
 
 .PHONY: format
 format: ## Bring the sources into the format

@@ -459,8 +459,7 @@ let tests: [Target] = [
         "ProxmoxTests", "Proxmox", "ProxmoxGuests", "Inventory", "HTTPClient", "TestServers",
         exclude: ["Fixtures"]),
     suite(
-        "HostNetworkTests", "ProxmoxGuests", "Inventory", "HostNetwork", "CNetlink",
-        "pipam-observer",
+        "HostNetworkTests", "ProxmoxGuests", "Inventory", "HostNetwork", "CNetlink", "TestServers",
         exclude: ["Dumps"]),
     suite(
         "PowerDNSTests", "ForeignZones", "Inventory", "Planning", "Records", "PowerDNS",
@@ -482,17 +481,17 @@ let tests: [Target] = [
     suite("ResolverSetupTests", "Control", "ResolverSetup"),
     suite(
         "ControlTests", "Control", "ControlText", "ControlServing", "HTTPClient", "HTTPServer",
-        "TerminalText", "CSystemCalls", "TestServers", "control-fixture", "pipamctl", log),
+        "TerminalText", "CSystemCalls", "TestServers", "control-fixture", log),
     // Foreman's requests, with a made-up cluster behind them.
     suite(
         "SmartProxyTests", "SmartProxy", "Inventory", "HTTPServer", "HTTPClient", "OpenSSL",
         "TestServers", log),
     // What `pipamctl setup` does to a host.
     suite(
-        "SetupTests", "Control", "pipamctl", "pipam", "pipam-observer",
+        "SetupTests", "Control", "pipamctl", "TestServers",
         exclude: ["pveum", "proxmox_host.py", "three_hosts"]),
     // Many agents, and what befalls them.
-    suite("ClusterTests", "HTTPClient", "TestServers", "pipam"),
+    suite("ClusterTests", "HTTPClient", "TestServers"),
     // The whole cluster in one process, with virtual time and everything that can go wrong.
     .target(
         name: "Simulation",
@@ -505,7 +504,7 @@ let tests: [Target] = [
         exclude: ["run"], swiftSettings: strict),
     suite("SimulationTests", "Simulation", "simulate", "TestSupport"),
     // Whole programs against real ones.
-    suite("IntegrationTests", "HTTPClient", "TestServers", "pipam", "pipamctl", "pipam-observer"),
+    suite("IntegrationTests", "HTTPClient", "TestServers"),
 ]
 
 /// `PIPAM_TESTS=ZonesTests,InventoryTests` leaves all other tests out.

@@ -67,11 +67,12 @@ final class ImmediateLog: CommandLog {
 
 extension StateStore {
     /// The state store of a cluster with one member; it runs until the returned object is released.
+    /// Its clock stands still, so that no submission is given up on a busy machine.
     static func alone(
         nowSeconds: UInt64, publish: @escaping Publisher = { _ in }
     ) async throws -> AloneKeeper {
         let stateStore = StateStore(
-            node: NodeID(high: 1, low: 1), incarnation: 1, publish: publish)
+            node: NodeID(high: 1, low: 1), incarnation: 1, elapsed: { .zero }, publish: publish)
         let log = ImmediateLog(stateStore)
         await stateStore.attach(log)
         let alone = AloneKeeper(stateStore: stateStore, log: log)

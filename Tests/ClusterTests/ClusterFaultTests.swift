@@ -12,46 +12,17 @@ import Testing
     .serialized,
     .enabled(if: geteuid() == 0, "namespaces, nftables and mounts need root"))
 struct ClusterFaultTests {
-    /// The link itself: the Python that it leads to lacks the installed packages.
-    private static let python = root.appendingPathComponent(".build/servers/bin/python").path
-
-    /// The path of a script in Tests/Servers.
-    private static func server(_ name: String) -> String {
-        root.appendingPathComponent("Tests/Servers/\(name)").path
-    }
-
-    private static let root = URL(fileURLWithPath: #filePath)
-        .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent()
-
-    private static let program =
-        ProcessInfo.processInfo.environment["PIPAM"]
-        ?? root.appendingPathComponent(".build/debug/pipam").path
-
     /// A whole number from the environment.
     private static func number(_ name: String) -> Int? {
         ProcessInfo.processInfo.environment[name].flatMap { Int($0) }
     }
 
-    /// Runs a script in namespaces of its own. They end with its last process, and the machine
-    /// itself is not touched.
-    private func carryOut(
-        _ script: String, seconds: Int, _ arguments: [String] = []
-    ) throws -> Command.Outcome {
-        try Command.outcome(
-            "timeout",
-            [
-                "--signal=KILL", "\(seconds)", "unshare", "--net", "--mount", "--pid", "--fork",
-                "--kill-child", "--mount-proc",
-                Self.python, Self.server(script), "--program", Self.program,
-            ] + arguments)
-    }
-
     /// Runs the rounds and returns what the script prints: figures, and what it found.
-    private func figures(nodes: Int, rounds: Int) throws -> JSONValue {
+    private func figures(nodes: Int, rounds: Int) async throws -> JSONValue {
         let rounds = Self.number("CLUSTER_ROUNDS") ?? rounds
         let seed = Self.number("CLUSTER_SEED") ?? 1
         // Enough for every round and every comparison of the states; then the script is ended.
-        let outcome = try carryOut(
+        let outcome = try await Scenario.run(
             "cluster_faults.py", seconds: 300 + 40 * rounds,
             ["--nodes", "\(nodes)", "--rounds", "\(rounds)", "--seed", "\(seed)"])
         print(outcome.output)
@@ -71,80 +42,81 @@ struct ClusterFaultTests {
 
     /// Histories that contain a fault are reported.
     @Test func theChecksCanFail() throws {
-        let outcome = try Command.outcome(Self.python, [Self.server("cluster_checks_test.py")])
+        let outcome = try Command.outcome(
+            Programs.python.path, [Programs.script("cluster_checks_test.py").path])
         #expect(outcome.status == 0, "\(outcome)")
         #expect(outcome.errors.contains("OK"))
     }
 
     /// Two people on two hosts, and a third host names them: Tests/Servers/cluster_history.py.
-    @Test func anyHostSaysWhoChangedWhat() throws {
-        let outcome = try carryOut("cluster_history.py", seconds: 600)
+    @Test func anyHostSaysWhoChangedWhat() async throws {
+        let outcome = try await Scenario.run("cluster_history.py", seconds: 600)
         #expect(outcome.status == 0, "\(outcome)")
     }
 
     /// All hosts are lost, and a secondary follows the new ones: Tests/Servers/cluster_backup.py.
-    @Test func aBackupBringsALostClusterBack() throws {
-        let outcome = try carryOut("cluster_backup.py", seconds: 600)
+    @Test func aBackupBringsALostClusterBack() async throws {
+        let outcome = try await Scenario.run("cluster_backup.py", seconds: 600)
         #expect(outcome.status == 0, "\(outcome)")
     }
 
     /// Faults raise alerts, which the written remedies end: Tests/Servers/cluster_alerts.py.
-    @Test func whatIsWrittenEndsTheAlerts() throws {
-        let outcome = try carryOut("cluster_alerts.py", seconds: 900)
+    @Test func whatIsWrittenEndsTheAlerts() async throws {
+        let outcome = try await Scenario.run("cluster_alerts.py", seconds: 900)
         #expect(outcome.status == 0, "\(outcome)")
     }
 
     /// Four more alerts end by the very commands in the manual: Tests/Servers/cluster_runbook.py.
-    @Test func writtenCommandsEndWhatTheAlertsTell() throws {
-        let outcome = try carryOut("cluster_runbook.py", seconds: 900)
+    @Test func writtenCommandsEndWhatTheAlertsTell() async throws {
+        let outcome = try await Scenario.run("cluster_runbook.py", seconds: 900)
         #expect(outcome.status == 0, "\(outcome)")
     }
 
     /// The only host is lost: Tests/Servers/cluster_backup.py.
-    @Test func aBackupBringsALoneHostBack() throws {
-        let outcome = try carryOut("cluster_backup.py", seconds: 600, ["--hosts", "1"])
+    @Test func aBackupBringsALoneHostBack() async throws {
+        let outcome = try await Scenario.run("cluster_backup.py", seconds: 600, ["--hosts", "1"])
         #expect(outcome.status == 0, "\(outcome)")
     }
 
     /// The member's own state lists only members that are gone: Tests/Servers/cluster_return.py.
-    @Test func aMemberComesBackToOthersThanItKnew() throws {
-        let outcome = try carryOut("cluster_return.py", seconds: 900)
+    @Test func aMemberComesBackToOthersThanItKnew() async throws {
+        let outcome = try await Scenario.run("cluster_return.py", seconds: 900)
         #expect(outcome.status == 0, "\(outcome)")
         #expect(try outcome.json["members"]?.elements?.count == 3)
     }
 
     /// The signing agents are killed meanwhile: Tests/Servers/cluster_signing.py.
-    @Test func aZoneChangesItsAlgorithm() throws {
-        let outcome = try carryOut("cluster_signing.py", seconds: 900)
+    @Test func aZoneChangesItsAlgorithm() async throws {
+        let outcome = try await Scenario.run("cluster_signing.py", seconds: 900)
         #expect(outcome.status == 0, "\(outcome)")
         #expect(try outcome.json["killed"]?.elements?.count == 2)
     }
 
     /// Foreman provisions hosts, and an agent dies meanwhile: Tests/Servers/proxy_cluster.py.
-    @Test func noAddressIsGivenToTwoHosts() throws {
-        let outcome = try carryOut("proxy_cluster.py", seconds: 900)
+    @Test func noAddressIsGivenToTwoHosts() async throws {
+        let outcome = try await Scenario.run("proxy_cluster.py", seconds: 900)
         #expect(outcome.status == 0, "\(outcome)")
         #expect(try outcome.json["callers"]?.integer == 220)
     }
 
     /// NetBox allocates addresses while an agent dies: Tests/Servers/claims_cluster.py.
-    @Test func noAddressIsGivenTwiceBesideNetBox() throws {
-        let outcome = try carryOut("claims_cluster.py", seconds: 900)
+    @Test func noAddressIsGivenTwiceBesideNetBox() async throws {
+        let outcome = try await Scenario.run("claims_cluster.py", seconds: 900)
         #expect(outcome.status == 0, "\(outcome)")
         #expect(try outcome.json["callers"]?.integer == 220)
     }
 
     /// Tests/Servers/proxy_dhcp.py.
-    @Test func machinesGetTheirReservedAddresses() throws {
-        let outcome = try carryOut("proxy_dhcp.py", seconds: 900)
+    @Test func machinesGetTheirReservedAddresses() async throws {
+        let outcome = try await Scenario.run("proxy_dhcp.py", seconds: 900)
         #expect(outcome.status == 0, "\(outcome)")
     }
 
-    @Test func threeAgentsAgreeAfterFaults() throws {
-        try check(figures(nodes: 3, rounds: 6))
+    @Test func threeAgentsAgreeAfterFaults() async throws {
+        try check(await figures(nodes: 3, rounds: 6))
     }
 
-    @Test func fiveAgentsAgreeAfterFaults() throws {
-        try check(figures(nodes: 5, rounds: 4))
+    @Test func fiveAgentsAgreeAfterFaults() async throws {
+        try check(await figures(nodes: 5, rounds: 4))
     }
 }

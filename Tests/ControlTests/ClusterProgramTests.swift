@@ -4,6 +4,7 @@ import Foundation
 import HTTPClient
 import Logging
 import Synchronization
+import TestServers
 import Testing
 import control_fixture
 
@@ -13,7 +14,7 @@ import control_fixture
         _ arguments: String, at server: RunningServer, input: String? = nil
     ) async throws -> (status: Int32, output: String, errors: String) {
         try await Program.run(
-            Program.directory.appendingPathComponent("pipamctl"),
+            Programs.pipamctl,
             arguments.split(separator: " ").map(String.init),
             environment: ["PIPAM_SOCKET": server.settings.socketPath], input: input)
     }

@@ -1,6 +1,7 @@
 import ControlServing
 import Foundation
 import HTTPClient
+import TestServers
 import Testing
 import control_fixture
 
@@ -12,7 +13,7 @@ import control_fixture
         _ arguments: String, at path: String
     ) async throws -> (status: Int32, output: String, errors: String) {
         try await Program.run(
-            Program.directory.appendingPathComponent("pipamctl"),
+            Programs.pipamctl,
             arguments.split(separator: " ").map(String.init), environment: ["PIPAM_SOCKET": path])
     }
 
@@ -100,7 +101,7 @@ import control_fixture
     @Test func anotherProcessIsServed() async throws {
         let directory = try TemporaryDirectory()
         let process = Process()
-        process.executableURL = Program.directory.appendingPathComponent("control-fixture")
+        process.executableURL = Programs.helper("control-fixture")
         process.arguments = [directory.path("s"), "-"]
         let (input, output) = (Pipe(), Pipe())
         process.standardInput = input

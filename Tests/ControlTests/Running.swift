@@ -75,11 +75,6 @@ final class TemporaryDirectory {
 
 /// Programs that end by themselves.
 enum Program {
-    /// Where the build puts the programs.
-    static let directory: URL = URL(fileURLWithPath: #filePath)
-        .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent()
-        .appendingPathComponent(".build/debug")
-
     /// Runs a program in an empty directory of its own.
     ///
     /// - `input`: its standard input; `nil` for none.

@@ -4,6 +4,7 @@ import Glibc
 import HTTPClient
 import HTTPServer
 import Synchronization
+import TestServers
 import Testing
 import control_fixture
 
@@ -314,7 +315,7 @@ import control_fixture
         try await RunningServer.with { server in
             let path = server.settings.socketPath
             try #require(chmod((path as NSString).deletingLastPathComponent, 0o755) == 0)
-            let program = Program.directory.appendingPathComponent("pipamctl")
+            let program = Programs.pipamctl
             let setpriv = URL(fileURLWithPath: "/usr/bin/setpriv")
             let result = try await Program.run(
                 setpriv,

@@ -2,6 +2,7 @@ import Control
 import ControlServing
 import Foundation
 import HTTPClient
+import TestServers
 import Testing
 import control_fixture
 
@@ -104,7 +105,7 @@ import control_fixture
     private func onTerminal(
         _ words: String, columns: Int, at path: String
     ) async throws -> String {
-        let program = Program.directory.appendingPathComponent("pipamctl").path
+        let program = Programs.pipamctl.path
         return try await Program.run(
             URL(fileURLWithPath: "/usr/bin/script"),
             [
@@ -135,7 +136,7 @@ import control_fixture
                 status: Int32, output: String, errors: String
             ) {
                 try await Program.run(
-                    Program.directory.appendingPathComponent("pipamctl"),
+                    Programs.pipamctl,
                     words.split(separator: " ").map(String.init),
                     environment: ["PIPAM_SOCKET": server.settings.socketPath])
             }

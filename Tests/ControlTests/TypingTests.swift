@@ -1,6 +1,7 @@
 import ControlServing
 import Foundation
 import HTTPClient
+import TestServers
 import Testing
 import control_fixture
 
@@ -10,7 +11,7 @@ import control_fixture
         _ words: [String], at path: String = "/nowhere"
     ) async throws -> (status: Int32, output: String, errors: String) {
         try await Program.run(
-            Program.directory.appendingPathComponent("pipamctl"), words,
+            Programs.pipamctl, words,
             environment: ["PIPAM_SOCKET": path])
     }
 
@@ -71,7 +72,7 @@ import control_fixture
     }
 
     @Test func aCommandOfTheOtherProgramIsFound() async throws {
-        let program = Program.directory.appendingPathComponent("pipam")
+        let program = Programs.pipam
         let result = try await Program.run(program, ["status"], environment: [:])
         #expect(result.status == 64 && result.errors.contains("pipamctl --help"))
     }
@@ -85,7 +86,7 @@ import control_fixture
     }
 
     @Test func theConfigurationMayBeNamedBeforeTheCommand() async throws {
-        let program = Program.directory.appendingPathComponent("pipam")
+        let program = Programs.pipam
         let result = try await Program.run(
             program, ["--config", "/nowhere.toml", "check-config"], environment: [:])
         #expect(result.status == 1 && result.errors.contains("/nowhere.toml"))

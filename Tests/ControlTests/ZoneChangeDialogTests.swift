@@ -2,6 +2,7 @@ import ControlServing
 import Control
 import Foundation
 import HTTPClient
+import TestServers
 import Testing
 import control_fixture
 
@@ -11,7 +12,7 @@ import control_fixture
     private func onTerminal(
         _ words: String, typing input: String, at path: String
     ) async throws -> (status: Int32, output: String, errors: String) {
-        let program = Program.directory.appendingPathComponent("pipamctl").path
+        let program = Programs.pipamctl.path
         return try await Program.run(
             URL(fileURLWithPath: "/usr/bin/script"),
             ["--quiet", "--return", "--command", "\(program) \(words)", "/dev/null"],
@@ -22,7 +23,7 @@ import control_fixture
         _ words: String, reading input: String? = nil, at path: String
     ) async throws -> (status: Int32, output: String, errors: String) {
         try await Program.run(
-            Program.directory.appendingPathComponent("pipamctl"),
+            Programs.pipamctl,
             words.split(separator: " ").map(String.init), environment: ["PIPAM_SOCKET": path],
             input: input)
     }

@@ -1,6 +1,7 @@
 import Foundation
 import HostNetwork
 import Synchronization
+import TestServers
 import Testing
 
 /// A host in a network namespace of its own, with containers that are namespaces of their own,
@@ -44,8 +45,7 @@ final class TestHost {
 
     /// Starts the observer, and listens to it.
     func observe() throws -> Listener {
-        let program = URL(fileURLWithPath: CommandLine.arguments[0]).deletingLastPathComponent()
-            .appendingPathComponent("pipam-observer").path
+        let program = Programs.observer.path
         observer = try Child([
             "nsenter", "-t", "\(home.id)", "-n", "sh", "-c",
             #""$0" "$@" & read end; kill -9 $!"#, program, "--socket", socket, "--root", root,

@@ -192,7 +192,7 @@ import Testing
     @Test func twoAgentsOnOneDirectory() async throws {
         let (_, agent) = try await start()
         let second = Process()
-        second.executableURL = RunningAgent.program
+        second.executableURL = Programs.pipam
         second.arguments = ["run", "--config", agent.configuration.path]
         second.environment = ["PIPAM_PROXMOX_TOKEN_UUID": "x"]
         let errors = Pipe()

@@ -16,7 +16,7 @@ extension PublishingTests {
             let lab = try await PublishingLab(SampleGuest.several(2))
             try await lab.start()
             let follower = Process()
-            follower.executableURL = URL(fileURLWithPath: RunningAgent.program.path + "ctl")
+            follower.executableURL = Programs.pipamctl
             follower.arguments = ["events", "--follow", "--socket", lab.agent.socket.path]
             let file = lab.agent.directory.appendingPathComponent("events")
             try Data().write(to: file)

@@ -30,7 +30,7 @@ import Testing
     }
 
     private func enroll(_ host: String, _ more: String...) throws -> Command.Outcome {
-        try Command.outcome(RunningAgent.program.path, arguments(host, more))
+        try Command.outcome(Programs.pipam.path, arguments(host, more))
     }
 
     /// The fields of a JSON document.
@@ -80,7 +80,7 @@ import Testing
             """
         try Data(text.utf8).write(to: file)
         let outcome = try Command.outcome(
-            RunningAgent.program.path, ["enroll", "--config", file.path], environment: [:])
+            Programs.pipam.path, ["enroll", "--config", file.path], environment: [:])
         #expect(outcome.status == 0, "\(outcome)")
         #expect(outcome.errors.isEmpty)
     }
@@ -90,7 +90,7 @@ import Testing
         let hosts = (1...6).map { "host\($0)" }
         let processes = try hosts.map { host in
             let process = Process()
-            process.executableURL = RunningAgent.program
+            process.executableURL = Programs.pipam
             process.arguments = try arguments(host)
             process.standardOutput = FileHandle.nullDevice
             return process
@@ -112,7 +112,7 @@ import Testing
         var kills = 0
         for round in 0..<40 {
             let process = Process()
-            process.executableURL = RunningAgent.program
+            process.executableURL = Programs.pipam
             process.arguments = try arguments("a")
             process.standardOutput = FileHandle.nullDevice
             try process.run()
@@ -152,7 +152,7 @@ import Testing
         let asUser = { (host: String) throws in
             try Command.outcome(
                 "setpriv",
-                ["--reuid=65534", "--regid=65534", "--clear-groups", RunningAgent.program.path]
+                ["--reuid=65534", "--regid=65534", "--clear-groups", Programs.pipam.path]
                     + arguments(host))
         }
         let known = try asUser("a")
@@ -178,7 +178,7 @@ import Testing
         let readOnly = { (host: String) throws in
             try Command.outcome(
                 "unshare",
-                ["-m", "sh", "-c", script, "_", common.path, RunningAgent.program.path]
+                ["-m", "sh", "-c", script, "_", common.path, Programs.pipam.path]
                     + arguments(host))
         }
         let first = try readOnly("a")

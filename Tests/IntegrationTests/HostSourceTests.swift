@@ -6,19 +6,16 @@ import Testing
 /// observer and the agent.
 @Suite(.serialized, .enabled(if: geteuid() == 0, "makes network namespaces"))
 struct HostSourceTests {
-    private static let root = URL(fileURLWithPath: #filePath).deletingLastPathComponent()
-        .deletingLastPathComponent().deletingLastPathComponent()
-
     private func run(
         _ script: String, _ arguments: [String] = [], _ environment: [String: String] = [:]
     ) async throws -> Command.Outcome {
         let own = [
             "PATH": "/usr/sbin:/usr/bin:/sbin:/bin",
-            "PIPAM_PROGRAMS": RunningAgent.program.deletingLastPathComponent().path,
+            "PIPAM_PROGRAMS": Programs.shipped.path,
         ]
         return try await Command.longOutcome(
-            Self.root.appendingPathComponent(".build/servers/bin/python").path,
-            [Self.root.appendingPathComponent(script).path] + arguments,
+            Programs.python.path,
+            [Programs.root.appendingPathComponent(script).path] + arguments,
             environment: own.merging(environment) { $1 })
     }
 

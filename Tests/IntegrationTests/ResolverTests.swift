@@ -7,19 +7,9 @@ import Testing
 /// Tests/Servers/cluster_resolvers.py says what is checked.
 @Suite(.enabled(if: geteuid() == 0, "namespaces and port 53 need root"))
 struct ResolverTests {
-    private static let root = URL(fileURLWithPath: #filePath)
-        .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent()
-
     /// Names, changes, the death of an agent, and what keeps a resolver from finding a guest.
     @Test func guestsAreFoundThroughResolvers() async throws {
-        let path = { (name: String) in Self.root.appendingPathComponent(name).path }
-        let outcome = try await Command.longOutcome(
-            "timeout",
-            [
-                "--signal=KILL", "600", "unshare", "--net", "--mount", "--pid", "--fork",
-                "--kill-child", "--mount-proc", path(".build/servers/bin/python"),
-                path("Tests/Servers/cluster_resolvers.py"), "--program", path(".build/debug/pipam"),
-            ])
+        let outcome = try await Scenario.run("cluster_resolvers.py", seconds: 600)
         #expect(outcome.status == 0, "\(outcome)")
         #expect(try outcome.json["resolvers"]?.elements?.count == 6)
     }

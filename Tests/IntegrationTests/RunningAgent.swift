@@ -13,15 +13,6 @@ final class RunningAgent {
     var environment: [String: String]
     private var process: Process?
 
-    private static let root = URL(fileURLWithPath: #filePath)
-        .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent()
-
-    /// The built program.
-    static var program: URL {
-        ProcessInfo.processInfo.environment["PIPAM"].map { URL(fileURLWithPath: $0) }
-            ?? root.appendingPathComponent(".build/debug/pipam")
-    }
-
     /// Writes the configuration for a cluster; nothing runs yet.
     ///
     /// - `extra`: TOML to go in front of the sections.
@@ -45,6 +36,7 @@ final class RunningAgent {
     }
 
     deinit {
+        if let process { Self.expectNoCrash(of: process) }
         process?.terminate()
         try? FileManager.default.removeItem(at: directory)
     }
@@ -87,7 +79,7 @@ final class RunningAgent {
     func launch(prefix: [String] = []) throws {
         let process = Process()
         process.executableURL = URL(fileURLWithPath: "/usr/bin/env")
-        process.arguments = prefix + [Self.program.path, "run", "--config", configuration.path]
+        process.arguments = prefix + [Programs.pipam.path, "run", "--config", configuration.path]
         process.environment = environment.merging(
             ["PATH": "/usr/sbin:/usr/bin:/sbin:/bin"]) { mine, _ in mine }
         let log = directory.appendingPathComponent("log")
@@ -106,6 +98,7 @@ final class RunningAgent {
         guard let process else { return -1 }
         process.terminate()
         process.waitUntilExit()
+        Self.expectNoCrash(of: process)
         self.process = nil
         return process.terminationStatus
     }
@@ -115,7 +108,14 @@ final class RunningAgent {
         guard let process else { return }
         Foundation.kill(process.processIdentifier, SIGKILL)
         process.waitUntilExit()
+        Self.expectNoCrash(of: process)
         self.process = nil
+    }
+
+    /// A crash fails the test, so that it cannot pass for a wait that ran out of time.
+    private static func expectNoCrash(of process: Process) {
+        guard !process.isRunning, process.terminationReason == .uncaughtSignal else { return }
+        #expect([SIGKILL, SIGTERM].contains(process.terminationStatus), "the agent crashed")
     }
 
     /// The id of the agent's process; `nil` if it does not run.
@@ -127,7 +127,7 @@ final class RunningAgent {
     /// The outcome of another verb with the same configuration.
     func outcome(_ verb: [String]) throws -> Command.Outcome {
         try Command.outcome(
-            Self.program.path, verb + ["--config", configuration.path], environment: environment)
+            Programs.pipam.path, verb + ["--config", configuration.path], environment: environment)
     }
 
     /// Runs `pipamctl` with these arguments.
@@ -135,14 +135,14 @@ final class RunningAgent {
 
     func control(_ words: [String]) throws -> Command.Outcome {
         try Command.outcome(
-            Self.program.path + "ctl", words + ["--socket", socket.path],
+            Programs.pipamctl.path, words + ["--socket", socket.path],
             environment: environment)
     }
 
     /// The JSON that `pipamctl` prints for these arguments.
     func answer(_ words: String...) throws -> JSONValue {
         let outcome = try Command.outcome(
-            Self.program.path + "ctl", words + ["--json", "--socket", socket.path],
+            Programs.pipamctl.path, words + ["--json", "--socket", socket.path],
             environment: environment)
         return try outcome.json
     }
@@ -169,17 +169,4 @@ final class RunningAgent {
     func addresses(_ name: String) throws -> [String] {
         try dig("+short", name, "A").split(separator: "\n").map(String.init).sorted()
     }
-}
-
-/// Waits up to a minute for a condition, since machines that run tests are busy.
-func eventually(
-    _ what: Comment, _ condition: () async throws -> Bool,
-    at location: SourceLocation = #_sourceLocation
-) async throws {
-    let deadline = ContinuousClock.now + .seconds(60)
-    while ContinuousClock.now < deadline {
-        if try await condition() { return }
-        try await Task.sleep(for: .milliseconds(100))
-    }
-    Issue.record(what, sourceLocation: location)
 }

@@ -19,7 +19,7 @@ import Testing
         let file = directory.appendingPathComponent("config.toml")
         try Data(configuration.utf8).write(to: file)
         return try Command.outcome(
-            RunningAgent.program.path, verb + ["--config", file.path], environment: [:])
+            Programs.pipam.path, verb + ["--config", file.path], environment: [:])
     }
 
     /// The exit status says that a restart would not help.

@@ -3,6 +3,7 @@ import Inventory
 import Nameserver
 import Records
 import Synchronization
+import TestServers
 import Testing
 
 /// Readers that start late, end, or do not read.

@@ -110,17 +110,6 @@ struct TapLine: Equatable {
     }
 }
 
-/// Waits up to a minute until something holds.
-func eventually(
-    sourceLocation: SourceLocation = #_sourceLocation, _ holds: () throws -> Bool
-) async throws {
-    let deadline = ContinuousClock.now + .seconds(60)
-    while try !holds() {
-        try #require(ContinuousClock.now < deadline, sourceLocation: sourceLocation)
-        try await Task.sleep(for: .milliseconds(20))
-    }
-}
-
 /// A program at the socket that does not speak dnstap.
 final class ForeignReader: Sendable {
     private let listener: Int32

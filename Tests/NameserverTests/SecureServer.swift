@@ -70,12 +70,8 @@ struct SecureServer: Sendable {
     var connections: ConnectionStatistics? { server.transports[.tls]?.connections }
 
     /// Waits, up to a minute, until all connections are gone.
-    func expectNoneOpen(sourceLocation: SourceLocation = #_sourceLocation) async throws {
-        let deadline = ContinuousClock.now + .seconds(60)
-        while connections?.open != 0, ContinuousClock.now < deadline {
-            try await Task.sleep(for: .milliseconds(20))
-        }
-        #expect(connections?.open == 0, sourceLocation: sourceLocation)
+    func expectNoneOpen() async throws {
+        try await eventually("all connections are closed") { connections?.open == 0 }
     }
 }
 

@@ -3,6 +3,7 @@ import Glibc
 import Inventory
 import Nameserver
 import Records
+import TestServers
 import TestSupport
 import Testing
 import Zones
@@ -192,10 +193,7 @@ import Zones
             let (third, _) = try #require(try secondary.receive())
             #expect(server.transfers[.noticeHeard] == 0)
             try secondary.send(Self.reply(to: third, key: key), to: sender)
-            let deadline = ContinuousClock.now + .seconds(60)
-            while server.transfers[.noticeHeard] == 0, ContinuousClock.now < deadline {
-                try await Task.sleep(for: .milliseconds(5))
-            }
+            try await eventually("the notice is heard") { server.transfers[.noticeHeard] != 0 }
             #expect(server.transfers[.noticeHeard] == 1)
             #expect((server.transfers[.noticeLost] ?? 0) >= 2)
             let status = try #require(server.transferStatistics.secondaries.first)

@@ -1,8 +1,11 @@
 """Ports and processes for scripts that start programs."""
 
 import ctypes
+import fcntl
 import json
+import os
 import pathlib
+import random
 import signal
 import socket
 import subprocess
@@ -10,19 +13,24 @@ import sys
 
 PR_SET_PDEATHSIG = 1
 PROXMOX = pathlib.Path(__file__).with_name('fakepve_cluster.py')
+# Tests/TestServers/FreePort.swift explains the range and the locks.
+PORTS = iter(random.SystemRandom().sample(range(10_000, 30_000), 20_000))
+PORT_LOCKS = os.open('/tmp/pipam-test-ports-{0}'.format(os.geteuid()),
+                     os.O_RDWR | os.O_CREAT | os.O_NOFOLLOW, 0o600)
 
 
 def free_port():
-    """A port of 127.0.0.1 that nobody uses, for UDP and TCP."""
-    while True:
+    """A port of 127.0.0.1 that nobody uses, for UDP and TCP, and that no other test will get."""
+    for port in PORTS:
         with socket.socket() as stream, socket.socket(type=socket.SOCK_DGRAM) as datagram:
-            stream.bind(('127.0.0.1', 0))
-            port = stream.getsockname()[1]
             try:
+                fcntl.lockf(PORT_LOCKS, fcntl.LOCK_EX | fcntl.LOCK_NB, 1, port)
+                stream.bind(('127.0.0.1', port))
                 datagram.bind(('127.0.0.1', port))
                 return port
             except OSError:
                 continue
+    raise RuntimeError('no free port')
 
 
 def end_with_parent():
@@ -36,14 +44,8 @@ def die_with_parent():
 
 
 def free_ports(count):
-    """Ports that nobody listens on; all are held at once, so that they differ."""
-    sockets = [socket.socket() for _ in range(count)]
-    for item in sockets:
-        item.bind(('127.0.0.1', 0))
-    ports = [item.getsockname()[1] for item in sockets]
-    for item in sockets:
-        item.close()
-    return ports
+    """So many ports that nobody listens on."""
+    return [free_port() for _ in range(count)]
 
 
 def stop(process, seconds):

@@ -111,6 +111,7 @@ class Agent:
         self.freed = float('-inf')
         self.last_words = ''
         self.ends = []
+        self.processes = []
 
     def metrics(self):
         """The numbers that it gives to Prometheus, by name; those with labels are left out."""
@@ -136,6 +137,7 @@ class Agent:
                 + [self.program, 'run', '--config', str(self.configuration)],
                 env=self.environment, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
                 stderr=subprocess.STDOUT)
+            self.processes.append(self.process)
             self.logging = threading.Thread(
                 target=self._log, args=[self.process.stdout], daemon=True)
             self.logging.start()
@@ -170,6 +172,12 @@ class Agent:
         is_over = self.is_wanted and self._has_ended()
         self.is_wanted = False
         return is_over
+
+    def crashes(self):
+        """The signals that ended its processes, other than those that tests send."""
+        numbers = [-(process.poll() or 0) for process in self.processes]
+        return [signal.Signals(number).name for number in numbers
+                if number > 0 and number not in (signal.SIGKILL, signal.SIGTERM)]
 
     def signal(self, number):
         """Sends a signal to the program itself, since nsenter replaces itself with it."""

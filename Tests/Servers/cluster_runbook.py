@@ -26,7 +26,7 @@ from cluster_scenario import wait
 
 NODES = [1, 2, 3]
 DAY = 86400
-FAKETIME = '/usr/lib/x86_64-linux-gnu/faketime/libfaketime.so.1'
+FAKETIME = '/usr/$LIB/faketime/libfaketime.so.1'
 PROXMOX = pathlib.Path('/etc/pve')
 NAME = 'www.example.com'
 RIGHT, WRONG = bytes([10, 0, 9, 1]), bytes([10, 0, 9, 9])

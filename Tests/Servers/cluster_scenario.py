@@ -16,6 +16,12 @@ from cluster_guests import Guests, Proxmox
 
 PATIENCE_SECONDS = 120.0
 PAUSE_SECONDS = 0.05
+# The status after a wait that ran out of time, see Tests/TestServers/WaitTimedOut.swift.
+TIMED_OUT = 75
+
+
+class WaitTimedOut(TimeoutError):
+    """What `wait` waited for did not happen in time."""
 
 
 def wait(what, condition, seconds=PATIENCE_SECONDS):
@@ -29,7 +35,7 @@ def wait(what, condition, seconds=PATIENCE_SECONDS):
         except Exception as error:  # an agent that is not up yet answers in many ways
             last = error
         time.sleep(PAUSE_SECONDS)
-    raise TimeoutError('{0}: not within {1} s; {2!r}'.format(what, seconds, last))
+    raise WaitTimedOut('{0}: not within {1} s; {2!r}'.format(what, seconds, last))
 
 
 class Cluster:
@@ -64,15 +70,22 @@ def run(description, nodes, prefix, carry_out):
     signal.pthread_sigmask(signal.SIG_SETMASK, [])
     directory = new_directory(prefix)
     cluster = Cluster(options.program, nodes, directory, random.Random(1))
+    failure = None
     try:
         figures = carry_out(cluster)
     except Exception as error:
-        print(json.dumps({'finding': repr(error)}), flush=True)
-        print('logs in {0}'.format(directory), file=sys.stderr)
-        sys.exit(1)
+        failure = error
     finally:
         for agent in cluster.agents:
             if agent.process:
                 agent.kill()
+    if crashes := [crash for agent in cluster.agents for crash in agent.crashes()]:
+        failure = RuntimeError('agents crashed: {0}; {1!r}'.format(crashes, failure))
+    if failure:
+        print(json.dumps({'finding': repr(failure)}), flush=True)
+        print('logs in {0}'.format(directory), file=sys.stderr)
+        # An agent that ended by itself explains a wait in vain better than a busy machine does.
+        is_whole = not any(agent.ends for agent in cluster.agents)
+        sys.exit(TIMED_OUT if isinstance(failure, WaitTimedOut) and is_whole else 1)
     print(json.dumps(figures), flush=True)
     shutil.rmtree(directory, ignore_errors=True)

@@ -259,6 +259,8 @@ DNSSEC=yes
             users += 'systemd-resolve:x:0:0::/:/bin/false\n'
         self.write('passwd', users)
         self.launch('unshare', '--mount', 'sh', '-ec', '''
+mount -t tmpfs tmpfs /run
+mkdir /run/systemd
 mount --bind "$0/run" /run/systemd
 mount --bind "$0/passwd" /etc/passwd
 mkdir -p /run/dnssec-trust-anchors.d

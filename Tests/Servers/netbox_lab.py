@@ -16,7 +16,7 @@ from children import ProxmoxServer, free_port
 from powerdns_proxy import Proxy
 
 HERE = pathlib.Path(__file__).resolve().parent
-FAKETIME = '/usr/lib/x86_64-linux-gnu/faketime/libfaketime.so.1'
+FAKETIME = '/usr/$LIB/faketime/libfaketime.so.1'
 PATIENCE_SECONDS = 600.0
 CLOSING = b'Connection: close\r\n\r\n'
 

@@ -1,16 +1,16 @@
 import Foundation
 import Glibc
+import TestServers
 import Testing
 
 /// `pipamctl setup` on a simulated host, with the checks of `proxmox_host.py`.
 @Suite struct ProgramTests {
     private static let folder = URL(fileURLWithPath: #filePath).deletingLastPathComponent()
-    private static let root = folder.deletingLastPathComponent().deletingLastPathComponent()
 
     @Test(.enabled(if: geteuid() == 0, "namespaces need root"), .timeLimit(.minutes(10)))
     func aHostIsSetUp() async throws {
         try run(
-            Self.root.appendingPathComponent(".build/servers/bin/python"),
+            Programs.python,
             Self.folder.appendingPathComponent("proxmox_host.py").path)
     }
 
@@ -22,7 +22,7 @@ import Testing
     private func run(_ program: URL, _ arguments: String...) throws {
         let process = Process()
         process.executableURL = program
-        process.arguments = arguments + [Self.root.appendingPathComponent(".build/debug").path]
+        process.arguments = arguments + [Programs.shipped.path]
         let output = Pipe()
         process.standardOutput = output
         process.standardError = output

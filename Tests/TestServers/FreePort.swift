@@ -1,27 +1,42 @@
 import Foundation
 import Synchronization
 
-/// A port that nobody listens on, for UDP and TCP.
+/// A port for a program that cannot let the kernel choose one, or must keep it over a restart.
+///
+/// A port belongs to the process that has locked the octet with its number in one file, so tests in
+/// several processes never get the same. `free_port` of Tests/Servers/children.py uses that file too.
 package enum FreePort {
     /// Below the ephemeral ports of the kernel: somebody's query could take one of those between
     /// this choice and its use.
     private static let range: Range<Int> = 10_000..<30_000
     private static let next = Mutex(Int.random(in: range))
+    /// Stays open, since the locks end with it.
+    private static let locks = open(
+        "/tmp/pipam-test-ports-\(geteuid())", O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0o600)
 
-    /// Chooses a port that this process has not used yet.
+    /// Chooses a port of 127.0.0.1 that is free for UDP and TCP, and that no other test will get.
     package static func choose() throws -> Int {
         for _ in range {
             let port = next.withLock { next in
                 next = next + 1 < range.upperBound ? next + 1 : range.lowerBound
                 return next
             }
-            if isFree(port, SOCK_STREAM), isFree(port, SOCK_DGRAM) { return port }
+            if lock(port), isFree(port, SOCK_STREAM), isFree(port, SOCK_DGRAM) { return port }
         }
         throw TestServer.Failure(description: "no free port")
     }
 
+    private static func lock(_ port: Int) -> Bool {
+        var octet = flock()
+        octet.l_type = Int16(F_WRLCK)
+        octet.l_start = port
+        octet.l_len = 1
+        return fcntl(locks, F_SETLK, &octet) == 0
+    }
+
     private static func isFree(_ port: Int, _ kind: __socket_type) -> Bool {
-        let descriptor = socket(AF_INET, Int32(kind.rawValue), 0)
+        // A program that another test starts just now must not inherit the bound socket.
+        let descriptor = socket(AF_INET, Int32(kind.rawValue | SOCK_CLOEXEC.rawValue), 0)
         defer { close(descriptor) }
         var address = sockaddr_in()
         address.sin_family = sa_family_t(AF_INET)

@@ -19,20 +19,15 @@ package actor TestServer {
     private let commands: FileHandle
     private let lines: AsyncStream<String>
 
-    /// The folder of Package.swift.
-    private static let root = URL(fileURLWithPath: #filePath)
-        .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent()
-
     /// Starts a script of Tests/Servers and waits until it is ready.
     package init(_ script: String, _ arguments: [String] = []) async throws {
-        let python = Self.root.appendingPathComponent(".build/servers/bin/python").path
+        let python = Programs.python.path
         guard FileManager.default.isExecutableFile(atPath: python) else {
             throw Failure(description: "no \(python): run Tests/Servers/install first")
         }
         let process = Process()
         process.executableURL = URL(fileURLWithPath: python)
-        let path = Self.root.appendingPathComponent("Tests/Servers/\(script)").path
-        process.arguments = [path] + arguments
+        process.arguments = [Programs.script(script).path] + arguments
         let input = Pipe()
         let output = Pipe()
         process.standardInput = input

@@ -141,12 +141,12 @@ package final class UpdateServer: Sendable {
 
     /// Waits until a condition holds, for at most a minute.
     package func wait(_ what: String, _ isTrue: () throws -> Bool) async throws {
-        let end = ContinuousClock.now + .seconds(60)
-        while try !isTrue() {
-            guard process.isRunning, ContinuousClock.now < end else {
+        try await eventually("\(kind): \(what): \(log.suffix(2_000))") {
+            if try isTrue() { return true }
+            guard process.isRunning else {
                 throw TestServer.Failure(description: "\(kind): no \(what): \(log.suffix(2_000))")
             }
-            try await Task.sleep(for: .milliseconds(50))
+            return false
         }
     }
 

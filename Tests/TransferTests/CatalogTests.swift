@@ -13,17 +13,11 @@ import Zones
 
     /// Waits until a secondary has a zone, or no longer has it.
     private func expect(
-        _ zone: String, at secondary: Secondary, isThere: Bool,
-        sourceLocation: SourceLocation = #_sourceLocation
+        _ zone: String, at secondary: Secondary, isThere: Bool
     ) async throws {
-        let deadline = ContinuousClock.now + .seconds(60)
-        while try (secondary.serial(of: zone) != nil) != isThere, ContinuousClock.now < deadline {
-            try await Task.sleep(for: .milliseconds(50))
+        try await eventually("\(secondary.kind) \(zone): \(secondary.log.suffix(3_000))") {
+            try (secondary.serial(of: zone) != nil) == isThere
         }
-        #expect(
-            try (secondary.serial(of: zone) != nil) == isThere,
-            "\(secondary.kind) \(zone): \(secondary.log.suffix(3_000))",
-            sourceLocation: sourceLocation)
     }
 
     @Test(arguments: Secondary.followers) func zonesComeAndGoByThemselves(

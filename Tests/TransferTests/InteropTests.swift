@@ -34,16 +34,7 @@ import Zones
         _ secondary: Secondary, as primary: Primary, at serial: UInt32,
         sourceLocation: SourceLocation = #_sourceLocation
     ) async throws {
-        let deadline = ContinuousClock.now + .seconds(60)
-        var found: UInt32?
-        while ContinuousClock.now < deadline {
-            found = try secondary.serial()
-            if found == serial { break }
-            try await Task.sleep(for: .milliseconds(50))
-        }
-        #expect(
-            found == serial, "\(secondary.kind): \(secondary.log.suffix(3_000))",
-            sourceLocation: sourceLocation)
+        try await secondary.waitFor(serial: serial)
         let theirs = try secondary.records()
         let ours = try Zone.records(at: primary.address, primary.port)
         #expect(ours.count > 100, sourceLocation: sourceLocation)

@@ -281,3 +281,12 @@ extension Secondary {
         if catalog == nil { try pdnsutil(["set-meta", copied, "IXFR", "1"]) }
     }
 }
+
+extension Secondary {
+    /// Waits until it has copied the version of the zone with this serial.
+    func waitFor(serial wanted: UInt32) async throws {
+        try await eventually("\(kind) has serial \(wanted): \(log.suffix(3_000))") {
+            try serial() == wanted
+        }
+    }
+}

@@ -22,10 +22,7 @@ import Zones
         _ secondary: Secondary, as primary: Primary, at serial: UInt32,
         sourceLocation: SourceLocation = #_sourceLocation
     ) async throws {
-        let deadline = ContinuousClock.now + .seconds(60)
-        while try secondary.serial() != serial, ContinuousClock.now < deadline {
-            try await Task.sleep(for: .milliseconds(50))
-        }
+        try await secondary.waitFor(serial: serial)
         let theirs = try secondary.records()
         // From another address than the secondary's, which has to use TLS.
         let ours = try Zone.records(at: primary.address, primary.port, from: "127.0.0.5")

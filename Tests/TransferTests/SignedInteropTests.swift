@@ -22,10 +22,7 @@ import Zones
     private static func expectSame(
         _ secondary: Secondary, as primary: Primary, at serial: UInt32, by signer: OutsideSigner
     ) async throws {
-        let deadline = ContinuousClock.now + .seconds(60)
-        while try secondary.serial() != serial, ContinuousClock.now < deadline {
-            try await Task.sleep(for: .milliseconds(50))
-        }
+        try await secondary.waitFor(serial: serial)
         let theirs = try secondary.records()
         let ours = try Zone.records(at: primary.address, primary.port)
         #expect(

@@ -1,0 +1,57 @@
+# The three tiers of tests: `check` after every edit, `test` for every change, `test-long` for a
+# release. A suite is a folder of Tests, or a suite within one such as ControlTests.TableTests.
+
+SUITES := $(notdir $(wildcard Tests/*Tests))
+# Suites that start no server and do not sleep.
+QUICK := AddressAllocationTests ClusterMembershipTests ClusterStateTests ConfigurationFilesTests \
+    ControlAnswersTests DNSWireTests ForeignZonesTests InternationalNamesTests InventoryTests \
+    OpenSSLTests PlanningTests ProvisioningTests RecordsTests ResolverSetupTests SimulationTests \
+    TidyTests ZonesTests
+# Suites that take minutes. They start first, so that the others run beside them.
+SLOW := ClusterTests IntegrationTests
+LONG := SimulationTests.LongSimulationTests
+# How many suites run at a time. Each has a process of its own and runs one test after the other, so
+# that no test waits for a thread that another one blocks.
+SUITE_JOBS ?= 3
+export REPEATED := $(CURDIR)/.build/repeated
+
+empty :=
+filter_of = ^($(subst $(empty) $(empty),|,$(strip $(1))))[./]
+submake := $(MAKE) --no-print-directory --output-sync=target
+
+.PHONY: tests
+tests: dependencies engine
+	@for product in $(TESTED); do swift build --product $$product || exit 1; done
+
+.PHONY: check
+check: BUILD_PACKAGES += shellcheck python3-venv
+check: tests lint ## The quick part of make test: lint, and the suites without servers or sleeps
+	@Tests/again --filter '$(call filter_of,$(QUICK))' --skip '$(call filter_of,$(LONG))'
+
+suite-%:
+	@echo "# $*"
+	@Tests/again --no-parallel --filter '$(call filter_of,$*)'
+
+.PHONY: test
+test: BUILD_PACKAGES += debhelper mmdebstrap shellcheck python3-venv
+test: dependencies ## Everything that a change must pass, with the programs of the package (root)
+	@$(submake) --jobs=2 servers engine
+	@rm -f $(REPEATED)
+	@$(MAKE) --no-print-directory check $(PROGRAMS)
+	@$(submake) --keep-going --jobs=$(SUITE_JOBS) \
+	    $(addprefix suite-,$(SLOW) $(filter-out $(QUICK) $(SLOW),$(SUITES))) \
+	    $(if $(filter shipped,$(PROGRAMS)),install-test); \
+	status=$$?; cat $(REPEATED) 2> /dev/null || echo "no test was repeated"; exit $$status
+
+.PHONY: test-long
+test-long: BUILD_PACKAGES += debhelper user-mode-linux
+test-long: servers tests $(PROGRAMS) ## The rest: 600 simulations, more mutated inputs, user-mode Linux, fuzzers
+	@Tests/again --filter '$(call filter_of,$(LONG))'
+	.build/servers/bin/python Tests/Servers/mutated_inputs.py --programs $(PIPAM_PROGRAMS) --rounds 10
+	@LAYOUTS=optional Tests/Layouts/run $(PIPAM_PROGRAMS)/pipam-observer
+	@$(submake) --jobs=2 fuzz SECONDS=30
+
+.PHONY: layout-test
+layout-test: BUILD_PACKAGES += debhelper user-mode-linux
+layout-test: $(PROGRAMS) ## Follow guests' frames through real bridges, in user-mode Linux
+	@Tests/Layouts/run $(PIPAM_PROGRAMS)/pipam-observer
