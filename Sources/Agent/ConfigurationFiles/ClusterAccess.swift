@@ -19,7 +19,7 @@ package struct ClusterAccess: Equatable {
 
     /// The longest size of each of the three files.
     package static let maximumOctets = 1 << 20
-    /// Where `pipam-files.service` keeps copies for the agent's group.
+    /// Where `pipam-files.service` keeps its copies; only the agent can read the token's.
     private static let copies = "/run/pipam-files"
     /// The host itself, also by its name for an API that listens at one address only.
     private static let urls = ["https://localhost:8006", "https://\(LocalHost.name()):8006"]

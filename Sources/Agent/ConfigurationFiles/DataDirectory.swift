@@ -1,3 +1,4 @@
+import CSystemCalls
 import Glibc
 package import GuardedFiles
 
@@ -27,6 +28,32 @@ package enum DataDirectory {
         }
         manner.owner = geteuid() == 0 ? ownership.owner : nil
         return try GuardedDirectory.make(path: path, manner: manner)
+    }
+
+    /// The user who can replace what is in the directory, if this process is root's and that user
+    /// is not; otherwise `nil`.
+    package static func otherOwner(of path: String) -> GuardedDirectory.Owner? {
+        guard geteuid() == 0 else { return nil }
+        // Whoever owns a link to the directory can make it lead elsewhere.
+        for look in [pipam_status_of_path, pipam_status_of_name] {
+            var status = pipam_file_status()
+            if look(path, &status) == 0, status.user != 0 {
+                return GuardedDirectory.Owner(user: status.user, group: status.group)
+            }
+        }
+        return nil
+    }
+
+    /// Makes a process of root's the directory's owner, for good and with that user's groups. Root
+    /// would follow links that the owner left there, and leave files that the owner cannot open.
+    package static func becomeOwner(of path: String) throws(OperationError) {
+        guard let owner = otherOwner(of: path) else { return }
+        let account = getpwuid(owner.user)?.pointee
+        let group = account?.pw_gid ?? owner.group
+        let groups = account.map { initgroups($0.pw_name, group) } ?? setgroups(0, nil)
+        guard groups == 0, setgid(group) == 0, setuid(owner.user) == 0 else {
+            throw OperationError("becoming the owner of", path)
+        }
     }
 
     private static func agentOwner() -> GuardedDirectory.Owner? {

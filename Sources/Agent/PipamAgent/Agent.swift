@@ -78,6 +78,9 @@ package struct Agent: Sendable {
             StandardErrorLog(threshold: threshold, isJournal: isJournal)
         }
         Self.log(loaded, to: logger)
+        if DataDirectory.otherOwner(of: configuration.dataDirectory) != nil {
+            logger.warning("root runs the agent on another user's data_dir; run it as that user")
+        }
         let store = ZoneStore(
             holdsPrivateZones: loaded.configuration.nameserver.holdsPrivateZones)
         self.store = store

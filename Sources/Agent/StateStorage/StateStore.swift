@@ -37,7 +37,8 @@ package actor StateStore {
     var followers: [AsyncStream<Void>.Continuation] = []
     var isStopped = false
     private let clock = ContinuousClock()
-    private let started: ContinuousClock.Instant
+    /// The time since a fixed moment, by which submissions are repeated and given up.
+    private let elapsed: @Sendable () -> Duration
     let ticking = Signal()
     let outbox: AsyncStream<[UInt8]>.Continuation
     private let outgoing: AsyncStream<[UInt8]>
@@ -68,15 +69,17 @@ package actor StateStore {
     /// The state is empty until a log is attached.
     ///
     /// - `incarnation`: higher than at any earlier start of the node.
+    /// - `elapsed`: a clock that never goes back; `nil` for the system's.
     package init(
-        node: NodeID, incarnation: UInt64, keepJournals: @escaping JournalReader = { _ in },
+        node: NodeID, incarnation: UInt64, elapsed: (@Sendable () -> Duration)? = nil,
+        keepJournals: @escaping JournalReader = { _ in },
         publish: @escaping Publisher
     ) {
         var settings = Submissions.Settings()
         settings.retryTicks = Self.retry
         settings.deadlineTicks = Self.deadline
         submissions = Submissions(node: node, incarnation: incarnation, settings: settings)
-        started = clock.now
+        self.elapsed = elapsed ?? { [clock, started = clock.now] in clock.now - started }
         // A proposal that this queue drops is repeated later.
         (outgoing, outbox) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1_024))
         self.keepJournals = keepJournals
@@ -155,6 +158,6 @@ package actor StateStore {
     }
 
     var nowTicks: UInt64 {
-        UInt64((clock.now - started) / Self.tick)
+        UInt64(elapsed() / Self.tick)
     }
 }

@@ -100,7 +100,7 @@ package struct ServerCertificateFiles: Equatable, Sendable {
         } catch {
             throw Failure(
                 description: "\(path): \(error.reason); name a file that the agent's user may read "
-                    + "(root:pipam, mode 0640)")
+                    + "(root:pipam-agent, mode 0640)")
         }
     }
 

@@ -24,11 +24,13 @@ struct LocalAgent: Sendable {
     private let parts: PartStatus
 
     /// Opens the log, which no agent may have open, and runs a command. Throws on a host with other
-    /// members: its state may be out of date, and it could change nothing alone.
+    /// members: its state may be out of date, and it could change nothing alone. A process of root's
+    /// becomes the owner of the data directory first.
     static func run<Answer: Sendable>(
         _ loaded: ConfigurationFile.Loaded, logger: Logger,
         _ verb: @escaping @Sendable (LocalAgent) async throws -> Answer
     ) async throws -> Answer {
+        try DataDirectory.becomeOwner(of: loaded.configuration.dataDirectory)
         let runtime = try await ClusterRuntime(
             configuration: loaded.configuration, publish: { _ in }, logger: logger)
         return try await withThrowingTaskGroup(of: Answer?.self) { group in

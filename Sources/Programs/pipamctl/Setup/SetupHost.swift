@@ -128,9 +128,10 @@ struct SettingsFile {
     /// Replaces the file. After a crash, it has either the old or the new content. Mode and owner
     /// stay. Throws if somebody changed the file since it was read.
     ///
-    /// - `groupOfFolder`: gives a new file the group of its folder, which can then read it.
+    /// - `isForAgent`: gives a new file the group in which only the agent is, or without the
+    ///   package the group of its folder.
     func replace(
-        with octets: [UInt8], mode: mode_t = 0o644, groupOfFolder: Bool = false
+        with octets: [UInt8], mode: mode_t = 0o644, isForAgent: Bool = false
     ) throws(ControlError) {
         guard try Self.read(path) == before else {
             throw .conflict(
@@ -142,7 +143,10 @@ struct SettingsFile {
         }
         let folder = path.split(separator: "/").dropLast().map { "/\($0)" }.joined()
         var status = stat()
-        let group = groupOfFolder && stat(folder, &status) == 0 ? status.st_gid : getegid()
+        var group = getegid()
+        if isForAgent, stat(folder, &status) == 0 {
+            group = getgrnam("pipam-agent")?.pointee.gr_gid ?? status.st_gid
+        }
         try Self.write(octets, to: target ?? path, mode: mode, group: group)
     }
 

@@ -63,7 +63,7 @@ struct SetupPlan {
         let octets = Array("\(token)\n".utf8)
         guard host.isProxmox else {
             try makeFolder(of: file.path)
-            return try file.replace(with: octets, mode: 0o640, groupOfFolder: true)
+            return try file.replace(with: octets, mode: 0o640, isForAgent: true)
         }
         // On a new host, `priv` may not exist yet. Proxmox's file system sets the modes itself.
         for folder in ["priv", "priv/pipam"] {
