@@ -35,6 +35,7 @@ let argumentParser = Target.Dependency.product(
     name: "ArgumentParser", package: "swift-argument-parser")
 
 let core: [Target] = [
+    .target(name: "Problems", path: "Sources/Core/Problems", swiftSettings: pure),
     .target(name: "Inventory", path: "Sources/Core/Inventory", swiftSettings: pure),
     .target(
         name: "Planning", dependencies: ["Inventory"], path: "Sources/Core/Planning",
@@ -62,7 +63,7 @@ let edges: [Target] = [
         name: "ProxmoxGuests", dependencies: ["Inventory"], path: "Sources/Observe/ProxmoxGuests",
         swiftSettings: pure),
     .target(
-        name: "Proxmox", dependencies: ["ProxmoxGuests", "Inventory", "HTTPClient"],
+        name: "Proxmox", dependencies: ["Problems", "ProxmoxGuests", "Inventory", "HTTPClient"],
         path: "Sources/Observe/Proxmox", swiftSettings: strict),
     .target(
         name: "HostNetwork",
@@ -250,35 +251,36 @@ let agent: [Target] = [
     .target(
         name: "AgentStatus",
         dependencies: [
-            "ConfigurationFiles", "GuardedFiles", "Inventory", "Planning", "Records", "Zones",
-            "ClusterState", "Proxmox", "PeerConnections", "Nameserver", "Control", "OpenSSL",
-            "TerminalText", "Threads", log, lifecycle,
+            "Problems", "ConfigurationFiles", "GuardedFiles", "Inventory", "Planning", "Records",
+            "Zones", "ClusterState", "Proxmox", "PeerConnections", "Nameserver", "Control",
+            "OpenSSL", "TerminalText", "Threads", log, lifecycle,
         ],
         path: "Sources/Agent/AgentStatus", swiftSettings: small),
     .target(
         name: "ClusterMembership",
         dependencies: [
-            "ConfigurationFiles", "NodeEnrolment", "StateStorage", "AgentStatus", "GuardedFiles",
-            "Inventory", "Planning", "Records", "Zones", "ClusterState", "Proxmox", "Consensus",
-            "PeerConnections", "Nameserver", "DynamicUpdate", "NetBox", "PHPIPAM", "Control",
-            "ControlServing", "OpenSSL", "TerminalText", "Threads", "CSystemCalls", log, lifecycle,
+            "Problems", "ConfigurationFiles", "NodeEnrolment", "StateStorage", "AgentStatus",
+            "GuardedFiles", "Inventory", "Planning", "Records", "Zones", "ClusterState", "Proxmox",
+            "Consensus", "PeerConnections", "Nameserver", "DynamicUpdate", "NetBox", "PHPIPAM",
+            "Control", "ControlServing", "OpenSSL", "TerminalText", "Threads", "CSystemCalls", log,
+            lifecycle,
         ],
         path: "Sources/Agent/ClusterMembership", swiftSettings: small),
     .target(
         name: "ZonePublishing",
         dependencies: [
-            "ConfigurationFiles", "StateStorage", "AgentStatus", "ClusterMembership", "Inventory",
-            "Planning", "Records", "Zones", "ClusterState", "Nameserver", "Signing", "PowerDNS",
-            "DynamicUpdate", "Webhook", "NetBox", "PHPIPAM", "Control", "HTTPClient", "OpenSSL",
-            "DNSWire", "TerminalText", "Threads", log, lifecycle,
+            "Problems", "ConfigurationFiles", "StateStorage", "AgentStatus", "ClusterMembership",
+            "Inventory", "Planning", "Records", "Zones", "ClusterState", "Nameserver", "Signing",
+            "PowerDNS", "DynamicUpdate", "Webhook", "NetBox", "PHPIPAM", "Control", "HTTPClient",
+            "OpenSSL", "DNSWire", "TerminalText", "Threads", log, lifecycle,
         ],
         path: "Sources/Agent/ZonePublishing", swiftSettings: small),
     .target(
         name: "GuestObservation",
         dependencies: [
-            "Documents", "ConfigurationFiles", "StateStorage", "AgentStatus", "ClusterMembership",
-            "ProxmoxGuests", "GuardedFiles", "Inventory", "ClusterState", "Proxmox", "HostNetwork",
-            "HTTPClient", "Threads", "CSystemCalls", log,
+            "Problems", "Documents", "ConfigurationFiles", "StateStorage", "AgentStatus",
+            "ClusterMembership", "ProxmoxGuests", "GuardedFiles", "Inventory", "ClusterState",
+            "Proxmox", "HostNetwork", "HTTPClient", "Threads", "CSystemCalls", log,
         ],
         path: "Sources/Agent/GuestObservation", swiftSettings: small),
     .target(
@@ -292,7 +294,7 @@ let agent: [Target] = [
     .target(
         name: "ControlAnswers",
         dependencies: [
-            "ConfigurationFiles", "NodeEnrolment", "StateStorage", "AddressAllocation",
+            "Problems", "ConfigurationFiles", "NodeEnrolment", "StateStorage", "AddressAllocation",
             "AgentStatus", "ClusterMembership", "ZonePublishing", "GuardedFiles", "Inventory",
             "Planning", "Records", "Zones", "ClusterState", "Proxmox", "Consensus", "Nameserver",
             "Signing", "Control", "ControlServing", "SmartProxy", "DNSWire", "OpenSSL",
@@ -302,17 +304,18 @@ let agent: [Target] = [
     .target(
         name: "ControlCommands",
         dependencies: [
-            "Documents", "ConfigurationFiles", "NodeEnrolment", "StateStorage", "AddressAllocation",
-            "AgentStatus", "ClusterMembership", "ZonePublishing", "ControlAnswers", "GuardedFiles",
-            "Inventory", "Planning", "Records", "Zones", "ClusterState", "Proxmox", "Consensus",
-            "PeerConnections", "Nameserver", "Signing", "Webhook", "Control", "ControlServing",
-            "InternationalNames", "OpenSSL", "TerminalText", "Threads",
+            "Problems", "Documents", "ConfigurationFiles", "NodeEnrolment", "StateStorage",
+            "AddressAllocation", "AgentStatus", "ClusterMembership", "ZonePublishing",
+            "ControlAnswers", "GuardedFiles", "Inventory", "Planning", "Records", "Zones",
+            "ClusterState", "Proxmox", "Consensus", "PeerConnections", "Nameserver", "Signing",
+            "Webhook", "Control", "ControlServing", "InternationalNames", "OpenSSL", "TerminalText",
+            "Threads",
         ],
         path: "Sources/Agent/ControlCommands", swiftSettings: small),
     .target(
         name: "PipamAgent",
         dependencies: [
-            "ConfigurationFiles", "NodeEnrolment", "StateStorage", "AddressAllocation",
+            "Problems", "ConfigurationFiles", "NodeEnrolment", "StateStorage", "AddressAllocation",
             "AgentStatus", "ClusterMembership", "ZonePublishing", "GuestObservation",
             "Provisioning", "ControlAnswers", "ControlCommands", "GuardedFiles", "Inventory",
             "Records", "Zones", "ClusterState", "Proxmox", "Consensus", "Nameserver", "NetBox",
@@ -356,6 +359,7 @@ let tests: [Target] = [
     .target(
         name: "TestSupport", dependencies: ["Inventory", "Planning", "Records", "Zones"],
         path: "Tests/Support", swiftSettings: strict),
+    suite("ProblemsTests", "Problems"),
     suite("InventoryTests", "Inventory", "TestSupport"),
     suite("PlanningTests", "Inventory", "Planning", "Records", "ClusterState", "TestSupport"),
     suite("RecordsTests", "Inventory", "Records"),
@@ -385,11 +389,11 @@ let tests: [Target] = [
         "AddressAllocationTests", "StateStorage", "AddressAllocation", "Inventory", "Planning",
         "ClusterState", "Threads", "AgentTestSupport", log),
     suite(
-        "AgentStatusTests", "ConfigurationFiles", "AgentStatus", "Inventory", "Planning", "Records",
-        "Zones", "ClusterState", "PeerConnections", "Nameserver", "OpenSSL", "AgentTestSupport",
-        "TestServers"),
+        "AgentStatusTests", "Problems", "Control", "ConfigurationFiles", "AgentStatus", "Inventory",
+        "Planning", "Records", "Zones", "ClusterState", "PeerConnections", "Nameserver", "OpenSSL",
+        "AgentTestSupport", "TestServers"),
     suite(
-        "ClusterMembershipTests", "ConfigurationFiles", "NodeEnrolment", "StateStorage",
+        "ClusterMembershipTests", "Problems", "ConfigurationFiles", "NodeEnrolment", "StateStorage",
         "ClusterMembership", "Inventory", "ClusterState", "Consensus", "AgentTestSupport", log),
     suite(
         "ZonePublishingTests", "Documents", "ConfigurationFiles", "StateStorage", "AgentStatus",
@@ -397,24 +401,25 @@ let tests: [Target] = [
         "ClusterState", "Consensus", "Nameserver", "PowerDNS", "DynamicUpdate", "HTTPClient",
         "DNSWire", "Threads", "AgentTestSupport", "TestServers", log),
     suite(
-        "GuestObservationTests", "ConfigurationFiles", "StateStorage", "AgentStatus",
+        "GuestObservationTests", "Problems", "ConfigurationFiles", "StateStorage", "AgentStatus",
         "ClusterMembership", "GuestObservation", "ProxmoxGuests", "Inventory", "Records", "Zones",
         "ClusterState", "Proxmox", "HostNetwork", "TestSupport", "AgentTestSupport", log),
     suite("ProvisioningTests", "Provisioning", "Inventory", "ClusterState", "SmartProxy"),
     suite(
-        "ControlAnswersTests", "StateStorage", "AgentStatus", "ZonePublishing", "ControlAnswers",
-        "Inventory", "Planning", "Records", "Zones", "ClusterState", "Proxmox", "Consensus",
-        "Nameserver", "Control", "AgentTestSupport"),
+        "ControlAnswersTests", "Problems", "StateStorage", "AgentStatus", "ZonePublishing",
+        "ControlAnswers", "Inventory", "Planning", "Records", "Zones", "ClusterState", "Proxmox",
+        "Consensus", "Nameserver", "Control", "ControlText", "ControlServing", "TerminalText",
+        "AgentTestSupport", log),
     suite(
-        "ControlCommandsTests", "StateStorage", "AgentStatus", "ZonePublishing", "ControlAnswers",
-        "ControlCommands", "Inventory", "Planning", "Records", "Zones", "ClusterState", "Signing",
-        "Control", "ControlText", "ControlServing", "OpenSSL", "Threads", "AgentTestSupport",
-        "TestServers", log),
+        "ControlCommandsTests", "Problems", "StateStorage", "AgentStatus", "ZonePublishing",
+        "ControlAnswers", "ControlCommands", "Inventory", "Planning", "Records", "Zones",
+        "ClusterState", "Signing", "Control", "ControlText", "ControlServing", "OpenSSL", "Threads",
+        "AgentTestSupport", "TestServers", log),
     suite(
-        "PipamAgentTests", "Documents", "ConfigurationKeys", "ConfigurationFiles", "StateStorage",
-        "AgentStatus", "ClusterMembership", "GuestObservation", "PipamAgent", "Inventory",
-        "Records", "Zones", "ClusterState", "Proxmox", "Nameserver", "HTTPClient", "DNSWire",
-        "AgentTestSupport", log, lifecycle),
+        "PipamAgentTests", "Problems", "Documents", "ConfigurationKeys", "ConfigurationFiles",
+        "StateStorage", "AgentStatus", "ClusterMembership", "GuestObservation", "PipamAgent",
+        "Inventory", "Records", "Zones", "ClusterState", "Proxmox", "Nameserver", "HTTPClient",
+        "DNSWire", "AgentTestSupport", log, lifecycle),
     suite("TidyTests"),
     // Appends to a log until it is killed.
     .executableTarget(
@@ -456,7 +461,8 @@ let tests: [Target] = [
         swiftSettings: strict),
     suite("HTTPClientTests", "HTTPClient", "OpenSSL", "TestServers"),
     suite(
-        "ProxmoxTests", "Proxmox", "ProxmoxGuests", "Inventory", "HTTPClient", "TestServers",
+        "ProxmoxTests", "Problems", "Proxmox", "ProxmoxGuests", "Inventory", "HTTPClient",
+        "TestServers",
         exclude: ["Fixtures"]),
     suite(
         "HostNetworkTests", "ProxmoxGuests", "Inventory", "HostNetwork", "CNetlink", "TestServers",

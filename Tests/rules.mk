@@ -5,8 +5,8 @@ SUITES := $(notdir $(wildcard Tests/*Tests))
 # Suites that start no server and do not sleep.
 QUICK := AddressAllocationTests ClusterMembershipTests ClusterStateTests ConfigurationFilesTests \
     ControlAnswersTests DNSWireTests ForeignZonesTests InternationalNamesTests InventoryTests \
-    OpenSSLTests PlanningTests ProvisioningTests RecordsTests ResolverSetupTests SimulationTests \
-    TidyTests ZonesTests
+    OpenSSLTests PlanningTests ProblemsTests ProvisioningTests RecordsTests ResolverSetupTests \
+    SimulationTests TidyTests ZonesTests
 # Suites that take minutes. They start first, so that the others run beside them.
 SLOW := ClusterTests IntegrationTests
 LONG := SimulationTests.LongSimulationTests
@@ -27,6 +27,10 @@ tests: dependencies engine
 check: BUILD_PACKAGES += shellcheck python3-venv
 check: tests lint ## The quick part of make test: lint, and the suites without servers or sleeps
 	@Tests/again --filter '$(call filter_of,$(QUICK))' --skip '$(call filter_of,$(LONG))'
+
+.PHONY: reference
+reference: tests ## Write the lists of configuration keys and problem codes into docs/ and man/
+	@PIPAM_WRITE_REFERENCE=1 Tests/again --filter '^PipamAgentTests\.ReferencePageTests/'
 
 suite-%:
 	@echo "# $*"

@@ -1,6 +1,8 @@
 import Foundation
+import Inventory
 import Nameserver
 import OpenSSL
+import Problems
 import TestServers
 import Testing
 
@@ -38,7 +40,7 @@ import Testing
     private var now: Int64 { Int64(Date().timeIntervalSince1970) }
 
     private func reason(_ action: CertificateReloader.Action) -> String {
-        if case .refused(let reason) = action { reason } else { "\(action)" }
+        if case .refused(let reason) = action { "\(reason)" } else { "\(action)" }
     }
 
     @Test func theFirstLookDecidesAtOnceAndLaterOnesTwice() throws {
@@ -291,12 +293,12 @@ extension CertificateReloaderTests {
         let end: Int64 = 1_800_000_000
         let dates = CertificateDates(
             notBeforeSeconds: end - days * Self.day, notAfterSeconds: end)
-        let problem = dates.problem(atSeconds: end - left * Self.day)
+        let problem = dates.problem(of: "it", atSeconds: end - left * Self.day)?.description
         #expect(problem?.contains(text ?? "!") ?? (text == nil), "\(problem ?? "")")
         if let problem { #expect(problem.contains("; ") && problem.contains("UTC")) }
     }
 
     @Test func datesAreReadable() {
-        #expect(CertificateDates.text(1_800_000_000) == "2027-01-15 08:00 UTC")
+        #expect(UTCText.minute(1_800_000_000) == "2027-01-15 08:00 UTC")
     }
 }

@@ -2,6 +2,7 @@ import AgentStatus
 import ClusterState
 import ConfigurationFiles
 import Inventory
+import Problems
 import Testing
 import Zones
 
@@ -39,8 +40,9 @@ import Zones
     @Test func aNameServerInAnotherNetworkIsToldWithTheKeyThatMendsIt() throws {
         let problem = NameServerCheck.problem(
             try state(), try configuration("10.20.0.2"), node: "pve1")
-        #expect(problem?.contains("pve1 at 192.0.2.11") == true)
-        #expect(problem?.hasSuffix("in dns.name_servers, such as ns1 = [\"10.20.0.2\"]") == true)
+        #expect(problem?.message.contains("pve1 at 192.0.2.11") == true)
+        #expect(
+            problem?.remedy.hasSuffix("in dns.name_servers, such as ns1 = [\"10.20.0.2\"]") == true)
     }
 
     @Test(arguments: [["192.0.2.11"], ["10.20.0.2", "192.0.2.11"], ["0.0.0.0"], ["127.0.0.1"]])
@@ -68,7 +70,7 @@ import Zones
         let host = Host(name: "pve1", addresses: [try #require(IPAddress("192.0.2.11"))])
         #expect(
             NameServerCheck.problem(try configuration("10.20.0.2"), host: host)?
-                .contains("dns.name_servers") == true)
+                .remedy.contains("dns.name_servers") == true)
         #expect(NameServerCheck.problem(Configuration(), host: host) == nil)
     }
 }

@@ -1,7 +1,9 @@
+import Control
 import Glibc
 import Inventory
 import Nameserver
 import PeerConnections
+import Problems
 import Testing
 
 @testable import AgentStatus
@@ -52,22 +54,23 @@ import Testing
     @Test func aTakenPortOfTheNameServerIsToldWithTheRemedy() throws {
         let endpoint = Endpoint(address: try #require(IPAddress("192.0.2.1")), port: 53)
         let problem = { (error: NameserverError) in
-            NameserverListening.problem(error) { _, _ in "dnsmasq (process 7)" }
+            NameserverListening(error) { _, _ in "dnsmasq (process 7)" }.problem.description
         }
         #expect(
             problem(.endpointInUse(endpoint, transport: .udp))
                 == "192.0.2.1:53 UDP is taken by dnsmasq (process 7); stop that program, or name "
                 + "another address in nameserver.listen")
         #expect(problem(.addressNotHere(endpoint, transport: .udp)).contains("no interface"))
-        let unknown = NameserverListening.problem(.endpointInUse(endpoint, transport: .tcp)) {
+        let unknown = NameserverListening(.endpointInUse(endpoint, transport: .tcp)) {
             _, _ in nil
         }
-        #expect(unknown.contains("ss -lnp 'sport = :"))
-        #expect(unknown.hasSuffix("nameserver.listen"))
+        #expect(unknown.problem.remedy.contains("ss -lnp 'sport = :"))
+        #expect(unknown.problem.remedy.hasSuffix("nameserver.listen"))
+        #expect(unknown.taken == .init(endpoint: "192.0.2.1:53", transport: "tcp"))
     }
 
     @Test func anAddressThatIsNotHereIsNoTakenPort() {
-        let problem = PeerListening.problem(.addressNotHere("192.0.2.1:8553"))
+        let problem = PeerListening.problem(.addressNotHere("192.0.2.1:8553")).description
         #expect(
             problem.contains("no interface of this host has the address; correct cluster.listen"))
         #expect(!problem.contains("stop what listens"))
@@ -76,10 +79,10 @@ import Testing
     @Test func aTakenPortIsToldWithTheRemedy() {
         let error = PeerError.cannotListen(
             address: "192.0.2.1:8553", reason: "Address already in use")
-        let named = PeerListening.problem(error) { "nginx (process \($0))" }
+        let named = PeerListening.problem(error) { "nginx (process \($0))" }.description
         #expect(
             named == "members cannot reach this host at 192.0.2.1:8553: Address already in use, by "
                 + "nginx (process 8553); stop that program, or name another port in cluster.listen")
-        #expect(PeerListening.problem(error) { _ in nil }.contains("ss -ltnp"))
+        #expect(PeerListening.problem(error) { _ in nil }.remedy.contains("ss -ltnp"))
     }
 }

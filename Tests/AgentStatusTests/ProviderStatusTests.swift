@@ -128,6 +128,13 @@ import Testing
         #expect(status.open.isEmpty)
     }
 
+    /// A new leader writes what is owed before it has read any zone as a whole.
+    @Test mutating func entriesThatWereNeverCountedAreUnknown() throws {
+        let removal = try report(try plan(wanted: [], gone: ["a"])) { $0.growth = -1 }
+        status.take(removal, for: PublishingRequest(.write, .owed), atSeconds: 5)
+        #expect(status.zones[zone] != nil && status.zones[zone]?.entries == nil)
+    }
+
     @Test mutating func entriesAreThoseThatAreThere() throws {
         let plan = try plan(wanted: ["a", "b"], settled: ["a"], gone: ["c"])
         status.take(try report(plan), for: show, atSeconds: 5)

@@ -168,11 +168,11 @@ import Testing
         ),
         (
             "mapping.a.networks = [{ cidr = 1 }]",
-            "mapping.a.networks.cidr: found the number 1, wanted a text"
+            "mapping.a.networks.cidr: found the number 1, wanted a string"
         ),
         (
             "skip_cidrs = [\"10.0.0.0/8\", 1]",
-            "skip_cidrs: found the number 1 as element 2, wanted a list of texts"
+            "skip_cidrs: found the number 1 as element 2, wanted a list of strings"
         ),
         ("mapping = 3", ": mapping: given twice; remove one"),
         (
@@ -241,7 +241,7 @@ import Testing
             "control.socket = \"/\(String(repeating: "s", count: 107))\"",
             "control.socket: /\(String(repeating: "s", count: 107)) is longer than the 107 octets"
         ),
-        ("control.group = 0", "control.group: found the number 0, wanted a text"),
+        ("control.group = 0", "control.group: found the number 0, wanted a string"),
         ("metrics.enabled = \"maybe\"", "metrics.enabled: found the text \"maybe\", wanted"),
         (
             "metrics.listen = \"pve1:9553\"",
@@ -252,7 +252,7 @@ import Testing
         ("raft.peers.a = \"http://n1:7000\"", "raft.peers.a: wanted a node number above 0"),
         ("cluster.directory = \"shared\"", "cluster.directory: found \"shared\", wanted an abs"),
         ("cluster.directory = \"/\"", "cluster.directory: found \"/\", wanted an absolute"),
-        ("cluster.directory = 3", "cluster.directory: found the number 3, wanted a text"),
+        ("cluster.directory = 3", "cluster.directory: found the number 3, wanted a string"),
         ("cluster.listen = \"pve1:8553\"", "cluster.listen: found \"pve1:8553\", wanted an addr"),
         ("cluster.listen = []", "cluster.listen: found 0 addresses, wanted 1...8"),
         ("cluster.listen = [\"10.0.0.1\", \"10.0.0.1:8553\"]", "cluster.listen: 10.0.0.1:8553"),

@@ -165,7 +165,7 @@ import Testing
         #expect(reason(text, .yaml) == "3: more than 16 aliases (*name)")
         let wide = "a: &a [\(String(repeating: "1,", count: 40_000))1]\nb: *a\n"
         #expect(reason(wide, .yaml) == "1: more than 65536 values")
-        let alias = "an alias (*name), and no &name before it; put a text with * in quotes"
+        let alias = "an alias (*name), and no &name before it; put a string with * in quotes"
         #expect(reason("a: *b\n", .yaml) == "1: " + alias)
         #expect(reason("\na: &a [*a]\n", .yaml) == "2: " + alias)
     }

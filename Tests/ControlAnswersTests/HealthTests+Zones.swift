@@ -2,6 +2,7 @@ import ClusterState
 import Control
 import Inventory
 import Nameserver
+import Problems
 import Records
 import Testing
 import Zones
@@ -19,16 +20,10 @@ extension HealthTests {
         let zone = try #require(DomainName("example.com"))
         var secondary = SecondaryStatus(endpoint: Endpoint(address: address, port: 53))
         secondary.unheard[zone] = SecondaryStatus.patience - 1
-        let report = { (secondary: SecondaryStatus) in
-            HealthReport(parts, view, secondaries: [secondary], nowSeconds: now).checks
-                .first { $0.name == "secondaries" }
-        }
-        #expect(report(secondary)?.isHealthy == true)
-        #expect(check("secondaries") == nil)
+        #expect(secondary.problem == nil)
         secondary.unheard[zone] = SecondaryStatus.patience
-        #expect(report(secondary)?.isHealthy == false)
-        let problems = ProblemList(parts, view, secondaries: [secondary], nowSeconds: now).all
-        let problem = try #require(problems.first { $0.about == "secondary 192.0.2.53:53" })
+        let problem = try #require(secondary.problem)
+        #expect(problem.about == "secondary 192.0.2.53:53")
         #expect(problem.message.contains("1 zone") && problem.remedy.contains("key"))
     }
 
@@ -49,12 +44,8 @@ extension HealthTests {
         // A single refusal may be chance.
         #expect(secondary.problem == nil)
         secondary.refusals[zone]?.count = 2
-        let report = HealthReport(parts, view, secondaries: [secondary], nowSeconds: now)
-        let check = try #require(report.checks.first { $0.name == "secondaries" })
-        #expect(!check.isHealthy && check.message.contains("answers \(answer) to notices"))
-        #expect(check.remedy?.contains(remedy) == true)
-        let problems = ProblemList(parts, view, secondaries: [secondary], nowSeconds: now).all
-        let problem = try #require(problems.first { $0.about == "secondary 192.0.2.53:53" })
+        let problem = try #require(secondary.problem)
+        #expect(problem.message.contains("answers \(answer) to notices"))
         #expect(problem.message.contains("example.com") && problem.remedy.contains(remedy))
     }
 
@@ -66,37 +57,22 @@ extension HealthTests {
         #expect(secondary.problem?.remedy.contains("nameserver.listen") == true)
     }
 
-    @Test mutating func theCertificateOfDNSOverTLSIsTold() throws {
-        #expect(check("dns_over_tls") == nil)
-        let dates = CertificateDates(
-            notBeforeSeconds: Int64(now) - 80 * 86_400, notAfterSeconds: Int64(now) + 10 * 86_400)
-        parts.certificate = .init(dates: dates)
-        let ending = try #require(problems.first { $0.about == "DNS over TLS" })
-        #expect(ending.message.contains("in 10 days") && ending.remedy.contains("renew"))
-        #expect(check("dns_over_tls")?.isHealthy == false)
-        parts.certificate = .init(
-            dates: CertificateDates(
-                notBeforeSeconds: Int64(now), notAfterSeconds: Int64(now) + 80 * 86_400))
-        #expect(check("dns_over_tls")?.isHealthy == true)
-        #expect(!problems.contains { $0.about == "DNS over TLS" })
-        parts.certificate?.problem = "x.key is open; chmod"
-        let kept = try #require(problems.first { $0.about == "DNS over TLS" })
-        #expect(kept.message == "the previous certificate is still used: x.key is open")
-        parts.certificate = .init(problem: "x.key is open; chmod")
-        #expect(problems.contains { $0.message == "not served: x.key is open" })
-    }
+    private var now: UInt64 { agent.now }
 
-    @Test func aZoneThatCannotBeSignedIsTold() throws {
-        let zone = try #require(DomainName("example.com"))
-        let zones = ZoneProblems(
-            SigningHealth(), told: ["\(zone)": "the clock"], nowSeconds: now)
-        let check = HealthReport(parts, view, zones: zones, nowSeconds: now).checks
-            .first { $0.name == "signing" }
-        #expect(check?.isHealthy == false)
-        #expect(self.check("signing") == nil)
-        let problems = ProblemList(parts, view, zones: zones, nowSeconds: now).all
-        #expect(problems.map(\.about) == ["zone example.com."])
-        #expect(problems[0].message.contains("the clock"))
+    @Test func theCertificateOfDNSOverTLSIsTold() async throws {
+        #expect(try await agent.check("dns_over_tls") == nil)
+        let serve = { (days: Range<Int64>) in
+            let dates = CertificateDates(
+                notBeforeSeconds: Int64(now) + days.lowerBound * 86_400,
+                notAfterSeconds: Int64(now) + days.upperBound * 86_400 + 3_600)
+            agent.parts.update { $0.certificate = .init(dates: dates) }
+        }
+        serve(-80..<10)
+        let ending = try await onlyError(failing: "dns_over_tls")
+        #expect(ending.about == "DNS over TLS")
+        #expect(ending.message.contains("in 10 days") && ending.remedy.contains("renew"))
+        serve(0..<80)
+        #expect(try await agent.check("dns_over_tls")?.isHealthy == true)
     }
 
     /// A zone whose key is encrypted with the first secret, in a cluster of three.
@@ -124,41 +100,29 @@ extension HealthTests {
     @Test func keysThatTooFewCanOpenAreTold() throws {
         let state = try signedZone()
         let signingHealth = SigningHealth(state, nowSeconds: now)
-        let unsafe = ZoneProblems(signingHealth, nowSeconds: now).signing
-        #expect(unsafe.count == 1)
-        #expect(unsafe.first?.report.message.contains("on 0 of 1 hosts") == true)
-        let zones = ZoneProblems(signingHealth, nowSeconds: now)
-        let check = HealthReport(parts, view, zones: zones, nowSeconds: now).checks
-            .first { $0.name == "signing" }
-        #expect(check?.isHealthy == false && check?.remedy?.contains("cluster members") == true)
+        let unsafe = signingHealth.problems(nowSeconds: now)
+        #expect(unsafe.map(\.code) == [.keysOnTooFewHosts])
+        #expect(unsafe.first?.message.contains("on 0 of 1 hosts") == true)
     }
 
     @Test func aHostThatCannotOpenKeysSaysSo() throws {
         let signingHealth = SigningHealth(
             zones: SigningHealth(try signedZone(), nowSeconds: now).zones, spreads: [:])
-        #expect(ZoneProblems(signingHealth, knows: { $0 == 1 }, nowSeconds: now).signing.isEmpty)
-        let problems = ZoneProblems(signingHealth, knows: { _ in false }, nowSeconds: now).signing
-        #expect(problems.first?.report.message.contains("this host cannot") == true)
+        #expect(signingHealth.problems(knows: { $0 == 1 }, nowSeconds: now).isEmpty)
+        let problems = signingHealth.problems(knows: { _ in false }, nowSeconds: now)
+        #expect(problems.map(\.code) == [.keysNotReadable])
     }
 
     @Test func zonesThatDifferAreTold() throws {
         let zone = try #require(DomainName("example.com"))
         var result = ComparisonResults.ZoneResult()
-        let zones = { (result: ComparisonResults.ZoneResult) in
-            ZoneProblems(SigningHealth(), comparison: [zone: result], nowSeconds: now)
-        }
-        #expect(zones(result).comparison.isEmpty)
+        #expect(result.problems(of: zone).isEmpty)
         result.withheldSerial = SerialNumber(7)
-        let check = HealthReport(parts, view, zones: zones(result), nowSeconds: now).checks
-            .first { $0.name == "zones" }
-        #expect(check?.isHealthy == false)
-        let problem = try #require(
-            ProblemList(parts, view, zones: zones(result), nowSeconds: now).all.first)
+        let problem = try #require(result.problems(of: zone).first)
         #expect(problem.about == "zone example.com." && problem.message.contains("serial 7"))
         #expect(problem.remedy.contains("restart the agent"))
-        result = ComparisonResults.ZoneResult(
-            disputedSerial: SerialNumber(8), strangers: ["pve3"])
-        let messages = zones(result).comparison.map(\.report.message)
+        result = ComparisonResults.ZoneResult(disputedSerial: SerialNumber(8), strangers: ["pve3"])
+        let messages = result.problems(of: zone).map(\.message)
         #expect(messages.count == 2 && messages[1].contains("on pve3"))
     }
 }

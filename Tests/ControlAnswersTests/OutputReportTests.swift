@@ -2,6 +2,7 @@ import ClusterState
 import ControlAnswers
 import Foundation
 import Inventory
+import Problems
 import Proxmox
 import Testing
 
@@ -37,7 +38,7 @@ import Testing
     }
 
     private let hidden = Problem(
-        scope: .node("pve2"), message: "node pve2 does not answer", remedy: "start it")
+        .apiCallFailed, .host("pve2"), "node pve2 does not answer", remedy: "start it")
 
     // MARK: Text
 
@@ -72,7 +73,8 @@ import Testing
         let text = try report([], problems: [hidden]).text()
         #expect(
             text.hasSuffix(
-                "\nCould not be read:\n  \(hidden.scope): node pve2 does not answer (start it)\n"))
+                "\nCould not be read:\n  \(hidden.subject): node pve2 does not answer (start it)\n")
+        )
         #expect(!text.contains("Not published"))
         #expect(try report([]).text().split(separator: "\n").count == 1)
     }
@@ -82,7 +84,7 @@ import Testing
         ("\u{202E}x", #"\u{202E}x"#), ("\u{7F}", #"\u{7F}"#), ("\u{2028}", #"\u{2028}"#),
     ])
     func namesDoNotDriveTheTerminal(name: String, shown: String) throws {
-        let problem = Problem(scope: .guest(101), message: name, remedy: name)
+        let problem = Problem(.apiCallFailed, .guest(101), name, remedy: name)
         let text = try report([try cluster.report(101, name, ["10.0.0.1/24"])], problems: [problem])
             .text()
         #expect(text.contains(" \(shown) "))

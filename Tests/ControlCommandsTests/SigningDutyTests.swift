@@ -6,6 +6,7 @@ import ControlServing
 import Inventory
 import Logging
 import OpenSSL
+import Problems
 import Records
 import Signing
 import StateStorage
@@ -95,10 +96,10 @@ import Zones
         }
 
         /// The problems that any node can report, not only the one that signs.
-        func problems(after seconds: UInt64 = 0) async -> ZoneProblems {
+        func problems(after seconds: UInt64 = 0) async -> [Problem] {
             let time = now + seconds
             let signingHealth = await alone.stateStore.read { SigningHealth($0, nowSeconds: time) }
-            return ZoneProblems(signingHealth, nowSeconds: time)
+            return signingHealth.problems(nowSeconds: time)
         }
 
         func zone(_ apex: DomainName) async -> SignedZone? {
@@ -239,8 +240,8 @@ import Zones
         try await lab.pass(3 * 3_600)
         _ = try await sees("a task", lab) { _ in lab.signing.results.current[apex]?.task != nil }
         let problems = await lab.problems()
-        #expect(problems.signing.map(\.isTask) == [true], "\(problems)")
-        #expect(problems.signing.first?.report.remedy == lab.signing.results.current[apex]?.task)
+        #expect(problems.map(\.code) == [.keyWaitsForParent], "\(problems)")
+        #expect(problems.first?.remedy == lab.signing.results.current[apex]?.task)
         #expect(await lab.metric("pipam_zone_key_rollover") == [2])
         _ = try await lab.control.confirmParent(.init(zone: "example.com."))
         try await lab.pass(2 * 86_400)
@@ -264,14 +265,14 @@ import Zones
         let lab = try await Lab()
         _ = try await lab.control.enableSigning(.init(zone: "example.com."))
         let zone = try await sees("signed", lab, isSigned)
-        #expect(await lab.problems().signing.isEmpty)
+        #expect(await lab.problems().isEmpty)
         let day: UInt64 = 86_400
-        #expect(await lab.problems(after: 8 * day).signing.isEmpty)
-        let late = await lab.problems(after: 11 * day).signing
-        #expect(late.count == 1 && late[0].report.message.contains("nobody renews them"))
-        #expect(late[0].isTask == false)
-        let over = await lab.problems(after: 15 * day).signing
-        #expect(over.count == 1 && over[0].report.message.contains("have ended"))
+        #expect(await lab.problems(after: 8 * day).isEmpty)
+        let late = await lab.problems(after: 11 * day)
+        #expect(late.count == 1 && late[0].message.contains("nobody renews them"))
+        #expect(late[0].code == .signaturesEnding)
+        let over = await lab.problems(after: 15 * day)
+        #expect(over.count == 1 && over[0].message.contains("have ended"))
         // The metrics show the same time as the agent that signs.
         let name = "pipam_zone_signature_expiry_timestamp_seconds"
         _ = try await sees("it says until when", lab) { _ in

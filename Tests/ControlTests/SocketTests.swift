@@ -276,8 +276,7 @@ import control_fixture
         #expect(SocketPeer(socket: -1) == nil)
     }
 
-    private static let connector = Program.directory.deletingLastPathComponent()
-        .deletingLastPathComponent().appendingPathComponent("Tests/Servers/control_connect.py").path
+    private static let connector = Programs.script("control_connect.py").path
 
     private func connect(_ path: String, as identity: [UInt32]) async throws -> String {
         let python = URL(fileURLWithPath: "/usr/bin/python3")

@@ -169,7 +169,7 @@ import Testing
         let cycle = try await rig.cycle(desired, with: provider)
         #expect(Set(cycle.survey.homeless.keys) == Set(desired[1...].map(\.key)))
         #expect(cycle.done == [desired[0].key])
-        let obstacle = try #require(cycle.survey.zones["example.org."]?.obstacle)
+        let obstacle = try #require(cycle.survey.zones["example.org."]?.obstacle).description
         #expect(obstacle.contains("127.0.0.1:\(rig.server.port) has no zone example.org."))
         #expect(obstacle.contains("create it there"))
     }

@@ -55,7 +55,7 @@ import Testing
     ) async throws {
         let rig = try await UpdateRig(kind) { $0.key = nil }
         let survey = try await rig.provider.survey(try Sample.hosts(1).map(\.key))
-        let warning = try #require(survey.zones[HandMade.forward]?.warnings.first)
+        let warning = try #require(survey.zones[HandMade.forward]?.warnings.first).description
         #expect(warning.contains("dns.rfc2136.key"))
         let error = await #expect(throws: ProviderError.self) {
             try await rig.provider.read(HandMade.forward, places: nil)
@@ -143,7 +143,7 @@ import Testing
         #expect(cycle.survey.homeless.isEmpty)
         #expect(cycle.survey.destinations[stuck.key] == nil)
         let obstacle = try #require(cycle.survey.zones[zone]?.obstacle)
-        #expect(obstacle.contains("\(zone) with SERVFAIL"), "\(obstacle)")
+        #expect(obstacle.description.contains("\(zone) with SERVFAIL"), "\(obstacle)")
         // A failure of the whole server would delay what the other zone gets next.
         let alone = try await rig.provider.survey([stuck.key])
         #expect(alone.zones[zone]?.obstacle == obstacle)

@@ -16,7 +16,7 @@ import Testing
         let isInDoubt = doubts.concern(try Sample.name("9.5.1.10.in-addr.arpa."), probe: probe)
         #expect(isInDoubt)
         for zone in ["9.5.1.10.in-addr.arpa.", "5.1.10.in-addr.arpa.", "10.in-addr.arpa."] {
-            #expect(doubts.waiting[try Sample.name(zone)] == "SERVFAIL")
+            #expect(doubts.waiting[try Sample.name(zone)] == failure)
         }
         let other = try Sample.name("6.1.10.in-addr.arpa.")
         let isOtherInDoubt = doubts.concern(try Sample.name("9.6.1.10.in-addr.arpa."), probe: other)
@@ -30,6 +30,6 @@ import Testing
         let apex = try Sample.name("example.net.")
         let isInDoubt = doubts.concern(try Sample.name("lab.example.net."), probe: apex)
         #expect(isInDoubt)
-        #expect(doubts.waiting[apex] == "SERVFAIL")
+        #expect(doubts.waiting[apex] == failure)
     }
 }

@@ -1,6 +1,7 @@
 import ClusterMembership
 import ClusterState
 import Inventory
+import Problems
 import Proxmox
 import StateStorage
 import Testing
@@ -62,7 +63,7 @@ import Testing
         #expect(reported(changes) == [reports[0], reports[2]])
         #expect(changes.changed == [reports[0].guest.id, reports[2].guest.id])
         let problem = try #require(changes.problems.first)
-        #expect(problem.scope == .guest(102))
+        #expect(problem.subject == .guest(102))
         #expect(problem.message.contains("guest 102") && problem.remedy.contains("notes"))
     }
 

@@ -135,7 +135,7 @@ import Testing
         ("name = \"a b\"", "line 4: name: found the text \"a b\", wanted a name such as web1"),
         ("name = \"\"", "line 4: name: found the text \"\", wanted a name"),
         ("name = \".\"", "line 4: name: found the text \".\", wanted a name"),
-        ("aliases = 7", "line 4: aliases: found the number 7, wanted a list of texts"),
+        ("aliases = 7", "line 4: aliases: found the number 7, wanted a list of strings"),
         ("aliases = [\n\"a\",\n1]", "line 6: aliases: found the number 1, wanted a name"),
         ("service = [\"a\", \"b\"]", "line 4: service: found a list, wanted a name"),
         ("primary_mac = \"x\"", "line 4: primary_mac: found the text \"x\", wanted a hardware"),

@@ -1,3 +1,4 @@
+import Foundation
 import HTTPClient
 import TestServers
 import Testing

@@ -55,7 +55,7 @@ final class PublishingLab {
     }
 
     /// Waits until the agent says that the provider is in step.
-    func inStep(_ what: Comment = "the provider is in step") async throws {
+    func inStep(_ what: String = "the provider is in step") async throws {
         try await eventually(what) { try state() == "in_step" }
     }
 

@@ -156,7 +156,8 @@ import Testing
         }
         let survey = try await rig.provider.survey(desired.map(\.key))
         #expect(survey.homeless.count == 2)
-        #expect(survey.zones["example.net."]?.obstacle?.contains("create it there") == true)
+        #expect(
+            survey.zones["example.net."]?.obstacle?.description.contains("create it there") == true)
         try await Rig.create("example.net.", at: rig.server)
         try await rig.cycle(desired)
         #expect(try await rig.transfer() == Sample.lines(desired))

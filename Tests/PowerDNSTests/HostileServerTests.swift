@@ -146,7 +146,8 @@ import Testing
         for _ in 0..<2 {
             let obstacle = try await provider.survey([]).zones["example.net."]?.obstacle
             #expect((obstacle != nil) == isObstacle)
-            #expect(obstacle?.contains("pdnsutil unset-presigned example.net.") != false)
+            #expect(
+                obstacle?.description.contains("pdnsutil unset-presigned example.net.") != false)
         }
         withExtendedLifetime(server) {}
     }
@@ -159,7 +160,8 @@ import Testing
             """#
         let (server, provider) = try await Self.provider(
             Self.sane.merging(["/zones": list.replacing("\n", with: " ")]) { $1 })
-        let warnings = try await provider.survey([]).zones["example.net."]?.warnings
+        let warnings = try await provider.survey([]).zones["example.net."]?.warnings.map(
+            \.description)
         #expect(warnings?.count == 1)
         #expect(warnings?.first?.contains("example.net..inside") == true)
         withExtendedLifetime(server) {}

@@ -91,7 +91,8 @@ import Testing
             "{\"name\":\"example.net.\",\"kind\":\"Slave\",\"masters\":[\"192.0.2.1\"]}")
         let desired = try Sample.hosts(1)
         let cycle = try await rig.cycle(desired)
-        #expect(cycle.survey.zones["example.net."]?.obstacle?.contains("primary") == true)
+        #expect(
+            cycle.survey.zones["example.net."]?.obstacle?.description.contains("primary") == true)
         #expect(cycle.plans.isEmpty)
         let error = await #expect(throws: ProviderError.self) {
             _ = try await rig.provider.apply(

@@ -1,5 +1,6 @@
 import HTTPClient
 import Inventory
+import Problems
 import Synchronization
 import TestServers
 import Testing
@@ -49,7 +50,7 @@ import Testing
         try await server.command(#"{"do": "empty", "node": "pve1"}"#)
         let second = try await source.collect(.full, known: known)
         #expect(second.gone == [])
-        #expect(second.problems.map(\.scope) == [.guest(100), .guest(101)])
+        #expect(second.problems.map(\.subject) == [.guest(100), .guest(101)])
     }
 
     @Test func aTokenThatSeesFewerGuestsLosesNone() async throws {
@@ -107,7 +108,7 @@ import Testing
             Issue.record("taken for observed")
             return
         }
-        #expect(second.problems.map(\.scope) == [.node("pve3")])
+        #expect(second.problems.map(\.subject) == [.host("pve3")])
     }
 
     @Test func aRevokedTokenIsOneError() async throws {

@@ -1,5 +1,6 @@
 import HTTPClient
 import Inventory
+import Problems
 import ProxmoxGuests
 import Testing
 
@@ -129,7 +130,7 @@ import Testing
         cluster.fail(
             Machine.interfaces, .refused(call: Machine.interfaces, status: 500, message: message))
         let collection = try cluster.collect(.full, list: Self.list)
-        #expect(collection.reports.first?.addresses == .unknown(reason: message))
+        #expect(collection.reports.first?.addresses == .unknown(reason: .init(message)))
         #expect(!cluster.asked.contains(Machine.hostName))
         var pauses: [Int] = []
         var pause = 0
@@ -154,7 +155,7 @@ import Testing
             """)
         let collection = try cluster.collect(.full, list: Self.list)
         let reason = "it is starting and has no address yet"
-        #expect(collection.reports.first?.addresses == .unknown(reason: reason))
+        #expect(collection.reports.first?.addresses == .unknown(reason: .init(reason)))
         try cluster.answer(Machine.interfaces, Machine.seen)
         cluster.now += .seconds(6)
         let later = try cluster.collect(.changes, list: Self.list)
@@ -201,7 +202,7 @@ import Testing
             """)
         cluster.now += .seconds(400)
         let collection = try cluster.collect(.changes, list: Self.list)
-        #expect(collection.problems.map(\.scope) == [.guest(100)])
+        #expect(collection.problems.map(\.subject) == [.guest(100)])
         #expect(collection.problems.first?.remedy.contains("100") == false)
     }
 
@@ -224,7 +225,7 @@ import Testing
         _ = try cluster.collect(.full, list: Self.list)
         let collection = try cluster.collect(.changes, list: Machine.list(Machine.item(state)))
         #expect(collection.reports.first?.guest.runState == .paused)
-        #expect(collection.reports.first?.addresses == .unknown(reason: state))
+        #expect(collection.reports.first?.addresses == .unknown(reason: .init(state)))
         let back = try cluster.collect(.changes, list: Self.list)
         #expect(back.reports.first?.guest.runState == .running)
         #expect(back.reports.first?.addresses == .observed)

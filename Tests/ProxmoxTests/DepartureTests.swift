@@ -1,5 +1,6 @@
 import HTTPClient
 import Inventory
+import Problems
 import Testing
 
 @testable import Proxmox
@@ -63,7 +64,7 @@ import Testing
         try cluster.status(nodes)
         let collection = try cluster.collect(.full, list: "[]", known: Self.known)
         #expect(collection.gone == [])
-        #expect(collection.problems.contains { $0.scope == .guest(100) })
+        #expect(collection.problems.contains { $0.subject == .guest(100) })
     }
 
     @Test func nobodyIsGoneAfterAPrivilegeWasLost() throws {
@@ -222,7 +223,7 @@ import Testing
         #expect(
             report.addresses == .unknown(reason: "node pve1 does not answer: 595 No route to host"))
         #expect(report.guest.interfaces.count == 1)
-        #expect(collection.problems.map(\.scope) == [.node("pve1")])
+        #expect(collection.problems.map(\.subject) == [.host("pve1")])
     }
 
     @Test func aSilentNodeIsAskedOnceNotForEachGuest() throws {
@@ -265,7 +266,7 @@ import Testing
         cluster.fail("/nodes/pve1/network", silent)
         cluster.fail(Machine.config, silent)
         let first = try cluster.collect(.full, list: Self.list)
-        #expect(first.problems.map(\.scope) == [.node("pve1")])
+        #expect(first.problems.map(\.subject) == [.host("pve1")])
         #expect(try cluster.collect(.full, in: .only(["pve2"]), list: "[]").problems == [])
         try cluster.status(["pve2": true, "pve3": true])
         #expect(try cluster.collect(.full, list: "[]").problems == [])
@@ -291,7 +292,7 @@ import Testing
         cluster.fail(path, .refusedByNode(node: "pve1", token: "t"))
         let collection = try cluster.collect(.full, list: list)
         #expect(collection.reports.count == 9)
-        #expect(collection.problems.map(\.scope) == [.guest(105)])
+        #expect(collection.problems.map(\.subject) == [.guest(105)])
         try cluster.answer(path, #"{"digest": "1"}"#)
         cluster.now += .seconds(2)
         let next = try cluster.collect(.changes, list: list)
@@ -309,9 +310,9 @@ import Testing
         let list = "[\(items.joined(separator: ","))]"
         let collection = try cluster.collect(.changes, list: list)
         #expect(collection.reports.map(\.guest.id) == [Machine.id])
-        #expect(collection.problems.contains { $0.scope == .node("pve2") })
+        #expect(collection.problems.contains { $0.subject == .host("pve2") })
         #expect(cluster.asked.filter { $0.contains("pve2") }.count < 10)
-        #expect(!collection.problems.contains { $0.scope == .api })
+        #expect(!collection.problems.contains { $0.subject == .api })
     }
 
     @Test func aTokenThatAllNodesRefuseIsRefused() throws {
@@ -329,8 +330,8 @@ import Testing
         let collection = try cluster.collect(
             .changes, list: "[\(items.joined(separator: ","))]")
         let revoked = ProxmoxError.tokenRefused(token: "t")
-        #expect(collection.problems.filter { $0.scope == .api }.map(\.message) == ["\(revoked)"])
-        #expect(!collection.problems.contains { $0.scope == .node("pve1") })
+        #expect(collection.problems.filter { $0.subject == .api }.map(\.message) == ["\(revoked)"])
+        #expect(!collection.problems.contains { $0.subject == .host("pve1") })
     }
 
     @Test func anAPIThatGoesDownEndsTheCollectionWithWhatIsThere() throws {
@@ -354,7 +355,7 @@ import Testing
         cluster.fail(path, .forbidden(call: path, message: "Permission check failed"))
         let collection = try cluster.collect(.full, list: list)
         #expect(collection.reports.count == 9)
-        #expect(collection.problems.map(\.scope) == [.guest(105)])
+        #expect(collection.problems.map(\.subject) == [.guest(105)])
     }
 
     @Test func noAnswerOfAnAgentKeepsTheHostName() throws {

@@ -1,5 +1,6 @@
 import HTTPClient
 import Inventory
+import Problems
 import Testing
 
 @testable import Proxmox

@@ -1,6 +1,7 @@
 import Foundation
 import HTTPClient
 import Inventory
+import Problems
 import TestServers
 import Testing
 
@@ -25,8 +26,8 @@ import Testing
         #expect(web.addresses == .observed)
         // 101 is on a node that answers 595, 9000 has no recorded configuration.
         #expect(
-            collection.problems.map(\.scope)
-                == [.node("pve3"), .node("pve3"), .guest(9000)])
+            collection.problems.map(\.subject)
+                == [.host("pve3"), .host("pve3"), .guest(9000)])
     }
 
     @Test func aGuestInABackupIsNotAsked() async throws {
@@ -72,7 +73,7 @@ import Testing
             #"{"do": "file", "path": "\#(path)", "name": "\#(name).json", "status": 500}"#)
         let collection = try await FakeCluster.source(server).collect(.full)
         let report = try #require(collection.reports.first)
-        #expect(report.addresses == .unknown(reason: reason))
+        #expect(report.addresses == .unknown(reason: .init(reason)))
         #expect(report.guest.interfaces.count == 3)
     }
 

@@ -1,5 +1,6 @@
 import HTTPClient
 import Inventory
+import Problems
 import ProxmoxGuests
 import Testing
 
@@ -58,7 +59,7 @@ import Testing
         let reason =
             "the guest agent refuses: CommandNotFound: "
             + "The command guest-get-host-name has not been found"
-        #expect(Observation(agentAnswer: data) == .unknown(reason: reason))
+        #expect(Observation(agentAnswer: data) == .unknown(reason: .init(reason)))
         #expect(ReportedHostName.read(data) == nil)
     }
 
@@ -104,7 +105,7 @@ import Testing
         let collection = try cluster.collect(.full, list: "[]", known: known)
         #expect(collection.gone == [])
         #expect(cluster.asked.contains(Machine.config))
-        #expect(collection.problems.map(\.scope) == [.guest(100)])
+        #expect(collection.problems.map(\.subject) == [.guest(100)])
     }
 
     @Test(arguments: 595...599)

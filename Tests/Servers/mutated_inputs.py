@@ -85,7 +85,7 @@ socket = "{directory}/s"
 enabled = false
 [mapping."lab.example"]
 networks = ["10.0.0.0/16", "2001:db8::/64"]
-trust = true
+trust = "all"
 """
 NOTES = """\
 name = "web"
@@ -285,7 +285,7 @@ def try_guests(lab, _):
                         if item['value'] == 'notes'), None)
         lab.counts['refused' if problem else 'taken'] += 1
         if problem and not re.search(r'line \d+', problem):
-            raise Finding(f'no line is named: {text}')
+            raise Finding(f'no line is named: guest {entry["vmid"]}: {problem}')
 
 
 def try_commands(lab, chance):

@@ -4,7 +4,8 @@ import Synchronization
 /// A port for a program that cannot let the kernel choose one, or must keep it over a restart.
 ///
 /// A port belongs to the process that has locked the octet with its number in one file, so tests in
-/// several processes never get the same. `free_port` of Tests/Servers/children.py uses that file too.
+/// several processes never get the same. `free_port` of Tests/Servers/children.py uses that file
+/// too.
 package enum FreePort {
     /// Below the ephemeral ports of the kernel: somebody's query could take one of those between
     /// this choice and its use.

@@ -32,6 +32,7 @@ enum ImportRules {
 
     /// Every target there is. A new one needs a line here and in docs/ARCHITECTURE.md.
     static let targets = [
+        Target(.core, "Problems"),
         Target(.core, "Inventory"),
         Target(.core, "Planning", ["Inventory"]),
         Target(.core, "Records", ["Inventory", "Planning"]),
@@ -41,7 +42,7 @@ enum ImportRules {
             .core, "ClusterState",
             ["Inventory", "Planning", "Records", "Zones", "ClusterMessages", "SwiftProtobuf"]),
         Target(.observe, "ProxmoxGuests", ["Inventory"]),
-        Target(.observe, "Proxmox", ["ProxmoxGuests", "Inventory", "HTTPClient"]),
+        Target(.observe, "Proxmox", ["Problems", "ProxmoxGuests", "Inventory", "HTTPClient"]),
         Target(
             .observe, "HostNetwork",
             ["ProxmoxGuests", "Inventory", "Threads", "CNetlink", "CSystemCalls"]),
@@ -146,14 +147,15 @@ enum ImportRules {
         Target(
             .agent, "AgentStatus",
             [
-                "ConfigurationFiles", "GuardedFiles", "Inventory", "Planning", "Records", "Zones",
+                "Problems", "ConfigurationFiles", "GuardedFiles", "Inventory", "Planning",
+                "Records", "Zones",
                 "ClusterState", "Proxmox", "PeerConnections", "Nameserver", "Control", "OpenSSL",
                 "TerminalText", "Threads", "Logging", "ServiceLifecycle",
             ]),
         Target(
             .agent, "ClusterMembership",
             [
-                "ConfigurationFiles", "NodeEnrolment", "StateStorage", "AgentStatus",
+                "Problems", "ConfigurationFiles", "NodeEnrolment", "StateStorage", "AgentStatus",
                 "GuardedFiles", "Inventory", "Planning", "Records", "Zones", "ClusterState",
                 "Proxmox", "Consensus", "PeerConnections", "Nameserver", "DynamicUpdate", "NetBox",
                 "PHPIPAM", "Control", "ControlServing", "OpenSSL", "TerminalText", "Threads",
@@ -162,7 +164,8 @@ enum ImportRules {
         Target(
             .agent, "ZonePublishing",
             [
-                "ConfigurationFiles", "StateStorage", "AgentStatus", "ClusterMembership",
+                "Problems", "ConfigurationFiles", "StateStorage", "AgentStatus",
+                "ClusterMembership",
                 "Inventory", "Planning", "Records", "Zones", "ClusterState", "Nameserver",
                 "Signing", "PowerDNS", "DynamicUpdate", "Webhook", "NetBox", "PHPIPAM", "Control",
                 "HTTPClient", "OpenSSL", "DNSWire", "TerminalText", "Threads", "Logging",
@@ -171,7 +174,7 @@ enum ImportRules {
         Target(
             .agent, "GuestObservation",
             [
-                "Documents", "ConfigurationFiles", "StateStorage", "AgentStatus",
+                "Problems", "Documents", "ConfigurationFiles", "StateStorage", "AgentStatus",
                 "ClusterMembership", "ProxmoxGuests", "GuardedFiles", "Inventory", "ClusterState",
                 "Proxmox", "HostNetwork", "HTTPClient", "Threads", "CSystemCalls", "Logging",
             ]),
@@ -185,7 +188,8 @@ enum ImportRules {
         Target(
             .agent, "ControlAnswers",
             [
-                "ConfigurationFiles", "NodeEnrolment", "StateStorage", "AddressAllocation",
+                "Problems", "ConfigurationFiles", "NodeEnrolment", "StateStorage",
+                "AddressAllocation",
                 "AgentStatus", "ClusterMembership", "ZonePublishing", "GuardedFiles", "Inventory",
                 "Planning", "Records", "Zones", "ClusterState", "Proxmox", "Consensus",
                 "Nameserver", "Signing", "Control", "ControlServing", "SmartProxy", "DNSWire",
@@ -194,7 +198,7 @@ enum ImportRules {
         Target(
             .agent, "ControlCommands",
             [
-                "Documents", "ConfigurationFiles", "NodeEnrolment", "StateStorage",
+                "Problems", "Documents", "ConfigurationFiles", "NodeEnrolment", "StateStorage",
                 "AddressAllocation", "AgentStatus", "ClusterMembership", "ZonePublishing",
                 "ControlAnswers", "GuardedFiles", "Inventory", "Planning", "Records", "Zones",
                 "ClusterState", "Proxmox", "Consensus", "PeerConnections", "Nameserver", "Signing",
@@ -204,7 +208,8 @@ enum ImportRules {
         Target(
             .agent, "PipamAgent",
             [
-                "ConfigurationFiles", "NodeEnrolment", "StateStorage", "AddressAllocation",
+                "Problems", "ConfigurationFiles", "NodeEnrolment", "StateStorage",
+                "AddressAllocation",
                 "AgentStatus", "ClusterMembership", "ZonePublishing", "GuestObservation",
                 "Provisioning", "ControlAnswers", "ControlCommands", "GuardedFiles", "Inventory",
                 "Records", "Zones", "ClusterState", "Proxmox", "Consensus", "Nameserver", "NetBox",

@@ -84,16 +84,15 @@ import Testing
             try SourceTree.swiftFiles().flatMap {
                 TroubleshootingRules.unexplainedLines($0, lines)
             })
-        for (name, heading) in [
-            ("ProblemList", "## What status names"),
-            ("AgentControl+Health", "## What health names"),
-        ] {
-            let path = "Sources/Agent/ControlAnswers/\(name).swift"
-            let names = TroubleshootingRules.explained(document, below: heading)
-            #expect(names.count > 10)
-            expectNone(
-                TroubleshootingRules.unexplainedNames(try #require(SourceTree.read(path)), names))
-        }
+    }
+
+    /// A code that is missing there has no rank, and is in no document.
+    @Test func everyProblemCodeIsListed() throws {
+        let file = try #require(SourceTree.read("Sources/Core/Problems/ProblemCode+All.swift"))
+        let text = file.code.joined(separator: " ")
+        let declared = text.matches(of: #/static let (\w+) = Self\(/#).map { String($0.1) }
+        let list = try #require(text.firstMatch(of: #/all: \[ProblemCode\] = \[([^\]]*)\]/#))
+        #expect(list.1.split { !$0.isLetter }.map(String.init) == declared)
     }
 
     @Test func alertsLeadToEntriesAndAskForMetricsThatThereAre() throws {

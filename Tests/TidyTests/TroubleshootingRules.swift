@@ -4,8 +4,7 @@ enum TroubleshootingRules {
     /// that has an entry itself.
     private static let passedOn: Set<String> = [
         "\\(error), ignoring", "\\(warning)", "\\(problem)", "\\(problem), retrying",
-        "\\(problem), \\(rest)", "\\(problem.message)", "\\(message)", "\\(now.message)",
-        "\\(failure.reason), retrying",
+        "\\(problem.message)",
     ]
     private static let calls = ["logger.warning(", "logger.error(", "logger.critical("]
     /// The most lines that a message takes.
@@ -68,25 +67,6 @@ enum TroubleshootingRules {
             previous = character
         }
         return nil
-    }
-
-    /// Names that status or health put before a problem, and that have no entry.
-    static func unexplainedNames(_ file: SourceFile, _ explained: [String]) -> [String] {
-        let starts = ["add(\"", "addListener(\"", "check(\"", "checkListener(\""]
-        let lines = file.lines.indices.map { index in
-            // The name may stand on the next line.
-            file.lines[index].hasSuffix("(") && index + 1 < file.lines.count
-                ? file.lines[index] + file.lines[index + 1].drop { $0 == " " } : file.lines[index]
-        }
-        return lines.enumerated().compactMap { index, line in
-            guard let start = starts.lazy.compactMap({ line.firstRange(of: $0) }).first else {
-                return nil
-            }
-            var name = String(line[start.upperBound...].prefix { $0 != "\"" && $0 != "\\" })
-            if name.last == " " { name.removeLast() }
-            return name.isEmpty || explained.contains(name)
-                ? nil : "\(file.path):\(index + 1): \(name) has no entry"
-        }
     }
 
     /// Links of alerts to headings that are not there.

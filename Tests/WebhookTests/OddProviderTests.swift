@@ -138,7 +138,8 @@ import Testing
     @Test func aFilterThatLeavesTheZoneOutIsTold() async throws {
         let rig = try await WebhookRig("{\"filter\": {\"include\": [\"example.org\"]}}")
         let survey = try await rig.provider.survey([try WebhookRig.set("a", .a, "192.0.2.1").key])
-        #expect(survey.zones[WebhookRig.zone]?.obstacle?.contains("domain filter") == true)
+        #expect(
+            survey.zones[WebhookRig.zone]?.obstacle?.description.contains("domain filter") == true)
     }
 
     /// A name belongs to the longest zone around it, and to no other.

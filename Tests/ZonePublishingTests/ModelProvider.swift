@@ -59,7 +59,7 @@ actor ModelProvider: Provider, ZoneObserver {
         for apex in apexes { survey.zones["\(apex)"] = .init() }
         if let unclear {
             survey.zones["\(unclear)"] = nil
-            survey.doubtful["\(unclear)"] = "no answer about it"
+            survey.doubtful["\(unclear)"] = ProviderError("no answer about it", remedy: "")
         }
         for key in keys where unclear.map({ !key.owner.isAtOrBelow($0) }) ?? true {
             let home = apexes.filter { key.owner.isAtOrBelow($0) }

@@ -144,7 +144,7 @@ import ZonePublishing
         await bench.provider.set { $0.finishFailure = failure }
         let report = await bench.perform(.write, .owed)
         #expect(report.failure == nil && report.written == 6)
-        #expect(report.zones.allSatisfy { $0.warnings == ["\(failure)"] })
+        #expect(report.zones.allSatisfy { $0.warnings == [failure] })
         #expect(await bench.owed() == 0)
     }
 
@@ -239,7 +239,7 @@ import ZonePublishing
         let report = await bench.perform(.write)
         #expect(report.written == 0)
         #expect(await bench.provider.writes == 0)
-        #expect(report.zones.contains { $0.obstacle?.contains("paused") ?? false })
+        #expect(report.zones.contains { $0.obstacle?.description.contains("paused") ?? false })
         try await bench.propose(.pausePublishing(false))
         #expect(await bench.perform(.write).written == 6)
     }
@@ -281,7 +281,7 @@ import ZonePublishing
         try await bench.propose(.reportSDN(SDNPublishing(zones: [zone])))
         let report = await bench.perform(.write)
         #expect(report.written == 3, "the reverse zone is ours still")
-        #expect(report.zones.last?.obstacle?.contains("SDN") == true)
+        #expect(report.zones.last?.obstacle?.description.contains("SDN") == true)
         try await bench.propose(.reportSDN(SDNPublishing(zones: [], hasReverse: true)))
         #expect(await bench.perform(.write).written == 3)
         try await bench.propose(.reportSDN(SDNPublishing()))

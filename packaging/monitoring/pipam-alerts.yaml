@@ -184,4 +184,4 @@ groups:
             pipam health on {{ $labels.instance }} finds fault with {{ $labels.check }}
           description: >-
             The entry tells what each check means.
-          runbook_url: /usr/share/doc/pipam/TROUBLESHOOTING.md#what-health-names
+          runbook_url: /usr/share/doc/pipam/TROUBLESHOOTING.md#errors

@@ -1,6 +1,7 @@
 package import ClusterState
 package import ConfigurationFiles
 package import Inventory
+package import Problems
 import Zones
 
 /// Checks whether the NS records of our zones lead resolvers to servers that answer.
@@ -9,21 +10,19 @@ import Zones
 /// has for each. A host whose name server listens on other addresses only is not found that way.
 package enum NameServerCheck {
     /// What is wrong, with the setting that corrects it; `nil` if nothing is, as far as known.
-    ///
-    /// - `includesUpgrade`: also report what will be right once every host has this version.
     package static func problem(
-        _ state: borrowing ReplicatedState, _ configuration: Configuration, node: String,
-        includesUpgrade: Bool = true
-    ) -> String? {
+        _ state: borrowing ReplicatedState, _ configuration: Configuration, node: String
+    ) -> Problem? {
         guard state.settings.zones.nameServers.isEmpty, !state.zones.zones.isEmpty,
             let places = places(configuration.nameserver)
         else { return nil }
         let host = state.hosts.first { $0.name == node }
         let example = places.first ?? host?.addresses.first
         guard hasNamedHosts(state) else {
-            guard includesUpgrade else { return nil }
-            return "the NS records name a server without an address, so resolvers that follow them "
-                + "get no answer; upgrade pipam on all hosts, or \(remedy(example))"
+            return Problem(
+                .nameServersUnreachable, .agent,
+                "the NS records name a server without an address, so resolvers that follow them "
+                    + "get no answer", remedy: "upgrade pipam on all hosts, or \(remedy(example))")
         }
         guard let host else { return nil }
         return problem(places, host.addresses, host: host.name)
@@ -32,7 +31,7 @@ package enum NameServerCheck {
     /// The same check before any agent has reported its host, with the host as it sees itself.
     package static func problem(
         _ configuration: Configuration, host: Host
-    ) -> String? {
+    ) -> Problem? {
         guard configuration.zones.nameServers.isEmpty, configuration.cluster.role == .full,
             let places = places(configuration.nameserver)
         else { return nil }
@@ -41,11 +40,13 @@ package enum NameServerCheck {
 
     private static func problem(
         _ places: [IPAddress], _ addresses: [IPAddress], host: String
-    ) -> String? {
+    ) -> Problem? {
         guard !places.isEmpty, !addresses.isEmpty, Set(places).isDisjoint(with: addresses)
         else { return nil }
-        return "the NS records name \(host) at \(text(addresses)), but its name server listens at "
-            + "\(text(places)) only; \(remedy(places.first))"
+        return Problem(
+            .nameServersUnreachable, .agent,
+            "the NS records name \(host) at \(text(addresses)), but its name server listens at "
+                + "\(text(places)) only", remedy: remedy(places.first))
     }
 
     private static func hasNamedHosts(_ state: borrowing ReplicatedState) -> Bool {

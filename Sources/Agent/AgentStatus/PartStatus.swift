@@ -1,19 +1,23 @@
-package import Proxmox
+package import Control
+package import Problems
 import Synchronization
 package import Threads
 
-/// The status of each part of the agent. Every part updates its own.
+/// The status of each part of the agent, and the registry of their problems. Every part updates its
+/// own.
 package final class PartStatus: Sendable {
     /// The status of the Proxmox API as a source of guests.
     package struct Source: Sendable {
         /// When a collection last succeeded, in seconds since 1970.
         package var lastSuccessSeconds: UInt64?
         /// Why the last collection failed; `nil` if it succeeded.
-        package var failure: ProxmoxError?
+        package var failure: Problem?
         /// What the last collection could not read.
         package var problems: [Problem] = []
         /// Privileges that the API token lacks.
         package var gaps: [Problem] = []
+        /// What works, and may not be meant so.
+        package var cautions: [Problem] = []
         /// How many guests changed in the last collection that brought changes.
         package var lastChanged = 0
         /// How many collections succeeded.
@@ -22,19 +26,20 @@ package final class PartStatus: Sendable {
         package var failures: UInt64 = 0
         /// The configuration names no API, so only this host's observer reports guests.
         package var isOff = false
+
+        fileprivate var allProblems: [Problem] {
+            isOff ? [] : [failure].compactMap(\.self) + gaps + problems.joiningGuests + cautions
+        }
     }
 
     /// The status of `pipam-observer`.
     package struct HostSource: Equatable, Sendable {
         /// When it last sent something, in seconds since 1970.
         package var lastHeardSeconds: UInt64?
-        /// Why it cannot report everything; `nil` if it can.
-        package var problem: String?
 
         /// Without a time, nothing was received yet.
-        package init(lastHeardSeconds: UInt64? = nil, problem: String? = nil) {
+        package init(lastHeardSeconds: UInt64? = nil) {
             self.lastHeardSeconds = lastHeardSeconds
-            self.problem = problem
         }
     }
 
@@ -42,13 +47,13 @@ package final class PartStatus: Sendable {
     package struct Listener: Sendable {
         /// The addresses that it listens on; empty while it does not.
         package var endpoints: [String] = []
-        /// Why it does not listen, with the remedy.
-        package var problem: String?
+        /// The address that an unknown program has taken, if that keeps it from listening.
+        package var taken: StatusAnswer.TakenEndpoint?
 
         /// Without endpoints, it does not listen.
-        package init(endpoints: [String] = [], problem: String? = nil) {
+        package init(endpoints: [String] = [], taken: StatusAnswer.TakenEndpoint? = nil) {
             self.endpoints = endpoints
-            self.problem = problem
+            self.taken = taken
         }
     }
 
@@ -56,18 +61,21 @@ package final class PartStatus: Sendable {
     package struct ServerCertificate: Sendable {
         /// When it is valid; `nil` while there is none.
         package var dates: CertificateDates?
-        /// Why the certificate's files are not used, with the remedy.
-        package var problem: String?
+    }
 
-        /// What has to be done about the certificate at this time; `nil` if nothing.
-        package func problem(atSeconds seconds: UInt64) -> ProblemText? {
-            if let problem {
-                let start = dates == nil ? "not served" : "the previous certificate is still used"
-                return ProblemText("\(start): \(problem)")
-            }
-            return dates?.problem(atSeconds: Int64(seconds)).map {
-                ProblemText("its certificate \($0)")
-            }
+    /// The last look at all guests, which takes long in a large cluster.
+    package struct GuestSurvey: Sendable {
+        package let count: StatusAnswer.GuestCount
+        /// The index of the state that it is about.
+        package let index: UInt64
+        package let time: Range<ContinuousClock.Instant>
+
+        package init(
+            count: StatusAnswer.GuestCount, index: UInt64, time: Range<ContinuousClock.Instant>
+        ) {
+            self.count = count
+            self.index = index
+            self.time = time
         }
     }
 
@@ -76,35 +84,35 @@ package final class PartStatus: Sendable {
         /// When the agent started, in seconds since 1970.
         package let startedSeconds: UInt64
         /// The Proxmox API.
-        package var source = Source()
+        package fileprivate(set) var source = Source()
         /// The name server; `nil` when it is off.
         package var nameserver: Listener?
         /// The certificate of DNS over TLS; `nil` when that is off.
         package var certificate: ServerCertificate?
-        /// The control socket.
-        package var control = Listener()
         /// The metrics; `nil` when they are off.
         package var metrics: Listener?
         /// Foreman's Smart Proxy; `nil` when it is off.
         package var smartProxy: Listener?
-        /// Why features of the Smart Proxy do not work, with the remedy, by feature.
-        package var smartProxyProblems: [String: String] = [:]
         /// The providers, by name.
         package var providers: [String: ProviderStatus] = [:]
-        /// Why guests could not be reported to the cluster the last time; `nil` if they could.
-        package var keepingProblem: String?
-        /// Why the present configuration file is not in force, with the remedy.
-        package var configurationProblem: String?
         /// What `pipam-observer` reports on this host; `nil` where it is not expected.
         package var host: HostSource?
+        package var guests: GuestSurvey?
+        package fileprivate(set) var problems = ProblemRegistry()
     }
 
+    /// Gets the problems that began and ended, and whose they are.
+    package typealias ProblemListener =
+        @Sendable (ProblemRegistry.Changes, ProblemRegistry.Owner) -> Void
+
     private let values: Mutex<Values>
+    private let listener: ProblemListener
     /// Sent at every change, so that `ReadinessService` can tell systemd.
     package let changed = Signal()
 
-    package init(startedSeconds: UInt64) {
+    package init(startedSeconds: UInt64, listener: @escaping ProblemListener = { _, _ in }) {
         values = Mutex(Values(startedSeconds: startedSeconds))
+        self.listener = listener
     }
 
     /// The status of all parts at this moment.
@@ -114,5 +122,24 @@ package final class PartStatus: Sendable {
     package func update(_ change: (inout sending Values) -> Void) {
         values.withLock { change(&$0) }
         changed.send()
+    }
+
+    /// Changes the status of the API, and sets the problems that follow from it.
+    package func updateSource(_ change: (inout Source) -> Void) {
+        update { change(&$0.source) }
+        set(current.source.allProblems, of: .api)
+    }
+
+    /// Replaces an owner's problems. Returns whether they differ from its former ones, so that a
+    /// part that tries again and again logs a problem once.
+    @discardableResult
+    package func set(_ problems: [Problem], of owner: ProblemRegistry.Owner) -> Bool {
+        values.withLock { values in
+            guard problems != values.problems.problems(of: owner) else { return false }
+            // Under the lock, so that events have the order of the changes.
+            listener(
+                values.problems.set(problems, of: owner, atSeconds: WallClock.nowSeconds()), owner)
+            return true
+        }
     }
 }

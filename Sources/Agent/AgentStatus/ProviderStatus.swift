@@ -38,14 +38,19 @@ package struct ProviderStatus: Sendable {
     package struct Zone: Hashable, Sendable {
         /// The zone is approved, so pipam may write to it.
         package var isApproved = false
-        /// Why the zone cannot be written to, with the remedy.
-        package var obstacle: String?
-        /// Warnings, with their remedies.
-        package var warnings: [String] = []
-        /// How many of our entries it has, from the last full comparison and later writes.
-        package var entries = 0
+        /// Why the zone cannot be written to.
+        package var obstacle: ProviderError?
+        package var warnings: [ProviderError] = []
+        /// How many of our entries it has, from the last full comparison and later writes; `nil`
+        /// before that comparison.
+        package var entries: Int?
         /// Why the brake holds changes back; `nil` if it does not.
         package var brake: Brake.Reason?
+
+        /// Somebody else may have added what was removed since the count.
+        fileprivate mutating func grow(by growth: Int) {
+            entries = entries.map { max(0, $0 + growth) }
+        }
     }
 
     /// The provider's name in the settings.
@@ -89,7 +94,7 @@ package struct ProviderStatus: Sendable {
         if report.failure == nil { lastSuccessSeconds = seconds }
         // A plan to adopt or remove entries does not show which ones are missing or wrong.
         guard request.comparesWithState else {
-            for zone in report.zones { zones[zone.zone]?.entries += zone.growth }
+            for zone in report.zones { zones[zone.zone]?.grow(by: zone.growth) }
             return
         }
         let isWhole = request.depth == .everything && request.zone == nil && report.failure == nil
@@ -123,7 +128,8 @@ package struct ProviderStatus: Sendable {
         zone.warnings = report.warnings
         let holdsStill = open.values.contains { $0.cause == .held && $0.zone == report.zone }
         zone.brake = report.plan?.brake ?? (holdsStill ? zones[report.zone]?.brake : nil)
-        zone.entries = (zones[report.zone]?.entries ?? 0) + report.growth
+        zone.entries = zones[report.zone]?.entries
+        zone.grow(by: report.growth)
         if request.depth == .everything, let plan = report.plan {
             let others = (plan.groups + plan.held).flatMap(\.steps).count(where: \.isCounted)
             zone.entries = plan.settled.count + others + report.growth
@@ -186,7 +192,7 @@ extension ProviderStatus {
             let others = objects.steps.count { $0.action != .create || objects.done.contains($0) }
             zone.entries = objects.settled + others + objects.held.count
         } else {
-            zone.entries = zones[report.zone]?.entries ?? 0
+            zone.entries = zones[report.zone]?.entries
         }
         for step in objects.steps { openObjects[step.object] = nil }
         for conflict in objects.conflicts {

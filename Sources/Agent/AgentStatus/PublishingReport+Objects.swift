@@ -50,7 +50,8 @@ extension PublishingReport.Objects {
             groups: steps.map { ZonePlan.Group(steps: [ZonePlan.Step($0)]) },
             held: held.map { ZonePlan.Group(steps: [ZonePlan.Step($0)]) },
             brake: brake?.description, conflicts: conflicts(in: zone.zone, at: provider),
-            settled: settled, problem: zone.obstacle ?? failure, warnings: zone.warnings,
+            settled: settled, problem: zone.obstacle?.description ?? failure,
+            warnings: zone.warnings.map(\.description),
             notes: notes)
     }
 

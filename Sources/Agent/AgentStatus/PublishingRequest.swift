@@ -72,9 +72,9 @@ package struct PublishingReport: Sendable {
         /// The plan for an IPAM server; `nil` if the zone was not compared.
         package var objects: Objects?
         /// Why the zone cannot be written to.
-        package var obstacle: String?
+        package var obstacle: ProviderError?
         /// Warnings, with their remedies.
-        package var warnings: [String] = []
+        package var warnings: [ProviderError] = []
         /// How many sets were written or removed.
         package var written = 0
         package var done: Set<RecordSetKey> = []

@@ -1,35 +1,39 @@
 import Inventory
 package import Nameserver
+package import Problems
 import TerminalText
 
 extension SecondaryStatus {
-    /// Why the secondary does not get changes, and what to do; `nil` if it does.
-    package var problem: ProblemText? {
+    /// Why the secondary does not get changes; `nil` if it does.
+    package var problem: Problem? {
         if isOutOfReach {
             let family = endpoint.address.octets.count == 4 ? "IPv4" : "IPv6"
-            return ProblemText(
-                "gets no notices: this host has no \(family) address to send them from; add one to "
-                    + "nameserver.listen")
+            return problem(
+                "gets no NOTIFY: this host has no \(family) address to send it from",
+                remedy: "add one to nameserver.listen")
         }
         if isSilent {
-            return ProblemText(
-                "does not answer notices of changes in \(Wording.count(unheard.count, "zone")); "
-                    + "check that it runs, has this host as its primary, and has the same key")
+            return problem(
+                "does not answer notices of changes in \(Wording.count(unheard.count, "zone"))",
+                remedy: "check that it runs, has this host as its primary, and has the same key")
         }
         guard let (zone, refusal) = lastingRefusal else { return lateness }
         let others = refusals.count(where: \.value.isLasting) - 1
         let rest = others > 0 ? " and of \(Wording.count(others, "other zone"))" : ""
-        return ProblemText(
-            "answers \(refusal) to notices of \(zone)\(rest); \(refusal.remedy)")
+        return problem("answers \(refusal) to notices of \(zone)\(rest)", remedy: refusal.remedy)
     }
 
     /// The secondary has a later serial, which another server gave it.
-    private var lateness: ProblemText? {
+    private var lateness: Problem? {
         guard let (zone, serial) = ahead.min(by: { $0.key < $1.key }) else { return nil }
         let rest = ahead.count > 1 ? " and \(Wording.count(ahead.count - 1, "other zone"))" : ""
-        return ProblemText(
-            "has \(zone) at the later serial \(serial)\(rest), and copies no change; let it copy "
-                + "the whole zone again (rndc retransfer, knotc zone-retransfer, nsd-control "
-                + "force_transfer), or import the zone file of its former primary here")
+        return problem(
+            "has \(zone) at the later serial \(serial)\(rest), and copies no change",
+            remedy: "let it copy the whole zone again (rndc retransfer, knotc zone-retransfer, "
+                + "nsd-control force_transfer), or import the zone file of its former primary here")
+    }
+
+    private func problem(_ message: String, remedy: String) -> Problem {
+        Problem(.secondaryBehind, .secondary("\(endpoint)"), message, remedy: remedy)
     }
 }

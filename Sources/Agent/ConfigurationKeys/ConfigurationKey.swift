@@ -1,5 +1,5 @@
-/// One key that a configuration may have. `ConfigurationKey.all` is the only list of them: tests
-/// compare reading, suggestions, the manual page and `docs/CONFIGURATION.md` with it.
+/// One key that a configuration may have. `ConfigurationKey.all` is the only list of them:
+/// `make reference` writes it to the manual page and to `docs/CONFIGURATION.md`.
 package struct ConfigurationKey: Equatable, Sendable {
     /// The values that a key may have.
     package enum Kind: Equatable, Sendable {
@@ -47,14 +47,14 @@ package struct ConfigurationKey: Equatable, Sendable {
     /// The values that the key may have, for messages such as "wanted ...".
     package var wanted: String {
         switch kind {
-        case .text, .secret: "a text that is not empty"
-        case .optionalText: "a text, empty for none"
+        case .text, .secret: "a string"
+        case .optionalText: "a string, empty for none"
         case .boolean: "true or false"
         case .integer(let range): "a whole number, \(Self.text(of: range))"
         case .seconds(let range): "a whole number of seconds, \(Self.text(of: range))"
         case .milliseconds(let range): "a whole number of milliseconds, \(Self.text(of: range))"
         case .choice(let names): names.map { "\"\($0)\"" }.joined(separator: " or ")
-        case .texts: "a list of texts"
+        case .texts: "a list of strings"
         case .networks: "a list of networks, each \"10.0.0.0/8\" or { cidr = \"10.0.0.0/8\" }"
         case .translations: "a table \"10.0.0.0/24\" = \"192.0.2.0/24\" or a list of { from, to }"
         }
@@ -99,14 +99,16 @@ extension ConfigurationKey {
     private static let timer = Kind.seconds(1...6_048_000)
 
     /// All keys, in the order of the documentation.
-    package static let all: [ConfigurationKey] =
-        general + proxmox + mapping + dns
-        + powerDNS + view(of: "dns.powerdns", zones: "(all)", hasPrivateAddresses: true)
-        + dynamicUpdate + view(of: "dns.rfc2136", zones: "(all)", hasPrivateAddresses: true)
-        + webhook + ipam
-        + nameserver + dnstap + tls + transfers + control + smartProxy
-        + cluster
-        + later
+    package static let all = groups.flatMap(\.self)
+
+    /// The keys of each table in the documentation.
+    package static let groups: [[ConfigurationKey]] = [
+        general, proxmox, mapping, dns,
+        powerDNS + view(of: "dns.powerdns", zones: "(all)", hasPrivateAddresses: true),
+        dynamicUpdate + view(of: "dns.rfc2136", zones: "(all)", hasPrivateAddresses: true),
+        webhook, ipam.filter { $0.path[1] == "netbox" }, ipam.filter { $0.path[1] != "netbox" },
+        [nameserver, dnstap, tls, transfers].flatMap(\.self), control, smartProxy, cluster, later,
+    ]
 
     private static let general = [
         ConfigurationKey(

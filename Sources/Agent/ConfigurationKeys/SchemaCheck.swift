@@ -51,7 +51,7 @@ package struct SchemaCheck {
             guard !checkElements(of: entry.node, key, shown: shown) else { return }
             let message =
                 key.kind == .secret
-                ? "found another kind of value, wanted a text in quotes"
+                ? "found another kind of value, wanted a string in quotes"
                 : "found \(entry.node.summary), wanted \(key.wanted)"
             report(entry.node.line, shown, message)
         } else if case .table(let entries) = entry.node.value {
@@ -110,7 +110,7 @@ package struct SchemaCheck {
             } else if !missing.contains(name) {
                 report(entry.line, place, "given twice; remove one")
             } else if entry.node.text == nil {
-                report(entry.line, place, "found \(entry.node.summary), wanted a text")
+                report(entry.line, place, "found \(entry.node.summary), wanted a string")
             }
             missing.removeAll { $0 == name }
         }

@@ -1,11 +1,12 @@
+import AgentStatus
 import ClusterMembership
 package import ClusterState
 import Consensus
 package import Control
 import Inventory
 import NodeEnrolment
+import Problems
 import StateStorage
-import TerminalText
 import Threads
 
 /// The status of the cluster, and its members.
@@ -16,18 +17,25 @@ extension AgentControl {
         let view = await stateStore.read { ClusterFacts($0) }
         let node = ownNode(view)
         let own = view.members[cluster?.identity.node ?? NodeID(high: 0, low: 0)]
+        let digests = await compareDigests(view)
+        let overview = await overview()
         return ClusterStatusAnswer(
             time: now, id: cluster?.current.map { "\($0.cluster)" }, name: cluster?.current?.name,
             node: node, standing: membership(own), role: status.map { role($0, own) },
             leader: status?.leader.flatMap { view.node(of: $0.number) },
             term: status?.term ?? 0, commitIndex: status?.commit ?? 0, appliedIndex: view.index,
             level: view.level, highestLevel: view.commonLevel,
-            quorum: quorum(status), pending: pending(view, status, nowSeconds: now),
-            digests: await compareDigests(view),
+            quorum: quorum(status),
+            pending: overview.parts.problems.all.compactMap { .init($0, in: view) },
+            digests: digests,
             log: .init(
                 firstIndex: status?.first ?? 0, lastIndex: status?.last ?? 0,
                 sizeOctets: cluster?.logOctets() ?? 0),
-            snapshot: lastSnapshot())
+            snapshot: lastSnapshot(), problems: overview.reportedErrors,
+            notices: overview.reportedNotices,
+            clusterCodes: overview.errors.filter {
+                $0.code.part == .cluster && $0.code != .leaderProblem
+            }.map(\.code.name))
     }
 
     private func lastSnapshot() -> ClusterStatusAnswer.Snapshot? {
@@ -65,9 +73,6 @@ extension AgentControl {
     }
 
     // MARK: Details
-
-    /// A restarting host is silent for a while, so shorter silence is not shown.
-    private static let notedSilence = Duration.seconds(30)
 
     func ownNode(_ view: ClusterFacts) -> ClusterNode {
         let id = cluster?.identity.node
@@ -130,51 +135,26 @@ extension AgentControl {
                 status.map { $0.last - min($0.last, progress.match) }
             })
     }
+}
 
-    private func pending(
-        _ view: ClusterFacts, _ status: ReplicaStatus?, nowSeconds: UInt64
-    ) -> [ClusterStatusAnswer.Pending] {
-        var pending: [ClusterStatusAnswer.Pending] = []
-        for join in view.pendingJoins {
-            pending.append(
-                .init(
-                    kind: .replacement,
-                    node: ClusterNode(name: join.request.name, id: "\(join.request.node)"),
-                    since: join.sinceSeconds,
-                    message: "a host called \(join.request.name) wants to join, and a member has "
-                        + "that name",
-                    remedy: "if it was reinstalled, run pipamctl cluster replace "
-                        + join.request.name))
-        }
-        if let held = view.heldSettings {
-            pending.append(
-                .init(
-                    kind: .heldSettings, since: held.sinceSeconds,
-                    message: "new settings would remove "
-                        + Wording.count(held.count, "published name"),
-                    remedy: "see pipamctl plan show, then run pipamctl plan apply or pipamctl "
-                        + "config withdraw"))
-        }
-        for (node, silence) in cluster?.silentMembers ?? [:] {
-            guard silence >= Self.notedSilence, let member = view.members[node], member.isVoter
-            else { continue }
-            pending.append(
-                .init(
-                    kind: .deadVoter, node: ClusterNode(name: member.name, id: "\(node)"),
-                    since: nowSeconds - min(nowSeconds, UInt64(silence.components.seconds)),
-                    message: "a voter does not answer",
-                    remedy: "bring \(member.name) back; if it is gone for good, pipamctl cluster "
-                        + "remove \(member.name)"))
-        }
-        let levels = Set(view.list.map(\.level))
-        if levels.count > 1 {
-            pending.append(
-                .init(
-                    kind: .upgrade,
-                    message: "members of several versions: the level stays at "
-                        + "\(view.level)", remedy: "upgrade the rest of them"))
-        }
-        return pending.sorted { ($0.kind.rawValue, $0.message) < ($1.kind.rawValue, $1.message) }
+extension ClusterStatusAnswer.Pending {
+    /// `nil` for a problem that is none of the kinds.
+    fileprivate init?(_ problem: Problem, in facts: ClusterFacts) {
+        let kinds: [ProblemCode: ClusterStatusAnswer.PendingKind] = [
+            .joinWaiting: .replacement, .settingsWaiting: .heldSettings, .voterDead: .deadVoter,
+            .versionsDiffer: .upgrade,
+        ]
+        guard let kind = kinds[problem.code] else { return nil }
+        let nodes =
+            kind == .replacement
+            ? facts.pendingJoins.map {
+                ClusterNode(name: $0.request.name, id: "\($0.request.node)")
+            }
+            : facts.list.filter(\.isVoter).map { ClusterNode($0) }
+        self.init(
+            kind: kind, node: nodes.first { problem.subject == .host($0.name) },
+            since: problem.sinceSeconds, message: problem.message, remedy: problem.remedy,
+            code: problem.code.name)
     }
 }
 

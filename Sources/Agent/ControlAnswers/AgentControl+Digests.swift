@@ -1,8 +1,10 @@
+import AgentStatus
 import ClusterMembership
 import ClusterState
 import Consensus
 import Control
 import NodeEnrolment
+import Problems
 import StateStorage
 
 extension AgentControl {
@@ -10,9 +12,10 @@ extension AgentControl {
     private static let digestPatience = Duration.seconds(2)
 
     /// Asks every member for the digest of its state, and compares those at the same index as this
-    /// node. `nil` if there is no other member.
+    /// node; a difference is a problem. `nil` if there is no other member.
     func compareDigests(_ view: ClusterFacts) async -> ClusterStatusAnswer.DigestComparison? {
         guard let cluster, let own = view.members[cluster.identity.node], view.list.count > 1 else {
+            parts.set([], of: .digests)
             return nil
         }
         let others = view.list.filter { $0.node != own.node }
@@ -28,8 +31,15 @@ extension AgentControl {
             return ClusterStatusAnswer.NodeDigest(
                 node: ClusterNode(member), digest: told?.index == mine.index ? told?.digest : nil)
         }
+        let digests = nodes.compactMap(\.digest)
+        let isEqual = Set(digests).count <= 1
+        // A member that was not compared may be the one that differs.
+        if !isEqual || digests.count == nodes.count {
+            let problem = Problem(.statesDiffer, .agent, "the members' states differ")
+            parts.set(isEqual ? [] : [problem], of: .digests)
+        }
         return ClusterStatusAnswer.DigestComparison(
-            index: mine.index, isEqual: Set(nodes.compactMap(\.digest)).count <= 1, nodes: nodes)
+            index: mine.index, isEqual: isEqual, nodes: nodes)
     }
 
     private static func ask(_ member: Member, _ cluster: ClusterRuntime) async -> StateReply? {

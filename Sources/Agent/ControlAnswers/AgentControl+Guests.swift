@@ -1,7 +1,9 @@
+import AgentStatus
 import ClusterState
 package import Control
 import Inventory
 import Planning
+import Problems
 import Records
 import StateStorage
 import Threads
@@ -18,7 +20,7 @@ extension AgentControl {
                 else {
                     return nil
                 }
-                return GuestListAnswer.GuestSummary(entry, status)
+                return GuestListAnswer.GuestSummary(entry, status, state.namelessness(of: id))
             })
     }
 
@@ -51,15 +53,20 @@ extension ReplicatedState {
 }
 
 extension GuestListAnswer.GuestSummary {
-    fileprivate init(_ entry: GuestEntry, _ status: ReplicatedState.PublicationStatus) {
+    fileprivate init(
+        _ entry: GuestEntry, _ status: ReplicatedState.PublicationStatus, _ nameless: Namelessness?
+    ) {
         let guest = entry.guest
+        let findings = status.findings.filter { $0.reason != .notRoutable }
         self.init(
             vmid: guest.id.vmid, type: guest.kind.rawValue, node: guest.node,
             status: guest.runState.rawValue, name: guest.name, isGone: entry.goneAtSeconds != nil,
             names: Set(status.published.map(\.name)).sorted().map(\.description),
             addresses: Set(status.published.compactMap { $0.address?.address }).sorted()
                 .map(\.description),
-            unpublished: status.findings.count { $0.reason != .notRoutable })
+            unpublished: findings.count,
+            reason: nameless?.words ?? findings.first.map { "\($0.subject): \($0.reason)" },
+            code: guest.runState == .running ? nameless?.cause.code?.name : nil)
     }
 }
 
@@ -82,7 +89,10 @@ private struct GuestView {
             tags: guest.tags, virtualCPUs: guest.virtualCPUs, memoryBytes: guest.memoryBytes,
             diskBytes: guest.diskBytes,
             interfaces: interfaces, names: names, addresses: addresses,
-            duplicates: duplicates.isEmpty ? nil : duplicates)
+            duplicates: duplicates.isEmpty ? nil : duplicates,
+            problem: state.namelessness(of: guest.id)?.notice(about: guest).map {
+                ReportedProblem($0)
+            })
     }
 
     private var interfaces: [GuestAnswer.Interface] {

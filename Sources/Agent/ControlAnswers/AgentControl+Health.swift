@@ -2,184 +2,114 @@ import AgentStatus
 package import Control
 import Inventory
 import Nameserver
-import Planning
-import Proxmox
-import StateStorage
-import Threads
+import Problems
+import TerminalText
 import ZonePublishing
 
 extension AgentControl {
     package func health() async throws(ControlError) -> HealthAnswer {
-        var silent: Set<String> = []
-        for reconciler in reconcilers.current where await !answers(reconciler) {
-            silent.insert(reconciler.name)
-        }
-        let now = WallClock.nowSeconds()
-        let parts = parts.current
-        let view = await stateView(parts)
+        await probeProviders()
+        let overview = await overview()
         return HealthAnswer(
-            HealthReport(
-                parts, view, cluster: await clusterProblem(), isWitness: isWitness,
-                silent: silent, secondaries: transfers()?.secondaries ?? [],
-                nameServers: await nameServerProblem(includesUpgrade: false),
-                zones: await zoneProblems(nowSeconds: now), nowSeconds: now))
+            isHealthy: overview.errors.isEmpty, checks: checks(overview),
+            problems: overview.reportedErrors, notices: overview.reportedNotices)
     }
 
-    /// A provider that takes longer is reported as unhealthy. The caller has a time-out too.
-    private static let patience = Duration.seconds(10)
+    /// One check for each part that is in use or has an error. It fails with the part's first
+    /// error.
+    func checks(_ overview: Overview) -> [HealthAnswer.Check] {
+        let errors = Dictionary(grouping: overview.errors, by: \.checkName)
+        let named = Set(overview.errors.filter { $0.code.part == .provider }.map(\.checkName))
+        return ProblemCode.Part.allCases.flatMap { part -> [HealthAnswer.Check] in
+            guard part == .provider else {
+                return HealthAnswer.Check(
+                    part.rawValue, errors[part.rawValue], well: wellness(of: part, overview)
+                ).map { [$0] } ?? []
+            }
+            return named.union(overview.parts.providers.keys).sorted().compactMap { name in
+                let state = overview.providers.first { $0.name == name }?.state
+                let well = "answers" + (state.map { ", \(Wording.words($0))" } ?? "")
+                return HealthAnswer.Check(name, errors[name], well: well)
+            }
+        }
+    }
 
-    /// Whether the provider answers a request now. The answer also updates its status.
-    private func answers(_ reconciler: any Reconciler) async -> Bool {
-        await withTaskGroup(of: Bool.self) { group in
-            group.addTask {
-                _ = await reconciler.perform(PublishingRequest(.show, .owed))
-                return true
+    /// What a part's check says if it passes; `nil` if it is listed only when it fails.
+    private func wellness(of part: ProblemCode.Part, _ overview: Overview) -> String? {
+        let parts = overview.parts
+        let answers = { (listener: PartStatus.Listener) in
+            "answers at \(listener.endpoints.joined(separator: ", "))"
+        }
+        return switch part {
+        case .cluster: "agrees"
+        case .settings: files.map { _ in "in force" }
+        case .proxmox: isWitness || parts.source.isOff ? nil : "answers"
+        case .host: parts.source.isOff || parts.host != nil ? "reports its guests" : nil
+        case .state: "kept"
+        case .nameServer: parts.nameserver.map(answers)
+        case .dnsOverTLS:
+            parts.certificate.map { certificate in
+                certificate.dates.map {
+                    "its certificate ends on \(UTCText.minute($0.notAfterSeconds))"
+                }
+                    ?? "has no certificate yet"
             }
-            group.addTask {
-                // Cancelled when the provider answers first.
-                try? await Task.sleep(for: Self.patience)
-                return false
-            }
-            let isAnswered = await group.next() ?? false
-            group.cancelAll()
-            return isAnswered
+        case .metrics: parts.metrics.map(answers)
+        case .smartProxy: parts.smartProxy.map(answers)
+        case .secondaries: transfers()?.secondaries.isEmpty ?? true ? nil : "hear of changes"
+        case .signing: overview.signing.zones.isEmpty ? nil : "in step"
+        case .brake: "holds nothing back"
+        case .clock: "plausible"
+        case .agent, .configuration, .nameServers, .controlSocket, .zones, .guests, .network,
+            .publishing, .provider:
+            nil
         }
     }
 }
 
-/// The checks of `pipam health`.
-struct HealthReport {
-    private(set) var checks: [HealthAnswer.Check] = []
-
-    /// - `silent`: the providers that did not answer just now.
-    init(
-        _ parts: PartStatus.Values, _ view: StateView, cluster: ProblemText? = nil,
-        isWitness: Bool = false, silent: Set<String> = [],
-        secondaries: [SecondaryStatus] = [], nameServers: ProblemText? = nil,
-        zones: ZoneProblems = ZoneProblems(), nowSeconds: UInt64
-    ) {
-        check("cluster", cluster, well: "agrees")
-        if let problem = parts.configurationProblem {
-            check("configuration", ProblemText(problem), well: "")
+extension HealthAnswer.Check {
+    /// `nil` if there is neither an error nor a word for being well.
+    fileprivate init?(_ name: String, _ errors: [Problem]?, well: String?) {
+        guard let errors, let first = errors.first else {
+            guard let well else { return nil }
+            self.init(name: name, isHealthy: true, message: well)
+            return
         }
-        if !isWitness, !parts.source.isOff { checkSource(parts.source) }
-        if parts.source.isOff {
-            check("host", parts.host?.problem.map(ProblemText.init), well: "reports its guests")
-        }
-        check("state", parts.keepingProblem.map(ProblemText.init), well: "kept")
-        checkListener("name_server", parts.nameserver)
-        if let nameServers { check("name_servers", nameServers, well: "") }
-        if let certificate = parts.certificate {
-            check(
-                "dns_over_tls", certificate.problem(atSeconds: nowSeconds),
-                well: certificate.dates.map {
-                    "its certificate ends on \(CertificateDates.text($0.notAfterSeconds))"
-                } ?? "has no certificate yet")
-        }
-        checkListener("metrics", parts.metrics)
-        checkListener("Smart Proxy", parts.smartProxy)
-        check(secondaries)
-        check(zones)
-        let braked = view.braked.map { "\($0.zone) \($0.reason)" }.joined(separator: ", ")
-        check(
-            "brake",
-            braked.isEmpty
-                ? nil
-                : ProblemText(
-                    "held back in our own zones: \(braked); see pipamctl plan show, then run "
-                        + "pipamctl plan apply --force"), well: "holds nothing back")
-        for provider in parts.providers.values.sorted(by: { $0.name < $1.name }) {
-            if silent.contains(provider.name) {
-                check(
-                    provider.name, ProblemText("does not answer; see pipamctl status"), well: "")
-            } else {
-                checkProvider(provider, view)
+        let subject =
+            switch first.subject {
+            case .zone, .secondary: "\(first.subject): "
+            case .provider(_, let zone) where !zone.isEmpty: "\(zone): "
+            case .guest, .host: first.code.part == .proxmox ? "\(first.subject): " : ""
+            case .agent, .api, .guests, .provider, .file: ""
             }
-        }
-        let clock = ProblemList(parts, view, nowSeconds: nowSeconds).all.first {
-            $0.about == "clock" || $0.message.hasPrefix("the clock of this host")
-        }
-        check(
-            "clock", clock.map { ProblemText("\($0.message); \($0.remedy)") }, well: "plausible")
+        let more = errors.count > 1 ? " (and \(errors.count - 1) more)" : ""
+        self.init(
+            name: name, isHealthy: false, message: subject + first.message + more,
+            remedy: first.remedy, code: first.code.name)
     }
+}
 
-    private mutating func check(_ name: String, _ problem: ProblemText?, well: String) {
-        checks.append(
-            HealthAnswer.Check(
-                name: name, isHealthy: problem == nil, message: problem?.message ?? well,
-                remedy: problem?.remedy))
-    }
-
-    private mutating func checkSource(_ source: PartStatus.Source) {
-        let failure =
-            source.failure.map { ProblemText("\($0); \($0.remedy)") }
-            ?? source.gaps.first.map { ProblemText("\($0.message); \($0.remedy)") }
-        let unread =
-            source.lastSuccessSeconds == nil
-            ? ProblemText("not read yet; wait for the first collection") : nil
-        check("proxmox", failure ?? unread, well: "answers")
-    }
-
-    private mutating func checkListener(_ name: String, _ listener: PartStatus.Listener?) {
-        guard let listener else { return }
-        check(
-            name, listener.problem.map(ProblemText.init),
-            well: "answers at \(listener.endpoints.joined(separator: ", "))")
-    }
-
-    private mutating func check(_ zones: ZoneProblems) {
-        if let difference = zones.comparison.first {
-            check("zones", difference.report.text, well: "")
+extension Problem {
+    fileprivate var checkName: String {
+        guard code.part == .provider, case .provider(let name, _) = subject else {
+            return code.part.rawValue
         }
-        guard zones.isSigning else { return }
-        // A task for a person, such as publishing a DS record, does not make signing unhealthy.
-        let problem = zones.signing.first { !$0.isTask }
-        check("signing", problem?.report.text, well: "in step")
-    }
-
-    private mutating func check(_ secondaries: [SecondaryStatus]) {
-        guard !secondaries.isEmpty else { return }
-        let problems = secondaries.compactMap { secondary in
-            secondary.problem.map { (secondary.endpoint, $0) }
-        }
-        let others = problems.count > 1 ? ", and \(problems.count - 1) more have problems" : ""
-        check(
-            "secondaries",
-            problems.first.map { endpoint, problem in
-                ProblemText("\(endpoint) \(problem.message)\(others); \(problem.remedy)")
-            }, well: "hear of changes")
-    }
-
-    private mutating func checkProvider(_ provider: ProviderStatus, _ view: StateView) {
-        let name = provider.name
-        if let failure = provider.failure {
-            return check(name, ProblemText("\(failure)"), well: "")
-        }
-        for (zone, state) in provider.zones.sorted(by: { $0.key < $1.key }) {
-            if let obstacle = state.obstacle {
-                return check(name, ProblemText("\(zone): \(obstacle)"), well: "")
-            }
-        }
-        if let held = provider.entries(.held).first?.open {
-            return check(
-                name,
-                ProblemText(
-                    "\(held.zone ?? ""): \(held.reason); see pipamctl plan show, then run pipamctl "
-                        + "plan apply --force"), well: "")
-        }
-        let state = provider.state(view)
-        check(name, nil, well: "answers, \(state.rawValue.replacing("_", with: " "))")
+        return name
     }
 }
 
 extension HealthAnswer {
-    /// The report as the control API returns it.
-    init(_ report: HealthReport) {
-        self.init(isHealthy: report.checks.allSatisfy(\.isHealthy), checks: report.checks)
+    /// The answer where no agent runs.
+    ///
+    /// - `rest`: the result of the checks that are possible without one.
+    package init(withoutAgent rest: HealthAnswer?) {
+        let stopped = Problem(
+            .agentStopped, .agent,
+            "not running: this host does not answer DNS and is out of its cluster")
+        let check = Check(stopped.checkName, [stopped], well: nil)
+        self.init(
+            isHealthy: false, checks: [check].compactMap(\.self) + (rest?.checks ?? []),
+            problems: [ReportedProblem(stopped)] + (rest?.problems ?? []),
+            notices: rest?.notices ?? [])
     }
-}
-
-extension ReportedProblem {
-    /// The whole problem as one sentence.
-    fileprivate var text: ProblemText { ProblemText("\(about): \(message); \(remedy)") }
 }

@@ -12,17 +12,15 @@ import ZonePublishing
 
 extension AgentControl {
     package func metrics() async -> [MetricFamily] {
-        let parts = parts.current
-        let view = await stateView(parts)
-        let now = WallClock.nowSeconds()
-        let signingHealth = await stateStore.read { SigningHealth($0, nowSeconds: now) }
+        let overview = await overview(thrift: 50)
+        let (parts, view) = (overview.parts, overview.state)
         return agentMetrics(parts, view) + sourceMetrics(parts) + providerMetrics(parts, view)
             + (statistics().map(Self.answerMetrics) ?? [])
             + (transfers().map(Self.transferMetrics) ?? [])
             + (transports().map(Self.transportMetrics) ?? [])
             + (dnstap().map(Self.dnstapMetrics) ?? []) + Self.certificateMetrics(parts)
-            + signingMetrics(signingHealth) + comparisonMetrics()
-            + (await healthMetrics(parts, view, signingHealth, nowSeconds: now))
+            + signingMetrics(overview.signing) + comparisonMetrics()
+            + (await healthMetrics(overview))
             + (parts.smartProxy == nil ? [] : await provisioningMetrics())
     }
 

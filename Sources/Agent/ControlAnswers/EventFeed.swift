@@ -5,8 +5,8 @@ package import ControlServing
 import Inventory
 package import Logging
 import Planning
+package import Problems
 package import StateStorage
-import Synchronization
 import TerminalText
 import Threads
 import Zones
@@ -20,8 +20,6 @@ package struct EventFeed: Sendable {
     /// The recorded events.
     package let events = EventBuffer()
     let logger: Logger
-    /// The zones in which the brake held changes back after the last command.
-    private let held = HeldZones()
 
     /// - `logger`: gets what may need a person.
     package init(logger: Logger) {
@@ -44,33 +42,42 @@ package struct EventFeed: Sendable {
                         message: "\(command.index): \(change.sentence)",
                         zone: change.apex.description))
             }
-            addBrakeEvents(command)
         }
     }
 
-    /// Records when the brake begins to hold changes in our own zones, and when it ends.
-    private func addBrakeEvents(_ command: StateStore.AppliedCommand) {
-        let (begun, over) = held.replace(with: command.held)
-        for apex in begun.sorted() {
-            guard let held = command.held[apex] else { continue }
-            let sets = Wording.count(held.sets, "record set")
-            let message = "the brake holds back \(sets): \(held.reason)"
-            let remedy = "see pipamctl plan show; if it is right, run pipamctl plan apply --force"
-            events.append(
-                Event.Draft(
-                    time: command.timeSeconds, kind: .problem,
-                    message: "\(command.index): \(message)", remedy: remedy,
-                    provider: AgentControl.ownName, zone: apex.description))
-            logger.warning("\(message)", metadata: ["zone": "\(apex)", "remedy": "\(remedy)"])
+    /// Records problems that began or ended. Those of the brake and of providers are logged too;
+    /// the other parts log their own.
+    package func record(_ changes: ProblemRegistry.Changes, of owner: ProblemRegistry.Owner) {
+        let isLogged = { (problem: Problem) in
+            problem.code == .zoneBrake
+                || owner == .leader && problem.code != .providerConflict
+                    && problem.code != .zoneNotSigned
         }
-        for apex in over.sorted() {
-            events.append(
-                Event.Draft(
-                    time: command.timeSeconds, kind: .plan,
-                    message: "\(command.index): the brake holds nothing back now",
-                    provider: AgentControl.ownName, zone: apex.description))
-            logger.notice("the brake holds nothing back now", metadata: ["zone": "\(apex)"])
+        for problem in changes.cleared {
+            append(problem, "over: \(problem.about): \(problem.message)", remedy: nil)
+            guard isLogged(problem) else { continue }
+            logger.notice("over: \(problem.message)", metadata: ["about": "\(problem.about)"])
         }
+        for problem in changes.raised {
+            append(problem, "\(problem.about): \(problem.message)", remedy: problem.remedy)
+            guard isLogged(problem) else { continue }
+            logger.warning(
+                "\(problem.message)",
+                metadata: [
+                    "about": "\(problem.about)", "code": "\(problem.code)",
+                    "remedy": "\(problem.remedy)",
+                ])
+        }
+    }
+
+    private func append(_ problem: Problem, _ message: String, remedy: String?) {
+        let subject = ReportedProblem.Subject(problem.subject)
+        events.append(
+            Event.Draft(
+                time: WallClock.nowSeconds(), kind: .problem, message: message, remedy: remedy,
+                guest: subject.guest,
+                provider: problem.code == .zoneBrake ? AgentControl.ownName : subject.provider,
+                zone: subject.zone, code: problem.code.name))
     }
 
     private static func sentences(_ body: Command.Body) -> [(String, guest: UInt32?)] {
@@ -179,11 +186,7 @@ extension EventFeed {
         after: ProviderStatus?
     ) {
         for zone in report.zones { take(zone, request, provider: report.provider) }
-        addFailure(report, before)
-        for (name, zone) in (after?.zones ?? [:]).sorted(by: { $0.key < $1.key }) {
-            addZoneEvents(zone, before?.zones[name], name, report.provider)
-        }
-        addConflicts(before, after, report.provider)
+        logConflicts(before, after, report.provider)
     }
 
     private func take(
@@ -205,94 +208,25 @@ extension EventFeed {
             ])
     }
 
-    private func addFailure(_ report: PublishingReport, _ before: ProviderStatus?) {
-        guard let failure = report.failure else {
-            if before?.failure != nil {
-                append(.plan, "\(report.provider) answers again", report.provider)
-                logger.notice("\(report.provider) answers again")
-            }
-            return
-        }
-        guard failure.kind != .cancelled, failure != before?.failure else { return }
-        append(.problem, failure.reason, report.provider, remedy: failure.remedy)
-        logger.warning(
-            "\(failure.reason), retrying",
-            metadata: ["provider": "\(report.provider)", "remedy": "\(failure.remedy)"])
-    }
-
-    private func addZoneEvents(
-        _ zone: ProviderStatus.Zone, _ before: ProviderStatus.Zone?, _ name: String,
-        _ provider: String
-    ) {
-        let problems: [(now: String?, then: String?)] = [
-            (zone.obstacle, before?.obstacle),
-            (
-                zone.brake.map { "the brake holds back: \($0); pipamctl plan show" },
-                before?.brake.map { "the brake holds back: \($0); pipamctl plan show" }
-            ),
-            (
-                zone.isApproved || zone.obstacle != nil
-                    ? nil : "waits for its first approval; pipamctl plan show, then plan apply",
-                before.map { $0.isApproved } ?? true ? nil : ""
-            ),
-        ]
-        for problem in problems {
-            guard let now = problem.now.map(ProblemText.init),
-                problem.then != "", now.message != problem.then.map({ ProblemText($0).message })
-            else { continue }
-            append(.problem, now.message, provider, name, remedy: now.remedy)
-            logger.warning(
-                "\(now.message)",
-                metadata: [
-                    "provider": "\(provider)", "zone": "\(name)", "remedy": "\(now.remedy)",
-                ])
-        }
-    }
-
-    private func addConflicts(
+    /// The registry has one problem for all conflicts at a provider; the log names each.
+    private func logConflicts(
         _ before: ProviderStatus?, _ after: ProviderStatus?, _ provider: String
     ) {
         let known = Dictionary(
             grouping: before?.entries(.conflict) ?? [], by: \.description)
         for entry in after?.entries(.conflict) ?? []
         where known[entry.description]?.first?.open != entry.open {
-            let text = ProblemText(entry.open.reason)
-            append(
-                .problem, "\(entry.description): \(text.message)", provider, entry.open.zone,
-                remedy: text.remedy)
             logger.warning(
-                "not written: \(text.message)",
-                metadata: [
-                    "provider": "\(provider)", "set": "\(entry.description)",
-                    "remedy": "\(text.remedy)",
-                ])
+                "not written: \(entry.open.reason)",
+                metadata: ["provider": "\(provider)", "set": "\(entry.description)"])
         }
     }
 
-    private func append(
-        _ kind: Event.Kind, _ message: String, _ provider: String, _ zone: String? = nil,
-        remedy: String? = nil
-    ) {
+    private func append(_ kind: Event.Kind, _ message: String, _ provider: String, _ zone: String) {
         events.append(
             Event.Draft(
-                time: WallClock.nowSeconds(), kind: kind, message: message,
-                remedy: remedy.flatMap { $0.isEmpty ? nil : $0 }, provider: provider, zone: zone))
-    }
-}
-
-/// Remembers in which zones the brake holds changes back.
-private final class HeldZones: Sendable {
-    private let zones = Mutex<Set<DomainName>>([])
-
-    /// Stores the present zones. Returns those that are new, and those that are not held any more.
-    func replace(
-        with new: [DomainName: StateStore.HeldCount]
-    ) -> (begun: Set<DomainName>, over: Set<DomainName>) {
-        zones.withLock { known in
-            let present = Set(new.keys)
-            defer { known = present }
-            return (present.subtracting(known), known.subtracting(present))
-        }
+                time: WallClock.nowSeconds(), kind: kind, message: message, provider: provider,
+                zone: zone))
     }
 }
 

@@ -1,6 +1,6 @@
 package import ClusterState
 import Inventory
-package import Proxmox
+package import Problems
 import Records
 import Zones
 
@@ -114,7 +114,7 @@ package struct OutputReport: Encodable, Sendable {
                 name: zone.apex.description, records: zone.allSets.flatMap(RecordLine.lines))
         }
         self.problems = problems.map {
-            ProblemLine(about: "\($0.scope)", message: $0.message, remedy: $0.remedy)
+            ProblemLine(about: "\($0.subject)", message: $0.message, remedy: $0.remedy)
         }
     }
 }

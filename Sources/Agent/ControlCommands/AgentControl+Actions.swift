@@ -5,6 +5,7 @@ import ConfigurationFiles
 package import Control
 package import ControlAnswers
 import Planning
+import Problems
 import Proxmox
 import Records
 import StateStorage
@@ -33,7 +34,9 @@ extension AgentControl {
                 adopted += zone.entries(at: report.provider, onlyDone: !request.dryRun)
             }
             if let failure = report.failure {
-                problems.append(ReportedProblem(about: report.provider, failure))
+                problems.append(
+                    ReportedProblem(
+                        Problem(.providerFailing, .provider(report.provider), error: failure)))
                 continue
             }
             isKnown = isKnown || !report.zones.isEmpty
@@ -69,7 +72,7 @@ extension AgentControl {
         return CollectAnswer(
             guests: guests, changedGuests: after > before ? parts.source.lastChanged : 0,
             problems: (parts.source.gaps + parts.source.problems).map {
-                ReportedProblem(about: "\($0.scope)", message: $0.message, remedy: $0.remedy)
+                ReportedProblem($0, about: "\($0.subject)")
             })
     }
 
@@ -167,24 +170,25 @@ extension ReconcileRequest {
 }
 
 extension ReportedProblem {
-    /// Why a provider could not do everything that it was asked to.
-    init(about provider: String, _ failure: ProviderError) {
-        self.init(about: provider, message: failure.reason, remedy: failure.remedy)
+    /// One entry that was left as it is at a provider; `reason` names the remedy.
+    init(conflict reason: String, of entry: String, at provider: String) {
+        self.init(
+            Problem(.providerConflict, .provider(provider), reason), about: "\(provider) \(entry)")
     }
 }
 
 extension PublishingReport {
     /// Problems that left some of our entries in place.
     var cleaningProblems: [ReportedProblem] {
-        let failures = failure.map { [ReportedProblem(about: provider, $0)] }
+        let failures = failure.map {
+            [ReportedProblem(Problem(.providerFailing, .provider(provider), error: $0))]
+        }
         let left = zones.flatMap { zone in
             let sets = (zone.plan?.conflicts ?? []).map { ("\($0.key)", $0.reason.description) }
             let refused = zone.refused.sorted { $0.key < $1.key }.map { ("\($0.key)", $0.value) }
             let objects = (zone.objects?.conflicts ?? []).map { ("\($0.object)", $0.reason) }
             return (sets + refused + objects).map { name, reason in
-                let text = ProblemText(reason)
-                return ReportedProblem(
-                    about: "\(provider) \(name)", message: text.message, remedy: text.remedy)
+                ReportedProblem(conflict: reason, of: name, at: provider)
             }
         }
         return (failures ?? []) + zones.compactMap(unfinished) + left
@@ -192,17 +196,17 @@ extension PublishingReport {
 
     /// Reports a zone in which our entries could not all be removed; `nil` if they were.
     private func unfinished(_ zone: ZoneReport) -> ReportedProblem? {
-        let about = "\(provider) \(zone.zone)"
-        if let obstacle = zone.obstacle.map(ProblemText.init) {
-            return ReportedProblem(
-                about: about, message: obstacle.message, remedy: obstacle.remedy)
+        let subject = Problem.Subject.provider(provider, zone: zone.zone)
+        if let obstacle = zone.obstacle {
+            return ReportedProblem(Problem(.providerZoneBlocked, subject, error: obstacle))
         }
         let steps = zone.stepCount
         guard failure != nil, steps > zone.written else { return nil }
         return ReportedProblem(
-            about: about,
-            message: "\(Wording.count(steps - zone.written, "entry", "entries")) not removed",
-            remedy: "pipam clean again")
+            Problem(
+                .providerFailing, subject,
+                "\(Wording.count(steps - zone.written, "entry", "entries")) not removed",
+                remedy: "run pipam clean again"))
     }
 }
 

@@ -4,6 +4,7 @@ package import Control
 package import ControlAnswers
 import Inventory
 import Planning
+import Problems
 import Records
 import StateStorage
 import ZonePublishing
@@ -212,9 +213,7 @@ extension PublishingReport {
 
     /// The most important reason why something in a zone was not done; `nil` if all was.
     private func problem(in zone: ZoneReport, steps: Int) -> (message: String, remedy: String)? {
-        if let obstacle = zone.obstacle.map(ProblemText.init) {
-            return (obstacle.message, obstacle.remedy)
-        }
+        if let obstacle = zone.obstacle { return (obstacle.reason, obstacle.remedy) }
         if let failure, !zone.isPlanned || zone.written < steps {
             return (failure.reason, failure.remedy)
         }
@@ -243,8 +242,9 @@ extension PublishingReport {
                 held: zone.plan?.held.map(ZonePlan.Group.init) ?? [],
                 brake: zone.plan?.brake?.description,
                 conflicts: conflicts(in: zone), settled: zone.plan?.settled.count ?? 0,
-                problem: zone.obstacle ?? (zone.plan == nil ? failure?.description : nil),
-                warnings: zone.warnings)
+                problem: zone.obstacle?.description
+                    ?? (zone.plan == nil ? failure?.description : nil),
+                warnings: zone.warnings.map(\.description))
         } + homelessPlans
     }
 
@@ -281,31 +281,24 @@ extension PublishingReport {
 
     /// The problems that a person should know.
     var reportedProblems: [ReportedProblem] {
-        var problems: [ReportedProblem] = []
-        if let failure {
-            problems.append(ReportedProblem(about: provider, failure))
-        }
+        var problems =
+            failure.map { [Problem(.providerFailing, .provider(provider), error: $0)] } ?? []
         for zone in zones {
-            let about = "\(provider) \(zone.zone)"
-            if let obstacle = zone.obstacle.map(ProblemText.init) {
-                problems.append(
-                    ReportedProblem(
-                        about: about, message: obstacle.message, remedy: obstacle.remedy))
+            let subject = Problem.Subject.provider(provider, zone: zone.zone)
+            if let obstacle = zone.obstacle {
+                problems.append(Problem(.providerZoneBlocked, subject, error: obstacle))
             } else if !zone.isApproved, zone.isPlanned {
                 problems.append(
-                    ReportedProblem(
-                        about: about, message: "waits for its first approval: nothing was written",
+                    Problem(
+                        .providerZoneUnapproved, subject,
+                        "waits for its first approval: nothing was written",
                         remedy: "see the plan, then run pipamctl plan apply or pipam reconcile "
                             + "--approve"))
             }
         }
-        for (key, reason) in homeless.sorted(by: { $0.key < $1.key }).prefix(Self.shownHomeless) {
-            let text = ProblemText(reason)
-            problems.append(
-                ReportedProblem(
-                    about: "\(provider) \(key)", message: text.message, remedy: text.remedy))
-        }
-        return problems
+        let zoneless = homeless.sorted { $0.key < $1.key }.prefix(Self.shownHomeless)
+        return problems.map { ReportedProblem($0) }
+            + zoneless.map { ReportedProblem(conflict: $0.value, of: "\($0.key)", at: provider) }
     }
 
     /// How many record sets without a zone are listed.

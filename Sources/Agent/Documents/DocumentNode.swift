@@ -42,7 +42,7 @@ package struct DocumentNode: Equatable, Sendable {
     /// The kind of value, for error messages: the value may be a secret at the wrong key.
     package var kindName: String {
         switch value {
-        case .string: "a text"
+        case .string: "a string"
         case .integer: "a number"
         case .boolean: "true or false"
         case .list: "a list"

@@ -179,7 +179,7 @@ struct TOMLScanner {
         guard text == "true" || text == "false" || isNumber else {
             throw failure(
                 "\(Self.text(of: path)): found neither true nor false nor a whole number; put a "
-                    + "text in quotes")
+                    + "string in quotes")
         }
     }
 

@@ -171,7 +171,7 @@ private struct TreeBuilder: ~Copyable {
         guard let subtree = anchors[anchor] else {
             throw DocumentError(
                 line: line,
-                reason: "an alias (*name), and no &name before it; put a text with * in quotes")
+                reason: "an alias (*name), and no &name before it; put a string with * in quotes")
         }
         try enter(
             subtree.count, line: subtree.node.line, depth: depth + subtree.height)
@@ -197,7 +197,7 @@ private struct TreeBuilder: ~Copyable {
 extension TreeBuilder {
     private static func key(_ event: YAMLParser.Event) throws(DocumentError) -> String {
         guard case .scalar(let scalar, _) = event.kind else {
-            throw DocumentError(line: event.line, reason: "a key that is not a text")
+            throw DocumentError(line: event.line, reason: "a key that is not a string")
         }
         return try text(of: scalar, line: event.line)
     }

@@ -103,7 +103,7 @@ struct YAMLParser: ~Copyable {
         guard tag != nil else { return }
         throw DocumentError(
             line: line,
-            reason: "a tag (!name), which cannot be used here; remove it. Put a text with ! in "
+            reason: "a tag (!name), which cannot be used here; remove it. Put a string with ! in "
                 + "quotes")
     }
 

@@ -4,6 +4,7 @@ import ClusterState
 package import ConfigurationFiles
 package import Inventory
 package import Logging
+import Problems
 package import Proxmox
 package import StateStorage
 import Threads
@@ -112,7 +113,7 @@ package struct ClusterWatch: Sendable {
         do throws(ProxmoxError) {
             let test = try await source.selfTest()
             let known = parts.current.source.gaps
-            parts.update { $0.source.gaps = test.problems }
+            parts.updateSource { ($0.gaps, $0.cautions) = (test.problems, test.cautions) }
             let cautions = progress.isTokenTested ? [] : test.cautions
             progress.isTokenTested = true
             for problem in test.problems.filter({ !known.contains($0) }) + cautions {
@@ -144,7 +145,7 @@ package struct ClusterWatch: Sendable {
             note(problems, of: collection, depth)
             notifyOthers(collection, duty, interval: progress.schedule.listInterval)
             let touched = try await propose(changes, duty)
-            parts.update { $0.keepingProblem = nil }
+            parts.set([], of: .guestReports)
             if !touched.isEmpty {
                 await progress.findings.report(on: stateStore, lookingAt: touched)
             }
@@ -158,10 +159,9 @@ package struct ClusterWatch: Sendable {
         } catch {
             // The next collection finds the same changes again. Without a majority this can go on
             // for long, so it is logged once.
-            if parts.current.keepingProblem != "\(error)" {
+            if parts.set([Problem(.guestsNotRecorded, error: error)], of: .guestReports) {
                 logger.error("cannot report guests to the cluster: \(error), trying again")
             }
-            parts.update { $0.keepingProblem = "\(error)" }
             return "\(error)"
         }
     }
@@ -169,9 +169,9 @@ package struct ClusterWatch: Sendable {
     private func report(_ error: ProxmoxError, _ progress: inout Progress) -> String {
         guard error != .cancelled else { return "cancelled" }
         progress.reported.report(error)
-        parts.update {
-            $0.source.failure = error
-            $0.source.failures += 1
+        parts.updateSource {
+            $0.failure = Problem(failure: error)
+            $0.failures += 1
         }
         return "\(error); \(error.remedy)"
     }
@@ -179,16 +179,16 @@ package struct ClusterWatch: Sendable {
     private func note(
         _ problems: [Problem], of collection: Collection, _ depth: CollectionDepth
     ) {
-        parts.update { values in
+        parts.updateSource { source in
             // Only a full collection shows that a problem is over.
-            values.source.problems =
+            source.problems =
                 collection.endsFullCollection
-                ? problems : Set(values.source.problems).union(problems).sorted()
+                ? problems : Set(source.problems).union(problems).sorted()
             // Without the list, Proxmox may have been asked nothing at all.
             guard depth != .due else { return }
-            values.source.failure = nil
-            values.source.lastSuccessSeconds = WallClock.nowSeconds()
-            values.source.collections += 1
+            source.failure = nil
+            source.lastSuccessSeconds = WallClock.nowSeconds()
+            source.collections += 1
         }
     }
 
@@ -221,7 +221,7 @@ package struct ClusterWatch: Sendable {
                 portion, atSeconds: WallClock.nowSeconds(), covering: duty.covered,
                 isOrdered: true)
         }
-        parts.update { $0.source.lastChanged = changes.changed.count }
+        parts.updateSource { $0.lastChanged = changes.changed.count }
         if !changes.changed.isEmpty {
             logger.info("guests changed", metadata: ["changed": "\(changes.changed.count)"])
         }

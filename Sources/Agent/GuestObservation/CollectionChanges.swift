@@ -1,6 +1,7 @@
 package import ClusterMembership
 package import ClusterState
 package import Inventory
+package import Problems
 package import Proxmox
 import StateStorage
 
@@ -89,17 +90,15 @@ private struct SizedPiece {
         let most = "\(StateStore.maximumOctets >> 10) KiB"
         guard let guest else {
             return Problem(
-                scope: .api,
-                message: "the list of hosts or of Proxmox's own zones takes \(size), more than the "
+                .guestTooLarge, .api,
+                "the list of hosts or of Proxmox's own zones takes \(size), more than the "
                     + "\(most) that the cluster agrees on at once; it stays as it was",
                 remedy: "see which host has so many addresses")
         }
         return Problem(
-            scope: .guest(guest.vmid),
-            message:
-                "what is known of guest \(guest.vmid) takes \(size), more than the \(most) that "
-                + "the cluster agrees on at once; its records stay as they were",
-            remedy: "shorten its notes, or see why it has so many addresses")
+            .guestTooLarge, .guest(guest.vmid),
+            "what is known of guest \(guest.vmid) takes \(size), more than the \(most) that "
+                + "the cluster agrees on at once; its records stay as they were")
     }
 }
 

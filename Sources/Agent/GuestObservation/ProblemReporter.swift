@@ -1,4 +1,5 @@
 import Logging
+import Problems
 import Proxmox
 
 /// Logs a problem when it appears and when it is over, not at every collection. Only a full
@@ -27,14 +28,14 @@ struct ProblemReporter {
         for problem in problems where !known.contains(problem) {
             logger.warning(
                 "\(problem.message)",
-                metadata: ["about": "\(problem.scope)", "remedy": "\(problem.remedy)"])
+                metadata: ["about": "\(problem.subject)", "remedy": "\(problem.remedy)"])
         }
         guard isFull else {
             known.formUnion(present)
             return
         }
         for problem in known.subtracting(present).sorted() {
-            logger.info("over: \(problem.message)", metadata: ["about": "\(problem.scope)"])
+            logger.info("over: \(problem.message)", metadata: ["about": "\(problem.subject)"])
         }
         known = present
     }

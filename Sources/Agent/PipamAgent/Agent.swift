@@ -12,6 +12,7 @@ import Inventory
 import Logging
 import Nameserver
 import NodeEnrolment
+import Problems
 import Proxmox
 import ServiceLifecycle
 import SmartProxy
@@ -34,7 +35,9 @@ package struct Agent: Sendable {
     private let loaded: ConfigurationFile.Loaded
     private let cluster: ClusterRuntime
     private let store: ZoneStore
-    private let parts = PartStatus(startedSeconds: WallClock.nowSeconds())
+    private let parts: PartStatus
+    /// Sent when problems may have begun or ended that no part sets itself.
+    private let problemsChanged = Signal()
     private let requests = CollectionRequests()
     private let host = HostView()
     private let reconcilers = Reconcilers()
@@ -84,7 +87,9 @@ package struct Agent: Sendable {
         let store = ZoneStore(
             holdsPrivateZones: loaded.configuration.nameserver.holdsPrivateZones)
         self.store = store
-        feed = EventFeed(logger: logger)
+        let feed = EventFeed(logger: logger)
+        self.feed = feed
+        parts = PartStatus(startedSeconds: WallClock.nowSeconds()) { feed.record($0, of: $1) }
         cluster = try await ClusterRuntime(
             configuration: loaded.configuration, keepJournals: { store.keep($0) },
             publish: { try store.publish($0) }, logger: logger)
@@ -104,10 +109,13 @@ package struct Agent: Sendable {
             control.services(configuration, logger: logger) + [
                 ClusterService(cluster: cluster, handlers: clusterHandlers),
                 LateEnrolment(cluster: cluster, logger: logger),
-                ReloadService(parts: parts, manager: manager, logger: logger, reload: readAgain),
+                ReloadService(
+                    path: loaded.path, parts: parts, manager: manager, logger: logger,
+                    reload: readAgain),
                 ClusterAccessWatch(
                     dataDirectory: configuration.dataDirectory, logger: logger, reload: readAgain),
                 RestoredMarksWatch(changed: marks, logger: logger, reload: readAgain),
+                ProblemWatch(control: control, changed: problemsChanged),
             ]
         if configuration.cluster.role == .full {
             services =
@@ -207,7 +215,10 @@ package struct Agent: Sendable {
     private var clusterHandlers: ClusterHandlers {
         var handlers = ClusterHandlers()
         handlers.applied = { follow($0) }
-        handlers.leadChanged = { wakePublishing() }
+        handlers.leadChanged = {
+            wakePublishing()
+            problemsChanged.send()
+        }
         handlers.listRead = { requests.take($0) }
         handlers.answerForwarded = { [control] in await control.answerForwarded($0) }
         return handlers
@@ -221,6 +232,10 @@ package struct Agent: Sendable {
             signing.results.count(command.body)
             if command.body.bringsMarks { marks.send() }
             if command.body.mayEndClaims { claimsEnded.send() }
+        }
+        let isBraked = parts.current.problems.all.contains { $0.code == .zoneBrake }
+        if applied.commands.contains(where: { $0.held.isEmpty == isBraked }) {
+            problemsChanged.send()
         }
         wakePublishing()
         if applied.changesReservations { reservationsChanged.send() }
@@ -239,14 +254,13 @@ package struct Agent: Sendable {
                 let loaded = files.loaded
                 let activity = try await activity(for: loaded)
                 show(activity, under: loaded)
-                parts.update { $0.configurationProblem = loaded.sourceProblem }
+                parts.set(loaded.problems, of: .configuration)
                 return activity
             } catch {
-                let problem = "\(error)"
-                if parts.current.configurationProblem != problem {
-                    logger.error("cannot read guests: \(problem), trying again")
+                let problem = Problem(.configurationUnusable, .file(files.path), error: error)
+                if parts.set([problem], of: .configuration) {
+                    logger.error("cannot read guests: \(error), trying again")
                 }
-                parts.update { $0.configurationProblem = problem }
             }
             await Task.pause(for: .seconds(5))
         }
@@ -280,8 +294,9 @@ package struct Agent: Sendable {
         reconcilers.replace(with: loops.map { ($0.reconciler, $0.signal) })
         addressServers.replace(with: activity.addressServers)
         let names = Set(loops.map(\.reconciler.name))
+        parts.updateSource { $0.isOff = loaded.isHostAlone }
         parts.update { values in
-            values.source.isOff = loaded.isHostAlone
+            values.guests = nil
             values.providers = values.providers.filter { names.contains($0.key) }
             for name in names where values.providers[name] == nil {
                 values.providers[name] = ProviderStatus(name: name)
@@ -326,12 +341,10 @@ package struct Agent: Sendable {
     private func take(_ new: ConfigurationFile.Loaded) async throws {
         _ = try ClusterSettings(new.configuration).resolvedZones()
         Self.log(new, to: logger)
-        if new.configuration.fixedAtStart != loaded.configuration.fixedAtStart {
-            logger.warning(
-                """
-                [cluster], [nameserver], [control], [metrics], [smart_proxy], data_dir and \
-                observer_socket change with a restart, ignoring until then
-                """)
+        let waiting = new.configuration.changesNeedingRestart(since: loaded.configuration)
+        if !waiting.isEmpty {
+            let keys = waiting.joined(separator: ", ")
+            logger.warning("\(keys): these change with a restart, ignoring until then")
         }
         if cluster.current != nil, loaded.configuration.cluster.role == .full {
             let activity = try await activity(for: new)
@@ -347,7 +360,7 @@ package struct Agent: Sendable {
             // The settings are proposed once there is a cluster.
             try await files.replace(with: new)
         }
-        parts.update { $0.configurationProblem = new.sourceProblem }
+        parts.set(new.problems, of: .configuration)
         threshold.level = new.configuration.loggerLevel
         logger.notice("configuration read again", metadata: ["configuration": "\(new.path)"])
     }
@@ -362,23 +375,30 @@ package struct Agent: Sendable {
 extension Configuration {
     fileprivate var loggerLevel: Logger.Level { Logger.Level(rawValue: logLevel.rawValue) ?? .info }
 
-    /// The settings that change only with a restart.
-    fileprivate var fixedAtStart: FixedSettings {
-        FixedSettings(
-            nameserver: nameserver, control: control, metrics: metrics, smartProxy: smartProxy,
-            cluster: cluster, dataDirectory: dataDirectory, historyDays: historyDays,
-            observerSocket: observerSocket)
+    /// The keys and sections that differ, and change only with a restart.
+    fileprivate func changesNeedingRestart(since old: Configuration) -> [String] {
+        [
+            ("[cluster]", cluster == old.cluster), ("[nameserver]", nameserver == old.nameserver),
+            ("[control]", control == old.control), ("[metrics]", metrics == old.metrics),
+            ("[smart_proxy]", smartProxy == old.smartProxy),
+            ("data_dir", dataDirectory == old.dataDirectory),
+            ("history_days", historyDays == old.historyDays),
+            ("observer_socket", observerSocket == old.observerSocket),
+        ].filter { !$0.1 }.map(\.0)
     }
+}
 
-    fileprivate struct FixedSettings: Equatable {
-        let nameserver: Nameserver
-        let control: Control
-        let metrics: Endpoint?
-        let smartProxy: SmartProxy?
-        let cluster: Cluster
-        let dataDirectory: String
-        let historyDays: Int
-        let observerSocket: String?
+extension ConfigurationFile.Loaded {
+    /// What is wrong with a configuration that can be used.
+    fileprivate var problems: [Problem] {
+        guard sourceProblem != nil else { return [] }
+        return [
+            Problem(
+                .apiNotConfigured, .file(path),
+                "no guests are read yet, since no Proxmox API is configured",
+                remedy: "run pipamctl setup, or write [proxmox] and [mapping] to \(path), see "
+                    + "pipam.toml(5)")
+        ]
     }
 }
 
@@ -403,5 +423,6 @@ extension Agent {
         let before = parts.current.providers[report.provider]
         parts.update { $0.providers[report.provider]?.take(report, for: request, atSeconds: now) }
         feed.take(report, request, before: before, after: parts.current.providers[report.provider])
+        problemsChanged.send()
     }
 }

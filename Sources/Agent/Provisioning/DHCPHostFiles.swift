@@ -25,13 +25,13 @@ package struct DHCPHostFiles: Service {
     /// Sent when reservations may have changed.
     let changed: Signal
     /// Called with the problem after a failure, and with `nil` after a success.
-    let report: @Sendable (String?) -> Void
+    let report: @Sendable ((any Error)?) -> Void
     let logger: Logger
 
     /// Writes nothing before `run`.
     package init(
         hostsDirectory: String, optionsDirectory: String?, stateStore: StateStore, changed: Signal,
-        report: @escaping @Sendable (String?) -> Void, logger: Logger
+        report: @escaping @Sendable ((any Error)?) -> Void, logger: Logger
     ) {
         self.hostsDirectory = hostsDirectory
         self.optionsDirectory = optionsDirectory
@@ -58,7 +58,7 @@ package struct DHCPHostFiles: Service {
                 } catch {
                     // The files may have changed partly, so they are read again.
                     schedule = nil
-                    report("\(error)")
+                    report(error)
                 }
                 await changed.wait(until: .now + pause)
             }

@@ -27,21 +27,22 @@ package final class ProxyCertificates: Service {
 
     private let identity: ServerCertificateFiles
     private let authorities: String
-    private let report: @Sendable (String?) -> Void
+    private let report: @Sendable ((any Error)?) -> Void
     private let state = Mutex(State())
 
     /// Reads the files once.
     ///
     /// - `report`: called with the problem and remedy, and with `nil` if the files can be used.
     package convenience init(
-        _ files: Configuration.SmartProxy.Files, report: @escaping @Sendable (String?) -> Void
+        _ files: Configuration.SmartProxy.Files, report: @escaping @Sendable ((any Error)?) -> Void
     ) {
         self.init(unread: files, report: report)
         reload()
     }
 
     private init(
-        unread files: Configuration.SmartProxy.Files, report: @escaping @Sendable (String?) -> Void
+        unread files: Configuration.SmartProxy.Files,
+        report: @escaping @Sendable ((any Error)?) -> Void
     ) {
         identity = ServerCertificateFiles(certificate: files.certificate, key: files.key)
         authorities = files.authorities
@@ -82,7 +83,7 @@ package final class ProxyCertificates: Service {
             state.withLock { $0 = State(context: context, content: content) }
             report(nil)
         } catch {
-            report(error.description)
+            report(error)
         }
     }
 
@@ -91,8 +92,8 @@ package final class ProxyCertificates: Service {
             return try FileContent(path: authorities, maximumOctets: Self.maximumOctets).octets
         } catch {
             throw .init(
-                description: "\(authorities): \(error.reason); name the PEM file of the authority "
-                    + "that Foreman's certificate comes from")
+                "\(authorities): \(error.reason)",
+                remedy: "name the PEM file of the authority that Foreman's certificate comes from")
         }
     }
 
@@ -108,8 +109,8 @@ package final class ProxyCertificates: Service {
             return try shown.context(protocols: [ListenerTLS.httpProtocol], authorities: chain)
         } catch {
             throw .init(
-                description: "\(authorities) holds no authority that can be used: "
-                    + "\(error.reason); name the PEM file of the one that Foreman's certificate "
+                "\(authorities) holds no authority that can be used: \(error.reason)",
+                remedy: "name the PEM file of the one that Foreman's certificate "
                     + "comes from")
         }
     }

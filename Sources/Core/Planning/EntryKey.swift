@@ -8,6 +8,13 @@ package protocol EntryKey: Hashable, Comparable, Sendable, CustomStringConvertib
     /// The two cannot exist at the same time, such as a CNAME and an A set at one name. Holds both
     /// ways, and only within one place.
     func excludes(_ other: Self) -> Bool
+
+    /// A DHCP server puts this entry beside those that it writes for a lease.
+    var marksLease: Bool { get }
+}
+
+extension EntryKey {
+    package var marksLease: Bool { false }
 }
 
 /// Who owns an entry, as its mark at the provider says. Nothing else decides that.

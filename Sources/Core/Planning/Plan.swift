@@ -111,6 +111,8 @@ package struct Plan<Key: EntryKey, Content: Hashable & Sendable>: Hashable, Send
 package enum ConflictReason: Hashable, Sendable {
     /// An entry without our mark is there; `isEqual` if it has the content that ours would have.
     case unmarked(isEqual: Bool)
+    /// An entry without our mark is there, and a DHCP server wrote it.
+    case leased
     /// Somebody changed an entry of ours; `isWanted` is false if it should not be there any more.
     case edited(isWanted: Bool)
     /// The entry has the mark of another cluster.
@@ -129,6 +131,9 @@ extension ConflictReason: CustomStringConvertible {
             "a record made by hand has the same data; take it over with pipamctl adopt, or leave it"
         case .unmarked(isEqual: false):
             "a record made by hand is in the way; delete it there, or rename the guest"
+        case .leased:
+            "a DHCP server wrote the record (it has a DHCID); let either that server or pipam "
+                + "publish this guest"
         case .edited(isWanted: true):
             "somebody changed pipam's record; delete it there, and pipam writes it again"
         case .edited(isWanted: false):

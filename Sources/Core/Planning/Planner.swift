@@ -122,12 +122,15 @@ extension Planner {
         var steps: [ZonePlan.Step] = []
         // Entries that stay there: nothing that one of them excludes can be created.
         var staying: [Key] = []
+        let isLeased = keys.contains { $0.marksLease && found[$0] != nil }
         for key in keys {
             guard let entry = found[key] else { continue }
             switch step(for: key, entry, adopts: adopts) {
             case .step(let step):
                 steps.append(step)
                 if case .remove = step { continue }
+            case .conflict(.unmarked) where isLeased:
+                draft.conflicts.append(.init(key, .leased, found: entry, wanted: desired[key]))
             case .conflict(let reason):
                 draft.conflicts.append(
                     .init(key, reason, found: entry, wanted: desired[key]))

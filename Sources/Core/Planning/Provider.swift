@@ -55,13 +55,12 @@ extension Provider {
 package struct Survey<Key: EntryKey>: Sendable {
     /// What was found out about one zone.
     package struct Zone: Hashable, Sendable {
-        /// Why nothing can be written there; the text names the remedy.
-        package var obstacle: String?
-        /// What a person should know about it though it can be written to; the texts name the
-        /// remedy.
-        package var warnings: [String]
+        /// Why nothing can be written there.
+        package var obstacle: ProviderError?
+        /// What a person should know about it though it can be written to.
+        package var warnings: [ProviderError]
 
-        package init(obstacle: String? = nil, warnings: [String] = []) {
+        package init(obstacle: ProviderError? = nil, warnings: [ProviderError] = []) {
             self.obstacle = obstacle
             self.warnings = warnings
         }
@@ -76,7 +75,7 @@ package struct Survey<Key: EntryKey>: Sendable {
     package var homeless: [Key: String] = [:]
     /// Zones that may hold entries whose zone the server did not tell, with the reason. Unless
     /// `zones` has such a zone, it must not be compared: records of these entries would be removed.
-    package var doubtful: [String: String] = [:]
+    package var doubtful: [String: ProviderError] = [:]
     /// The server's product and version, such as "PowerDNS 4.7.3".
     package var server = ""
 
@@ -158,6 +157,11 @@ package struct ProviderError: Error, Hashable, Sendable, CustomStringConvertible
         self.kind = kind
         self.reason = reason
         self.remedy = remedy
+    }
+
+    /// Something that stays until a person does something.
+    package init(_ reason: String, remedy: String) {
+        self.init(.permanent, reason: reason, remedy: remedy)
     }
 
     /// The same request may succeed later without a person's help.

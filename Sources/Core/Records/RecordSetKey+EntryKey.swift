@@ -7,6 +7,9 @@ import Planning
 extension RecordSetKey: EntryKey {
     package var place: DomainName { owner }
 
+    /// A DHCID record (RFC 4701).
+    package var marksLease: Bool { type.rawValue == 49 }
+
     /// The two cannot both be at one name: one is a CNAME, or an ALIAS or LUA beside addresses.
     package func excludes(_ other: RecordSetKey) -> Bool {
         guard owner == other.owner, type != other.type else { return false }

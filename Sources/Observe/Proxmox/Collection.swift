@@ -1,4 +1,5 @@
 package import Inventory
+package import Problems
 
 /// How much of the cluster a collection reads.
 package enum CollectionDepth: Hashable, Sendable {
@@ -114,97 +115,5 @@ package struct Collection: Sendable {
             else { continue }
             hosts[index].addresses = before.addresses
         }
-    }
-}
-
-/// Something that an operator should know of.
-package struct Problem: Hashable, Sendable {
-    /// What it is about.
-    package enum Scope: Hashable, Sendable {
-        /// The API as a whole, the token included.
-        case api
-        case node(String)
-        /// One guest, by its number.
-        case guest(UInt32)
-    }
-
-    /// What it is about.
-    package let scope: Scope
-    /// What is wrong, and what cannot be seen because of it.
-    package let message: String
-    /// What the operator can do; empty if only waiting helps.
-    package let remedy: String
-
-    package init(scope: Scope, message: String, remedy: String) {
-        self.scope = scope
-        self.message = message
-        self.remedy = remedy
-    }
-
-    /// It is about a single guest.
-    package var isOfGuest: Bool {
-        switch scope {
-        case .guest: true
-        case .api, .node: false
-        }
-    }
-
-    /// A larger difference between clocks is reported, since hosts compare grace times, serials,
-    /// and the times for which guests have had their addresses.
-    private static let tolerableSeconds = 30
-
-    /// The problem of a clock that is wrong; `nil` if it is right.
-    init?(clockOffsetSeconds: Int?) {
-        guard let offset = clockOffsetSeconds, abs(offset) > Self.tolerableSeconds else {
-            return nil
-        }
-        // Rounded to minutes, so that the same difference gives the same problem.
-        let minutes = max(1, (abs(offset) + 30) / 60)
-        self.init(
-            scope: .api,
-            message: "the clock of this host is about \(minutes) min "
-                + "\(offset > 0 ? "behind" : "ahead of") that of the Proxmox host",
-            remedy: "set both by NTP; chronyc tracking or timedatectl shows their state")
-    }
-
-    init(_ scope: Scope, _ error: ProxmoxError) {
-        self.init(scope: scope, message: "\(error)", remedy: error.remedy)
-    }
-}
-
-extension Problem: Comparable {
-    package static func < (left: Self, right: Self) -> Bool {
-        (left.scope.rank, left.message, left.remedy)
-            < (right.scope.rank, right.message, right.remedy)
-    }
-}
-
-extension Problem.Scope: CustomStringConvertible {
-    package var description: String {
-        switch self {
-        case .api: "api"
-        case .node(let name): "node \(name)"
-        case .guest(let vmid): "guest \(vmid)"
-        }
-    }
-
-    /// The API first, then nodes by name, then guests by number.
-    fileprivate var rank: RankedScope {
-        switch self {
-        case .api: RankedScope(kind: 0, name: "", number: 0)
-        case .node(let name): RankedScope(kind: 1, name: name, number: 0)
-        case .guest(let vmid): RankedScope(kind: 2, name: "", number: vmid)
-        }
-    }
-}
-
-/// A scope in the order in which problems are listed.
-private struct RankedScope: Comparable {
-    let kind: Int
-    let name: String
-    let number: UInt32
-
-    static func < (left: Self, right: Self) -> Bool {
-        (left.kind, left.name, left.number) < (right.kind, right.name, right.number)
     }
 }

@@ -1,3 +1,5 @@
+package import Problems
+
 /// What the token may see, compared with what is needed.
 package struct PrivilegeCheck: Hashable, Sendable {
     /// A privilege that the token lacks, and what goes unseen without it.
@@ -45,7 +47,8 @@ extension PrivilegeCheck.Gap {
     fileprivate var problem: Problem {
         let wanted = privileges.joined(separator: " or ")
         return Problem(
-            scope: .api, message: "the token lacks \(wanted) on \(path): \(unseen)",
+            objection == nil ? .tokenLacksPrivilege : .apiCaution, .api,
+            "the token lacks \(wanted) on \(path): \(unseen)",
             remedy: "grant \(privileges[0]) on \(path) to the token and to its user, with "
                 + "propagation" + (objection.map { "; \($0)" } ?? ""))
     }

@@ -61,7 +61,7 @@ extension ProxmoxError: CustomStringConvertible {
         case .nodeUnreachable(let node, let message): "node \(node) does not answer: \(message)"
         case .missing(let call, let message): "\(call): \(message)"
         case .refused(let call, let status, let message): "\(call): \(status) \(message)"
-        case .timedOut(let call, let deadline): "\(call): no answer within \(deadline)"
+        case .timedOut(let call, let deadline): "\(call): no answer within \(deadline.roundedText)"
         case .malformed(let call, let reason): "\(call): not understood: \(reason)"
         case .busy: "a collection is under way already"
         case .cancelled: "cancelled"

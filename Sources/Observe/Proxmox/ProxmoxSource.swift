@@ -1,5 +1,6 @@
 import HTTPClient
 package import Inventory
+import Problems
 import ProxmoxGuests
 
 /// The guests of a cluster, seen through Proxmox's API.

@@ -41,7 +41,7 @@ extension HTTPError: CustomStringConvertible {
         case .unreachable(let request, let reason, _):
             "\(request): no connection: \(reason)"
         case .timedOut(let request, let deadline):
-            "\(request): no answer within \(deadline)"
+            "\(request): no answer within \(deadline.roundedText)"
         case .untrusted(let request, let reason, _):
             "\(request): the server's certificate is refused: \(reason)"
         case .tooLarge(let request, let limit):

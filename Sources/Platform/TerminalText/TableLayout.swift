@@ -51,6 +51,8 @@ struct ColumnFit {
     let widths: [Int]
     /// The columns' indices, the least important one first.
     let order: [Int]
+    /// The indices of the columns that stay as they are.
+    var whole: Set<Int> = []
 
     /// The width of each column; `nil` for one that is left out.
     ///
@@ -62,15 +64,17 @@ struct ColumnFit {
             var fitted: [Int?] = widths.indices.map { kept.contains($0) ? widths[$0] : nil }
             var excess = kept.map { widths[$0] + Self.gap }.reduce(0, +) - Self.gap - room
             for narrowest in Self.steps {
-                for place in kept where excess > 0 {
+                for place in kept where excess > 0 && !whole.contains(place) {
                     let width = fitted[place] ?? 0
                     let spared = min(excess, max(0, width - narrowest))
                     fitted[place] = width - spared
                     excess -= spared
                 }
             }
-            guard excess > 0, !keepsAll, kept.count > 1 else { return fitted }
-            kept.removeFirst()
+            guard excess > 0, !keepsAll, kept.count > 1,
+                let least = kept.firstIndex(where: { !whole.contains($0) })
+            else { return fitted }
+            kept.remove(at: least)
         }
     }
 }

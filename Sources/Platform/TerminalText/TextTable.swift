@@ -4,26 +4,31 @@
 package struct TextTable: Sendable {
     private let head: [String]
     private let minor: [String]
+    private let whole: [String]
     private let message: (column: String, about: String)?
     private var rows: [[String]] = []
 
     /// - `head`: the columns' names.
     /// - `minor`: the columns that are narrowed and left out first if there is no room for all, the
     /// least important one first. The others follow from right to left.
+    /// - `whole`: the columns that are never narrowed or left out, even if lines get too long.
     /// - `message`: a column of sentences, and the column that says what they are about. Sentences
     /// that are cut off in the table are repeated in full below it.
     package init(
-        _ head: String..., minor: [String] = [], message: (column: String, about: String)? = nil
+        _ head: String..., minor: [String] = [], whole: [String] = [],
+        message: (column: String, about: String)? = nil
     ) {
-        self.init(head, minor: minor, message: message)
+        self.init(head, minor: minor, whole: whole, message: message)
     }
 
     /// The same with an array of names.
     package init(
-        _ head: [String], minor: [String] = [], message: (column: String, about: String)? = nil
+        _ head: [String], minor: [String] = [], whole: [String] = [],
+        message: (column: String, about: String)? = nil
     ) {
         self.head = head
         self.minor = minor
+        self.whole = whole
         self.message = message
     }
 
@@ -55,7 +60,8 @@ package struct TextTable: Sendable {
         var widths = full.map(Int?.some)
         if let width = layout.width {
             widths = ColumnFit(
-                widths: full, order: leastImportant(shown, isChosen: layout.columns != nil)
+                widths: full, order: leastImportant(shown, isChosen: layout.columns != nil),
+                whole: Set(shown.indices.filter { whole.contains(head[shown[$0]]) })
             )
             .fitted(to: width - indentation, keepsAll: layout.columns != nil)
         }

@@ -96,10 +96,10 @@ struct Clean: AsyncParsableCommand {
 /// `pipam health`
 struct Health: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        abstract: "Check everything, for monitoring.",
+        abstract: "Check the agent and its providers, for monitoring.",
         discussion: """
-            The exit status is 0 if everything is well, 2 if something is wrong or no agent runs, \
-            and 1 if the check itself failed.
+            The exit status is 0 without errors, 2 if pipamctl status lists one or no agent runs, \
+            and 1 if the check itself failed. Notices fail nothing.
             """)
 
     @OptionGroup var common: CommonOptions

@@ -40,7 +40,8 @@ extension DynamicUpdateProvider {
         for name in answered {
             let found = finder.zone(around: name)
             for zone in name.selfAndAncestors.prefix(while: { $0 != found }) {
-                survey.doubtful["\(zone)"] = "\(settings.place) denies that it has \(zone)"
+                survey.doubtful["\(zone)"] = ProviderError(
+                    "\(settings.place) denies that it has \(zone)", remedy: "")
             }
         }
         for name in failed.keys {
@@ -69,7 +70,8 @@ extension DynamicUpdateProvider {
                 used.insert(zone)
                 survey.destinations[key] = "\(zone)"
             // Does not occur, since creation is impossible.
-            case .newZone(let zone): survey.homeless[key] = placement.obstacle(to: zone)
+            case .newZone(let zone):
+                survey.homeless[key] = placement.obstacle(to: zone)?.description
             case .nowhere(let reason): survey.homeless[key] = reason
             }
         }
@@ -78,7 +80,10 @@ extension DynamicUpdateProvider {
         }
         let warnings =
             settings.key == nil
-            ? ["updates of \(settings.place) are not signed; give it dns.rfc2136.key"] : []
+            ? [
+                ProviderError(
+                    "updates of \(settings.place) are not signed", remedy: "set dns.rfc2136.key")
+            ] : []
         for zone in used { survey.zones["\(zone)"] = .init(warnings: warnings) }
         return survey
     }

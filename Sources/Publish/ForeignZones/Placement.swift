@@ -1,4 +1,5 @@
 package import Inventory
+package import Planning
 package import Records
 
 /// Decides into which zone of a server a record set goes. Pure.
@@ -73,7 +74,7 @@ package struct Placement: Sendable {
     }
 
     /// Why a listed zone cannot be written; `nil` if it is there or can be created.
-    package func obstacle(to zone: DomainName) -> String? {
+    package func obstacle(to zone: DomainName) -> ProviderError? {
         guard !present.contains(zone), !creatable.contains(zone) else { return nil }
         return missing(zone)
     }
@@ -101,21 +102,24 @@ package struct Placement: Sendable {
         if deepest == nil, let new = Self.longest(in: creatable, holding: owner) {
             return .newZone(new)
         }
-        return .nowhere(missing(wanted))
+        return .nowhere(missing(wanted).description)
     }
 
-    private func missing(_ zone: DomainName) -> String {
+    private func missing(_ zone: DomainName) -> ProviderError {
         if let around = Self.longest(in: present, holding: zone) {
-            return "\(server) has no zone \(zone), which lies in its zone \(around); list "
-                + "\(around) in dns.zones instead, or create \(zone) there"
+            return ProviderError(
+                "\(server) has no zone \(zone), which lies in its zone \(around)",
+                remedy: "list \(around) in dns.zones instead, or create \(zone) there")
         }
         if let below = present.filter({ $0.isAtOrBelow(zone) }).min() {
-            return
-                "\(server) has no zone \(zone), only \(below) below it; create \(zone) there with "
-                + "a delegation, or list \(below) in dns.zones instead"
+            return ProviderError(
+                "\(server) has no zone \(zone), only \(below) below it",
+                remedy: "create \(zone) there with a delegation, or list \(below) in dns.zones "
+                    + "instead")
         }
         let permission = creation == .forbidden ? ", or allow zones to be created" : ""
-        return "\(server) has no zone \(zone); create it there\(permission)"
+        return ProviderError(
+            "\(server) has no zone \(zone)", remedy: "create it there\(permission)")
     }
 
     private static func longest(

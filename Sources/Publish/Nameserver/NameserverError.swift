@@ -33,60 +33,53 @@ package enum NameserverError: Error, Equatable, Sendable {
 }
 
 extension NameserverError: CustomStringConvertible {
-    package var description: String {
-        switch self {
-        case .invalidData, .setTooLarge, .outsideZone, .duplicateSet, .missingStartOfAuthority,
-            .unknownZone, .tableFull:
-            descriptionOfData
-        case .invalidSettings, .endpointInUse, .endpointForbidden, .addressNotHere,
-            .endpointFailed, .workerFailed:
-            descriptionOfListening
-        }
-    }
+    package var description: String { "\(reason); \(remedy)" }
 
-    private var descriptionOfData: String {
+    /// What is wrong.
+    package var reason: String {
         switch self {
         case .invalidData(let owner, let type, let reason):
-            "record set \(owner) \(type) holds invalid data: \(reason); correct the record"
+            "record set \(owner) \(type) holds invalid data: \(reason)"
         case .setTooLarge(let owner, let type, let size, let limit):
-            "record set \(owner) \(type) takes \(size) octets, an answer holds \(limit); "
-                + "spread the records over several names"
-        case .outsideZone(let owner, let apex):
-            "\(owner) lies outside zone \(apex); publish it with its own zone"
+            "record set \(owner) \(type) takes \(size) octets, an answer holds \(limit)"
+        case .outsideZone(let owner, let apex): "\(owner) lies outside zone \(apex)"
         case .duplicateSet(let owner, let type):
-            "record set \(owner) \(type) stands twice in one change; merge the two"
-        case .missingStartOfAuthority(let apex):
-            "zone \(apex) has no SOA record at its apex; add one"
-        case .unknownZone(let apex):
-            "zone \(apex) is not served, so it cannot be updated; publish it whole first"
-        case .tableFull(let limit):
-            "the table of names is full at \(limit); serve fewer zones or names from this host"
-        default:
-            preconditionFailure("not an error about data")
+            "record set \(owner) \(type) stands twice in one change"
+        case .missingStartOfAuthority(let apex): "zone \(apex) has no SOA record at its apex"
+        case .unknownZone(let apex): "zone \(apex) is not served, so it cannot be updated"
+        case .tableFull(let limit): "the table of names is full at \(limit)"
+        case .invalidSettings(let reason): "the name server's settings are out of range: \(reason)"
+        case .endpointInUse(let endpoint, let transport):
+            "\(endpoint) \(transport) is taken by another program"
+        case .endpointForbidden(let endpoint, let transport):
+            "\(endpoint) \(transport) needs CAP_NET_BIND_SERVICE"
+        case .addressNotHere(let endpoint, let transport):
+            "\(endpoint) \(transport): no interface of this host has the address"
+        case .endpointFailed(let endpoint, let transport, let reason):
+            "\(endpoint) \(transport) cannot be listened on: \(reason)"
+        case .workerFailed(let reason): "a DNS worker failed: \(reason)"
         }
     }
 
-    private var descriptionOfListening: String {
+    /// What an operator can do.
+    package var remedy: String {
         switch self {
-        case .invalidSettings(let reason):
-            "the name server's settings are out of range: \(reason); correct them"
+        case .invalidData: "correct the record"
+        case .setTooLarge: "spread the records over several names"
+        case .outsideZone: "publish it with its own zone"
+        case .duplicateSet: "merge the two"
+        case .missingStartOfAuthority: "add one"
+        case .unknownZone: "publish it whole first"
+        case .tableFull: "serve fewer zones or names from this host"
+        case .invalidSettings: "correct them"
         case .endpointInUse(let endpoint, let transport):
-            "\(endpoint) \(transport) is taken by another program; stop the one that "
-                + "ss -lnp 'sport = :\(endpoint.port)' shows, or name another address in "
-                + (transport == .tls ? "nameserver.tls.listen" : "nameserver.listen")
-        case .endpointForbidden(let endpoint, let transport):
-            "\(endpoint) \(transport) needs CAP_NET_BIND_SERVICE; grant it in the unit "
-                + "(AmbientCapabilities) or listen on a port above 1023"
-        case .addressNotHere(let endpoint, let transport):
-            "\(endpoint) \(transport): no interface of this host has the address; "
-                + "correct the listen address or bring the interface up first"
-        case .endpointFailed(let endpoint, let transport, let reason):
-            "\(endpoint) \(transport) cannot be listened on: \(reason); "
-                + "check the listen address and the limits of the process"
-        case .workerFailed(let reason):
-            "a DNS worker failed: \(reason); the service manager should start the agent again"
-        default:
-            preconditionFailure("not an error about listening")
+            "stop the one that ss -lnp 'sport = :\(endpoint.port)' shows, or name another address "
+                + "in " + (transport == .tls ? "nameserver.tls.listen" : "nameserver.listen")
+        case .endpointForbidden:
+            "grant it in the unit (AmbientCapabilities) or listen on a port above 1023"
+        case .addressNotHere: "correct the listen address or bring the interface up first"
+        case .endpointFailed: "check the listen address and the limits of the process"
+        case .workerFailed: "run systemctl restart pipam"
         }
     }
 }

@@ -17,9 +17,7 @@ extension PowerDNSProvider {
         let end = ContinuousClock.now + settings.writeDeadline
         await turn.begin()
         defer { turn.end() }
-        if let obstacle = try state(of: zone).obstacle {
-            throw ProviderError(.permanent, reason: obstacle, remedy: "")
-        }
+        if let obstacle = try state(of: zone).obstacle { throw obstacle }
         if try state(of: zone).zone == nil { try await create(zone, by: end) }
         let known = try state(of: zone)
         var queue = PatchQueue([], suspects: known.suspects, failures: known.failures)

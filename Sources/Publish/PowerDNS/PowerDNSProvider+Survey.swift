@@ -68,8 +68,9 @@ extension PowerDNSProvider {
         for (name, zone) in present {
             let obstacle =
                 zone.isTransferredIn
-                ? "\(name) is a zone of kind \(zone.kind.prefix(40)) there, which its primary "
-                    + "overwrites; let dns.powerdns.url lead to the primary" : nil
+                ? ProviderError(
+                    "\(name) is a zone of kind \(zone.kind.prefix(40)) there, which its primary "
+                        + "overwrites", remedy: "let dns.powerdns.url lead to the primary") : nil
             var state = ZoneState(name, zone: zone, obstacle: obstacle)
             if let known = earlier["\(name)"], !changed.contains(name) {
                 state.inherit(known, now: .now)
@@ -94,9 +95,11 @@ extension PowerDNSProvider {
         }
         for name in names {
             let warnings = variants[name, default: []].map { variant in
-                "PowerDNS shows some networks \(variant) in the place of \(name), where pipam "
-                    + "writes nothing; leave the variant out of their view, or add the records "
-                    + "there yourself"
+                ProviderError(
+                    "PowerDNS shows some networks \(variant) in the place of \(name), where pipam "
+                        + "writes nothing",
+                    remedy: "leave the variant out of their view, or add the records there yourself"
+                )
             }
             survey.zones["\(name)"] = .init(
                 obstacle: zones["\(name)"]?.obstacle, warnings: warnings)
@@ -112,21 +115,22 @@ extension PowerDNSProvider {
         let metadata = try ZoneMetadata(
             try await client.get("\(path)/metadata", deadline: settings.readDeadline), of: path)
         guard metadata.isPresigned else { return }
-        zones["\(name)"]?.obstacle =
-            "\(name) has signatures that were made elsewhere (PRESIGNED), so that a changed record "
-            + "would be taken for forged; write to the server that signs the zone, or have "
-            + "PowerDNS sign it: pdnsutil unset-presigned \(name), then pdnsutil secure-zone "
-            + "\(name)"
+        zones["\(name)"]?.obstacle = ProviderError(
+            "\(name) has signatures that were made elsewhere (PRESIGNED), so resolvers would "
+                + "reject a changed record",
+            remedy: "write to the server that signs the zone, or have PowerDNS sign it: pdnsutil "
+                + "unset-presigned \(name), then pdnsutil secure-zone \(name)")
     }
 
     private func plan(creationOf zone: DomainName) -> Survey<RecordSetKey>.Zone {
-        var obstacle: String?
+        var obstacle: ProviderError?
         if settings.nameservers.isEmpty {
-            obstacle =
-                "\(zone) would be created without name servers; name them in the settings, or "
-                + "create it there"
+            obstacle = ProviderError(
+                "\(zone) would be created without name servers",
+                remedy: "name them in the settings, or create it there")
         }
         zones["\(zone)"] = ZoneState(zone, zone: nil, obstacle: obstacle)
-        return .init(obstacle: obstacle, warnings: ["PowerDNS has no zone \(zone): it is created"])
+        let warning = ProviderError("PowerDNS has no zone \(zone): it is created", remedy: "")
+        return .init(obstacle: obstacle, warnings: [warning])
     }
 }

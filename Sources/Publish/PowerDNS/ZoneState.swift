@@ -10,7 +10,7 @@ struct ZoneState {
     /// `nil` until the zone is created.
     var zone: ServerZone?
     /// Why nothing may be written; `nil` if it may.
-    var obstacle: String?
+    var obstacle: ProviderError?
     /// `nil` if they were not read yet.
     var details: ZoneDetails?
     /// When `details` were read.
@@ -47,7 +47,7 @@ struct ZoneState {
     static let detailsLifetime: Duration = .seconds(60)
 
     /// A zone of which nothing was read.
-    init(_ name: DomainName, zone: ServerZone?, obstacle: String? = nil) {
+    init(_ name: DomainName, zone: ServerZone?, obstacle: ProviderError? = nil) {
         self.name = name
         self.zone = zone
         self.obstacle = obstacle

@@ -22,8 +22,10 @@ extension WebhookProvider {
             let obstacle =
                 filter.takesAny(of: zone)
                 ? nil
-                : "\(settings.place) is not for \(zone); add it to the provider's domain filter, "
-                    + "or take it out of dns.\(name).zones"
+                : ProviderError(
+                    "\(settings.place) is not for \(zone)",
+                    remedy: "add it to the provider's domain filter, or take it out of "
+                        + "dns.\(name).zones")
             survey.zones["\(zone)"] = .init(obstacle: obstacle)
         }
         for key in keys {

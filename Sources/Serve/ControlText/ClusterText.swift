@@ -5,7 +5,7 @@ extension ClusterStatusAnswer {
     package var text: String {
         guard let id else {
             return "\(node.name) belongs to no cluster yet: \(membershipLine)".printable + "\n"
-                + section("Not settled", pending.map { $0.line(now: time) })
+                + section("Not settled", unsettled)
         }
         let title = name.map { "cluster \($0) (\(id))" } ?? "cluster \(id)"
         let lines = [
@@ -13,8 +13,21 @@ extension ClusterStatusAnswer {
             "level \(level)" + levelNote, logLine, digestLine,
         ]
         return lines.map { $0.printable + "\n" }.joined() + digestTable
-            + section("Not settled", pending.map { $0.line(now: time) })
-            + (isSettled ? "\nEverything is settled.\n" : "")
+            + section("Not settled", unsettled)
+            + (isSettled ? settledLine : "")
+    }
+
+    private var unsettled: [String] {
+        let shown = Set(pending.compactMap(\.code))
+        let rest = Set(clusterCodes ?? []).subtracting(shown)
+        return (problems ?? []).filter { $0.code.map(rest.contains) ?? false }.map(\.line)
+            + pending.map { $0.line(now: time) }
+    }
+
+    private var settledLine: String {
+        guard let problems, !problems.isEmpty else { return "\nEverything is settled.\n" }
+        return "\nEverything is settled among the members, but pipamctl status lists "
+            + "\(Wording.count(problems.count, "other problem")).\n"
     }
 
     /// Whether another host can be upgraded or restarted now.
@@ -26,7 +39,7 @@ extension ClusterStatusAnswer {
     /// Whether a person has to do something.
     package var needsAttention: Bool {
         standing != .member || !quorum.isHeld || digests?.isEqual == false
-            || pending.contains { $0.remedy != nil }
+            || pending.contains { $0.remedy != nil } || clusterCodes?.isEmpty == false
     }
 
     private var membershipLine: String {

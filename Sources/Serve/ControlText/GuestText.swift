@@ -9,7 +9,8 @@ extension GuestListAnswer: TabularAnswer {
     /// A table, in which a guest with several names or addresses takes several lines.
     package var text: String {
         var table = TextTable(
-            Self.headings, minor: ["TYPE", "UNPUBLISHED", "NODE", "STATUS", "NAME"])
+            Self.headings, minor: ["TYPE", "NODE", "STATUS", "NAME", "UNPUBLISHED"],
+            whole: ["VMID", "PUBLISHED NAME", "ADDRESS"])
         for guest in guests {
             for line in 0..<max(1, guest.names.count, guest.addresses.count) {
                 let isFirst = line == 0
@@ -22,7 +23,7 @@ extension GuestListAnswer: TabularAnswer {
                     isFirst ? guest.name ?? Wording.nothing : "",
                     name.isEmpty && isFirst ? Wording.nothing : name,
                     address.isEmpty && isFirst ? Wording.nothing : address,
-                    isFirst ? "\(guest.unpublished)" : "")
+                    isFirst ? guest.reason ?? Wording.nothing : "")
             }
         }
         return guests.isEmpty ? "No guest is known yet; see pipamctl status.\n" : table.text
@@ -43,6 +44,7 @@ extension GuestAnswer {
                 (names + addresses).filter { !$0.isPublished }.map {
                     "\($0.value): \($0.reason ?? "no reason is known")"
                 })
+            + section("To do", problem.map { ["\($0.message); \($0.remedy)"] } ?? [])
     }
 
     private var head: String {

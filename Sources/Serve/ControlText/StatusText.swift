@@ -2,18 +2,19 @@ package import Control
 import TerminalText
 
 extension StatusAnswer {
-    /// The whole state; the most urgent problem comes first.
+    /// The whole state. How many guests have a name and the most urgent problem come first.
     package var text: String {
-        let first = problems.first.map { "To do first: \($0.line)".printable + "\n\n" } ?? ""
+        let lines = [guests?.line, problems.first.map { "To do first: \($0.line)".printable }]
+        let head = lines.compactMap(\.self).map { $0 + "\n" }.joined()
+        let first = head.isEmpty ? "" : head + "\n"
         let cluster = cluster.map { "cluster \($0)" } ?? "no cluster yet"
         let age = Wording.span(seconds: uptimeSeconds)
         let publishing =
             isPublishingPaused
             ? "Publishing is paused; pipamctl publish resume continues it.\n" : ""
         let title = "pipam \(version) on \(host), up \(age), \(cluster), ".printable
-        let end =
-            problems.isEmpty
-            ? "\nNothing needs to be done.\n" : section("To do", problems.map(\.line))
+        let all = section("To do", problems.map(\.line)) + noticeSection(notices)
+        let end = all.isEmpty ? "\nNothing needs to be done.\n" : all
         return "\(first)\(title)state \(stateIndex)\n\(publishing)\n\(sourceTable)\n"
             + nameServerLine + providerTables + end
     }
@@ -58,7 +59,8 @@ extension StatusAnswer {
                 Wording.future(provider.nextAttemptAt, now: time))
             for zone in provider.zones {
                 zones.append(
-                    provider.name, zone.name, Wording.yesOrNo(zone.isApproved), "\(zone.entries)",
+                    provider.name, zone.name, Wording.yesOrNo(zone.isApproved),
+                    zone.isCounted ?? true ? "\(zone.entries)" : Wording.nothing,
                     "\(zone.heldSteps)", zone.problem ?? "")
             }
         }
@@ -79,6 +81,20 @@ extension HealthAnswer {
             table.append(check.name, Wording.yesOrNo(check.isHealthy), check.message)
         }
         let remedies = checks.compactMap { check in check.remedy.map { "\(check.name): \($0)" } }
-        return table.text + section("To do", remedies)
+        return table.text + section("To do", remedies) + noticeSection(notices)
     }
+}
+
+extension StatusAnswer.GuestCount {
+    fileprivate var line: String {
+        guard running > 0 else { return "No running guest is known." }
+        let rest =
+            leftOut > 0 ? "; \(leftOut) \(leftOut == 1 ? "is" : "are") left out on purpose" : ""
+        let verb = running == 1 ? "has" : "have"
+        return "\(named) of \(Wording.count(running, "running guest")) \(verb) a name\(rest)."
+    }
+}
+
+private func noticeSection(_ notices: [ReportedProblem]?) -> String {
+    section("Notices", (notices ?? []).map(\.line))
 }

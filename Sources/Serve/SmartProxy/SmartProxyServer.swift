@@ -5,9 +5,12 @@ import ServiceLifecycle
 
 /// Serves Foreman's requests until it is stopped.
 package struct SmartProxyServer: Service {
-    /// An endpoint cannot be used; the text names it and the remedy.
+    /// An endpoint cannot be used.
     package struct Failure: Error, Hashable, CustomStringConvertible {
-        package let description: String
+        package let reason: String
+        package let remedy: String
+
+        package var description: String { "\(reason); \(remedy)" }
     }
 
     /// Foreman sends requests for many hosts at once, each on a connection of its own.
@@ -93,8 +96,8 @@ package struct SmartProxyServer: Service {
         } catch let error as ListeningError {
             let key = tls == nil ? "http_listen" : "listen"
             throw Failure(
-                description: error.problem(holder: holder)
-                    + "; name another address in smart_proxy.\(key)")
+                reason: error.problem(holder: holder),
+                remedy: "name another address in smart_proxy.\(key)")
         }
     }
 }

@@ -1,32 +1,16 @@
 import ConfigurationFiles
-import ConfigurationKeys
 import Documents
 import Foundation
 import GuestObservation
 import Inventory
 import Testing
 
-/// The documents agree with the list of configuration keys.
+/// The documents agree with what the configuration takes.
 @Suite struct DocumentationTests {
     private func lines(of path: String) throws -> [String] {
         let root = #filePath.split(separator: "/").dropLast(4).map { "/" + $0 }.joined()
         return try String(contentsOfFile: "\(root)/\(path)", encoding: .utf8)
             .split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
-    }
-
-    @Test func theDocumentListsTheKeysWithTheirDefaults() throws {
-        let expected = ConfigurationKey.all.map { key in
-            let isLiteral = !key.defaultText.hasPrefix("(")
-            let defaultText = isLiteral ? "`\(key.defaultText)`" : key.defaultText
-            return "| `\(key.name)` | \(key.wanted) | \(defaultText) | \(key.meaning) |"
-        }
-        let tables = try lines(of: "docs/CONFIGURATION.md").split {
-            $0 == "| key | value | default | meaning |"
-        }
-        let found = tables.dropFirst().flatMap { table in
-            table.prefix { $0.hasPrefix("|") }.dropFirst()
-        }
-        expectSame(found, expected)
     }
 
     @Test func theDocumentListsTheSecrets() throws {
@@ -47,25 +31,6 @@ import Testing
                 "| `ipam.phpipam.password` | PIPAM_PHPIPAM_PASSWORD "
                     + "| `ipam.phpipam.password_file` | phpipam-password |",
             ])
-    }
-
-    @Test func theManualPageListsTheKeysWithTheirDefaults() throws {
-        let lines = try lines(of: "man/pipam.toml.5")
-        let found = lines.filter { $0.hasPrefix(".It Ic ") }
-        expectSame(found, ConfigurationKey.all.map { ".It Ic \($0.name)" })
-        for key in ConfigurationKey.all {
-            let start = try #require(lines.firstIndex(of: ".It Ic \(key.name)"))
-            #expect(lines[start + 1] == key.meaning)
-            #expect(lines[start + 2].lowercased() == key.wanted.lowercased() + ".")
-            let words = key.defaultText.trimmingCharacters(in: ["(", ")"])
-            let expected =
-                switch key.defaultText {
-                case "(required)": "Required."
-                case "(none)": "No default."
-                default: "Default: \(words)."
-                }
-            #expect(lines[start + 3] == expected)
-        }
     }
 
     /// The examples in the documents are valid configurations.

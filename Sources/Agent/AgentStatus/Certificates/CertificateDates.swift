@@ -1,5 +1,6 @@
-import Glibc
+import Inventory
 package import OpenSSL
+package import Problems
 import TerminalText
 
 /// The period in which a server's certificate is valid.
@@ -30,32 +31,24 @@ package struct CertificateDates: Equatable, Sendable {
         seconds < notBeforeSeconds || seconds > notAfterSeconds
     }
 
-    /// What is wrong with the dates at this time, and what to do; `nil` if nothing is.
-    package func problem(atSeconds seconds: Int64) -> String? {
+    /// What is wrong with the dates at this time; `nil` if nothing is.
+    ///
+    /// - `name`: what the message calls the certificate.
+    package func problem(of name: String, atSeconds seconds: Int64) -> Problem? {
         let left = notAfterSeconds - seconds
         let notice = min(Self.longestNoticeSeconds, (notAfterSeconds - notBeforeSeconds) / 5)
         if seconds < notBeforeSeconds {
-            return "is not valid before \(Self.text(notBeforeSeconds)), so clients refuse it; "
-                + "check this host's clock with timedatectl"
-        }
-        if left < 0 {
-            return "ended on \(Self.text(notAfterSeconds)), so clients refuse it; renew its files, "
-                + "which the agent then reads by itself"
+            return Problem(
+                .tlsCertificateDates, .agent,
+                "\(name) is not valid before \(UTCText.minute(notBeforeSeconds)), so clients "
+                    + "refuse it", remedy: "check this host's clock with timedatectl")
         }
         guard left < notice else { return nil }
-        let days = Wording.count(Int(left / 86_400), "day")
-        return "ends on \(Self.text(notAfterSeconds)), in \(days); renew its files, "
-            + "which the agent then reads by itself"
-    }
-
-    /// Day and minute in UTC, such as `2026-05-01 12:00 UTC`.
-    package static func text(_ seconds: Int64) -> String {
-        var (time, parts) = (time_t(seconds), tm())
-        guard gmtime_r(&time, &parts) != nil else { return "\(seconds) s after 1970" }
-        let numbers = [parts.tm_mon + 1, parts.tm_mday, parts.tm_hour, parts.tm_min].map { number in
-            number < 10 ? "0\(number)" : "\(number)"
-        }
-        let day = "\(parts.tm_year + 1900)-\(numbers[0])-\(numbers[1])"
-        return "\(day) \(numbers[2]):\(numbers[3]) UTC"
+        let end = UTCText.minute(notAfterSeconds)
+        return Problem(
+            .tlsCertificateDates, .agent,
+            left < 0
+                ? "\(name) ended on \(end), so clients refuse it"
+                : "\(name) ends on \(end), in \(Wording.count(Int(left / 86_400), "day"))")
     }
 }

@@ -1,5 +1,6 @@
 import Nameserver
 import OpenSSL
+import Problems
 
 /// Decides which certificate DNS over TLS uses, each time its files are read. If they cannot be
 /// used, the certificate in use stays. Files that have just changed are read a second time first,
@@ -11,7 +12,7 @@ struct CertificateReloader {
         /// Another certificate is in use.
         case taken(CertificateDates)
         /// The new files are not used, for this reason.
-        case refused(String)
+        case refused(ServerCertificateFiles.Failure)
     }
 
     private typealias Reading = Result<
@@ -50,7 +51,9 @@ struct CertificateReloader {
         do {
             return try judge(reading.get(), atSeconds: seconds)
         } catch {
-            return .refused("\(error)")
+            return .refused(
+                error as? ServerCertificateFiles.Failure
+                    ?? .init("\(error)", remedy: "renew the files"))
         }
     }
 
@@ -59,12 +62,13 @@ struct CertificateReloader {
     ) throws -> Action {
         let identity = try files.identity(of: content)
         let dates = CertificateDates(identity)
-        if dates.isOutside(atSeconds: seconds), let current = served.current,
+        if dates.isOutside(atSeconds: seconds),
+            let problem = dates.problem(of: files.certificate, atSeconds: seconds),
+            let current = served.current,
             !CertificateDates(current).isOutside(atSeconds: seconds)
         {
             if seconds < dates.notBeforeSeconds { beginsSeconds = dates.notBeforeSeconds }
-            return .refused(
-                "\(files.certificate) \(dates.problem(atSeconds: seconds) ?? "does not hold now")")
+            return .refused(.init(problem.message, remedy: problem.remedy))
         }
         try served.replace(with: identity)
         return .taken(dates)

@@ -1,5 +1,7 @@
+import Inventory
 package import Logging
 package import Nameserver
+import Problems
 import ServiceLifecycle
 import Threads
 
@@ -36,8 +38,9 @@ package struct CertificateService: Service {
                 let now = Int64(clamping: await clock())
                 log(reloader.check(atSeconds: now))
                 let dates = served.current.map(CertificateDates.init)
-                if let dates, dates != warned, let problem = dates.problem(atSeconds: now) {
-                    logger.warning("the certificate of DNS over TLS \(problem)")
+                if let dates, dates != warned, let problem = dates.problem(of: "it", atSeconds: now)
+                {
+                    logger.warning("the certificate of DNS over TLS: \(problem)")
                     warned = dates
                 }
                 await Task.pause(for: Self.interval)
@@ -51,16 +54,21 @@ package struct CertificateService: Service {
             break
         case .taken(let dates):
             parts.update { $0.certificate = .init(dates: dates) }
+            parts.set([], of: .certificateFiles)
             logger.notice(
                 "certificate of DNS over TLS read",
                 metadata: [
                     "file": "\(files.certificate)",
-                    "until": "\(CertificateDates.text(dates.notAfterSeconds))",
+                    "until": "\(UTCText.minute(dates.notAfterSeconds))",
                 ])
-        case .refused(let problem):
-            parts.update { $0.certificate?.problem = problem }
-            let rest = served.current == nil ? "DNS over TLS closes connections" : "keeping the old"
-            logger.error("\(problem), \(rest)")
+        case .refused(let failure):
+            let start =
+                served.current == nil ? "not served" : "the previous certificate is still used"
+            let problem = Problem(
+                .tlsCertificateUnusable, .file(files.certificate), "\(start): \(failure.reason)",
+                remedy: failure.remedy)
+            parts.set([problem], of: .certificateFiles)
+            logger.error("the certificate of DNS over TLS: \(problem)")
         }
     }
 }

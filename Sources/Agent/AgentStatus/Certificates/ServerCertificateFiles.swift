@@ -6,13 +6,16 @@ package import OpenSSL
 package struct ServerCertificateFiles: Equatable, Sendable {
     /// Why the files cannot be used.
     package struct Failure: Error, Equatable, CustomStringConvertible {
-        /// Names the file, what is wrong with it and, after a semicolon, the remedy.
-        package let description: String
+        /// Names the file, and what is wrong with it.
+        package let reason: String
+        package let remedy: String
 
-        /// `description` is shown to operators unchanged.
-        package init(description: String) {
-            self.description = description
+        package init(_ reason: String, remedy: String) {
+            self.reason = reason
+            self.remedy = remedy
         }
+
+        package var description: String { "\(reason); \(remedy)" }
     }
 
     /// The content of both files.
@@ -54,9 +57,10 @@ package struct ServerCertificateFiles: Equatable, Sendable {
         // The agent reads a file of root's through its group, so that may read the key: 0640.
         guard key.mode & 0o027 == 0 else {
             throw Failure(
-                description: "\(self.key) is open to others than its owner, who could pretend to "
-                    + "be this server; chmod o=,g-w \(self.key), and have a new key made if "
-                    + "others use this host")
+                "\(self.key) is open to others than its owner, who could pretend to be "
+                    + "this server",
+                remedy: "chmod o=,g-w \(self.key), and have a new key made if others use this "
+                    + "host")
         }
         return Content(certificate: try read(certificate).octets, key: key.octets)
     }
@@ -79,17 +83,18 @@ package struct ServerCertificateFiles: Equatable, Sendable {
             identity = try ServerIdentity(chain: chain, key: secret)
         } catch {
             throw Failure(
-                description: "\(key) and \(certificate) do not go together: \(error.reason); name "
-                    + "the file with the server's own certificate, which is fullchain.pem beside "
-                    + "the privkey.pem of Let's Encrypt")
+                "\(key) and \(certificate) do not go together: \(error.reason)",
+                remedy: "name the file with the server's own certificate, which is "
+                    + "fullchain.pem beside the privkey.pem of Let's Encrypt")
         }
         do throws(OpenSSLError) {
             // OpenSSL refuses keys here that it considers too weak.
             _ = try identity.context(protocols: [], asksForCertificates: false)
         } catch {
             throw Failure(
-                description: "\(certificate) cannot be used: \(error.reason); have a certificate "
-                    + "made for a new key, RSA with 2048 bits or on the curve P-256")
+                "\(certificate) cannot be used: \(error.reason)",
+                remedy: "have a certificate made for a new key, RSA with 2048 bits or on the "
+                    + "curve P-256")
         }
         return identity
     }
@@ -99,8 +104,9 @@ package struct ServerCertificateFiles: Equatable, Sendable {
             return try FileContent(path: path, maximumOctets: Self.maximumOctets)
         } catch {
             throw Failure(
-                description: "\(path): \(error.reason); name a file that the agent's user may read "
-                    + "(root:pipam-agent, mode 0640)")
+                "\(path): \(error.reason)",
+                remedy: "name a file that the agent's user may read (root:pipam-agent, mode "
+                    + "0640)")
         }
     }
 
@@ -113,8 +119,8 @@ package struct ServerCertificateFiles: Equatable, Sendable {
         } catch {
             let remedy = CertificateFileForm(of: octets).flatMap { advice(on: $0, in: path) }
             throw Failure(
-                description: "\(path) holds no \(what) that can be used: \(error.reason); "
-                    + (remedy ?? "name a file in PEM form"))
+                "\(path) holds no \(what) that can be used: \(error.reason)",
+                remedy: remedy ?? "name a file in PEM form")
         }
     }
 

@@ -1,24 +1,31 @@
 package import PeerConnections
+package import Problems
 
 /// Explains to operators why other members cannot reach this host.
 package enum PeerListening {
     /// The problem and its remedy. Names the program that has the port, where the kernel tells it.
     package static func problem(
         _ error: PeerError, holder: (UInt16) -> String? = { PortHolder.name(ofTCPPort: $0) }
-    ) -> String {
+    ) -> Problem {
         if case .addressNotHere(let address) = error {
-            return
+            return Problem(
+                .memberPortClosed, .agent,
                 "members cannot reach this host at \(address): no interface of this host has the "
-                + "address; correct cluster.listen, or bring the interface up"
+                    + "address", remedy: "correct cluster.listen, or bring the interface up")
         }
-        guard case .cannotListen(let address, let reason) = error else { return "\(error)" }
+        guard case .cannotListen(let address, let reason) = error else {
+            return Problem(.memberPortClosed, error: error)
+        }
         let port = address.split(separator: ":").last.flatMap { UInt16($0) }
         let place = "members cannot reach this host at \(address): \(reason)"
         if let port, let holder = holder(port) {
-            return "\(place), by \(holder); stop that program, or name another port in "
-                + "cluster.listen"
+            return Problem(
+                .memberPortClosed, .agent, "\(place), by \(holder)",
+                remedy: "stop that program, or name another port in cluster.listen")
         }
-        return "\(place); stop what listens there (ss -ltnp, as root, names it), or correct "
-            + "cluster.listen"
+        return Problem(
+            .memberPortClosed, .agent, place,
+            remedy: "stop what listens there (ss -ltnp, as root, names it), or correct "
+                + "cluster.listen")
     }
 }

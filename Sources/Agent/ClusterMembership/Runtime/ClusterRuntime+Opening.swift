@@ -8,6 +8,7 @@ import Inventory
 import Logging
 import NodeEnrolment
 import PeerConnections
+import Problems
 import StateStorage
 import Synchronization
 import Threads

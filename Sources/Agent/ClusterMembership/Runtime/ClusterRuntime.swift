@@ -8,6 +8,7 @@ package import Logging
 package import NodeEnrolment
 import OpenSSL
 import PeerConnections
+package import Problems
 import ServiceLifecycle
 package import StateStorage
 package import Synchronization
@@ -54,8 +55,8 @@ package final class ClusterRuntime: Sendable {
     let peers: ClusterPeers
     private let begun: Mutex<ClusterStart>
     let membership = Mutex<Membership?>(nil)
-    /// Why other members cannot reach this one, with the remedy; `nil` if they can.
-    package let listeningProblem = Mutex<String?>(nil)
+    /// Why other members cannot reach this one; `nil` if they can.
+    package let listeningProblem = Mutex<Problem?>(nil)
     let silent = Mutex<[NodeID: Duration]>([:])
     let introductions = Mutex(PeerIntroductions())
     /// Since when there has been no leader; `nil` while there is one.

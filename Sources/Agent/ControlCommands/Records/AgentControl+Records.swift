@@ -184,7 +184,7 @@ extension AgentControl {
         let sets = review.taken.isEmpty ? "" : " (\(list(review.taken.map(\.description))))"
         return .conflict(
             "guests have these names: \(guests)\(sets)",
-            remedy: "--replace takes what is named here, until it is removed again")
+            remedy: "use --replace to override the guest's record")
     }
 
     /// A text such as "a, b and 3 more".

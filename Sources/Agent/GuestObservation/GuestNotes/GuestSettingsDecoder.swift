@@ -96,7 +96,7 @@ enum GuestSettingsDecoder {
             elements = text.split { $0 == "," || $0 == ";" || $0.isWhitespace }
                 .map { DocumentNode(.string(String($0)), line: entry.node.line) }
         default:
-            throw wanted("a list of texts", entry, entry.node)
+            throw wanted("a list of strings", entry, entry.node)
         }
         guard elements.count <= limit else {
             throw DocumentError(

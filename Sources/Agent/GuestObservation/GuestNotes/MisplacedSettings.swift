@@ -19,9 +19,19 @@ enum MisplacedSettings {
             return reading
         }
         var reading = GuestNotes.Reading(
-            problem: "it stands in a list, a quote or one line; begin its lines at the left margin")
+            problem:
+                "line \(fenceLine(in: notes)): it stands in a list, a quote or one line; begin "
+                + "its lines at the left margin")
         reading.settings.isIgnored = IgnoreFallback.isIn(block)
         return reading
+    }
+
+    /// The number of the line with the fence, in the notes as they were written.
+    private static func fenceLine(in notes: String) -> Int {
+        let lines = notes.asciiLowercased.split(
+            omittingEmptySubsequences: false, whereSeparator: \.isNewline)
+        let index = lines.firstIndex { $0.contains("pipam") && $0.contains(where: "`~".contains) }
+        return (index ?? 0) + 1
     }
 
     /// Whether "pipam: ignore" or similar words stand in notes beside blocks of ours.

@@ -58,7 +58,8 @@ struct HostReport {
             interface.routingDomain = routingDomain(of: interface, known)
             return interface
         }
-        let (interfaces, knowledge) = addresses(of: host, on: configured, told, before)
+        let (interfaces, knowledge) = addresses(
+            of: host, on: configured, told, before, hasAgent: configuration.isAgentEnabled)
         guest.interfaces = interfaces
         if takesNeighbours, knowledge != .observed, !(known?.hasBeenObserved ?? false) {
             guest.interfaces = interfaces.map { $0.hinted(by: host.neighbours[$0.key]) }
@@ -122,9 +123,10 @@ struct HostReport {
     }
 
     private func addresses(
-        of host: HostGuest, on configured: [GuestInterface], _ told: GuestReport?, _ before: Guest?
+        of host: HostGuest, on configured: [GuestInterface], _ told: GuestReport?, _ before: Guest?,
+        hasAgent: Bool
     ) -> ([GuestInterface], GuestReport.AddressKnowledge) {
-        guard host.isRunning else { return (configured, .unknown(reason: "stopped")) }
+        guard host.isRunning else { return (configured, .unknown(reason: .stopped)) }
         switch host.kind {
         case .lxc:
             guard let inside = host.inside else {
@@ -138,7 +140,11 @@ struct HostReport {
             return (AddressMatch.attach(inside, to: configured, origin: .host), .observed)
         case .qemu:
             let interfaces = configured.map { $0.keepingSightings(of: before?.interfaces ?? []) }
-            return (interfaces, told?.addresses ?? knowledge(before, interfaces))
+            guard hasAgent else { return (interfaces, .unknown(reason: .agentDisabled)) }
+            let known = told?.addresses ?? knowledge(before, interfaces)
+            // What was said of the machine before its start does not hold any more.
+            let isOutdated = [.stopped, .agentDisabled].contains { known == .unknown(reason: $0) }
+            return (interfaces, isOutdated ? .unknown(reason: .notAskedYet) : known)
         }
     }
 
@@ -146,10 +152,10 @@ struct HostReport {
     private func knowledge(
         _ before: Guest?, _ interfaces: [GuestInterface]
     ) -> GuestReport.AddressKnowledge {
-        guard let before else { return .unknown(reason: "not asked yet") }
+        guard let before else { return .unknown(reason: .notAskedYet) }
         let isEmpty = interfaces.allSatisfy(\.addresses.isEmpty)
         if isEmpty, before.hasBeenObserved, before.addressProblem == nil { return .observed }
-        return .unknown(reason: before.addressProblem ?? "not asked yet")
+        return .unknown(reason: before.addressProblem ?? .notAskedYet)
     }
 }
 

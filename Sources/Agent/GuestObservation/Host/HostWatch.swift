@@ -6,6 +6,7 @@ import GuardedFiles
 import HostNetwork
 package import Inventory
 package import Logging
+import Problems
 import Proxmox
 import ProxmoxGuests
 package import StateStorage
@@ -193,19 +194,21 @@ package struct HostWatch: Sendable {
 
     /// Updates the observer's status, and logs changes of it.
     private func updateStatus(heardAny: Bool) {
-        let former = parts.current.host
-        var status = PartStatus.HostSource(
-            lastHeardSeconds: former?.lastHeardSeconds, problem: view.problem)
-        if heardAny, status.problem == nil { status.lastHeardSeconds = WallClock.nowSeconds() }
-        guard status != former else { return }
-        parts.update { $0.host = status }
-        if let problem = status.problem, problem != former?.problem {
+        let reason = view.problem
+        let rest = parts.current.source.isOff ? "are not read" : "are read through the API alone"
+        let problems = reason.map {
+            [Problem(.observerDown, .agent, "\($0), so this host's guests \(rest)")]
+        }
+        let isChanged = parts.set(problems ?? [], of: .observer)
+        if let reason {
+            guard isChanged else { return }
             logger.warning(
-                "pipam-observer does not report this host's guests: \(problem), trying again")
-        } else if status.problem == nil, heardAny,
-            former?.lastHeardSeconds == nil || former?.problem != nil
-        {
-            logger.notice("this host reports its own guests")
+                "pipam-observer does not report this host's guests: \(reason), trying again")
+        } else if heardAny {
+            if isChanged || parts.current.host?.lastHeardSeconds == nil {
+                logger.notice("this host reports its own guests")
+            }
+            parts.update { $0.host = .init(lastHeardSeconds: WallClock.nowSeconds()) }
         }
     }
 }

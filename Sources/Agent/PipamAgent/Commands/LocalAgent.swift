@@ -7,6 +7,7 @@ import ControlAnswers
 import GuestObservation
 import Inventory
 import Logging
+import Problems
 import Proxmox
 import StateStorage
 import Threads
@@ -24,8 +25,8 @@ struct LocalAgent: Sendable {
     private let parts: PartStatus
 
     /// Opens the log, which no agent may have open, and runs a command. Throws on a host with other
-    /// members: its state may be out of date, and it could change nothing alone. A process of root's
-    /// becomes the owner of the data directory first.
+    /// members: its state may be out of date, and it could change nothing alone. A process of
+    /// root's becomes the owner of the data directory first.
     static func run<Answer: Sendable>(
         _ loaded: ConfigurationFile.Loaded, logger: Logger,
         _ verb: @escaping @Sendable (LocalAgent) async throws -> Answer
@@ -133,12 +134,12 @@ struct LocalAgent: Sendable {
         }
         do {
             let gaps = try await source.selfTest().problems
-            parts.update {
-                $0.source.gaps = gaps
-                $0.source.lastSuccessSeconds = WallClock.nowSeconds()
+            parts.updateSource {
+                $0.gaps = gaps
+                $0.lastSuccessSeconds = WallClock.nowSeconds()
             }
         } catch {
-            parts.update { $0.source.failure = error }
+            parts.updateSource { $0.failure = Problem(failure: error) }
         }
     }
 
@@ -153,16 +154,16 @@ struct LocalAgent: Sendable {
             let known = await stateStore.read { $0.guests.mapValues { GuestPlace($0.guest) } }
             let collection = try await source.collect(
                 .full, known: known, progress: progress.show)
-            parts.update {
-                $0.source.gaps = gaps
-                $0.source.problems = collection.problems
-                $0.source.lastSuccessSeconds = WallClock.nowSeconds()
+            parts.updateSource {
+                $0.gaps = gaps
+                $0.problems = collection.problems
+                $0.lastSuccessSeconds = WallClock.nowSeconds()
             }
             let problems = try await propose(collection, to: stateStore)
-            parts.update { $0.source.problems += problems }
+            parts.updateSource { $0.problems += problems }
             return nil
         } catch let error as ProxmoxError {
-            parts.update { $0.source.failure = error }
+            parts.updateSource { $0.failure = Problem(failure: error) }
             return "\(error); \(error.remedy)"
         } catch {
             return "\(error)"

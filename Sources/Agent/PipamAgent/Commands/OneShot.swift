@@ -7,6 +7,7 @@ package import ControlAnswers
 import ControlServing
 import GuestObservation
 import Inventory
+import Problems
 import Provisioning
 import Proxmox
 import Threads
@@ -88,8 +89,10 @@ package enum OneShot {
             ("smart_proxy", proxy),
         ]
         return shown.compactMap { section, identity in
-            identity.map(CertificateDates.init)?.problem(atSeconds: Int64(WallClock.nowSeconds()))
-                .map { "\(loaded.path): \(section).certificate_file: it \($0)" }
+            identity.map(CertificateDates.init)?.problem(
+                of: "it", atSeconds: Int64(WallClock.nowSeconds())
+            )
+            .map { "\(loaded.path): \(section).certificate_file: \($0)" }
         }
     }
 

@@ -67,19 +67,15 @@ package enum ProviderVerbs {
     ) async throws -> HealthAnswer {
         let loaded = try load(path, environment, warn)
         if let client = try runningAgent(loaded) { return try await client.answer(to: .health) }
-        let stopped = HealthAnswer.Check(
-            name: "agent", isHealthy: false,
-            message: "not running: this host does not answer DNS and is out of its cluster",
-            remedy: "systemctl start pipam; journalctl -u pipam says why it ended")
         do {
             let answer = try await runLocally(loaded, warn) { agent in
                 await agent.probe()
                 return try await agent.control.health()
             }
-            return HealthAnswer(isHealthy: false, checks: [stopped] + answer.checks)
+            return HealthAnswer(withoutAgent: answer)
         } catch {
             warn("\(error)")
-            return HealthAnswer(isHealthy: false, checks: [stopped])
+            return HealthAnswer(withoutAgent: nil)
         }
     }
 

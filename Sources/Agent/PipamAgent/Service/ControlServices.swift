@@ -5,6 +5,7 @@ import ControlAnswers
 import ControlServing
 import Inventory
 import Logging
+import Problems
 import ServiceLifecycle
 
 /// Runs a service that listens. If it cannot, the problem is reported and listening is tried again.
@@ -13,8 +14,8 @@ struct PersistentService: Service {
     private static let retryInterval = Duration.seconds(5)
 
     let service: any Service
-    /// Called with the problem after each failure.
-    let report: @Sendable (String) -> Void
+    /// Called after each failure.
+    let report: @Sendable (any Error) -> Void
     let logger: Logger
 
     func run() async throws {
@@ -27,7 +28,7 @@ struct PersistentService: Service {
                 let problem = "\(error)"
                 if problem != last { logger.error("\(problem), retrying") }
                 last = problem
-                report(problem)
+                report(error)
             }
             // Cancelled when the agent stops, which the loop's condition detects.
             try? await cancelWhenGracefulShutdown {
@@ -52,13 +53,15 @@ extension AgentControl {
         settings.group = control.group ?? ControlSettings.packageGroup
         let parts = parts
         let server = ControlServer(service: self, settings: settings, logger: logger) {
-            parts.update { $0.control = .init(endpoints: [control.socket]) }
+            parts.set([], of: .controlSocket)
             logger.notice("control socket open", metadata: ["socket": "\(control.socket)"])
         }
         return PersistentService(
             service: server,
-            report: { problem in
-                parts.update { $0.control = .init(problem: problem) }
+            report: { error in
+                parts.set(
+                    [Problem(.controlSocketDown, .file(control.socket), error: error)],
+                    of: .controlSocket)
             }, logger: logger)
     }
 
@@ -75,11 +78,13 @@ extension AgentControl {
             holder: { PortHolder.name(ofTCPPort: $0) }
         ) { _ in
             parts.update { $0.metrics = .init(endpoints: ["\(address)"]) }
+            parts.set([], of: .metrics)
         }
         return PersistentService(
             service: server,
-            report: { problem in
-                parts.update { $0.metrics = .init(problem: problem) }
+            report: { error in
+                parts.update { $0.metrics = .init() }
+                parts.set([Problem(.metricsDown, error: error)], of: .metrics)
             }, logger: logger)
     }
 }

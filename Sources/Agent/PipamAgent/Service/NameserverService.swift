@@ -2,6 +2,7 @@ import AgentStatus
 import Inventory
 import Logging
 import Nameserver
+import Problems
 import ServiceLifecycle
 import Threads
 
@@ -39,6 +40,7 @@ struct NameserverService: Service {
                 index < plain ? "\(endpoint)" : "\(endpoint) TLS"
             }
             parts.update { $0.nameserver = .init(endpoints: names) }
+            parts.set([], of: .nameServer)
             for endpoint in names {
                 logger.notice("DNS answers", metadata: ["endpoint": "\(endpoint)"])
             }
@@ -51,9 +53,10 @@ struct NameserverService: Service {
         do throws(NameserverError) {
             try await server.run()
         } catch {
-            let problem = NameserverListening.problem(error)
-            guard parts.current.nameserver?.problem != problem else { return }
-            parts.update { $0.nameserver = .init(problem: problem) }
+            let listening = NameserverListening(error)
+            let problem = listening.problem
+            parts.update { $0.nameserver = .init(taken: listening.taken) }
+            guard parts.set([problem], of: .nameServer) else { return }
             logger.error("\(problem), retrying every \(Self.retryInterval)")
         }
     }

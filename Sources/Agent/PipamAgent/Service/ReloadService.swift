@@ -1,11 +1,14 @@
 import AgentStatus
 import Logging
+import Problems
 import ServiceLifecycle
 import UnixSignals
 
 /// Reads the configuration again at each SIGHUP. If the new one is wrong, the old one stays in
 /// force, and the problem is logged and shown until it is corrected.
 struct ReloadService: Service {
+    /// The configuration file.
+    let path: String
     let parts: PartStatus
     /// systemd, which is told when a reload begins and ends; `nil` without systemd.
     let manager: ServiceManager?
@@ -20,9 +23,10 @@ struct ReloadService: Service {
                 manager?.notify("READY=1")
             } catch {
                 logger.error("reload failed, keeping the old configuration: \(error)")
-                let problem = "\(error)".replacing("\n", with: ", ")
-                parts.update { $0.configurationProblem = problem }
-                manager?.notify("READY=1", "STATUS=The new configuration is wrong: \(problem)")
+                let problem = Problem(.configurationUnusable, .file(path), error: error)
+                parts.set([problem], of: .configuration)
+                manager?.notify(
+                    "READY=1", "STATUS=The new configuration is wrong: \(problem.message)")
             }
         }
     }

@@ -5,6 +5,7 @@ import ControlAnswers
 import HTTPServer
 import Inventory
 import Logging
+import Problems
 import Provisioning
 import ServiceLifecycle
 import SmartProxy
@@ -34,7 +35,7 @@ struct SmartProxyServices {
             routers: { KernelRoutes.routers() })
         var services: [any Service] = []
         let certificates = proxy.files.map {
-            ProxyCertificates($0, report: reportCertificates)
+            ProxyCertificates($0, report: reporter(of: .smartProxyCertificates, "certificates"))
         }
         if let certificates { services.append(certificates) }
         let settings = try SmartProxySettings(proxy)
@@ -47,7 +48,7 @@ struct SmartProxyServices {
                 DHCPHostFiles(
                     hostsDirectory: directory, optionsDirectory: proxy.optionsDirectory,
                     stateStore: stateStore, changed: reservationsChanged,
-                    report: { [parts] in Self.report($0, "DHCP", parts, logger) }, logger: logger))
+                    report: reporter(of: .dhcpFiles, "DHCP"), logger: logger))
         }
         return services
     }
@@ -65,39 +66,37 @@ struct SmartProxyServices {
             logger: logger, holder: { PortHolder.name(ofTCPPort: $0) }
         ) { endpoint, isTLS in
             let place = "\(isTLS ? "https" : "http")://\(endpoint)"
-            parts.update { values in
-                // Listening works now, so the last problem is over. That of another endpoint is
-                // reported again when it is tried again.
-                values.smartProxy?.problem = nil
-                values.smartProxy?.endpoints.append(place)
-            }
+            parts.update { $0.smartProxy?.endpoints.append(place) }
+            // Listening works now, so the last problem is over. That of another endpoint is set
+            // again when it is tried again.
+            parts.set([], of: .smartProxy)
             logger.notice("Smart Proxy answers", metadata: ["endpoint": "\(place)"])
         }
         return server.separated.map { server in
             PersistentService(
                 service: server,
-                report: { problem in parts.update { $0.smartProxy?.problem = problem } },
+                report: { parts.set([Problem(.smartProxyDown, error: $0)], of: .smartProxy) },
                 logger: logger)
         }
     }
 
-    private var reportCertificates: @Sendable (String?) -> Void {
-        { [parts, logger] in Self.report($0, "certificates", parts, logger) }
-    }
-
-    /// Logs a problem when it begins and ends, and shows it meanwhile.
-    private static func report(
-        _ problem: String?, _ part: String, _ parts: PartStatus, _ logger: Logger
-    ) {
-        guard parts.current.smartProxyProblems[part] != problem else { return }
-        parts.update { $0.smartProxyProblems[part] = problem }
-        if let problem {
-            logger.error("Smart Proxy: \(problem)")
-        } else {
-            logger.notice("Smart Proxy: \(part) can be used again")
+    /// Sets the problem of a part after each attempt, and logs when it begins and ends.
+    private func reporter(
+        of owner: ProblemRegistry.Owner, _ part: String
+    ) -> @Sendable ((any Error)?) -> Void {
+        { [parts, logger] error in
+            let problems = error.map { [Problem(.smartProxyFiles, error: $0)] } ?? []
+            guard parts.set(problems, of: owner) else { return }
+            if let error {
+                logger.error("Smart Proxy: \(error)")
+            } else {
+                logger.notice("Smart Proxy: \(part) can be used again")
+            }
         }
     }
 }
+
+extension SmartProxyServer.Failure: RemediableError {}
 
 extension SmartProxySettings {
     /// Throws if no address is configured and none is found for this host.

@@ -53,7 +53,7 @@ extension RecordReconciler {
             try await provider.finish(report.zone)
         } catch {
             guard error.kind == .permanent else { throw error }
-            report.warnings.append(error.description)
+            report.warnings.append(error)
         }
     }
 

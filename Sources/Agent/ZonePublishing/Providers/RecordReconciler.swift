@@ -115,7 +115,7 @@ extension RecordReconciler {
     /// Why the provider's answers forbid to compare a zone; `nil` if they do not.
     private func obstacle(
         to zone: String, _ request: PublishingRequest, _ survey: Survey<RecordSetKey>
-    ) -> String? {
+    ) -> ProviderError? {
         if let found = survey.zones[zone] { return found.obstacle }
         // To remove all our records, nobody has to know which of them are wanted there.
         return request.isClean ? nil : survey.doubtful[zone]
@@ -271,7 +271,7 @@ extension RecordReconciler {
         } catch {
             // A zone that only a person can correct must not delay the others.
             guard error.kind == .permanent else { return error }
-            report.obstacle = error.description
+            report.obstacle = error
         }
         return nil
     }
@@ -319,11 +319,13 @@ extension RecordReconciler {
 
 extension SDNPublishing {
     /// Why pipam must not write to a zone; `nil` if it may.
-    fileprivate func obstacle(to zone: String) -> String? {
+    fileprivate func obstacle(to zone: String) -> ProviderError? {
         guard let name = DomainName(zone) else { return nil }
         let isReverse = name.isAtOrBelow(.inAddrArpa) || name.isAtOrBelow(.ip6Arpa)
         guard zones.contains(name) || isReverse && hasReverse else { return nil }
-        return "Proxmox's SDN writes to \(zone) by its own DNS plugin; take \"dns\" and "
-            + "\"reversedns\" out of the SDN zone and apply, or leave the zone out of pipam's"
+        return ProviderError(
+            "Proxmox's SDN writes to \(zone) by its own DNS plugin",
+            remedy: "take \"dns\" and \"reversedns\" out of the SDN zone and apply, or take the "
+                + "zone out of dns.zones")
     }
 }

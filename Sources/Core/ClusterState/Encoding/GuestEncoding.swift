@@ -35,7 +35,7 @@ extension Guest {
         settings = try GuestSettings(message.settings)
         settingsProblem = message.hasSettingsProblem ? message.settingsProblem : nil
         isSettled = message.isSettled
-        addressProblem = message.hasAddressProblem ? message.addressProblem : nil
+        addressProblem = message.hasAddressProblem ? AddressSilence(message.addressProblem) : nil
         for interface in message.interfaces {
             interfaces.append(try GuestInterface(interface))
         }
@@ -61,7 +61,7 @@ extension Guest {
         message.hasBeenObserved_p = hasBeenObserved
         message.settings = settings.message
         message.isSettled = isSettled
-        if let addressProblem { message.addressProblem = addressProblem }
+        if let addressProblem { message.addressProblem = addressProblem.text }
         if let settingsProblem { message.settingsProblem = settingsProblem }
         return message
     }
@@ -219,7 +219,7 @@ extension GuestReport {
         self.init(
             guest: try Guest(message.guest, cluster: cluster),
             addresses: message.addressesObserved
-                ? .observed : .unknown(reason: message.unknownReason))
+                ? .observed : .unknown(reason: AddressSilence(message.unknownReason)))
     }
 
     var message: MessageGuestReport {
@@ -227,7 +227,7 @@ extension GuestReport {
         message.guest = guest.message
         switch addresses {
         case .observed: message.addressesObserved = true
-        case .unknown(let reason): message.unknownReason = reason
+        case .unknown(let reason): message.unknownReason = reason.text
         }
         return message
     }

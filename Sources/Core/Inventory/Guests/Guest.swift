@@ -50,7 +50,7 @@ package struct Guest: Hashable, Sendable {
     /// It was read at least once while Proxmox was neither creating nor destroying it.
     package var isSettled: Bool
     /// Why its addresses are unknown; `nil` when they are known.
-    package var addressProblem: String?
+    package var addressProblem: AddressSilence?
     /// What the block in the notes asks for.
     package var settings: GuestSettings
     /// What is wrong with the block in the notes; `nil` when nothing is.

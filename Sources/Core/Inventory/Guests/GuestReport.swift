@@ -4,8 +4,8 @@ package struct GuestReport: Hashable, Sendable {
     package enum AddressKnowledge: Hashable, Sendable {
         /// The interfaces have all addresses in use.
         case observed
-        /// They could not be read, so what was known before still holds. The reason is for people.
-        case unknown(reason: String)
+        /// They could not be read, so what was known before still holds.
+        case unknown(reason: AddressSilence)
     }
 
     /// The guest, with the addresses that the configuration gives and those that were seen.

@@ -55,7 +55,7 @@ package enum Withholding: Hashable, Sendable {
     case inTransition(lock: String)
     case stopped
     case destroyed
-    case noAddress(because: String?)
+    case noAddress(because: AddressSilence?)
     case tooManyAddresses(count: Int, limit: Int)
     case noName(synthetic: String)
     case illegalName(String, suggestion: String?)
@@ -97,8 +97,8 @@ extension Withholding: CustomStringConvertible {
         case .movesAbout:
             "floating address: another running guest had it before; give its guests a service name"
         case .maturing(let until):
-            "perhaps temporary: IPv6 address not formed from the MAC, accepted if unchanged until "
-                + "unix time \(until)"
+            "perhaps a temporary IPv6 address; it is published if the guest still has it on "
+                + UTCText.minute(until)
         case .onePerPrefix(let kept): "\(kept) is published for this prefix"
         case .seenOnSeveralGuests: "in use on several guests; give them a service name"
         case .addressHeld(let guest): "guest \(guest) has this address"

@@ -80,6 +80,11 @@ extension ZoneSet {
     /// Who claims a name, whether they have it or not.
     package func guests(claiming name: DomainName) -> Set<GuestID> { index.guests(claiming: name) }
 
+    /// Whether at least one claim of a guest holds.
+    package func hasName(_ guest: GuestID) -> Bool {
+        index.claims(of: guest).contains { refusal(of: $0.claim, of: guest) == nil }
+    }
+
     /// Why a claim of a guest does not hold against those of the others; `nil` if it does.
     package func objection(to claim: Publication.Claim, of guest: GuestID) -> Withholding? {
         if let reason = refusal(of: claim, of: guest) { return reason }

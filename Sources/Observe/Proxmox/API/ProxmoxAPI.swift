@@ -1,5 +1,6 @@
 import Glibc
 import HTTPClient
+import Problems
 import Synchronization
 
 /// Sends requests to the API: to the first host until it fails, then to the next.
@@ -78,7 +79,7 @@ final class ProxmoxAPI: Sendable {
         hosts.urls.indices.compactMap { index in
             hosts.multicastHint(for: index).map { hint in
                 Problem(
-                    scope: .api, message: "\(hosts.urls[index]) has a name in .local", remedy: hint)
+                    .apiCaution, .api, "\(hosts.urls[index]) has a name in .local", remedy: hint)
             }
         }
     }

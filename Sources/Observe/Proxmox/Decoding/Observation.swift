@@ -7,7 +7,7 @@ enum Observation: Hashable {
     /// All interfaces, or as many as are kept.
     case interfaces([ObservedInterface])
     /// They could not be read, for this reason.
-    case unknown(reason: String)
+    case unknown(reason: AddressSilence)
 }
 
 extension Observation {
@@ -15,7 +15,8 @@ extension Observation {
     /// answers with status 200 and an object instead of a list.
     init(agentAnswer data: JSONValue) {
         guard let items = data["result"]?.elements else {
-            self = .unknown(reason: AgentRefusal.text(data) ?? "the guest agent sent no list")
+            self = .unknown(
+                reason: AddressSilence(AgentRefusal.text(data) ?? "the guest agent sent no list"))
             return
         }
         self.init(items)
@@ -24,7 +25,7 @@ extension Observation {
     /// Reads the answer of `lxc/{vmid}/interfaces`, which is null for a stopped container.
     init(containerAnswer data: JSONValue) {
         guard let items = data.elements else {
-            self = .unknown(reason: data == .null ? "stopped" : "no list of interfaces came")
+            self = .unknown(reason: data == .null ? .stopped : "no list of interfaces came")
             return
         }
         self.init(items)

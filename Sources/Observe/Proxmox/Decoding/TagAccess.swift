@@ -1,5 +1,6 @@
 import HTTPClient
 import Inventory
+import Problems
 import ProxmoxGuests
 
 /// Who may give a guest which tags (`/cluster/options`, datacenter.cfg(5)).
@@ -42,8 +43,8 @@ struct TagAccess {
         guard !open.isEmpty else { return nil }
         let names = open.joined(separator: ", ")
         return Problem(
-            scope: .api,
-            message: "everybody who may edit a guest can give it these trusted tags: \(names)",
+            .apiCaution, .api,
+            "everybody who may edit a guest can give it these trusted tags: \(names)",
             remedy: "register them under Datacenter, Options, Registered Tags; setting them then "
                 + "needs Sys.Modify on /")
     }

@@ -1,5 +1,6 @@
 import HTTPClient
 import Inventory
+import Problems
 import ProxmoxGuests
 
 /// Updates what is known from the answers to calls.
@@ -127,8 +128,8 @@ extension Collector {
         if !new.isQuorate {
             cycle.problems.insert(
                 Problem(
-                    scope: .api, message: "the cluster has no quorum, so no guest is removed",
-                    remedy: "start more of its nodes"))
+                    .proxmoxNoQuorum, .api,
+                    "Proxmox's cluster has no quorum, so no guest is removed"))
         }
         for (name, node) in new.nodes {
             guard cycle.scope.includesHosts || cycle.scope.contains(name) else { continue }
@@ -138,15 +139,14 @@ extension Collector {
             } else {
                 cycle.problems.insert(
                     Problem(
-                        scope: .node(name), message: "offline: its guests' state is unknown",
-                        remedy: "bring the node back"))
+                        .proxmoxHostOffline, .host(name), "offline: its guests' state is unknown"))
             }
         }
         beginProofs()
     }
 
     private mutating func takeNetwork(_ data: JSONValue, of node: String, _ call: Call) {
-        guard let network = understood(NodeNetwork(data), call, .node(node)) else { return }
+        guard let network = understood(NodeNetwork(data), call, .host(node)) else { return }
         let known = topology.networks[node]
         // If there are changes that are not applied, what was read before them still holds.
         guard known != network, known == nil || !network.isStaged else { return }
@@ -208,8 +208,7 @@ extension Collector {
     mutating func keep(_ place: GuestPlace, _ evidence: String) {
         cycle.problems.insert(
             Problem(
-                scope: .guest(place.vmid), message: "not listed, but \(evidence): it is kept",
-                remedy: "check that VM.Audit reaches it"))
+                .guestNotListed, .guest(place.vmid), "not listed, but \(evidence): it is kept"))
     }
 
     // MARK: Helpers
@@ -221,13 +220,13 @@ extension Collector {
     }
 
     private mutating func understood<Value>(
-        _ value: Value?, _ call: Call, _ scope: Problem.Scope = .api
+        _ value: Value?, _ call: Call, _ scope: Problem.Subject = .api
     ) -> Value? {
         if value == nil { misunderstood(call, scope) }
         return value
     }
 
-    private mutating func misunderstood(_ call: Call, _ scope: Problem.Scope = .api) {
+    private mutating func misunderstood(_ call: Call, _ scope: Problem.Subject = .api) {
         let error = ProxmoxError.malformed(call: call.path, reason: "not of the documented form")
         cycle.problems.insert(Problem(scope, error))
     }

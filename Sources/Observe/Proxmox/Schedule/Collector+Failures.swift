@@ -1,5 +1,6 @@
 import HTTPClient
 import Inventory
+import Problems
 
 /// Handles calls that failed.
 extension Collector {
@@ -63,7 +64,9 @@ extension Collector {
     ) {
         switch call {
         case .agentInterfaces(let place), .containerInterfaces(let place):
-            takeLook(.unknown(reason: Self.reason(error)), place, now: now, random: random)
+            takeLook(
+                .unknown(reason: AddressSilence(Self.reason(error))), place, now: now,
+                random: random)
         case .agentHostName:
             // The interfaces were read; a host name from before stays.
             break
@@ -76,7 +79,7 @@ extension Collector {
         case .configuration(let place), .presence(let place):
             cycle.problems.insert(Problem(.guest(place.vmid), error))
         case .network(let node):
-            cycle.problems.insert(Problem(.node(node), error))
+            cycle.problems.insert(Problem(.host(node), error))
         case .assignedAddresses:
             // Proxmox before 8.1 has no such list.
             break

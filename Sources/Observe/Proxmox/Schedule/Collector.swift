@@ -1,5 +1,6 @@
 import HTTPClient
 import Inventory
+import Problems
 import ProxmoxGuests
 
 /// Decides which calls to make, and what their answers mean. It has no clock and no network: time,
@@ -135,8 +136,7 @@ struct Collector {
         if !list.isComplete {
             cycle.problems.insert(
                 Problem(
-                    scope: .api, message: "the cluster's list has items that are not guests",
-                    remedy: ""))
+                    .apiCallFailed, .api, "the cluster's list has items that are not guests"))
         }
         follow(list, now: now)
         if depth == .full { beginSurvey(MissingGuests(known: known, listed: list), now: now) }
@@ -294,7 +294,7 @@ struct Collector {
         collection.gone = cycle.gone.sorted()
         collection.missesGuests = cycle.missesGuests
         for (node, error) in health.problems where concerns(node) {
-            cycle.problems.insert(Problem(.node(node), error))
+            cycle.problems.insert(Problem(.host(node), error))
         }
         if isLate { cycle.problems.insert(lateProblem) }
         endSurvey(isLate: isLate, &collection)
@@ -326,18 +326,17 @@ struct Collector {
 
     private static func crowdedProblem(_ vmid: UInt32) -> Problem {
         Problem(
-            scope: .guest(vmid),
-            message: "it tells more than \(Bounds.guestAddresses) addresses: the first count, in "
-                + "their order",
+            .guestTooLarge, .guest(vmid),
+            "it reports more than \(Bounds.guestAddresses) addresses; only the first are used",
             // The same text for all guests, so that `pipamctl status` can show them in one line.
-            remedy: "see what its agent tells: qm agent VMID network-get-interfaces")
+            remedy: "see what its agent reports: qm agent VMID network-get-interfaces")
     }
 
     private var lateProblem: Problem {
         Problem(
-            scope: .api,
-            message: "\(queue.guestCount) guests were not read within \(settings.cycleTimeout), "
-                + "and follow later",
-            remedy: "")
+            .apiCallFailed, .api,
+            "\(queue.guestCount) guests were not read within "
+                + "\(settings.cycleTimeout.components.seconds) s, "
+                + "and follow later")
     }
 }

@@ -1,4 +1,5 @@
 import Inventory
+import Problems
 
 /// Proves that guests are gone. A guest that is not listed may be hidden by a lost privilege, by a
 /// node that is cut off, or by a list made too early. It is gone if all of this holds:
@@ -41,8 +42,8 @@ struct MissingGuests {
         if let lost = permissions.lostSight(since: baseline) {
             proofs.problems = [
                 Problem(
-                    scope: .api,
-                    message: "the token has lost \(lost): guests may be hidden, so none is removed",
+                    .tokenLacksPrivilege, .api,
+                    "the token has lost \(lost): guests may be hidden, so none is removed",
                     remedy: "grant the privilege again, or restart the agent to accept its absence")
             ]
             return proofs
@@ -66,8 +67,8 @@ struct MissingGuests {
     private static func unproven(_ id: GuestID, _ place: GuestPlace, isMember: Bool) -> Problem {
         let state = isMember ? "is offline" : "is not a member of the cluster any more"
         return Problem(
-            scope: .guest(id.vmid),
-            message: "not listed, and node \(place.node), where it was last, \(state): it is kept",
+            .guestNotListed, .guest(id.vmid),
+            "Proxmox does not list it, and its last node \(place.node) \(state): it is kept",
             remedy: "bring the node back, or remove the guest by hand if it is gone for good")
     }
 

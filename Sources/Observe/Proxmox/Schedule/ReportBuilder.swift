@@ -46,13 +46,13 @@ struct ReportBuilder {
         }
         switch tracked.observation {
         case nil where tracked.entry.place.kind == .qemu && tracked.entry.lock != nil:
-            return (configured, .unknown(reason: "not asked while Proxmox has it locked"))
+            return (configured, .unknown(reason: .locked))
         case nil:
-            return (configured, .unknown(reason: "not asked yet"))
+            return (configured, .unknown(reason: .notAskedYet))
         case .unknown(let reason):
             return (configured, .unknown(reason: reason))
         case .interfaces where tracked.isStarting:
-            return (configured, .unknown(reason: "it is starting and has no address yet"))
+            return (configured, .unknown(reason: .starting))
         case .interfaces(let seen):
             // The host reads containers' interfaces; those of machines come from their agents.
             let origin: GuestAddress.Origin = tracked.entry.place.kind == .lxc ? .host : .agent
@@ -61,17 +61,19 @@ struct ReportBuilder {
     }
 
     /// Why the guest's addresses cannot be known now; `nil` if they can.
-    private func silence(_ tracked: TrackedGuest, _ configuration: GuestConfiguration) -> String? {
+    private func silence(_ tracked: TrackedGuest, _ configuration: GuestConfiguration)
+        -> AddressSilence?
+    {
         let entry = tracked.entry
         if let error = health.silence(of: entry.place.node) { return "\(error)" }
         switch entry.runState {
-        case .stopped: return "stopped"
-        case .paused: return entry.pause ?? "paused"
+        case .stopped: return .stopped
+        case .paused: return AddressSilence(entry.pause ?? "paused")
         case .unknown: return "node \(entry.place.node) reports no state of it"
         case .running: break
         }
         if entry.place.kind == .qemu, !configuration.isAgentEnabled {
-            return "the guest agent is not enabled in the configuration"
+            return .agentDisabled
         }
         return nil
     }

@@ -9,16 +9,16 @@ import Planning
 /// Other zones get the same plan as if the server had answered everything.
 struct ZoneDoubts: Sendable {
     /// Why, for the names that failed and all above them.
-    private let failures: [DomainName: String]
+    private let failures: [DomainName: ProviderError]
     /// The zones that wait, with the reason, whether the server has them or not.
-    private(set) var waiting: [DomainName: String]
+    private(set) var waiting: [DomainName: ProviderError]
 
     /// `failed` are the names that were asked for and whose zone the server did not tell.
     init(_ failed: [DomainName: ProviderError]) {
-        var failures = failed.mapValues(\.description)
+        var failures = failed
         for (name, failure) in failed.sorted(by: { $0.key < $1.key }) {
             for above in name.selfAndAncestors where failures[above] == nil {
-                failures[above] = failure.description
+                failures[above] = failure
             }
         }
         self.failures = failures

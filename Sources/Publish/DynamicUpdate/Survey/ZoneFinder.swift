@@ -61,7 +61,7 @@ struct ZoneFinder: Sendable {
     func zone(around name: DomainName) -> DomainName? { answers[name]?.zone }
 
     /// Whether the server had a zone that is none of these when it was last asked.
-    func hasZone(outside doubtful: [DomainName: String]) -> Bool {
+    func hasZone(outside doubtful: [DomainName: some Any]) -> Bool {
         answers.values.contains { answer in answer.zone.map { doubtful[$0] == nil } ?? false }
     }
 

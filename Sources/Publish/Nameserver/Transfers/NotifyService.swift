@@ -35,7 +35,7 @@ final class NotifyService: Sendable {
                 return NIOLoopBound(core, eventLoop: eventLoop)
             }.get()
         } catch {
-            throw .workerFailed(reason: "nobody can be told of changes: \(error)")
+            throw .workerFailed(reason: "cannot send NOTIFY: \(error)")
         }
         guard let core else { return }
         store.announce { changes in

@@ -34,6 +34,11 @@ package struct ClusterStatusAnswer: Codable, Hashable, Sendable {
     package let log: Log
     /// This node's last snapshot; missing before the first.
     package let snapshot: Snapshot?
+    /// The errors and notices, as in `StatusAnswer`; missing before 0.3.0.
+    package let problems: [ReportedProblem]?
+    package let notices: [ReportedProblem]?
+    /// The codes of the errors that concern the members and their log.
+    package let clusterCodes: [String]?
 
     package init(
         time: UInt64, id: String? = nil, name: String? = nil, node: ClusterNode,
@@ -41,7 +46,8 @@ package struct ClusterStatusAnswer: Codable, Hashable, Sendable {
         role: Role? = nil, leader: ClusterNode? = nil, term: UInt64, commitIndex: UInt64,
         appliedIndex: UInt64, level: UInt32, highestLevel: UInt32, quorum: Quorum,
         pending: [Pending] = [], digests: DigestComparison? = nil, log: Log,
-        snapshot: Snapshot? = nil
+        snapshot: Snapshot? = nil, problems: [ReportedProblem]? = nil,
+        notices: [ReportedProblem]? = nil, clusterCodes: [String]? = nil
     ) {
         self.time = time
         self.id = id
@@ -60,6 +66,9 @@ package struct ClusterStatusAnswer: Codable, Hashable, Sendable {
         self.digests = digests
         self.log = log
         self.snapshot = snapshot
+        self.problems = problems
+        self.notices = notices
+        self.clusterCodes = clusterCodes
     }
 }
 
@@ -139,16 +148,19 @@ extension ClusterStatusAnswer {
         package let message: String
         /// What a person has to do; missing if nothing.
         package let remedy: String?
+        /// The code of the problem that it is.
+        package let code: String?
 
         package init(
             kind: PendingKind, node: ClusterNode? = nil, since: UInt64? = nil, message: String,
-            remedy: String? = nil
+            remedy: String? = nil, code: String? = nil
         ) {
             self.kind = kind
             self.node = node
             self.since = since
             self.message = message
             self.remedy = remedy
+            self.code = code
         }
     }
 

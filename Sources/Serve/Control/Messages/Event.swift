@@ -13,10 +13,12 @@ package struct Event: Codable, Hashable, Sendable {
     package let guest: UInt32?
     package let provider: String?
     package let zone: String?
+    /// The code of the problem that began or ended.
+    package let code: String?
 
     package init(
         index: UInt64, time: UInt64, kind: Kind, message: String, remedy: String? = nil,
-        guest: UInt32? = nil, provider: String? = nil, zone: String? = nil
+        guest: UInt32? = nil, provider: String? = nil, zone: String? = nil, code: String? = nil
     ) {
         self.index = index
         self.time = time
@@ -26,6 +28,7 @@ package struct Event: Codable, Hashable, Sendable {
         self.guest = guest
         self.provider = provider
         self.zone = zone
+        self.code = code
     }
 }
 
@@ -55,10 +58,12 @@ extension Event {
         package let guest: UInt32?
         package let provider: String?
         package let zone: String?
+        /// The code of the problem that began or ended.
+        package let code: String?
 
         package init(
             time: UInt64, kind: Kind, message: String, remedy: String? = nil, guest: UInt32? = nil,
-            provider: String? = nil, zone: String? = nil
+            provider: String? = nil, zone: String? = nil, code: String? = nil
         ) {
             self.time = time
             self.kind = kind
@@ -67,6 +72,7 @@ extension Event {
             self.guest = guest
             self.provider = provider
             self.zone = zone
+            self.code = code
         }
     }
 }

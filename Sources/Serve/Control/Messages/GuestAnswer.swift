@@ -29,6 +29,8 @@ package struct GuestAnswer: Codable, Hashable, Sendable {
     package let addresses: [Item]
     /// Hardware and IP addresses that other guests have too; missing if there are none.
     package let duplicates: [TopologyAnswer.Duplicate]?
+    /// Why it has no name, and what to do; missing if it has one, or somebody chose that.
+    package let problem: ReportedProblem?
 
     package init(
         index: UInt64, vmid: UInt32, type: String, node: String, status: String,
@@ -36,7 +38,7 @@ package struct GuestAnswer: Codable, Hashable, Sendable {
         pool: String? = nil,
         tags: [String] = [], virtualCPUs: Int, memoryBytes: UInt64, diskBytes: UInt64,
         interfaces: [Interface] = [], names: [Item] = [], addresses: [Item] = [],
-        duplicates: [TopologyAnswer.Duplicate]? = nil
+        duplicates: [TopologyAnswer.Duplicate]? = nil, problem: ReportedProblem? = nil
     ) {
         self.index = index
         self.vmid = vmid
@@ -56,13 +58,14 @@ package struct GuestAnswer: Codable, Hashable, Sendable {
         self.names = names
         self.addresses = addresses
         self.duplicates = duplicates
+        self.problem = problem
     }
 
     /// Names that survive the conversion between camel case and snake case.
     private enum CodingKeys: String, CodingKey {
         case index, vmid, type, node, status, name, hostName, isTemplate, isGone, pool, tags
         case virtualCPUs = "virtualCpus"
-        case memoryBytes, diskBytes, interfaces, names, addresses, duplicates
+        case memoryBytes, diskBytes, interfaces, names, addresses, duplicates, problem
     }
 }
 

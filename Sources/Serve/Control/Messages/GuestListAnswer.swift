@@ -31,10 +31,15 @@ extension GuestListAnswer {
         package let addresses: [String]
         /// How many unpublished names and addresses a person could get published.
         package let unpublished: Int
+        /// Why it has no name, or else why something of it is not published.
+        package let reason: String?
+        /// The code of the notice about it, if it runs without a name that it should have.
+        package let code: String?
 
         package init(
             vmid: UInt32, type: String, node: String, status: String, name: String? = nil,
-            isGone: Bool, names: [String] = [], addresses: [String] = [], unpublished: Int
+            isGone: Bool, names: [String] = [], addresses: [String] = [], unpublished: Int,
+            reason: String? = nil, code: String? = nil
         ) {
             self.vmid = vmid
             self.type = type
@@ -45,6 +50,8 @@ extension GuestListAnswer {
             self.names = names
             self.addresses = addresses
             self.unpublished = unpublished
+            self.reason = reason
+            self.code = code
         }
     }
 }

@@ -4,10 +4,18 @@ package struct HealthAnswer: Codable, Hashable, Sendable {
     package let isHealthy: Bool
     /// The parts of the agent that were checked.
     package let checks: [Check]
+    /// The errors and notices, as in `StatusAnswer`; missing before 0.3.0.
+    package let problems: [ReportedProblem]?
+    package let notices: [ReportedProblem]?
 
-    package init(isHealthy: Bool, checks: [Check] = []) {
+    package init(
+        isHealthy: Bool, checks: [Check] = [], problems: [ReportedProblem]? = nil,
+        notices: [ReportedProblem]? = nil
+    ) {
         self.isHealthy = isHealthy
         self.checks = checks
+        self.problems = problems
+        self.notices = notices
     }
 }
 
@@ -22,12 +30,18 @@ extension HealthAnswer {
         package let message: String
         /// What a person can do; missing if nothing needs to be done.
         package let remedy: String?
+        /// The code of its most urgent error; missing if it passed.
+        package let code: String?
 
-        package init(name: String, isHealthy: Bool, message: String, remedy: String? = nil) {
+        package init(
+            name: String, isHealthy: Bool, message: String, remedy: String? = nil,
+            code: String? = nil
+        ) {
             self.name = name
             self.isHealthy = isHealthy
             self.message = message
             self.remedy = remedy
+            self.code = code
         }
     }
 }

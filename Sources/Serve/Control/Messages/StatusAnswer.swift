@@ -20,14 +20,18 @@ package struct StatusAnswer: Codable, Hashable, Sendable {
     package let nameServer: NameServer?
     /// The providers that records are written to, sorted by name.
     package let providers: [Provider]
-    /// Everything that a person has to act on, from all parts of the agent; empty if there is
-    /// nothing.
+    /// The errors of all parts of the agent, the most urgent first.
     package let problems: [ReportedProblem]
+    /// What a person should know, and fails no check; missing before 0.3.0.
+    package let notices: [ReportedProblem]?
+    /// Missing before 0.3.0.
+    package let guests: GuestCount?
 
     package init(
         version: String, host: String, cluster: String? = nil, stateIndex: UInt64, time: UInt64,
         uptimeSeconds: UInt64, isPublishingPaused: Bool, sources: [Source] = [],
-        nameServer: NameServer? = nil, providers: [Provider] = [], problems: [ReportedProblem] = []
+        nameServer: NameServer? = nil, providers: [Provider] = [], problems: [ReportedProblem] = [],
+        notices: [ReportedProblem]? = nil, guests: GuestCount? = nil
     ) {
         self.version = version
         self.host = host
@@ -40,10 +44,36 @@ package struct StatusAnswer: Codable, Hashable, Sendable {
         self.nameServer = nameServer
         self.providers = providers
         self.problems = problems
+        self.notices = notices
+        self.guests = guests
     }
 }
 
 extension StatusAnswer {
+    /// How many running guests have a name.
+    package struct GuestCount: Codable, Hashable, Sendable {
+        package var running = 0
+        /// Those of them that have a name.
+        package var named = 0
+        /// Those that have none since somebody chose so.
+        package var leftOut = 0
+
+        package init() {}
+    }
+
+    /// An address at which the name server cannot listen, since another program does.
+    package struct TakenEndpoint: Codable, Hashable, Sendable {
+        /// "10.0.0.1:53", "[2001:db8::1]:53".
+        package let endpoint: String
+        /// "udp" or "tcp".
+        package let transport: String
+
+        package init(endpoint: String, transport: String) {
+            self.endpoint = endpoint
+            self.transport = transport
+        }
+    }
+
     /// Whether guests can be read from a source.
     package enum SourceState: String, Codable, Hashable, Sendable, CaseIterable {
         /// The source was not read completely yet.
@@ -87,10 +117,14 @@ extension StatusAnswer {
         package let problem: String?
         /// What a person can do about it.
         package let remedy: String?
+        /// Missing unless that is the problem, and the agent cannot see which program it is.
+        package let taken: TakenEndpoint?
 
         package init(
-            endpoints: [String] = [], zones: Int, problem: String? = nil, remedy: String? = nil
+            endpoints: [String] = [], zones: Int, problem: String? = nil, remedy: String? = nil,
+            taken: TakenEndpoint? = nil
         ) {
+            self.taken = taken
             self.endpoints = endpoints
             self.zones = zones
             self.problem = problem
@@ -163,6 +197,8 @@ extension StatusAnswer {
         package let isApproved: Bool
         /// How many entries of ours the zone has.
         package let entries: Int
+        /// `false` while `entries` is 0 only since the zone was not read as a whole yet.
+        package let isCounted: Bool?
         /// How many steps the brake holds.
         package let heldSteps: Int
         /// Why the zone cannot be written to, with the remedy; missing if it can.
@@ -171,12 +207,14 @@ extension StatusAnswer {
         package let warnings: [String]
 
         package init(
-            name: String, isApproved: Bool, entries: Int, heldSteps: Int, problem: String? = nil,
+            name: String, isApproved: Bool, entries: Int, isCounted: Bool? = nil, heldSteps: Int,
+            problem: String? = nil,
             warnings: [String] = []
         ) {
             self.name = name
             self.isApproved = isApproved
             self.entries = entries
+            self.isCounted = isCounted
             self.heldSteps = heldSteps
             self.problem = problem
             self.warnings = warnings

@@ -135,7 +135,7 @@ extension Event {
         self.init(
             index: index, time: draft.time, kind: draft.kind, message: draft.message.shortened,
             remedy: draft.remedy?.shortened, guest: draft.guest,
-            provider: draft.provider?.shortened, zone: draft.zone?.shortened)
+            provider: draft.provider?.shortened, zone: draft.zone?.shortened, code: draft.code)
     }
 
     /// The memory that the event takes, about.

@@ -1,58 +1,63 @@
 import ClusterState
 import Control
 import Inventory
+import Problems
 
 extension ReplicatedState {
-    /// Problems in the hosts' networks that a person should look at. There is one sentence for each
-    /// kind, of the form "what is wrong; what to do".
+    /// Problems in the hosts' networks, one for each kind.
     ///
     /// - `hasAPI`: this host also reads guests from Proxmox's API.
-    func networkProblems(hasAPI: Bool) -> [String] {
+    func networkProblems(hasAPI: Bool) -> [Problem] {
         [pendingProblem, driftProblem, duplicateProblem, hasAPI ? nil : tokenAdvice]
             .compactMap(\.self)
     }
 
     /// Advises to make a token for Proxmox's API where the addresses of virtual machines are
     /// unknown: only their guest agents know them. `nil` if a token would not help.
-    private var tokenAdvice: String? {
+    private var tokenAdvice: Problem? {
         let silent = guests.values.filter { entry in
             entry.goneAtSeconds == nil && entry.guest.kind == .qemu
                 && entry.guest.runState == .running && !entry.guest.interfaces.isEmpty
                 && entry.guest.interfaces.allSatisfy(\.addresses.isEmpty)
+                && entry.guest.addressProblem != .agentDisabled
         }
         guard let first = silent.map(\.guest.id).min() else { return nil }
-        return
+        return Problem(
+            .tokenMissing, .guests,
             "no address is known of machine \(first)\(Self.others(silent.count - 1)), since guest "
-            + "agents are asked through Proxmox's API, and there is no token for it; run pipamctl "
-            + "setup"
+                + "agents are asked through Proxmox's API, and there is no token for it")
     }
 
-    private var pendingProblem: String? {
+    private var pendingProblem: Problem? {
         let names = links.values.filter(\.hasPendingChanges).map(\.node).sorted()
-        guard !names.isEmpty else { return nil }
-        return "changed in Proxmox and not applied on \(names.joined(separator: ", ")); look at "
-            + "Network in Proxmox, then Apply Configuration or Revert"
+        guard let first = names.first else { return nil }
+        return Problem(
+            .networkNotApplied, .host(first),
+            "changed in Proxmox and not applied on \(names.joined(separator: ", "))")
     }
 
-    private var driftProblem: String? {
+    private var driftProblem: Problem? {
         let entries = guests.values.filter { $0.goneAtSeconds == nil }
         let drifts = entries.flatMap { entry in
             entry.guest.networkDrift(on: links[entry.guest.node]).map { (entry.guest.id, $0) }
         }
         guard let (id, first) = drifts.min(by: { ($0.0, $0.1.interface) < ($1.0, $1.1.interface) })
         else { return nil }
-        return "guest \(id) \(first.interface): \(first.drift)\(Self.others(drifts.count - 1)); "
-            + "pipamctl topology lists what is not as configured"
+        return Problem(
+            .networkDrift, .guest(id.vmid),
+            "guest \(id) \(first.interface): \(first.drift)\(Self.others(drifts.count - 1))")
     }
 
-    private var duplicateProblem: String? {
+    private var duplicateProblem: Problem? {
         let duplicates = duplicateAddresses.filter(\.isInUseTwice)
         guard let first = duplicates.first else { return nil }
         let line = TopologyAnswer.Duplicate(first, in: self)
         let holders = line.holders.filter(\.isRunning).map { "\($0.vmid)" }
-        return "guests \(holders.joined(separator: " and ")) both have \(line.address)"
-            + "\(Self.others(duplicates.count - 1)); give one of them another, or see pipamctl "
-            + "topology"
+        let rest = holders.count > 2 ? " (and \(holders.count - 2) more)" : ""
+        return Problem(
+            .addressInUseTwice, .guests,
+            "guests \(holders.prefix(2).joined(separator: " and "))\(rest) both have "
+                + "\(line.address)\(Self.others(duplicates.count - 1))")
     }
 
     private static func others(_ count: Int) -> String {

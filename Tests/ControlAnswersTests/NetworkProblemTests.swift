@@ -1,6 +1,7 @@
 import ClusterState
 @testable import ControlAnswers
 import Inventory
+import Problems
 import Testing
 
 /// The problems of the hosts' networks that `pipamctl status` shows.
@@ -49,7 +50,7 @@ import Testing
                 Self.guest(100, address: "10.0.0.5/24", tag: 5, live: 6),
                 Self.guest(101, address: "10.0.0.5/24", tag: 5),
             ], hasPendingChanges: true)
-        let problems = state.networkProblems(hasAPI: true)
+        let problems = state.networkProblems(hasAPI: true).map(\.message)
         try #require(problems.count == 3)
         #expect(problems[0].contains("not applied on pve1"))
         #expect(problems[1].contains("guest 100 net0") && problems[1].contains("and 1 more"))
@@ -60,6 +61,6 @@ import Testing
         let state = try Self.state([Self.guest(100, address: "10.0.0.5/24"), Self.guest(101)])
         #expect(state.networkProblems(hasAPI: true) == [])
         let problems = state.networkProblems(hasAPI: false)
-        #expect(problems.map { $0.contains("machine 101,") } == [true])
+        #expect(problems.map { $0.message.contains("machine 101,") } == [true])
     }
 }

@@ -1,0 +1,62 @@
+package import Control
+package import Problems
+
+extension ReportedProblem {
+    /// The problem as the API shows it.
+    ///
+    /// - `about`: the words in front of it, if not the usual ones.
+    package init(_ problem: Problem, about: String? = nil) {
+        self.init(
+            about: about ?? problem.about, message: problem.message, remedy: problem.remedy,
+            code: problem.code.name, severity: problem.code.severity.rawValue,
+            subject: Subject(problem.subject), since: problem.sinceSeconds)
+    }
+}
+
+extension ReportedProblem.Subject {
+    /// The subject as the API shows it.
+    package init(_ subject: Problem.Subject) {
+        self.init()
+        switch subject {
+        case .agent, .api, .guests: break
+        case .host(let name): host = name
+        case .guest(let vmid): guest = vmid
+        case .zone(let name): zone = name
+        case .provider(let name, let part): (provider, zone) = (name, part.isEmpty ? nil : part)
+        case .secondary(let endpoint): secondary = endpoint
+        case .file(let path): file = path
+        }
+    }
+}
+
+extension Problem {
+    /// A problem that the leader reported; `nil` if this version does not know its code.
+    package init?(_ reported: ReportedProblem) {
+        guard let code = reported.code.flatMap(ProblemCode.init(named:)) else { return nil }
+        let told = reported.subject ?? .init()
+        let subject: Subject? =
+            told.provider.map { .provider($0, zone: told.zone ?? "") } ?? told.zone.map(
+                Subject.zone)
+            ?? told.host.map(Subject.host)
+        self.init(code, subject ?? .agent, reported.message, remedy: reported.remedy)
+        sinceSeconds = reported.since
+    }
+
+    /// The words in front of it in `pipamctl status`, which scripts may look for.
+    package var about: String {
+        switch code.part {
+        case .cluster, .settings: "cluster"
+        case .host: "pipam-observer"
+        case .nameServer: "name server"
+        case .nameServers: "name servers"
+        case .dnsOverTLS: "DNS over TLS"
+        case .controlSocket: "control socket"
+        case .proxmox where subject != .agent:
+            "proxmox \(subject)" + (others > 0 ? " and \(others) more" : "")
+        case .provider, .secondaries, .zones, .signing, .brake: "\(subject)"
+        case .agent, .configuration, .proxmox, .state, .metrics, .smartProxy, .guests, .network,
+            .publishing, .clock:
+            code.part.rawValue
+        }
+    }
+}

@@ -1,0 +1,124 @@
+import ClusterMembership
+import ClusterState
+import ConfigurationFiles
+import Consensus
+import Inventory
+import NodeEnrolment
+import Problems
+import StateStorage
+import Synchronization
+import TerminalText
+
+/// The problems of this host as a member of the cluster.
+extension AgentControl {
+    /// A certificate that ends within this time should have been renewed already.
+    private static let certificateNoticeSeconds: Int64 = 14 * 86_400
+    /// A restarting host is silent for a while, so shorter silence is not shown.
+    private static let notedSilence = Duration.seconds(30)
+
+    /// Those that every host sees by itself.
+    func clusterProblems(_ facts: ClusterFacts, nowSeconds: UInt64) async -> [Problem] {
+        let settings = files.flatMap { files in
+            files.problem.map {
+                Problem(
+                    .sharedSettingsUnusable, .file(files.loaded.shared?.file.path ?? files.path), $0
+                )
+            }
+        }
+        return [await obstacle(), certificateProblem(nowSeconds), settings].compactMap(\.self)
+            + facts.problems
+    }
+
+    /// The members that do not answer the leader.
+    func silentMembers(_ facts: ClusterFacts, nowSeconds: UInt64) -> [Problem] {
+        let silent = cluster?.silentMembers ?? [:]
+        return facts.list.compactMap { member in
+            guard let silence = silent[member.node], silence >= Self.notedSilence else {
+                return nil
+            }
+            var problem = Problem(
+                member.isVoter ? .voterDead : .memberSilent, .host(member.name),
+                "\(member.name), a \(member.isVoter ? "voter" : "member"), does not answer",
+                remedy: "bring \(member.name) back; if it is gone for good, pipamctl cluster "
+                    + "remove \(member.name)")
+            problem.sinceSeconds = nowSeconds - min(nowSeconds, UInt64(silence.components.seconds))
+            return problem
+        }
+    }
+
+    /// The first reason why the cluster cannot make changes, or this host cannot publish zones.
+    private func obstacle() async -> Problem? {
+        if let reason = await stateStore.publishingProblem {
+            return Problem(.zonesNotServed, .agent, "the name server answers old zones: \(reason)")
+        }
+        guard let cluster else { return nil }
+        guard cluster.current != nil else {
+            return Problem(.noCluster, .agent, "this host belongs to no cluster yet")
+        }
+        if cluster.wasRemoved {
+            return Problem(.hostRemoved, .agent, "this host was removed from the cluster")
+        }
+        if let reason = cluster.diskProblem {
+            return Problem(
+                .logNotWritable, .file(cluster.configuration.dataDirectory),
+                "changes are not possible, DNS still answers: \(reason)")
+        }
+        if let problem = cluster.listeningProblem.withLock({ $0 }) { return problem }
+        guard await stateStore.lead.leader == nil else { return nil }
+        if let reason = cluster.obstacle {
+            return Problem(
+                .joinRefused, .agent, "the members do not let this host in: \(reason)",
+                remedy: cluster.obstacleRemedy)
+        }
+        return Problem(.noQuorum, .agent, "no quorum: changes are not possible, DNS still answers")
+    }
+
+    private func certificateProblem(_ nowSeconds: UInt64) -> Problem? {
+        guard let cluster, let expiry = memberCertificateExpiry(cluster) else { return nil }
+        let left = expiry - Int64(clamping: nowSeconds)
+        guard left < Self.certificateNoticeSeconds else { return nil }
+        let (end, hasEnded) = (UTCText.minute(expiry), left <= 0)
+        return Problem(
+            hasEnded ? .memberCertificateEnded : .memberCertificateEnding, .agent,
+            hasEnded
+                ? "this host's member certificate ended on \(end), and the other members refuse it"
+                : "this host's member certificate ends on \(end), and was not renewed",
+            remedy: CertificateIssuer(cluster.configuration).remedy(hasEnded: hasEnded))
+    }
+
+    /// Read from the files, since root may have renewed the certificate. Files that cannot be read
+    /// are reported by the parts that use them.
+    func memberCertificateExpiry(_ cluster: ClusterRuntime) -> Int64? {
+        CredentialFiles.expirySeconds(inDirectory: cluster.configuration.dataDirectory)
+    }
+}
+
+extension ClusterFacts {
+    /// What waits for a person.
+    fileprivate var problems: [Problem] {
+        var problems = pendingJoins.map { join in
+            let name = join.request.name
+            var problem = Problem(
+                .joinWaiting, .host(name),
+                "a host called \(name) wants to join, and a member has that name",
+                remedy: "if it was reinstalled, run pipamctl cluster replace \(name)")
+            problem.sinceSeconds = join.sinceSeconds
+            return problem
+        }
+        if let held = heldSettings {
+            var problem = Problem(
+                .settingsWaiting, .agent,
+                "new settings wait for approval, since they would remove "
+                    + Wording.count(held.count, "published name"))
+            problem.sinceSeconds = held.sinceSeconds
+            problems.append(problem)
+        }
+        if Set(list.map(\.level)).count > 1 {
+            problems.append(
+                Problem(
+                    .versionsDiffer, .agent,
+                    "members of several versions: the level stays at \(level)"))
+        }
+        return problems
+    }
+}

@@ -1,0 +1,222 @@
+import AgentStatus
+import ClusterMembership
+import ClusterState
+import ConfigurationFiles
+import Consensus
+import Control
+import ControlServing
+import Inventory
+import Nameserver
+import Planning
+import Problems
+import StateStorage
+import Threads
+import ZonePublishing
+
+/// The registry of problems and what its views need beside it, at one moment.
+struct Overview: Sendable {
+    let parts: PartStatus.Values
+    let state: StateView
+    let signing: SigningHealth
+    /// As the leader knows them; empty if it does not answer.
+    let providers: [StatusAnswer.Provider]
+    let nowSeconds: UInt64
+
+    var errors: [Problem] { parts.problems.all.filter(\.isError) }
+    var reportedErrors: [ReportedProblem] { errors.map { ReportedProblem($0) } }
+    var reportedNotices: [ReportedProblem] {
+        parts.problems.all.filter { !$0.isError }.map { ReportedProblem($0) }
+    }
+}
+
+/// Parts that run set their problems when they meet them. Those that follow from the state and the
+/// time are set here: before each view, and regularly for the events.
+extension AgentControl {
+    /// Other hosts hand over a secret within seconds; until then, a missing one is no problem.
+    private static let secretPatienceSeconds: UInt64 = 60
+    /// How long the leader may take to tell its problems.
+    private static let leaderPatience = Duration.seconds(2)
+    /// A provider that takes longer is failing. The caller of `health` has a time-out too.
+    private static let providerPatienceSeconds = 10
+
+    /// Brings the registry up to date, and returns it.
+    ///
+    /// - `thrift`: the last look at all guests is used again, although the state has changed, for
+    ///   so many times as long as it took. That is less than a millisecond in a small cluster.
+    func overview(thrift: Int = 2) async -> Overview {
+        let now = WallClock.nowSeconds()
+        let view = await stateView(parts.current)
+        let (facts, signing) = await stateStore.read {
+            (ClusterFacts($0), SigningHealth($0, nowSeconds: now))
+        }
+        async let providers = setLeadersProblems(view, facts, nowSeconds: now)
+        parts.set(
+            await clusterProblems(facts, nowSeconds: now) + view.problems(parts.current)
+                + zoneProblems(signing, nowSeconds: now) + hostProblems(nowSeconds: now),
+            of: .state)
+        await surveyGuests(at: view.index, thrift: thrift)
+        let told = await providers
+        return Overview(
+            parts: parts.current, state: view, signing: signing, providers: told, nowSeconds: now)
+    }
+
+    /// Looks for problems that nobody asks about.
+    package func reviewProblems() async {
+        _ = await overview(thrift: 200)
+    }
+
+    /// Asks again about the problems that were found on request, to see whether they are over.
+    package func repeatFailedProbes() async {
+        let registry = parts.current.problems
+        if !registry.problems(of: .probe).isEmpty { await probeProviders() }
+        if !registry.problems(of: .digests).isEmpty {
+            _ = await compareDigests(await stateStore.read { ClusterFacts($0) })
+        }
+    }
+
+    /// Asks every provider now, with this host's configuration.
+    func probeProviders() async {
+        let isLeader = await isLeading
+        var problems: [Problem] = []
+        for reconciler in reconcilers.current {
+            let subject = Problem.Subject.provider(reconciler.name)
+            let report = await firstOf(within: .seconds(Self.providerPatienceSeconds)) {
+                await reconciler.perform(PublishingRequest(.show, .owed))
+            }
+            if report == nil {
+                let message = "does not answer within \(Self.providerPatienceSeconds) s"
+                problems.append(Problem(.providerFailing, subject, message))
+            } else if !isLeader, let failure = report?.failure {
+                // The leader has it in the provider's status.
+                problems.append(Problem(.providerFailing, subject, error: failure))
+            }
+        }
+        parts.set(problems, of: .probe)
+    }
+
+    // MARK: This host
+
+    private func hostProblems(nowSeconds: UInt64) async -> [Problem] {
+        let parts = parts.current
+        var problems = (transfers()?.secondaries ?? []).map(\.problem)
+        problems.append(
+            parts.certificate?.dates?.problem(of: "its certificate", atSeconds: Int64(nowSeconds)))
+        guard !isWitness else { return problems.compactMap(\.self) }
+        let source = parts.source
+        if !source.isOff, source.lastSuccessSeconds == nil, source.failure == nil {
+            problems.append(Problem(.apiNotReadYet, .agent, "not read yet"))
+        }
+        if let cluster {
+            let (configuration, node) = (cluster.configuration, cluster.nodeName)
+            problems.append(
+                await stateStore.read { NameServerCheck.problem($0, configuration, node: node) })
+        }
+        return problems.compactMap(\.self)
+    }
+
+    private func zoneProblems(_ health: SigningHealth, nowSeconds: UInt64) -> [Problem] {
+        let isYoung = nowSeconds < parts.current.startedSeconds + Self.secretPatienceSeconds
+        let secrets = signing.keys.secrets
+        return health.problems(
+            knows: { isWitness || isYoung || secrets.knows($0) }, nowSeconds: nowSeconds)
+            + comparison.current.sorted { $0.key < $1.key }.flatMap { $1.problems(of: $0) }
+    }
+
+    private func surveyGuests(at index: UInt64, thrift: Int) async {
+        let start = ContinuousClock.now
+        if let last = parts.current.guests {
+            let took = last.time.upperBound - last.time.lowerBound
+            guard last.index != index, start > last.time.upperBound + took * thrift else { return }
+        }
+        let hasAPI = !parts.current.source.isOff
+        let (nameless, network, survey) = await stateStore.read { state in
+            let start = ContinuousClock.now
+            let (nameless, network) = (NamelessGuests(state), state.networkProblems(hasAPI: hasAPI))
+            let survey = PartStatus.GuestSurvey(
+                count: nameless.count, index: state.index, time: start..<ContinuousClock.now)
+            return (nameless.notices, network, survey)
+        }
+        parts.set(network + nameless, of: .guests)
+        parts.update { $0.guests = survey }
+    }
+
+    // MARK: The leader
+
+    /// This host leads, or works without a cluster.
+    private var isLeading: Bool {
+        get async { cluster?.current == nil ? true : await stateStore.lead.isOurs }
+    }
+
+    /// Sets the problems that only the leader knows. Returns the status of the providers.
+    private func setLeadersProblems(
+        _ view: StateView, _ facts: ClusterFacts, nowSeconds: UInt64
+    ) async -> [StatusAnswer.Provider] {
+        guard await isLeading else {
+            parts.set([], of: .leader)
+            return await askLeader(facts)
+        }
+        let unsigned = signing.results.current.sorted { $0.key < $1.key }.compactMap {
+            apex, result in
+            result.problem.map { reason in
+                Problem(
+                    .zoneNotSigned, .zone("\(apex)"), "cannot be signed: \(reason)",
+                    remedy: "see pipamctl zone dnssec status \(apex)")
+            }
+        }
+        let current = parts.current
+        parts.set(
+            silentMembers(facts, nowSeconds: nowSeconds) + view.providerProblems(current)
+                + unsigned,
+            of: .leader)
+        parts.set([], of: .relayed)
+        return current.providers.values.sorted { $0.name < $1.name }.map { .init($0, view) }
+    }
+
+    private func askLeader(_ facts: ClusterFacts) async -> [StatusAnswer.Provider] {
+        // Another member asks for this host's own status, and must not wait for a third.
+        guard !ControlForwarding.isUnderWay else { return [] }
+        guard let leader = await stateStore.lead.leader.flatMap({ facts.node(of: $0.number) })
+        else {
+            parts.set([], of: .relayed)
+            return []
+        }
+        let told = try? await onLeader(.status, within: Self.leaderPatience) {
+            () throws(ControlError) in
+            try await status()
+        }
+        guard let told else {
+            let known = parts.current.problems.problems(of: .relayed)
+            let silence = Problem(
+                .leaderSilent, .host(leader.name),
+                "the leader \(leader.name) did not answer in time, so its problems may be missing")
+            parts.set(known.filter { $0.code != .leaderSilent } + [silence], of: .relayed)
+            return []
+        }
+        parts.set(told.problemsKnownToLeader(named: leader.name), of: .relayed)
+        return told.providers
+    }
+}
+
+extension StatusAnswer {
+    /// Of the leader's answer, the problems that other hosts cannot find by themselves.
+    func problemsKnownToLeader(named leader: String) -> [Problem] {
+        guard let notices else {
+            // Before 0.3.0 problems had no codes, but the providers have their states.
+            return providers.filter {
+                ![.inStep, .behind, .paused].contains($0.state) || $0.conflicts > 0
+            }
+            .map { provider in
+                Problem(
+                    .leaderProblem, .provider(provider.name),
+                    "\(provider.name) needs attention", remedy: "run pipamctl status on \(leader)")
+            }
+        }
+        let unknown = problems.filter { Problem($0) == nil }.map { problem in
+            Problem(
+                .leaderProblem, .host(leader), "\(leader): \(problem.about): \(problem.message)",
+                remedy: problem.remedy)
+        }
+        return (problems + notices).compactMap(Problem.init).filter(\.code.isKnownToLeader)
+            + unknown
+    }
+}

@@ -1,0 +1,63 @@
+import AgentStatus
+import Problems
+import TerminalText
+
+extension StateView {
+    /// The problems that follow from the replicated state, as every host sees them.
+    func problems(_ parts: PartStatus.Values) -> [Problem] {
+        var problems = abandonedProblems + [clockProblem].compactMap(\.self)
+        problems += braked.map { zone in
+            Problem(
+                .zoneBrake, .zone(zone.zone),
+                "\(Wording.count(zone.count, "record set")) held back: \(zone.reason)")
+        }
+        // A Proxmox host has no access to the API and no domain until somebody sets it up.
+        if parts.source.isOff, parts.host != nil, !hasDomain {
+            problems.append(Problem(.noDomain, .agent, "none has a name, since no domain is set"))
+        }
+        if isPaused {
+            problems.append(
+                Problem(.publishingPaused, .agent, "paused: nothing is written to providers"))
+        }
+        return problems
+    }
+
+    /// The problems of the providers, which only the leader writes to.
+    func providerProblems(_ parts: PartStatus.Values) -> [Problem] {
+        parts.providers.values.sorted { $0.name < $1.name }.flatMap { provider in
+            provider.problems
+                + (former[provider.name] ?? []).sorted().map { zone in
+                    Problem(
+                        .providerZoneLeft, .provider(provider.name, zone: zone),
+                        "no longer in dns.zones, but pipam's records are still there")
+                }
+        }
+    }
+
+    private var clockProblem: Problem? {
+        guard clockOffset != 0 else { return nil }
+        let seconds = clockOffset.magnitude
+        let amount =
+            switch seconds {
+            case ..<120: "\(seconds) s"
+            case ..<172_800: "about \((seconds + 30) / 60) min"
+            default: "about \(seconds / 86_400) days"
+            }
+        let side = clockOffset > 0 ? "ahead of" : "behind"
+        return Problem(.clockOff, .agent, "this host's clock is \(amount) \(side) the cluster's")
+    }
+
+    private var abandonedProblems: [Problem] {
+        abandoned.sorted { $0.key < $1.key }.map { name, zones in
+            Problem(
+                .providerAbandoned, .provider(name),
+                "no longer configured, but pipam's records are still there: "
+                    + zones.joined(separator: ", "),
+                remedy: name.hasPrefix("webhook.")
+                    ? "run pipam clean --provider \(name) to remove them, or add --forget to leave "
+                        + "them"
+                    : "put [dns.\(name)] back, run pipam clean --provider \(name), and take it out "
+                        + "again; or leave it there: pipam clean --provider \(name) --forget")
+        }
+    }
+}

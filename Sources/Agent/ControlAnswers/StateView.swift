@@ -1,0 +1,85 @@
+import AgentStatus
+import ClusterState
+import Control
+import Inventory
+import Planning
+import Zones
+
+/// What status and health need from the state.
+struct StateView: Sendable {
+    let index: UInt64
+    let cluster: String?
+    /// How many seconds this host's clock is ahead of the cluster's; negative if it is behind, 0 if
+    /// it is right.
+    let clockOffset: Int64
+    let isPaused: Bool
+    let zones: Int
+    let guests: Int
+    /// Whether a domain was chosen for guests' names.
+    let hasDomain: Bool
+    /// How many entries are owed to each provider.
+    let owed: [String: Int]
+    /// How many of those can be written without a person, as far as is known.
+    let pending: [String: Int]
+    /// For each provider, its zones that were approved or written to and belong to none of our
+    /// zones any more.
+    let former: [String: Set<String>]
+    /// Providers that left the settings, with the zones where our records may still be.
+    let abandoned: [String: [String]]
+    /// Our zones in which the brake holds changes, with the reason and number of record sets.
+    let braked: [(zone: String, reason: String, count: Int)]
+
+    init(
+        _ state: borrowing ReplicatedState, _ statuses: [String: ProviderStatus],
+        clockOffset: Int64 = 0
+    ) {
+        self.clockOffset = clockOffset
+        index = state.index
+        cluster = state.cluster?.description
+        isPaused = state.isPublishingPaused
+        zones = state.zones.zones.count
+        guests = state.guests.count
+        hasDomain = !state.settings.naming.mappings.isEmpty
+        let providers = state.providers
+        let ledgers = state.guestLedgers
+        owed = statuses.keys.reduce(into: [:]) {
+            $0[$1] = (providers[$1]?.owed.count ?? 0) + (ledgers[$1]?.owed.count ?? 0)
+        }
+        var former: [String: Set<String>] = [:]
+        for name in statuses.keys {
+            for zone in (providers[name]?.zones ?? [:]).keys
+            where !state.concernsOurZones(zone, at: name) {
+                former[name, default: []].insert(zone)
+            }
+        }
+        self.former = former
+        abandoned = state.abandonedProviders.mapValues { $0.zones.keys.sorted() }
+        pending = statuses.mapValues { provider in
+            if let ledger = ledgers[provider.name] {
+                // An open entry belongs to an object, but guests are owed.
+                let open = Set(provider.openObjects.values.compactMap(\.guest))
+                return ledger.owed.keys.count { !open.contains($0) }
+            }
+            return providers[provider.name]?.owed.keys.count { provider.open[$0] == nil } ?? 0
+        }
+        braked = state.zones.held.map {
+            ($0.apex.description, $0.reason.description, $0.sets.count)
+        }
+    }
+}
+
+extension ProviderStatus {
+    /// The provider's most serious state.
+    func state(_ view: StateView) -> StatusAnswer.ProviderState {
+        if view.isPaused { return .paused }
+        let causes = causes
+        if failure != nil || zones.values.contains(where: { $0.obstacle != nil }) {
+            return .failing
+        }
+        if causes.contains(.held) { return .braked }
+        if causes.contains(.unapproved) || zones.values.contains(where: { !$0.isApproved }) {
+            return .awaitingApproval
+        }
+        return (view.pending[name] ?? 0) > 0 || causes.contains(.drifted) ? .behind : .inStep
+    }
+}

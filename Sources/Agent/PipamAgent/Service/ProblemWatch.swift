@@ -1,0 +1,32 @@
+import ControlAnswers
+import ServiceLifecycle
+import Threads
+
+/// Keeps the registry of problems up to date while nobody asks, so that events, the log and systemd
+/// tell of a problem when it begins.
+struct ProblemWatch: Service {
+    private static let interval = Duration.seconds(10)
+    /// The least time between two looks, however often something happens.
+    private static let rest = Duration.milliseconds(250)
+
+    let control: AgentControl
+    /// Sent when problems may have begun or ended.
+    let changed: Signal
+
+    func run() async {
+        await cancelWhenGracefulShutdown {
+            var nextRound = ContinuousClock.now + Self.interval
+            while !Task.isCancelled {
+                await changed.wait(until: nextRound)
+                guard !Task.isCancelled else { return }
+                if .now >= nextRound {
+                    await control.repeatFailedProbes()
+                    nextRound = .now + Self.interval
+                }
+                let woken = ContinuousClock.now
+                await control.reviewProblems()
+                await Task.pause(for: max(Self.rest, (.now - woken) * 4))
+            }
+        }
+    }
+}

@@ -1,0 +1,23 @@
+/// Times for people. Core has no C library to ask.
+package enum UTCText {
+    /// Seconds since 1970 as day and minute, such as `2026-05-01 12:00 UTC`.
+    package static func minute(_ seconds: some BinaryInteger) -> String {
+        let seconds = max(0, Int(clamping: seconds))
+        // The calendar repeats after 400 years of 146,097 days.
+        var (year, day) = (1970 + seconds / 86_400 / 146_097 * 400, seconds / 86_400 % 146_097)
+        var month = 1
+        while day >= days(in: month, of: year) {
+            day -= days(in: month, of: year)
+            (year, month) = month == 12 ? (year + 1, 1) : (year, month + 1)
+        }
+        let parts = [month, day + 1, seconds / 3600 % 24, seconds / 60 % 60].map {
+            $0 < 10 ? "0\($0)" : "\($0)"
+        }
+        return "\(year)-\(parts[0])-\(parts[1]) \(parts[2]):\(parts[3]) UTC"
+    }
+
+    private static func days(in month: Int, of year: Int) -> Int {
+        guard month == 2 else { return [4, 6, 9, 11].contains(month) ? 30 : 31 }
+        return year % 4 == 0 && (year % 100 != 0 || year % 400 == 0) ? 29 : 28
+    }
+}

@@ -1,0 +1,96 @@
+/// Something that is wrong, or that a person should know. Programs go by its code and subject; the
+/// texts are for people alone.
+package struct Problem: Hashable, Sendable {
+    /// What a problem is about.
+    package enum Subject: Hashable, Comparable, Sendable {
+        /// The part of this host's agent that the code names.
+        case agent
+        /// Proxmox's API as a whole, the token included.
+        case api
+        /// A Proxmox host or a member of the cluster, by name.
+        case host(String)
+        case guest(UInt32)
+        /// Several guests, which the message names.
+        case guests
+        case zone(String)
+        /// A provider, or one of its zones.
+        case provider(String, zone: String = "")
+        /// A secondary name server, by address and port.
+        case secondary(String)
+        case file(String)
+    }
+
+    package let code: ProblemCode
+    package let subject: Subject
+    /// What was seen.
+    package let message: String
+    /// What a person can do.
+    package let remedy: String
+    /// How many further guests have the same problem.
+    package var others = 0
+    /// Since when it has been known, in seconds since 1970; `nil` outside a `ProblemRegistry`.
+    package var sinceSeconds: UInt64?
+
+    /// - `remedy`: empty for the one that the code declares.
+    package init(
+        _ code: ProblemCode, _ subject: Subject = .agent, _ message: String, remedy: String = ""
+    ) {
+        self.code = code
+        self.subject = subject
+        self.message = message
+        self.remedy = remedy.isEmpty ? code.remedy : remedy
+    }
+
+    /// It fails `pipam health` and `pipamctl status --exit-code`.
+    package var isError: Bool { code.severity == .error }
+}
+
+extension Problem: Comparable {
+    package static func < (left: Self, right: Self) -> Bool {
+        (left.subject, left.message, left.remedy) < (right.subject, right.message, right.remedy)
+    }
+}
+
+extension Problem: CustomStringConvertible {
+    /// One line for the log.
+    package var description: String { "\(message); \(remedy)" }
+}
+
+extension Problem.Subject: CustomStringConvertible {
+    /// "node pve2", "guest 101", "powerdns example.com.".
+    package var description: String {
+        switch self {
+        case .agent: "agent"
+        case .api: "api"
+        case .host(let name): "node \(name)"
+        case .guest(let vmid): "guest \(vmid)"
+        case .guests: "guests"
+        case .zone(let name): "zone \(name)"
+        case .provider(let name, let zone): zone.isEmpty ? name : "\(name) \(zone)"
+        case .secondary(let endpoint): "secondary \(endpoint)"
+        case .file(let path): path
+        }
+    }
+}
+
+extension [Problem] {
+    /// With problems that several guests have alike as one, so that others are not lost among them.
+    package var joiningGuests: [Problem] {
+        var joined: [Problem] = []
+        var places: [Problem: Int] = [:]
+        for problem in self {
+            guard case .guest = problem.subject else {
+                joined.append(problem)
+                continue
+            }
+            let alike = Problem(problem.code, .guests, problem.message, remedy: problem.remedy)
+            if let place = places[alike] {
+                joined[place].others += 1
+            } else {
+                places[alike] = joined.count
+                joined.append(problem)
+            }
+        }
+        return joined
+    }
+}

@@ -1,0 +1,335 @@
+// Every code. A new one needs a line in `all`; `make reference` then adds it to the documents.
+
+extension ProblemCode {
+    /// The most urgent first: what keeps DNS from answering, then what keeps it from changing.
+    package static let all: [ProblemCode] = [
+        agentStopped, nameServerDown, clockOff, memberCertificateEnded, zonesNotServed, noCluster,
+        hostRemoved, logNotWritable, memberPortClosed, joinRefused, noQuorum, voterDead,
+        statesDiffer, sharedSettingsUnusable, memberCertificateEnding, settingsWaiting,
+        joinWaiting, zoneWithheld, zoneDisputed, zoneDiffersElsewhere, configurationUnusable,
+        apiNotConfigured, apiFailing, apiNotReadYet, tokenLacksPrivilege, apiCallFailed,
+        proxmoxNoQuorum, proxmoxHostOffline, guestNotListed, guestTooLarge, noDomain,
+        observerDown, nameServersUnreachable, tlsCertificateUnusable, tlsCertificateDates,
+        metricsDown, smartProxyDown, smartProxyFiles, secondaryBehind, controlSocketDown,
+        providerFailing, providerZoneBlocked, providerZoneUnapproved, providerBrake,
+        providerZoneWarning, providerConflict, providerDrift, providerZoneLeft, providerAbandoned,
+        leaderProblem, zoneBrake, zoneNotSigned, keyWaitsForParent, signaturesEnding,
+        keysOnTooFewHosts, keysNotReadable, networkNotApplied, networkDrift, addressInUseTwice,
+        tokenMissing, publishingPaused, guestsNotRecorded, guestNoAgent, guestAgentNotRunning,
+        guestLocked, guestNoAddress, guestNoUsableName, guestNameTaken, guestNameWithheld,
+        memberSilent, leaderSilent, versionsDiffer, apiCaution,
+    ]
+}
+
+// MARK: - DNS
+
+extension ProblemCode {
+    package static let agentStopped = Self(
+        "agent_stopped", .error, .agent, "No agent runs on this host.",
+        remedy: "run systemctl start pipam; journalctl -u pipam says why it ended",
+        see: "The agent is dead")
+    package static let nameServerDown = Self(
+        "name_server_down", .error, .nameServer, "The name server cannot listen.",
+        remedy: "check nameserver.listen", see: "The port is taken")
+    package static let clockOff = Self(
+        "clock_off", .error, .clock,
+        "This host's clock differs from the cluster's or from Proxmox's.",
+        remedy: "set the clocks by NTP; chronyc tracking or timedatectl shows their state",
+        see: "The clock is off")
+}
+
+// MARK: - The cluster
+
+extension ProblemCode {
+    package static let memberCertificateEnded = Self(
+        "member_certificate_ended", .error, .cluster,
+        "The other members refuse this host's certificate, which has ended.",
+        remedy: "run pipam enroll as root", see: "A member certificate ends")
+    package static let zonesNotServed = Self(
+        "zones_not_served", .error, .cluster, "The name server did not take a change of the zones.",
+        remedy: "run systemctl restart pipam")
+    package static let noCluster = Self(
+        "no_cluster", .error, .cluster, "This host belongs to no cluster yet.",
+        remedy: "run pipam enroll as root, or pipamctl cluster join with a token",
+        see: "A host cannot join")
+    package static let hostRemoved = Self(
+        "host_removed", .error, .cluster, "This host was removed from the cluster.",
+        remedy: "empty its data_dir and let it join again", see: "A host cannot join")
+    package static let logNotWritable = Self(
+        "log_not_writable", .error, .cluster, "The log cannot be written to the disk.",
+        remedy: "check the disk of data_dir with df and dmesg", see: "The disk is full")
+    package static let memberPortClosed = Self(
+        "member_port_closed", .error, .cluster, "This host cannot listen for the other members.",
+        remedy: "check cluster.listen")
+    package static let joinRefused = Self(
+        "join_refused", .error, .cluster, "The members do not let this host in.",
+        remedy: "check the clocks, then run pipam enroll as root", see: "A host cannot join")
+    package static let noQuorum = Self(
+        "no_quorum", .error, .cluster, "No majority of the voters answers.",
+        remedy: "pipamctl cluster members --stale lists the members", see: "No majority")
+    package static let voterDead = Self(
+        "voter_dead", .error, .cluster, "A voter has not answered for 30 seconds.",
+        remedy: "start it; if it is gone for good, run pipamctl cluster remove NAME",
+        see: "No majority")
+    package static let statesDiffer = Self(
+        "states_differ", .error, .cluster,
+        "Members have different states at the same place in the log.",
+        remedy: "pipamctl cluster status shows which; report this with the logs of all hosts",
+        see: "A zone is withheld")
+    package static let sharedSettingsUnusable = Self(
+        "shared_settings_unusable", .error, .settings,
+        "The settings that hosts share cannot be read, or have a mistake.",
+        remedy: "run pipam check-config; if /etc/pve is away, systemctl status pve-cluster",
+        see: "The shared settings cannot be seen")
+    package static let memberCertificateEnding = Self(
+        "member_certificate_ending", .error, .cluster,
+        "This host's member certificate ends within 14 days.", remedy: "run pipam enroll as root",
+        see: "A member certificate ends")
+    package static let settingsWaiting = Self(
+        "settings_waiting", .error, .cluster,
+        "New settings would remove names, and wait for approval.",
+        remedy: "see pipamctl plan show, then run pipamctl plan apply or pipamctl config withdraw",
+        see: "Settings wait")
+    package static let joinWaiting = Self(
+        "join_waiting", .error, .cluster, "A host wants to join under the name of a member.",
+        remedy: "if it was reinstalled, run pipamctl cluster replace NAME",
+        see: "A host cannot join")
+    package static let zoneWithheld = Self(
+        "zone_withheld", .error, .zones, "This host has other content in a zone than most voters.",
+        remedy: "restart the agent; if it stays, take this host out with pipamctl cluster "
+            + "remove, empty its data_dir, and let it join again", see: "A zone is withheld")
+    package static let zoneDisputed = Self(
+        "zone_disputed", .error, .zones, "Hosts have different content in a zone, and no majority.",
+        remedy: "compare pipamctl zone show --zonefile ZONE on the hosts, and restart the agent "
+            + "of the one that is wrong", see: "A zone is withheld")
+    package static let zoneDiffersElsewhere = Self(
+        "zone_differs_elsewhere", .error, .zones,
+        "Another host has other content in a zone than most voters.",
+        remedy: "run pipamctl status there", see: "A zone is withheld")
+}
+
+// MARK: - Configuration and sources
+
+extension ProblemCode {
+    package static let configurationUnusable = Self(
+        "configuration_unusable", .error, .configuration, "The configuration file is not in force.",
+        remedy: "correct it, then run systemctl reload pipam")
+    package static let apiNotConfigured = Self(
+        "api_not_configured", .error, .configuration,
+        "No guests are read, since no Proxmox API is configured.",
+        remedy: "run pipamctl setup, or write [proxmox] and [mapping], see pipam.toml(5)")
+    package static let apiFailing = Self(
+        "api_failing", .error, .proxmox, "Proxmox's API does not answer, or refuses.",
+        remedy: "check systemctl status pveproxy; pipam tries again by itself",
+        see: "Guests are not read")
+    package static let apiNotReadYet = Self(
+        "api_not_read_yet", .error, .proxmox, "The first reading of the guests has not ended.",
+        remedy: "wait for the first collection")
+    package static let tokenLacksPrivilege = Self(
+        "token_lacks_privilege", .error, .proxmox,
+        "The token may not see everything that pipam needs.",
+        remedy: "run pipamctl setup, or grant the privilege", see: "Guests are not read")
+    package static let apiCallFailed = Self(
+        "api_call_failed", .error, .proxmox,
+        "One request to Proxmox failed, or was not answered in time.",
+        remedy: "pipam asks again by itself; if it stays, see journalctl -u pveproxy",
+        see: "Guests are not read")
+    package static let proxmoxNoQuorum = Self(
+        "proxmox_no_quorum", .error, .proxmox,
+        "Proxmox's own cluster has no quorum, so no guest is removed.",
+        remedy: "start more of its hosts; pvecm status shows them")
+    package static let proxmoxHostOffline = Self(
+        "proxmox_host_offline", .error, .proxmox, "A Proxmox host is offline or does not answer.",
+        remedy: "start the host")
+    package static let guestNotListed = Self(
+        "guest_not_listed", .error, .proxmox,
+        "Proxmox does not list a guest, and nothing proves that it is gone.",
+        remedy: "check that the token has VM.Audit on it")
+    package static let guestTooLarge = Self(
+        "guest_too_large", .error, .proxmox,
+        "A guest has more addresses or longer notes than pipam keeps.",
+        remedy: "shorten its notes, or see why it has so many addresses")
+    package static let noDomain = Self(
+        "no_domain", .error, .guests, "No domain is set, so no guest has a name.",
+        remedy: "run pipamctl setup")
+    package static let observerDown = Self(
+        "observer_down", .error, .host, "pipam-observer does not report this host's guests.",
+        remedy: "see systemctl status pipam-observer", see: "Guests are not read")
+}
+
+// MARK: - Servers of the agent
+
+extension ProblemCode {
+    package static let nameServersUnreachable = Self(
+        "name_servers_unreachable", .error, .nameServers,
+        "The NS records of the zones lead to an address where nothing answers.",
+        remedy: "name the servers and their addresses in dns.name_servers")
+    package static let tlsCertificateUnusable = Self(
+        "tls_certificate_unusable", .error, .dnsOverTLS,
+        "The files of the certificate for DNS over TLS cannot be used.",
+        remedy: "correct the files, which the agent then reads by itself",
+        see: "The certificate for DNS over TLS")
+    package static let tlsCertificateDates = Self(
+        "tls_certificate_dates", .error, .dnsOverTLS,
+        "The certificate for DNS over TLS ends soon, has ended, or is not valid yet.",
+        remedy: "renew its files, which the agent then reads by itself",
+        see: "The certificate for DNS over TLS")
+    package static let metricsDown = Self(
+        "metrics_down", .error, .metrics, "The metrics cannot be served.",
+        remedy: "check metrics.listen")
+    package static let smartProxyDown = Self(
+        "smart_proxy_down", .error, .smartProxy, "The Smart Proxy cannot listen.",
+        remedy: "check smart_proxy.listen")
+    package static let smartProxyFiles = Self(
+        "smart_proxy_files", .error, .smartProxy,
+        "The Smart Proxy cannot use its certificates, or cannot write the files of the "
+            + "DHCP server.", remedy: "correct the file; the agent tries again by itself")
+    package static let secondaryBehind = Self(
+        "secondary_behind", .error, .secondaries,
+        "A secondary name server does not learn of changes.",
+        remedy: "start it, and let it accept NOTIFY from this host")
+    package static let controlSocketDown = Self(
+        "control_socket_down", .error, .controlSocket, "The control socket cannot be opened.",
+        remedy: "check control.socket")
+}
+
+// MARK: - Providers and zones
+
+extension ProblemCode {
+    package static let providerFailing = Self(
+        "provider_failing", .error, .provider, "A provider does not answer, or refuses.",
+        remedy: "check that it runs; pipam tries again by itself", see: "A provider refuses")
+    package static let providerZoneBlocked = Self(
+        "provider_zone_blocked", .error, .provider,
+        "Nothing can be written to a zone at a provider.", remedy: "pipamctl plan show says why",
+        see: "A provider refuses")
+    package static let providerZoneUnapproved = Self(
+        "provider_zone_unapproved", .error, .provider,
+        "A zone at a provider waits for its first approval.",
+        remedy: "see pipamctl plan show, then run pipamctl plan apply")
+    package static let providerBrake = Self(
+        "provider_brake", .error, .provider, "The brake holds back changes at a provider.",
+        remedy: "see pipamctl plan show; if it is right, run pipamctl plan apply --force",
+        see: "The brake holds")
+    package static let providerZoneWarning = Self(
+        "provider_zone_warning", .error, .provider,
+        "A zone at a provider is written to, and something there needs attention.",
+        remedy: "see pipamctl plan show")
+    package static let providerConflict = Self(
+        "provider_conflict", .error, .provider,
+        "Somebody else's entry at a provider is in the way.",
+        remedy: "pipamctl conflicts lists them", see: "Conflicts")
+    package static let providerDrift = Self(
+        "provider_drift", .error, .provider, "Somebody else changed pipam's entries at a provider.",
+        remedy: "see pipamctl plan show; pipam reconcile corrects it")
+    package static let providerZoneLeft = Self(
+        "provider_zone_left", .error, .provider,
+        "A zone left dns.zones, and pipam's records are still at the provider.",
+        remedy: "add it to dns.zones again, or run pipam clean to remove all of pipam's records")
+    package static let providerAbandoned = Self(
+        "provider_abandoned", .error, .provider,
+        "A provider left the configuration, and pipam's records are still there.",
+        remedy: "run pipam clean --provider NAME, or add --forget to leave them")
+    package static let leaderProblem = Self(
+        "leader_problem", .error, .cluster,
+        "The leader runs another version, and has a problem that this host has no code for.",
+        remedy: "run pipamctl status on the leader")
+    package static let zoneBrake = Self(
+        "zone_brake", .error, .brake, "The brake holds back changes in one of pipam's own zones.",
+        remedy: "see pipamctl plan show; if it is right, run pipamctl plan apply --force",
+        see: "The brake holds")
+    package static let zoneNotSigned = Self(
+        "zone_not_signed", .error, .signing, "The leader cannot sign a zone.",
+        remedy: "see pipamctl zone dnssec status ZONE", see: "Signatures end")
+    package static let keyWaitsForParent = Self(
+        "key_waits_for_parent", .error, .signing,
+        "A new key of a zone waits for its DS record in the parent zone.",
+        remedy: "give the DS record to the parent zone, then run pipamctl zone dnssec ds-seen "
+            + "ZONE TAG")
+    package static let signaturesEnding = Self(
+        "signatures_ending", .error, .signing, "The signatures of a zone were not renewed in time.",
+        remedy: "see pipamctl cluster status, then pipamctl zone dnssec status ZONE",
+        see: "Signatures end")
+    package static let keysOnTooFewHosts = Self(
+        "keys_on_too_few_hosts", .error, .signing, "Too few hosts can open the keys of a zone.",
+        remedy: "start the other hosts; pipamctl cluster members shows which are down")
+    package static let keysNotReadable = Self(
+        "keys_not_readable", .error, .signing, "This host cannot open the keys of a zone.",
+        remedy: "wait some seconds for another host to hand over the secret; if it stays, "
+            + "restart the agent")
+}
+
+// MARK: - Networks
+
+extension ProblemCode {
+    package static let networkNotApplied = Self(
+        "network_not_applied", .error, .network,
+        "A host's network was changed in Proxmox, and the change is not applied.",
+        remedy: "open Network in Proxmox, then choose Apply Configuration or Revert")
+    package static let networkDrift = Self(
+        "network_drift", .error, .network,
+        "A guest's interface is not connected as it is configured.",
+        remedy: "pipamctl topology lists what is not as configured")
+    package static let addressInUseTwice = Self(
+        "address_in_use_twice", .error, .network, "Two running guests have the same address.",
+        remedy: "give one of them another, or see pipamctl topology")
+    package static let tokenMissing = Self(
+        "token_missing", .error, .network,
+        "Guest agents are asked through Proxmox's API, and there is no token for it.",
+        remedy: "run pipamctl setup")
+    package static let publishingPaused = Self(
+        "publishing_paused", .error, .publishing, "Somebody paused writing to providers.",
+        remedy: "pipamctl publish resume")
+    package static let guestsNotRecorded = Self(
+        "guests_not_recorded", .error, .state,
+        "The cluster did not accept what this host read of guests.",
+        remedy: "see pipamctl cluster status", see: "No majority")
+}
+
+// MARK: - Notices
+
+extension ProblemCode {
+    package static let guestNoAgent = Self(
+        "guest_no_agent", .notice, .guests,
+        "A running machine has no name, since it has no guest agent.",
+        remedy: "install the QEMU guest agent in it, run qm set VMID --agent 1, and stop and "
+            + "start it", see: "A name is not answered")
+    package static let guestAgentNotRunning = Self(
+        "guest_agent_not_running", .notice, .guests,
+        "A running machine has no name, since its guest agent does not answer.",
+        remedy: "install and start qemu-guest-agent in it", see: "A name is not answered")
+    package static let guestLocked = Self(
+        "guest_locked", .notice, .guests,
+        "A running guest has no name while Proxmox has it locked.",
+        remedy: "if no task runs for it, run qm unlock VMID or pct unlock VMID",
+        see: "A name is not answered")
+    package static let guestNoAddress = Self(
+        "guest_no_address", .notice, .guests,
+        "A running guest has no name, since no address of it is known.",
+        remedy: "wait if it is starting; else check its network", see: "A name is not answered")
+    package static let guestNoUsableName = Self(
+        "guest_no_usable_name", .notice, .guests, "A running guest's name cannot be used in DNS.",
+        remedy: "rename it in Proxmox, with letters, digits and hyphens",
+        see: "A name is not answered")
+    package static let guestNameTaken = Self(
+        "guest_name_taken", .notice, .guests,
+        "Another guest or a record of your own has a running guest's name or address.",
+        remedy: "rename one of the two, or give it another address", see: "A name is not answered")
+    package static let guestNameWithheld = Self(
+        "guest_name_withheld", .notice, .guests, "A running guest has no name for another reason.",
+        remedy: "pipamctl guest show VMID says why", see: "A name is not answered")
+    package static let memberSilent = Self(
+        "member_silent", .notice, .cluster, "A member without a vote does not answer.",
+        remedy: "start it; if it is gone for good, run pipamctl cluster remove NAME")
+    package static let leaderSilent = Self(
+        "leader_silent", .notice, .cluster,
+        "The leader did not tell its problems in time, so some may be missing.",
+        remedy: "run pipamctl status on the leader")
+    package static let versionsDiffer = Self(
+        "versions_differ", .notice, .cluster, "The members run versions of different levels.",
+        remedy: "upgrade the rest of them")
+    package static let apiCaution = Self(
+        "api_caution", .notice, .proxmox,
+        "Something about Proxmox's API works, and may not be what you want.",
+        remedy: "see docs/CONFIGURATION.md")
+}

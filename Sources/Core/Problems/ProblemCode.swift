@@ -1,0 +1,73 @@
+/// A kind of problem. `ProblemCode.all` declares every one, and the table in
+/// docs/TROUBLESHOOTING.md is made from it.
+package struct ProblemCode: Sendable {
+    /// How bad a problem is.
+    package enum Severity: String, Hashable, Sendable {
+        /// `pipam health` and `pipamctl status --exit-code` fail.
+        case error
+        /// It is shown, and fails nothing.
+        case notice
+    }
+
+    /// The parts that have problems. The raw value is the name of the part's check in
+    /// `pipam health`; each provider has a check under its own name.
+    package enum Part: String, CaseIterable, Sendable {
+        case agent, cluster, settings, configuration, proxmox, host, state
+        case nameServer = "name_server"
+        case nameServers = "name_servers"
+        case dnsOverTLS = "dns_over_tls"
+        case metrics
+        case smartProxy = "Smart Proxy"
+        case controlSocket = "control_socket"
+        case secondaries, zones, signing, brake, guests, network, publishing, provider, clock
+    }
+
+    /// What programs know it by, such as `no_quorum`. A released name never changes.
+    package let name: String
+    package let severity: Severity
+    package let part: Part
+    /// What it means, in one sentence.
+    package let meaning: String
+    /// What to do, unless a problem knows better.
+    package let remedy: String
+    /// The heading in docs/TROUBLESHOOTING.md that says more; `nil` if none does.
+    package let section: String?
+
+    init(
+        _ name: String, _ severity: Severity, _ part: Part, _ meaning: String, remedy: String,
+        see section: String? = nil
+    ) {
+        self.name = name
+        self.severity = severity
+        self.part = part
+        self.meaning = meaning
+        self.remedy = remedy
+        self.section = section
+    }
+
+    /// `nil` for a name that this version does not know.
+    package init?(named name: String) {
+        guard let rank = Self.ranks[name] else { return nil }
+        self = Self.all[rank]
+    }
+
+    /// Only the leader can know of it, and the other hosts ask the leader.
+    package var isKnownToLeader: Bool {
+        part == .provider && self != .providerAbandoned
+            || [.voterDead, .memberSilent, .zoneNotSigned].contains(self)
+    }
+
+    /// Its place in `all`.
+    var rank: Int { Self.ranks[name] ?? Self.all.count }
+
+    private static let ranks = Dictionary(
+        uniqueKeysWithValues: all.enumerated().map { ($1.name, $0) })
+}
+
+extension ProblemCode: Hashable, CustomStringConvertible {
+    package static func == (left: Self, right: Self) -> Bool { left.name == right.name }
+
+    package func hash(into hasher: inout Hasher) { hasher.combine(name) }
+
+    package var description: String { name }
+}

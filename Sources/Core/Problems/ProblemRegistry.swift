@@ -1,0 +1,71 @@
+/// The problems that an agent has now. Each part sets its own, and whatever shows problems reads
+/// them here.
+package struct ProblemRegistry: Sendable {
+    /// Who raises problems. It replaces all of its own at once, and so clears those that are over.
+    package enum Owner: Hashable, Comparable, Sendable {
+        case nameServer, certificateFiles, controlSocket, metrics
+        case smartProxy, smartProxyCertificates, dhcpFiles
+        case configuration, api, observer, guestReports
+        /// Looks at the cluster, the zones and the clock.
+        case state
+        /// Looks at all guests.
+        case guests
+        /// On the leader: looks at the providers, the members and the signer.
+        case leader
+        /// On other hosts: asks the leader for those.
+        case relayed
+        /// Asks the providers for `pipam health`.
+        case probe
+        /// Compares the members' states for `pipamctl cluster status`.
+        case digests
+    }
+
+    /// The problems that began and ended with one call.
+    package struct Changes: Equatable, Sendable {
+        package let raised: [Problem]
+        package let cleared: [Problem]
+    }
+
+    /// A problem stays the same one while numbers and names in its message change.
+    private struct Identity: Hashable {
+        let code: ProblemCode
+        let subject: Problem.Subject
+        let remedy: String
+
+        init(_ problem: Problem) {
+            (code, subject, remedy) = (problem.code, problem.subject, problem.remedy)
+        }
+    }
+
+    private var owned: [Owner: [Problem]] = [:]
+    /// The most urgent first. What several owners raise is in it once.
+    package private(set) var all: [Problem] = []
+
+    package init() {}
+
+    /// The problems that one owner has set.
+    package func problems(of owner: Owner) -> [Problem] { owned[owner] ?? [] }
+
+    /// Replaces an owner's problems. One that was there before keeps its time.
+    package mutating func set(
+        _ problems: [Problem], of owner: Owner, atSeconds seconds: UInt64
+    ) -> Changes {
+        guard problems != self.problems(of: owner) else { return Changes(raised: [], cleared: []) }
+        owned[owner] = problems
+        let former = all
+        let times = Dictionary(former.map { (Identity($0), $0.sinceSeconds) }) { first, _ in first }
+        var present: Set<Identity> = []
+        all = []
+        for (_, problems) in owned.sorted(by: { $0.key < $1.key }) {
+            for var problem in problems where !present.contains(Identity(problem)) {
+                problem.sinceSeconds = times[Identity(problem)] ?? problem.sinceSeconds ?? seconds
+                all.append(problem)
+            }
+            present.formUnion(problems.map(Identity.init))
+        }
+        all.sort { $0.code.rank < $1.code.rank }
+        return Changes(
+            raised: all.filter { times[Identity($0)] == nil },
+            cleared: former.filter { !present.contains(Identity($0)) })
+    }
+}
