@@ -49,9 +49,10 @@ test: dependencies ## Everything that a change must pass, with the programs of t
 
 .PHONY: test-long
 test-long: BUILD_PACKAGES += debhelper user-mode-linux
-test-long: servers tests $(PROGRAMS) ## The rest: 600 simulations, more mutated inputs, user-mode Linux, fuzzers
+test-long: servers tests $(PROGRAMS) ## The rest: 600 simulations, more mutated inputs, recordings with pauses, user-mode Linux, fuzzers
 	@Tests/again --filter '$(call filter_of,$(LONG))'
 	.build/servers/bin/python Tests/Servers/mutated_inputs.py --programs $(PIPAM_PROGRAMS) --rounds 10
+	.build/servers/bin/python Tests/Servers/host_replay.py --pauses
 	@LAYOUTS=optional Tests/Layouts/run $(PIPAM_PROGRAMS)/pipam-observer
 	@$(submake) --jobs=2 fuzz SECONDS=30
 

@@ -59,7 +59,9 @@ import Zones
             let before = test.state.zones
             let guests = random.number(in: 0...29)
             switch random.number(in: 0...3) {
-            case 0: try test.destroy(guests..<guests + random.number(in: 1...25))
+            case 0:
+                let vmids = guests..<guests + random.number(in: 1...25)
+                if level < 3 { try test.destroy(vmids) } else { try test.blank(vmids) }
             case 1:
                 let offset = random.number(in: 0...1) * 1_000
                 try test.apply(
@@ -83,9 +85,9 @@ import Zones
                     test.time - $0.atSeconds < Brake.windowSeconds
                 }.reduce(0) { $0 + $1.count }
                 #expect(hour <= max(Brake.free, (peaks[apex, default: 0] + hour) / 10))
-                // One of the sets is the NS set.
+                // One of the sets is the NS set. From level 3 on, one guest may be the last to go.
                 let count = test.state.zones.zones[apex]?.count ?? 0
-                #expect(zone.count == 1 || count > 1)
+                #expect(zone.count <= (level < 3 ? 1 : 2) || count > 1)
             }
         }
     }

@@ -77,7 +77,7 @@ import Zones
         var test = try test()
         try test.add(0..<20)
         try pay(&test)
-        try test.destroy(0..<15)
+        try test.blank(0..<15)
         #expect(owed(test).isEmpty && test.state.wantedSets(for: Self.name).count == 40)
         try test.apply(.releaseBrake(.zones))
         #expect(owed(test).count == 30)

@@ -144,9 +144,9 @@ import Zones
         }
     }
 
-    /// One of two addresses is missing, and none is new: that is no sighting.
+    /// One of two addresses is missing, and none is new: at level 2 that is no sighting.
     @Test func oneOfTwoAddressesIsMissing() throws {
-        var test = try StateUnderTest { settings in
+        var test = try StateUnderTest(level: 2) { settings in
             settings.naming.mappings[0].networks += [CIDR("2001:db8::/32")].compactMap(\.self)
         }
         let both = ["2001:db8:1::", "2001:db8:2::"]
@@ -172,20 +172,20 @@ import Zones
     }
 
     @Test func theOnlyGuestAndTheOnlyPointerOfAZoneMove() throws {
-        var test = try StateUnderTest { settings in
+        var test = try StateUnderTest(level: 2) { settings in
             settings.reverseNetworks = ["10.0.0.0/24", "10.0.1.0/24"].compactMap { CIDR($0) }
         }
         try test.add(0..<1)
         try test.apply(.reportGuests(try moved(0..<1, test)))
         try expectMoved(0..<1, test)
-        // The brake does hold the records of a guest that is destroyed.
+        // At level 2 the brake does hold the records of a guest that is destroyed.
         try test.destroy(0..<1)
         #expect(try test.lookUp("web0.example.com") == ["10.0.1.1"])
         #expect(test.state.zones.held.count == 2)
     }
 
     @Test func destroyedGuestsThatComeBackElsewhere() throws {
-        var test = try StateUnderTest()
+        var test = try StateUnderTest(level: 2)
         try test.add(0..<20)
         try test.destroy(0..<15)
         #expect(test.state.zones.held.map(\.sets.count) == [15, 15])
@@ -200,7 +200,7 @@ import Zones
     @Test func aNewGuestHasAnAddressOfOneThatIsHeld() throws {
         var test = try StateUnderTest()
         try test.add(0..<20)
-        try test.destroy(0..<15)
+        try test.blank(0..<15)
         try test.apply(.reportGuests([try test.report(90, "heir", "10.0.0.5")]))
         #expect(try test.lookUp("heir.example.com") == ["10.0.0.5"])
         #expect(try test.lookUp("5.0.0.10.in-addr.arpa", .ptr) == ["heir.example.com."])
@@ -208,9 +208,9 @@ import Zones
         #expect(test.state.zones.held.map(\.sets.count) == [14, 15])
     }
 
-    /// Otherwise an incomplete list of guests would give the names of the rest to their clones.
+    /// At level 2, lest an incomplete list of guests give the names of the rest to their clones.
     @Test func clonesDoNotInheritTheNamesOfGuestsThatVanish() throws {
-        var test = try StateUnderTest()
+        var test = try StateUnderTest(level: 2)
         try test.add(0..<20)
         let clones = try (0..<20).map { try test.report(100 + $0, "web\($0)", "10.0.2.\($0 + 1)") }
         try test.apply(.reportGuests(clones))

@@ -136,7 +136,7 @@ import Zones
     /// A static TXT record does not release the guest's address from the brake.
     @Test mutating func aTextLetsNothingThroughThatTheBrakeHolds() throws {
         try test.add(3..<40)
-        try test.destroy(1..<20)
+        try test.blank(1..<20)
         let held = test.state.zones.held.flatMap(\.sets).count
         #expect(held > 0)
         try put(try set("web1.example.com", Self.text, [1, 0x61]))

@@ -90,6 +90,13 @@ struct StateUnderTest {
         try apply(.advance, after: 0)
     }
 
+    /// The guest agents of these guests report no address any more, which the brake counts.
+    mutating func blank(_ vmids: Range<Int>) throws {
+        let known = vmids.filter { state.guest(numbered: UInt32($0)) != nil }
+        try apply(
+            .reportGuests(try known.map { try report($0) { $0.interfaces[0].addresses = [] } }))
+    }
+
     /// The data of one set as text: addresses, or names.
     func lookUp(_ owner: String, _ type: RecordType = .a) throws -> [String] {
         (state.zones.set(try Self.key(owner, type))?.data ?? []).map { data in

@@ -143,7 +143,7 @@ import Zones
         try test.apply(.removeZone(ZoneRemoval(inner, withRecords: false)))
         #expect(test.addressSets == 100)
         // The brake still protects the records of guests.
-        try test.destroy(1..<61)
+        try test.blank(1..<61)
         #expect(!test.state.zones.held.isEmpty)
     }
 

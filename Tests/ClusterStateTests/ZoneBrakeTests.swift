@@ -11,9 +11,9 @@ import Zones
         var test = try StateUnderTest()
         try test.add(0..<2_000)
         let serials = test.state.zones.serials
-        try test.destroy(0..<600)
+        try test.blank(0..<600)
         #expect(test.changes.isEmpty && test.state.zones.serials == serials)
-        #expect(test.addressSets == 2_000 && test.state.guests.count == 1_400)
+        #expect(test.addressSets == 2_000)
         let held = test.state.zones.held
         #expect(held.map(\.apex.description) == ["10.in-addr.arpa.", "example.com."])
         for zone in held {
@@ -29,9 +29,10 @@ import Zones
     @Test func aThirdInEveryCycleGetsNowhere() throws {
         var test = try StateUnderTest()
         try test.add(0..<500)
+        var left = 500
         for cycle in 0..<10 {
-            let left = test.state.guests.count
-            try test.destroy(500 - left..<500 - left + left * 29 / 100)
+            try test.blank(500 - left..<500 - left + left * 29 / 100)
+            left -= left * 29 / 100
             try test.apply(.advance, after: cycle.isMultiple(of: 2) ? 10 : 4_000)
             #expect(test.addressSets == 500)
         }
@@ -40,7 +41,7 @@ import Zones
     @Test func allOfNineStayAndSoDoesTheLastOne() throws {
         var test = try StateUnderTest()
         try test.add(0..<9)
-        try test.destroy(0..<9)
+        try test.blank(0..<9)
         #expect(test.addressSets == 9)
         // A guest that comes back is not held any more.
         try test.add(0..<3)
@@ -48,7 +49,7 @@ import Zones
         try test.add(3..<4)
         #expect(test.state.zones.held.isEmpty && test.addressSets == 4)
         // Five removals are all that the hour allows, and later the zone would be empty.
-        try test.destroy(0..<4)
+        try test.blank(0..<4)
         try test.apply(.advance, after: 4_000)
         #expect(test.addressSets == 4)
         #expect(
@@ -80,9 +81,9 @@ import Zones
         var test = try StateUnderTest()
         try test.add(0..<10)
         let start = test.time
-        try test.destroy(0..<3)
+        try test.blank(0..<3)
         try test.apply(.advance, after: 600)
-        try test.destroy(3..<6)
+        try test.blank(3..<6)
         #expect(test.addressSets == 7)
         #expect(
             test.state.zones.held.map(\.reason).first
@@ -100,7 +101,7 @@ import Zones
     @Test func aPersonLetsEverythingThrough() throws {
         var test = try StateUnderTest()
         try test.add(0..<20)
-        try test.destroy(0..<15)
+        try test.blank(0..<15)
         try test.apply(.releaseBrake(.provider("powerdns", zone: "example.com")))
         #expect(test.addressSets == 20)
         try test.apply(.releaseBrake(.zones))
@@ -108,9 +109,9 @@ import Zones
         #expect(test.changes.map(\.apex.description) == ["10.in-addr.arpa.", "example.com."])
         // Forced changes do not count.
         #expect(test.state.zones.brakes.isEmpty)
-        try test.destroy(15..<19)
+        try test.blank(15..<19)
         #expect(test.addressSets == 1)
-        try test.destroy(19..<20)
+        try test.blank(19..<20)
         try test.apply(.releaseBrake(.zones))
         #expect(test.addressSets == 0)
     }
@@ -118,8 +119,8 @@ import Zones
     @Test func aRestartInTheMiddleChangesNothing() throws {
         var test = try StateUnderTest()
         try test.add(0..<20)
-        try test.destroy(0..<3)
-        try test.destroy(3..<15)
+        try test.blank(0..<3)
+        try test.blank(3..<15)
         let (zones, held) = (test.state.zones.zones, test.state.zones.held)
         let due = test.state.nextDueSeconds
         try test.restart()
@@ -165,7 +166,7 @@ import Zones
     }
 
     @Test func anAliasThatWouldTakeTheirPlaceWaitsWithThem() throws {
-        var test = try StateUnderTest()
+        var test = try StateUnderTest(level: 2)
         try test.add(0..<20)
         var reports = try (0..<20).map { try test.report($0, "moved\($0)") }
         for number in 0..<20 {
@@ -191,7 +192,7 @@ import Zones
     @Test func anAddressThatGoesToANewGuestHasItsNameAtOnceAtLevel1() throws {
         var test = try StateUnderTest(level: 1)
         try test.add(0..<20)
-        try test.destroy(0..<15)
+        try test.blank(0..<15)
         try test.apply(.reportGuests([try test.report(90, "heir", "10.0.0.5")]))
         #expect(try test.lookUp("heir.example.com") == ["10.0.0.5"])
         // The former guest's name and PTR record stay until they may be removed.

@@ -41,7 +41,14 @@ import Testing
 
     @Test func aNetworkAsConfiguredIsNoProblem() throws {
         let state = try Self.state([Self.guest(100, address: "10.0.0.5/24", tag: 5, live: 5)])
-        #expect(state.networkProblems(hasAPI: false) == [])
+        #expect(state.networkProblems(hasAPI: false, settledSeconds: 1).problems == [])
+    }
+
+    /// While Proxmox starts a guest or changes its interface, the host differs for some seconds.
+    @Test func driftOfAGuestThatHasJustChangedIsNoProblemYet() throws {
+        let state = try Self.state([Self.guest(100, address: "10.0.0.5/24", tag: 5, live: 6)])
+        let found = state.networkProblems(hasAPI: true, settledSeconds: 0)
+        #expect(found.problems.isEmpty && found.isUnsettled)
     }
 
     @Test func eachKindIsToldOnce() throws {
@@ -50,7 +57,8 @@ import Testing
                 Self.guest(100, address: "10.0.0.5/24", tag: 5, live: 6),
                 Self.guest(101, address: "10.0.0.5/24", tag: 5),
             ], hasPendingChanges: true)
-        let problems = state.networkProblems(hasAPI: true).map(\.message)
+        let problems = state.networkProblems(hasAPI: true, settledSeconds: 1).problems.map(
+            \.message)
         try #require(problems.count == 3)
         #expect(problems[0].contains("not applied on pve1"))
         #expect(problems[1].contains("guest 100 net0") && problems[1].contains("and 1 more"))
@@ -59,8 +67,8 @@ import Testing
 
     @Test func machinesThatOnlyTheirAgentsKnowNeedAToken() throws {
         let state = try Self.state([Self.guest(100, address: "10.0.0.5/24"), Self.guest(101)])
-        #expect(state.networkProblems(hasAPI: true) == [])
-        let problems = state.networkProblems(hasAPI: false)
+        #expect(state.networkProblems(hasAPI: true, settledSeconds: 1).problems == [])
+        let problems = state.networkProblems(hasAPI: false, settledSeconds: 1).problems
         #expect(problems.map { $0.message.contains("machine 101,") } == [true])
     }
 }

@@ -91,7 +91,7 @@ package final class FakeService: ControlService {
                     isGone: true, unpublished: 0),
                 .init(
                     vmid: 104, type: "lxc", node: "pve2", status: "stopped", name: "twin",
-                    isGone: false, unpublished: 0),
+                    isGone: false, unpublished: 1, reason: "name taken"),
             ].filter { name == nil || $0.name == name || $0.names.contains("\(name ?? "").") })
     }
 

@@ -61,7 +61,7 @@ enum SamplePlan {
                     to: [])
             ])
         ],
-        brake: "6 removals and changes of 20 within an hour, more than 5",
+        brake: "6 of 20 guests removed or changed within an hour, more than 5",
         conflicts: [
             .init(
                 provider: "powerdns", zone: "example.com.", name: "mail.example.com.", type: "A",

@@ -77,7 +77,7 @@ import control_fixture
                   STEP    NAME               TYPE  FROM      TO
                   create  web1.example.com.  A     -         10.0.0.1
                   change  web2.example.com.  A     10.0.0.2  10.0.0.3, 10.0.0.4
-                  held back: 6 removals and changes of 20 within an hour, more than 5; \
+                  held back: 6 of 20 guests removed or changed within an hour, more than 5; \
                 pipamctl plan apply --force lets it through once
                   STEP    NAME              TYPE  FROM      TO
                   remove  old.example.com.  A     10.0.0.9  -
@@ -145,11 +145,11 @@ import control_fixture
         #expect(
             text == #"""
                 VMID  TYPE  NODE  STATUS     NAME          PUBLISHED NAME     ADDRESS   UNPUBLISHED
-                101   qemu  pve1  running    web1          web1.example.com.  10.0.0.1  1
+                101   qemu  pve1  running    web1          web1.example.com.  10.0.0.1  -
                                                            www.example.com.
-                102   lxc   pve2  stopped    a\n\u{1B}[2J  -                  -         0
-                103   lxc   pve2  destroyed  twin          -                  -         0
-                104   lxc   pve2  stopped    twin          -                  -         0
+                102   lxc   pve2  stopped    a\n\u{1B}[2J  -                  -         -
+                103   lxc   pve2  destroyed  twin          -                  -         -
+                104   lxc   pve2  stopped    twin          -                  -         name taken
 
                 """#, "\(text)")
     }

@@ -122,7 +122,8 @@ import control_fixture
                 let lines = try await onTerminal(verb, columns: 60, at: path)
                     .split(whereSeparator: \.isNewline).filter { !$0.hasPrefix("No room") }
                 #expect(lines.count > 1 && lines.allSatisfy { $0.count <= 60 }, "\(lines)")
-                #expect(lines.contains { $0.contains("…") })
+                // Of guests, whole columns go before a name or an address is cut.
+                #expect(lines.contains { $0.contains("…") } || verb == "guest list")
             }
             let wide = try await onTerminal("zone list", columns: 200, at: path)
             let zones = try await server.service.zones().text

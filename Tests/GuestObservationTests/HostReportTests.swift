@@ -38,9 +38,13 @@ import Testing
         isRunning: true)
 
     static func report(
-        _ host: HostGuest, beside told: GuestReport? = nil, known: Guest? = nil
+        _ host: HostGuest, beside told: GuestReport? = nil, known: Guest? = nil,
+        by builder: HostReport = builder
     ) -> GuestReport {
-        builder.report(of: host, builder.configuration(of: host), beside: told, known: known)
+        let configuration = builder.configuration(of: host)
+        return builder.report(
+            of: host, as: builder.id(of: host, configuration), configuration, beside: told,
+            known: known)
     }
 
     /// The API's report on the machine.
@@ -99,8 +103,7 @@ import Testing
         host.neighbours = InterfaceAddress("10.0.0.7/24").map { ["net0": $0] } ?? [:]
         var builder = Self.builder
         func addresses(_ known: Guest? = nil) -> [String] {
-            let report = builder.report(
-                of: host, builder.configuration(of: host), beside: nil, known: known)
+            let report = Self.report(host, known: known, by: builder)
             return report.guest.interfaces[0].addresses.map(\.address.description)
         }
         #expect(addresses() == [])
@@ -197,97 +200,5 @@ import Testing
         moved.isRunning = false
         let stopped = Self.report(moved, known: guest).guest
         #expect(stopped.interfaces[0].routingDomain == RoutingDomain("blue"))
-    }
-}
-
-/// A container that has no address for a moment.
-@Suite struct AddressGracePeriodTests {
-    private static let start = ContinuousClock.now
-
-    private static func addresses(_ report: GuestReport) -> [String] {
-        report.guest.interfaces[0].addresses.map(\.address.description)
-    }
-
-    private static func report(_ addresses: [String]) -> GuestReport {
-        HostReportTests.report(HostReportTests.container(inside: addresses))
-    }
-
-    @Test func theOldAddressStaysUntilThereIsANewOne() {
-        var gracePeriods = GracePeriods()
-        let known = Self.report(["10.0.0.5/24", "fd00::5/64"]).guest
-        let none = gracePeriods.applied(
-            to: Self.report(["fe80::1/64"]), known: known, at: Self.start)
-        #expect(Self.addresses(none) == ["10.0.0.5/24", "fd00::5/64", "fe80::1/64"])
-        // Each address family counts by itself: IPv6 is often there first.
-        let six = gracePeriods.applied(
-            to: Self.report(["fd00::6/64"]), known: known, at: Self.start + .seconds(1))
-        #expect(Self.addresses(six) == ["10.0.0.5/24", "fd00::6/64"])
-        let both = gracePeriods.applied(
-            to: Self.report(["10.0.0.6/24", "fd00::6/64"]), known: known,
-            at: Self.start + .seconds(2))
-        #expect(Self.addresses(both) == ["10.0.0.6/24", "fd00::6/64"])
-        #expect(gracePeriods.nextReview == nil)
-    }
-
-    @Test func whatIsTakenAwayForGoodGoes() throws {
-        var gracePeriods = GracePeriods()
-        let known = Self.report(["10.0.0.5/24"]).guest
-        _ = gracePeriods.applied(to: Self.report([]), known: known, at: Self.start)
-        let review = try #require(gracePeriods.nextReview)
-        #expect(gracePeriods.due(at: review) == [200] && gracePeriods.due(at: Self.start) == [])
-        let late = gracePeriods.applied(to: Self.report([]), known: known, at: review)
-        #expect(Self.addresses(late) == [])
-        // The state has the change by then, and nothing is left to be reviewed.
-        _ = gracePeriods.applied(to: Self.report([]), known: late.guest, at: review)
-        #expect(gracePeriods.nextReview == nil)
-    }
-
-    @Test func aGuestThatIsNotReportedAnyMoreIsNotReviewed() {
-        var gracePeriods = GracePeriods()
-        let known = Self.report(["10.0.0.5/24"]).guest
-        _ = gracePeriods.applied(to: Self.report([]), known: known, at: Self.start)
-        #expect(gracePeriods.nextReview != nil)
-        gracePeriods.end(of: [200])
-        #expect(gracePeriods.nextReview == nil)
-    }
-}
-
-/// An interface that is taken off its bridge.
-@Suite struct BridgeGracePeriodTests {
-    private static let start = ContinuousClock.now
-
-    private static func report(_ bridge: String?) -> GuestReport {
-        var host = HostReportTests.container(inside: [], bridge: "vnet1")
-        host.attachments["net0"]?.bridge = bridge
-        return HostReportTests.report(host)
-    }
-
-    private static func bridge(_ report: GuestReport) -> String? {
-        report.guest.interfaces[0].attachment?.bridge
-    }
-
-    @Test func aGuestThatEndsIsShownWhereItWas() throws {
-        var gracePeriods = GracePeriods()
-        let known = Self.report("vmbr9").guest
-        let leaving = gracePeriods.applied(to: Self.report(nil), known: known, at: Self.start)
-        #expect(Self.bridge(leaving) == "vmbr9")
-        #expect(leaving.guest.interfaces[0].routingDomain == .global)
-        var ended = HostReportTests.container(inside: nil, isRunning: false, bridge: "vnet1")
-        ended.attachments = [:]
-        let report = gracePeriods.applied(
-            to: HostReportTests.report(ended, known: leaving.guest), known: leaving.guest,
-            at: Self.start + .seconds(1))
-        #expect(report.guest.interfaces[0].routingDomain == .global)
-        #expect(gracePeriods.nextReview == nil)
-    }
-
-    @Test func oneThatStaysOffIsToldOf() throws {
-        var gracePeriods = GracePeriods()
-        let known = Self.report("vnet1").guest
-        _ = gracePeriods.applied(to: Self.report(nil), known: known, at: Self.start)
-        let review = try #require(gracePeriods.nextReview)
-        #expect(gracePeriods.due(at: review) == [200] && gracePeriods.due(at: Self.start) == [])
-        let late = gracePeriods.applied(to: Self.report(nil), known: known, at: review)
-        #expect(Self.bridge(late) == nil && gracePeriods.nextReview == nil)
     }
 }

@@ -14,11 +14,6 @@ import Testing
         .guest(guest), .complete,
     ]
 
-    private static func report(_ vmid: UInt32, on node: String) -> GuestReport {
-        let id = GuestID(cluster: ClusterID(high: 1, low: 2), vmid: vmid, incarnation: "")
-        return GuestReport(guest: Guest(id: id, kind: .lxc, node: node), addresses: .observed)
-    }
-
     @Test func halfAPictureCountsForNothing() {
         var values = HostView.Values()
         values.take(.frames(Array(Self.picture.dropLast())), at: Self.start)
@@ -47,24 +42,6 @@ import Testing
         #expect(values.picture.guests.count == 1)
         values.take(.frames([.complete]), at: Self.start)
         #expect(values.picture.guests.isEmpty && values.changed == [200])
-    }
-
-    @Test func theHostsGuestsAreTakenOutOfACollection() {
-        let view = HostView()
-        let reports = [
-            Self.report(100, on: "pve2"), Self.report(200, on: "pve1"),
-            Self.report(201, on: "pve1"), Self.report(202, on: "pve1"),
-        ]
-        var collection = Collection(reports: reports)
-        view.take(from: &collection)
-        #expect(collection.reports == reports)
-        view.take(.frames(Self.picture))
-        let places = GuestPlaces(nodes: [200: "pve1", 201: "pve2"], isCertain: true)
-        view.take(.frames([.places(places)]))
-        view.take(from: &collection)
-        // 201 has moved away, and the host knows nothing of 202.
-        #expect(collection.reports.map(\.guest.id.vmid) == [100, 202])
-        #expect(view.withValues { $0.reports.keys.sorted() } == [200, 201])
     }
 
     @Test func theAPIIsLeftAloneWhileNothingHappens() {
@@ -109,15 +86,11 @@ import Testing
         #expect(view.takePlugged() == [])
     }
 
-    @Test func whatTheAPIToldCountsWhenTheHostIsSilent() {
+    @Test func findingsAreTakenOnceAndNotFromASilentHost() {
         var values = HostView.Values()
         values.take(.frames(Self.picture), at: Self.start)
-        values.reports = [200: Self.report(200, on: "pve1")]
-        let now = HostChanges(taking: &values, besides: [], at: Self.start)
-        #expect(now.isAuthority && now.guests == [Self.guest] && now.reports.count == 1)
-        #expect(now.places?.nodes == [200: "pve1"] && values.changed.isEmpty)
-        let late = HostChanges(taking: &values, besides: [], at: Self.start + .seconds(31))
-        #expect(!late.isAuthority && late.guests.isEmpty && late.reports.count == 1)
-        #expect(values.reports.isEmpty)
+        #expect(values.takeFindings(besides: [], at: Self.start)?.facts.map(\.vmid) == [200])
+        #expect(values.takeFindings(besides: [], at: Self.start)?.facts.count == 0)
+        #expect(values.takeFindings(besides: [200], at: Self.start + .seconds(31)) == nil)
     }
 }

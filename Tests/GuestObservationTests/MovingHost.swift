@@ -45,8 +45,10 @@ struct MovingHost: ~Copyable {
         self.events = events[...]
         var configuration = Configuration()
         if hasAPI { configuration.proxmox.urls = ["https://192.0.2.1:8006"] }
+        let proposer = GuestProposer(
+            GuestMerge(configuration, cluster: cluster), stateStore: stateStore)
         watch = HostWatch(
-            view: view, configuration: configuration, cluster: cluster, stateStore: stateStore,
+            view: view, configuration: configuration, proposer: proposer, stateStore: stateStore,
             parts: PartStatus(startedSeconds: 0), logger: Logger(label: "test"))
         view.take(.frames([.begin(node: name), .complete]))
     }

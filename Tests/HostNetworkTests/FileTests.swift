@@ -45,6 +45,23 @@ import Testing
             "etc/pve/.version", #"{"starttime": \#(start), "clinfo": 2, "vmlist": \#(version)}"#)
     }
 
+    /// The kernel keeps `.version` and `.vmlist` for a second, each by itself.
+    @Test func aRenameIsNotLostWhileTheListIsBehind() throws {
+        _ = guests.look(at: files)
+        try write("etc/pve/nodes/pve1/qemu-server/100.conf", "name: shop\n")
+        try write("etc/pve/.version", #"{"starttime": 5, "clinfo": 2, "vmlist": 2}"#)
+        #expect(guests.look(at: files).guests == [])
+        try list(version: 2, [("100", "pve1", "qemu", 2), ("200", "pve2", "lxc", 1)])
+        #expect(guests.look(at: files).guests == [100])
+    }
+
+    @Test func theLockOfAGuestThatStartsIsReadAheadOfTheList() throws {
+        _ = guests.look(at: files)
+        try write("etc/pve/nodes/pve1/qemu-server/100.conf", "name: web\nlock: backup\n")
+        let hasChanged = guests.readAgain(100, at: files)
+        #expect(hasChanged && guests.own[100]?.settings["lock"] == "backup")
+    }
+
     @Test func guestsAndTheirPlacesAreRead() {
         let changes = guests.look(at: files)
         #expect(changes == GuestFiles.Changes(guests: [100], changesPlaces: true))
@@ -254,7 +271,7 @@ import Testing
         #expect(guest.comment == " web: 100%\nü")
         #expect(guest.incarnation == "0b7f0f2a-6b5c-4e1c-9a67-0123456789ab")
         #expect(guest.interfaces.map(\.vlan?.number) == [5])
-        #expect(guest.interfaces[0].addresses.map(\.address.description) == ["10.0.0.5/24"])
+        #expect(guest.interfaces[0].addresses.map(\.address.description) == ["10.9.9.9/24"])
     }
 
     @Test func rawLinesOfContainersAreNoSettings() {

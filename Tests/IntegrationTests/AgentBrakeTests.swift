@@ -55,13 +55,13 @@ extension PublishingTests {
             try await expectAddition(201, at: lab)
             let health = try lab.agent.outcome(["health"])
             #expect(health.status == 2)
-            #expect(health.output.contains("held back in our own zones: "), "\(health)")
+            #expect(health.output.contains("record sets held back: "), "\(health)")
             let plan = try lab.agent.control("plan", "show", "--exit-code")
             #expect(plan.status == 2)
             #expect(plan.output.contains("600 held back"))
             #expect(
                 plan.output.contains(
-                    "600 removals and changes of 2001 within an hour, more than 100"), "\(plan)")
+                    "30 of 101 guests removed or changed within an hour, more than 10"), "\(plan)")
             #expect(plan.output.contains("pipamctl plan apply --force lets it through once"))
             #expect(try lab.problems().contains { $0.contains("600 record sets held back") })
 
@@ -108,7 +108,7 @@ extension PublishingTests {
             #expect(try lab.agent.outcome(["health"]).status == 2)
             #expect(
                 try lab.agent.control("plan", "show").output
-                    .contains("9 removals and changes of 9 within an hour, more than 5"))
+                    .contains("9 of 9 guests removed or changed within an hour, more than 5"))
             // The guests run again.
             try await lab.all(101...109, #""do": "set", "status": "running""#)
             #expect(try lab.agent.control("collect").status == 0)
@@ -155,15 +155,14 @@ extension PublishingTests {
             #expect(try counts(lab) == [3, 3])
         }
 
-        @Test func theLastSetOfAZone() async throws {
+        /// One guest may be the last to go; all of several at once may not.
+        @Test func theLastGuestsOfAZone() async throws {
             let lab = try await PublishingLab(SampleGuest.several(2)) {
                 $0.head = "stopped = \"withdraw\""
+                $0.quickInterval = 30
             }
             try await lab.start()
-            try await stop([101], at: lab)
-            try await eventually("one of two may go") { try counts(lab) == [1, 1] }
-            try await stop([102], at: lab)
-            #expect(try counts(lab) == [1, 1])
+            try await stop([101, 102], at: lab)
             let plan = try lab.agent.control("plan", "show").output
             #expect(plan.contains("held back: the last "), "\(plan)")
             #expect(try lab.agent.outcome(["health"]).status == 2)

@@ -108,8 +108,8 @@ extension PublishingTests {
                     Fault(
                         name: "a clock that is off",
                         parts: [
-                            "proxmox api: the clock of this host is about 60 min behind that of "
-                                + "the Proxmox host; set both by NTP"
+                            "clock of this host is about 60 min behind that of the Proxmox host",
+                            "set the clocks by NTP",
                         ])
                 ], cluster, powerDNS)
             try await cluster.command(#"{"do": "filter", "vmids": []}"#)

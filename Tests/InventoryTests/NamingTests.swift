@@ -84,8 +84,8 @@ import Testing
         ("🐧", "guest: \"🐧\" is not a legal host name"),
         ("a\u{7}b", "guest: \"a\\u{07}b\" is not a legal host name; \"a-b\" would be"),
         (
-            "mail.example.org",
-            "10.0.5.10: mail.example.org. lies outside every zone"
+            String(repeating: "a", count: 60) + ".example.org",
+            "10.0.5.10: \(String(repeating: "a", count: 60)).example.org. lies outside every zone"
         ),
         (
             "db.sub.example.com",
@@ -262,7 +262,7 @@ import Testing
         #expect(lines(publication(of: guest)) == ["web1.example.com. host 10.0.5.10"])
     }
 
-    @Test func grownIPv6WaitsForADayAndOnlyOneStandsPerPrefix() throws {
+    @Test func grownIPv6ThatCameTogetherWaitsForAWeekAndOnlyOneStandsPerPrefix() throws {
         var guest = guest
         let random = [
             "10.0.5.10/24", "2001:db8:5::a1b2:c3d4:e5f6:1/64", "2001:db8:5::bbb2:1:2:3/64",
@@ -270,8 +270,8 @@ import Testing
         guest.interfaces = [try Self.interface(random)]
         let young = publication(of: guest)
         #expect(young.claims.count == 1)
-        #expect(young.reviewAtSeconds == 1_000_000 + 25 * 3600)
-        let old = publication(of: guest, now: 1_000_000 + 25 * 3600)
+        #expect(young.reviewAtSeconds == 1_000_000 + AddressSelection.lastingSeconds)
+        let old = publication(of: guest, now: 1_000_000 + AddressSelection.lastingSeconds)
         #expect(old.claims.count == 2 && old.reviewAtSeconds == nil)
         // The address formed from the MAC lasts, and is published instead of the random ones.
         guest.interfaces = [try Self.interface(random + ["2001:db8:5::be24:11ff:feaa:bb01/64"])]

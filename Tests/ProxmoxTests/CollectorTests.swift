@@ -182,7 +182,7 @@ import Testing
 
     @Test func aGuestThatLostItsAddressLaterHasNone() throws {
         var cluster = try Machine.cluster()
-        try cluster.answer(Machine.interfaces, #"{"result": []}"#)
+        try cluster.answer(Machine.interfaces, #"{"result": [{"name": "lo"}]}"#)
         let list = Machine.list(Machine.item(uptime: 4_000))
         #expect(try cluster.collect(.full, list: list).reports.first?.addresses == .observed)
     }

@@ -126,9 +126,45 @@ import Testing
         "veth1a", "lo", "lo0",
         "vEthernet (Default Switch)", "tap0", "flannel.1", "zt0",
     ])
-    func aCopiedMACDoesNotMakeAnInnerInterfaceTheGuests(name: String) {
-        let seen = [Self.seen(name, "bc:24:11:00:00:01", "172.17.0.1/16")]
-        #expect(AddressMatch.attach(seen, to: [net0], origin: .agent)[0].addresses == [])
+    func anInnerNameCountsOnlyWithTheHardwareAddressOfANetN(name: String) {
+        let inner = [Self.seen(name, "02:42:00:00:00:01", "172.17.0.1/16")]
+        #expect(AddressMatch.attach(inner, to: [net0], origin: .agent) == [net0])
+        let own = [Self.seen(name, "bc:24:11:00:00:01", "10.0.0.5/24")]
+        #expect(AddressMatch.attach(own, to: [net0], origin: .agent)[0].addresses.count == 1)
+    }
+
+    @Test func anEmptyListOfInterfacesIsNoAnswer() throws {
+        let observation = Observation(agentAnswer: try Fixture.json(#"{"result": []}"#))
+        #expect(observation == .unknown(reason: "the guest agent sent no list"))
+    }
+
+    @Test func anOldAgentForWindowsKnowsNoPrefix() throws {
+        let answer = try Fixture.json(
+            #"""
+            {"result": [{"name": "Ethernet", "ip-addresses": [
+                {"ip-address": "10.0.0.5", "prefix": -1},
+                {"ip-address": "fd00::5", "prefix": -1}]}]}
+            """#)
+        let addresses = ["10.0.0.5/32", "fd00::5/64"].compactMap { InterfaceAddress($0) }
+        let card = ObservedInterface(name: "Ethernet", mac: nil, addresses: addresses)
+        #expect(Observation(agentAnswer: answer) == .interfaces([card]))
+    }
+
+    @Test func aPassedThroughCardBecomesAnOtherCard() {
+        let seen = [
+            Self.seen("enp1s0", "3c:ec:ef:00:00:01", "10.0.0.5/24"),
+            Self.seen("enp2s0", "3c:ec:ef:00:00:02", "fe80::1/64"),
+        ]
+        let keys = AddressMatch.attach(seen, to: [net0], origin: .agent).map(\.key)
+        #expect(keys == ["net0", "other:enp1s0"])
+    }
+
+    @Test(arguments: [true: 2, false: 3])
+    func temporaryAddressesOfWindowsAreLeftOut(isWindows: Bool, count: Int) {
+        let addresses = ["2001:db8::a:b:c:d/64", "2001:db8::1:2:3:4/128", "2001:db8::100/128"]
+        let card = ObservedInterface(
+            name: "Ethernet", mac: nil, addresses: addresses.compactMap { InterfaceAddress($0) })
+        #expect([card].withoutTemporaryAddresses(isWindows: isWindows)[0].addresses.count == count)
     }
 
     @Test(arguments: [
@@ -160,7 +196,8 @@ import Testing
             Self.seen("eth1", "bc:24:11:00:00:78", "10.0.1.1/24"),
         ]
         let count = { (origin: GuestAddress.Origin) in
-            AddressMatch.attach(seen, to: [bare, changed], origin: origin).map(\.addresses.count)
+            AddressMatch.attach(seen, to: [bare, changed], origin: origin)
+                .filter { !$0.isOtherCard }.map(\.addresses.count)
         }
         #expect(count(.host) == [1, 1] && count(.agent) == [0, 0])
         // Two interfaces that changed their names inside keep their addresses.
@@ -176,7 +213,7 @@ import Testing
         let bridge = Self.seen("br0", "7e:11:22:33:44:55", "10.0.0.5/24", "fe80::1/64")
         let devices = { (seen: [ObservedInterface]) in
             AddressMatch.attach(seen, to: [self.net0, self.net1], origin: .agent)
-                .map { $0.addresses.map(\.description) }
+                .filter { !$0.isOtherCard }.map { $0.addresses.map(\.description) }
         }
         let first = Self.seen("ens18", "bc:24:11:00:00:01", "fe80::2/64")
         let second = Self.seen("ens19", "bc:24:11:00:00:02", "10.0.1.5/24")

@@ -213,7 +213,7 @@ extension TrapTests {
         let matched = AddressMatch.attach(seen, to: [net0], origin: .agent)
         #expect(matched[0].addresses.map(\.description) == ["169.254.10.1/16 agent"])
         #expect(matched[0].guestName == "Ethernet 2")
-        #expect(!AddressMatch.isSettled(matched))
+        #expect(!AddressMatch.isSettled([matched[0]]))
     }
 
     @Test func trap28MemoryAndLimitsMayBeStrings() throws {

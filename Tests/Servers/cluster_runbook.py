@@ -211,7 +211,7 @@ def withhold_zone(host, other):
     wait('the record is in a snapshot', lambda: is_saved(host))
     falsify(snapshot(host.agent))
     host.start()
-    said = fires('PipamZoneWithheld', host, 'not what most voters have')
+    said = fires('PipamZoneWithheld', host, 'differs from what most voters have')
     entry = Entry('PipamZoneWithheld')
     entry.type('systemctl restart pipam', host)
     wait('it comes back', lambda: 'most voters' in host.first_problem())

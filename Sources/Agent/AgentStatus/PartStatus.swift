@@ -69,13 +69,17 @@ package final class PartStatus: Sendable {
         /// The index of the state that it is about.
         package let index: UInt64
         package let time: Range<ContinuousClock.Instant>
+        /// It left out something that becomes a problem if it lasts.
+        package let isUnsettled: Bool
 
         package init(
-            count: StatusAnswer.GuestCount, index: UInt64, time: Range<ContinuousClock.Instant>
+            count: StatusAnswer.GuestCount, index: UInt64, time: Range<ContinuousClock.Instant>,
+            isUnsettled: Bool
         ) {
             self.count = count
             self.index = index
             self.time = time
+            self.isUnsettled = isUnsettled
         }
     }
 

@@ -36,7 +36,7 @@ extension TopologyAnswer.Host {
             links: links?.links.map(TopologyAnswer.Link.init) ?? [],
             interfaces: guests.sorted { $0.id < $1.id }.flatMap { guest in
                 let drifts = Dictionary(guest.networkDrift(on: links).map { ($0, $1) }) { $1 }
-                return guest.interfaces.map { interface in
+                return guest.interfaces.filter { !$0.isOtherCard }.map { interface in
                     TopologyAnswer.Interface(interface, of: guest, drifts[interface.key])
                 }
             })

@@ -55,7 +55,7 @@ extension Withholding {
         case .notRoutable, .selfAssigned, .tunnel, .skipped, .notAttached, .notPrimary, .notInUse,
             .notReported, .virtualRouter, .hostRoute, .movesAbout, .maturing, .onePerPrefix,
             .noMapping, .template, .ignored, .leftOut, .inTransition, .stopped, .destroyed,
-            .noAddress, .hidden:
+            .noAddress, .hidden, .otherCardUnmapped, .otherCardBesideOwn, .rewritten:
             false
         }
     }

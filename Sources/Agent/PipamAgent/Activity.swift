@@ -10,6 +10,8 @@ struct Activity: LastingWork {
     let hostWatch: HostWatch
     /// `nil` if Proxmox's API reports the other hosts' guests.
     let otherHosts: OtherHostsWatch?
+    /// Proposes what time alone changes of guests, until the task is cancelled.
+    let reviewGuests: @Sendable () async -> Void
     let hosts: MemberHosts
     let publishing: [ReconcilerLoop]
     /// The IPAM servers, which know addresses that others hold.
@@ -25,6 +27,7 @@ struct Activity: LastingWork {
             }
             group.addTask { await hostWatch.run() }
             group.addTask { await otherHosts?.run() }
+            group.addTask { await reviewGuests() }
             group.addTask { await followSettings() }
             for loop in publishing {
                 group.addTask { await loop.run() }

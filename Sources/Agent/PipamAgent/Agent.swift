@@ -274,14 +274,18 @@ package struct Agent: Sendable {
             preconditionFailure("there is no cluster yet")
         }
         let isAsked = loaded.sourceProblem == nil && !loaded.isHostAlone
-        let watch = isAsked ? try watch(for: loaded, cluster: id) : nil
+        let proposer = GuestProposer(
+            GuestMerge(loaded.configuration, cluster: id), stateStore: stateStore)
+        let watch = isAsked ? try watch(for: loaded, cluster: id, proposer) : nil
         let hostWatch = HostWatch(
-            view: host, configuration: loaded.configuration, cluster: id, stateStore: stateStore,
+            view: host, configuration: loaded.configuration, proposer: proposer,
+            stateStore: stateStore,
             parts: parts, logger: logger)
         let markingCluster = await stateStore.read(\.markingCluster) ?? id
         return Activity(
             watch: watch, hostWatch: hostWatch,
-            otherHosts: otherHosts(loaded.configuration, cluster: id, at: hostWatch.expectedPath),
+            otherHosts: otherHosts(loaded.configuration, proposer, at: hostWatch.expectedPath),
+            reviewGuests: { [cluster] in await proposer.run { await cluster.watchDuty() } },
             hosts: MemberHosts(stateStore: stateStore, logger: logger),
             publishing: try publishingLoops(loaded.configuration, cluster: markingCluster),
             addressServers: try loaded.configuration.makeAddressServers(cluster: markingCluster),
@@ -306,22 +310,22 @@ package struct Agent: Sendable {
 
     /// Without an API, this host's copy of Proxmox's files has the guests of silent hosts.
     private func otherHosts(
-        _ configuration: Configuration, cluster id: ClusterID, at path: String?
+        _ configuration: Configuration, _ proposer: GuestProposer, at path: String?
     ) -> OtherHostsWatch? {
         guard configuration.proxmox.urls.isEmpty, let path else { return nil }
         return OtherHostsWatch(
-            path: path, view: host, configuration: configuration, cluster: id,
+            path: path, view: host, proposer: proposer,
             stateStore: stateStore, duty: { [cluster] in await cluster.watchDuty() },
             logger: logger)
     }
 
     private func watch(
-        for loaded: ConfigurationFile.Loaded, cluster id: ClusterID
+        for loaded: ConfigurationFile.Loaded, cluster id: ClusterID, _ proposer: GuestProposer
     ) throws -> ClusterWatch {
         try loaded.configuration.proxmox.checkAuthority()
         return ClusterWatch(
             source: try loaded.makeSource(cluster: id), stateStore: stateStore,
-            configuration: loaded.configuration,
+            proposer: proposer, configuration: loaded.configuration,
             fallbackHosts: Self.fallbackHosts(loaded.configuration), requests: requests, host: host,
             duty: { [cluster] in await cluster.watchDuty() },
             notifier: ListNotifier { [cluster] in await cluster.send($0, to: $1) }, parts: parts,

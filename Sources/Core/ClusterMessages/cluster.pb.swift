@@ -4369,6 +4369,12 @@ package nonisolated struct MessageGuestEntry: Sendable {
   /// Clears the value of `hiding`. Subsequent reads from it will return its default value.
   package mutating func clearHiding() {self._hiding = nil}
 
+  /// Somebody else has the host name that it reports. From level 3 on.
+  package var isHostNameTaken: Bool = false
+
+  /// The rise to level 3 gave it a name, or may give it one.
+  package var isNamedByUpgrade: Bool = false
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package nonisolated struct Hiding: Sendable {
@@ -4709,6 +4715,9 @@ package nonisolated struct MessageProviderLedger: Sendable {
     package mutating func clearApprovedAtSeconds() {self._approvedAtSeconds = nil}
 
     package var recent: [MessageBrakeEvent] = []
+
+    /// Nobody has approved the names that the rise to level 3 adds.
+    package var awaitsAddedNames: Bool = false
 
     package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -11991,7 +12000,7 @@ nonisolated extension MessageOwedSets: SwiftProtobuf.Message, SwiftProtobuf._Mes
 
 nonisolated extension MessageGuestEntry: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".GuestEntry"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}guest\0\u{1}names\0\u{1}addresses\0\u{3}gone_at_seconds\0\u{3}derived_at_seconds\0\u{2}-past\0\u{2}~\u{2}hiding\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}guest\0\u{1}names\0\u{1}addresses\0\u{3}gone_at_seconds\0\u{3}derived_at_seconds\0\u{3}is_host_name_taken\0\u{3}is_named_by_upgrade\0\u{2}+past\0\u{2}~\u{2}hiding\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -12004,6 +12013,8 @@ nonisolated extension MessageGuestEntry: SwiftProtobuf.Message, SwiftProtobuf._M
       case 3: try { try decoder.decodeRepeatedMessageField(value: &self.addresses) }()
       case 4: try { try decoder.decodeSingularUInt64Field(value: &self._goneAtSeconds) }()
       case 5: try { try decoder.decodeSingularUInt64Field(value: &self.derivedAtSeconds) }()
+      case 6: try { try decoder.decodeSingularBoolField(value: &self.isHostNameTaken) }()
+      case 7: try { try decoder.decodeSingularBoolField(value: &self.isNamedByUpgrade) }()
       case 50: try { try decoder.decodeSingularMessageField(value: &self._past) }()
       case 240: try { try decoder.decodeSingularMessageField(value: &self._hiding) }()
       default: break
@@ -12031,6 +12042,12 @@ nonisolated extension MessageGuestEntry: SwiftProtobuf.Message, SwiftProtobuf._M
     if self.derivedAtSeconds != 0 {
       try visitor.visitSingularUInt64Field(value: self.derivedAtSeconds, fieldNumber: 5)
     }
+    if self.isHostNameTaken != false {
+      try visitor.visitSingularBoolField(value: self.isHostNameTaken, fieldNumber: 6)
+    }
+    if self.isNamedByUpgrade != false {
+      try visitor.visitSingularBoolField(value: self.isNamedByUpgrade, fieldNumber: 7)
+    }
     try { if let v = self._past {
       try visitor.visitSingularMessageField(value: v, fieldNumber: 50)
     } }()
@@ -12048,6 +12065,8 @@ nonisolated extension MessageGuestEntry: SwiftProtobuf.Message, SwiftProtobuf._M
     if lhs.derivedAtSeconds != rhs.derivedAtSeconds {return false}
     if lhs._past != rhs._past {return false}
     if lhs._hiding != rhs._hiding {return false}
+    if lhs.isHostNameTaken != rhs.isHostNameTaken {return false}
+    if lhs.isNamedByUpgrade != rhs.isNamedByUpgrade {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -12675,7 +12694,7 @@ nonisolated extension MessageProviderLedger.Owed: SwiftProtobuf.Message, SwiftPr
 
 nonisolated extension MessageProviderLedger.Zone: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = MessageProviderLedger.protoMessageName + ".Zone"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{3}approved_at_seconds\0\u{1}recent\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{3}approved_at_seconds\0\u{1}recent\0\u{3}awaits_added_names\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -12686,6 +12705,7 @@ nonisolated extension MessageProviderLedger.Zone: SwiftProtobuf.Message, SwiftPr
       case 1: try { try decoder.decodeSingularStringField(value: &self.name) }()
       case 2: try { try decoder.decodeSingularUInt64Field(value: &self._approvedAtSeconds) }()
       case 3: try { try decoder.decodeRepeatedMessageField(value: &self.recent) }()
+      case 4: try { try decoder.decodeSingularBoolField(value: &self.awaitsAddedNames) }()
       default: break
       }
     }
@@ -12705,6 +12725,9 @@ nonisolated extension MessageProviderLedger.Zone: SwiftProtobuf.Message, SwiftPr
     if !self.recent.isEmpty {
       try visitor.visitRepeatedMessageField(value: self.recent, fieldNumber: 3)
     }
+    if self.awaitsAddedNames != false {
+      try visitor.visitSingularBoolField(value: self.awaitsAddedNames, fieldNumber: 4)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -12712,6 +12735,7 @@ nonisolated extension MessageProviderLedger.Zone: SwiftProtobuf.Message, SwiftPr
     if lhs.name != rhs.name {return false}
     if lhs._approvedAtSeconds != rhs._approvedAtSeconds {return false}
     if lhs.recent != rhs.recent {return false}
+    if lhs.awaitsAddedNames != rhs.awaitsAddedNames {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -47,11 +47,13 @@ extension ReplicatedState {
                 return endZone(end.apex)
             }
             expireParts()
-            return (.done, commitStatics())
+            return (.done, commitZones())
         case .raiseLevel(let level):
-            let believed = rules.believesSightings
+            let former = rules
             self.level = level
-            return (.done, rederive(believing: believed ? nil : heldMoves))
+            let changes = rederive(believing: former.believesSightings ? nil : heldMoves)
+            if rules.derivesNames, !former.derivesNames { awaitAddedNames() }
+            return (.done, changes)
         case .releaseBrake(.zones):
             let changes = zones.releaseBrake(atSeconds: clockSeconds)
             owe(changes)
@@ -69,9 +71,7 @@ extension ReplicatedState {
             .keepMarks, .forgetProvider, .provisionRecord, .reserveAddress, .freeAddress,
             .allocate:
             let outcome = changeParts(command, by: node)
-            let changes = zones.commit(atSeconds: clockSeconds)
-            owe(changes)
-            return (outcome, changes)
+            return (outcome, commitZones())
         }
     }
 

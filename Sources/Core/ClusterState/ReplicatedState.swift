@@ -167,6 +167,6 @@ package struct ReplicatedState: Sendable {
     /// The report would change something.
     package func isChange(_ report: GuestReport) -> Bool {
         guard let entry = guests[report.guest.id], entry.goneAtSeconds == nil else { return true }
-        return entry.guest.updated(by: report) != entry.guest
+        return entry.guest.updated(by: report, under: rules) != entry.guest
     }
 }

@@ -5,9 +5,11 @@
 /// Code that depends on the level asks this type for a single rule, and compares no levels itself.
 package struct DerivationRules: Hashable, Sendable {
     /// The levels that this program knows. A new cluster begins at that of its founder.
-    package static let knownLevels: ClosedRange<UInt32> = 1...2
+    package static let knownLevels: ClosedRange<UInt32> = 1...3
     /// The rules of the highest level that this program knows.
     package static let latest = DerivationRules(level: knownLevels.upperBound)
+    /// The last rules without `derivesNames` and `believesEvidence`.
+    package static let levelTwo = DerivationRules(level: 2)
 
     package let level: UInt32
 
@@ -82,4 +84,22 @@ package struct DerivationRules: Hashable, Sendable {
 
     /// A static zone may have an end, when it is removed with its records.
     package var endsZones: Bool { level >= 2 }
+
+    /// Addresses that can no longer be seen give way to those in the guest's configuration.
+    package var yieldsSightings: Bool { level >= 3 }
+
+    /// A card with the hardware address of a netN counts whatever it is called, and a card that
+    /// Proxmox does not know may count too.
+    package var believesEvidence: Bool { level >= 3 }
+
+    /// An IPv6 address that the guest generated counts as soon as it is the oldest of its prefix.
+    package var tellsLastingAddresses: Bool { level >= 3 }
+
+    /// Names are made of dotted ones outside the zones, the name in Proxmox stands in for a host
+    /// name that is refused or taken, a full name prefers mapped addresses, and an alias may be a
+    /// wildcard.
+    package var derivesNames: Bool { level >= 3 }
+
+    /// The brake counts guests and not record sets, and lets renamed and destroyed guests pass.
+    package var brakesGuests: Bool { level >= 3 }
 }

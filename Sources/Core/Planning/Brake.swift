@@ -24,7 +24,8 @@ package struct Brake: Hashable, Sendable {
         package var description: String {
             switch self {
             case .tooMany(let asked, let entries, let allowed):
-                "\(asked) removals and changes of \(entries) within an hour, more than \(allowed)"
+                "\(asked) of \(entries) guests removed or changed within an hour, "
+                    + "more than \(allowed)"
             case .wouldEmpty(let entries):
                 entries == 1
                     ? "the last one would be removed" : "the last \(entries) would be removed"

@@ -21,6 +21,18 @@ package struct Plan<Key: EntryKey, Content: Hashable & Sendable>: Hashable, Send
             }
         }
 
+        /// What is there before a change or removal; `nil` for other steps.
+        package var former: Content? {
+            switch self {
+            case .create, .adopt: nil
+            case .change(_, let content, _), .remove(_, let content): content
+            }
+        }
+
+        var isRemoval: Bool {
+            if case .remove = self { true } else { false }
+        }
+
         /// The brake counts it, unless it is a sighting.
         package var isCounted: Bool {
             switch self {
@@ -38,9 +50,7 @@ package struct Plan<Key: EntryKey, Content: Hashable & Sendable>: Hashable, Send
 
         /// It has nothing but removals, and waits until everything else is done.
         package var isRemoval: Bool {
-            steps.allSatisfy {
-                if case .remove = $0 { true } else { false }
-            }
+            steps.allSatisfy { $0.isRemoval }
         }
 
         /// How many steps the brake counts; sightings are left out.

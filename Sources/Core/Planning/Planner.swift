@@ -9,8 +9,12 @@ package struct Planner<Key: EntryKey, Content: Hashable & Sendable>: Sendable {
         package var brake = Brake()
         /// Removals and changes done within the brake's window.
         package var recent = 0
-        /// How many entries the whole zone should have, even if only a part of it is planned.
+        /// How many entries the whole zone should have, even if only a part of it is planned. With
+        /// `guests`, how many guests.
         package var wantedInZone = 0
+        /// The guest that each changed or removed entry is about, so that the brake counts guests.
+        /// If it is empty, the brake counts entries.
+        package var guests: [Key: Key.Place] = [:]
         /// Entries that changed in our own zones because guests were seen with other addresses: the
         /// brake neither counts nor holds them.
         package var sightings: Set<Key> = []
@@ -58,19 +62,18 @@ package struct Planner<Key: EntryKey, Content: Hashable & Sendable>: Sendable {
     private func objection(
         to groups: [ZonePlan.Group], _ context: ZoneContext
     ) -> Brake.Reason? {
-        var (asked, removals, countedRemovals) = (0, 0, 0)
-        for step in groups.lazy.flatMap(\.steps) where step.isCounted {
-            let isRemoval = if case .remove = step { true } else { false }
-            removals += isRemoval ? 1 : 0
-            guard !context.sightings.contains(step.key) else { continue }
-            asked += 1
-            countedRemovals += isRemoval ? 1 : 0
+        let steps = groups.flatMap(\.steps).filter { $0.isCounted }
+        let asked = steps.filter { !context.sightings.contains($0.key) }
+        let count = { (steps: [ZonePlan.Step]) in
+            context.guests.isEmpty ? steps.count : Set(steps.map { context.guests[$0.key] }).count
         }
-        let wanted = max(context.wantedInZone, desired.count)
+        let wanted = max(context.wantedInZone, context.guests.isEmpty ? desired.count : 0)
+        // One guest may be the last to go.
+        let mayEmpty = !context.guests.isEmpty && count(asked) == 1
         return context.brake.objection(
-            asked: asked, recent: context.recent,
-            entries: wanted + removals + context.recent,
-            remaining: countedRemovals > 0 ? wanted : 1)
+            asked: count(asked), recent: context.recent,
+            entries: wanted + count(steps.filter { $0.isRemoval }) + context.recent,
+            remaining: asked.contains { $0.isRemoval } && !mayEmpty ? wanted : 1)
     }
 }
 

@@ -40,6 +40,8 @@ package struct ZoneSet: Sendable {
     var touched = TouchedNames()
     /// What changed since the last commit because guests were seen with other addresses.
     var guestChanges = GuestChanges()
+    /// What changed since then because guests were renamed or destroyed.
+    var evidentChanges = EvidentChanges()
     /// Why record sets changed the last time.
     package internal(set) var origins = ChangeOrigins()
     /// How many record sets the last commit compared: tests measure a commit by this.
@@ -55,6 +57,7 @@ package struct ZoneSet: Sendable {
         let previous = index.claims(of: guest)
         guard previous != claims else { return }
         if rules.believesSightings { guestChanges.note(from: previous, to: claims) }
+        if rules.brakesGuests { evidentChanges.note(from: previous, to: claims) }
         touch(previous)
         index.replace(of: guest, with: claims)
         touch(claims)
@@ -80,8 +83,11 @@ package struct ZoneSet: Sendable {
         }
         let (isOperators, divided) = (touched.isOperators, touched.outerZones)
         origins = ChangeOrigins()
-        if !isOperators { markSightings(in: &open) }
-        guestChanges = GuestChanges()
+        if !isOperators {
+            markSightings(in: &open)
+            markEvidentChanges(in: &open)
+        }
+        (guestChanges, evidentChanges) = (GuestChanges(), EvidentChanges())
         lastTouchedCount = open.values.reduce(0) { $0 + $1.count }
         touched = TouchedNames()
         // Names only: a second reference to the brakes would have everything held copied.
@@ -307,7 +313,7 @@ extension ZoneSet {
             }
         }
         touched = TouchedNames()
-        guestChanges = GuestChanges()
+        (guestChanges, evidentChanges) = (GuestChanges(), EvidentChanges())
     }
 
     private mutating func findInnerZones() {

@@ -240,7 +240,11 @@ package final class HostObserver {
         let hasChanged = model.runs.take(
             vmid, hasProcesses: files.hasProcesses(vmid, kind),
             hasInterfaces: model.hasInterfaces(vmid), at: now)
-        if hasChanged { server.tell(.guest(vmid)) }
+        guard hasChanged else { return }
+        // The lock says why a guest starts or stops, and the list may be a second late. At the
+        // first look, all files were just read.
+        if server.isOpen, model.files.readAgain(vmid, at: files) { model.cards = nil }
+        server.tell(.guest(vmid))
     }
 
     private func note(_ problem: String?) {

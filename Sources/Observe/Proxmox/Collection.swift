@@ -80,6 +80,8 @@ package struct Collection: Sendable {
     var partlySeenHosts: Set<String> = []
     /// Reports of the guests that were read, sorted by their ids.
     package var reports: [GuestReport] = []
+    /// When the addresses in those reports were read, by VMID. That may be minutes ago.
+    package var lookTimes: [UInt32: ContinuousClock.Instant] = [:]
     /// What Proxmox's own networking publishes; `nil` until it could be read.
     package var sdnPublishing: SDNPublishing?
     /// Known guests that provably no longer exist, sorted.

@@ -4,8 +4,9 @@ package import Inventory
 ///
 /// Interfaces are matched by hardware address. A sub-interface or bond (ens18.30, bond0) has that
 /// of the interface below it, and keeps its own name as device. A container's interface with
-/// another one, or without one in a configuration written by hand, is matched by name. Link-local
-/// addresses are kept; `AddressSelection` judges kinds of addresses.
+/// another one, or without one in a configuration written by hand, is matched by name. What is left
+/// becomes an other card, unless it is an inner network. Link-local addresses are kept;
+/// `AddressSelection` judges kinds of addresses.
 package enum AddressMatch {
     /// The interfaces with the addresses that were seen on them. An address that was seen replaces
     /// the same address from the configuration.
@@ -22,15 +23,18 @@ package enum AddressMatch {
         _ observed: [ObservedInterface], to interfaces: [GuestInterface],
         origin: GuestAddress.Origin
     ) -> (interfaces: [GuestInterface], isCrowded: Bool) {
-        let candidates = observed.filter { !InnerInterface.isDropped($0.name) }
         var matches = Matches(interfaces)
-        let others = candidates.filter { !matches.matchByMAC($0, origin: origin) }
+        var others = observed.filter { !matches.matchByMAC($0, origin: origin) }
         // A virtual machine's agent reports names that the guest chose, not Proxmox.
-        if origin == .host { for seen in others { matches.matchByName(seen) } }
+        if origin == .host { others = others.filter { !matches.matchByName($0) } }
+        others.removeAll { CardName.isInner($0.name) }
         matches.settle()
-        matches.matchBridge(others, origin: origin)
+        if let bridge = matches.matchBridge(others, origin: origin) {
+            others.removeAll { $0 == bridge }
+        }
         matches.settle()
-        for seen in candidates { matches.matchVirtualRouter(seen, origin: origin) }
+        for seen in others { matches.matchVirtualRouter(seen, origin: origin) }
+        matches.addOtherCards(others, origin: origin)
         matches.settle()
         return (matches.interfaces, matches.isCrowded)
     }
@@ -69,7 +73,7 @@ private struct Matches {
     mutating func matchByMAC(_ seen: ObservedInterface, origin: GuestAddress.Origin) -> Bool {
         guard let index = seen.mac.flatMap({ indexByMAC[$0] }) else { return false }
         foundByMAC.insert(index)
-        if interfaces[index].guestName == nil, !InnerInterface.isSubInterface(seen.name) {
+        if interfaces[index].guestName == nil, !CardName.isSubInterface(seen.name) {
             interfaces[index].guestName = seen.name
         }
         found[index].formUnion(
@@ -78,20 +82,25 @@ private struct Matches {
     }
 
     /// Matches a container's interface, which has the name that Proxmox gave it.
-    mutating func matchByName(_ seen: ObservedInterface) {
+    mutating func matchByName(_ seen: ObservedInterface) -> Bool {
         guard let index = interfaces.firstIndex(where: { $0.guestName == seen.name }),
             !foundByMAC.contains(index)
-        else { return }
+        else { return false }
         found[index].formUnion(
             seen.addresses.map { GuestAddress($0, origin: .host, device: seen.name) })
+        return true
     }
 
     /// A guest may have its address on its own bridge or bond, to which systemd gives another
     /// hardware address than the interface below has. If there is only one such bridge, and only
     /// one interface without an address, that interface gets the bridge's addresses.
-    mutating func matchBridge(_ others: [ObservedInterface], origin: GuestAddress.Origin) {
+    ///
+    /// Returns that bridge.
+    mutating func matchBridge(
+        _ others: [ObservedInterface], origin: GuestAddress.Origin
+    ) -> ObservedInterface? {
         let bridges = others.filter { seen in
-            InnerInterface.isBridge(seen.name) && seen.mac?.isVirtualRouter == false
+            CardName.isBridge(seen.name) && seen.mac?.isVirtualRouter == false
                 && seen.addresses.contains { !$0.address.isLinkLocal }
         }
         let bare = foundByMAC.filter { index in
@@ -101,9 +110,27 @@ private struct Matches {
         }
         guard bridges.count == 1, let bridge = bridges.first, bare.count == 1,
             let index = bare.first
-        else { return }
+        else { return nil }
         found[index].formUnion(
             bridge.addresses.map { GuestAddress($0, origin: origin, device: bridge.name) })
+        return bridge
+    }
+
+    /// Adds the cards that have a hardware address of their own, and an address beyond the link.
+    mutating func addOtherCards(_ others: [ObservedInterface], origin: GuestAddress.Origin) {
+        var cards: [String: (card: GuestInterface, found: Set<GuestAddress>)] = [:]
+        for seen in others.sorted(by: { $0.name < $1.name }) {
+            guard let mac = seen.mac, mac.bits != 0, !mac.isVirtualRouter,
+                seen.addresses.contains(where: { !$0.address.isLinkLocal })
+            else { continue }
+            let card = GuestInterface(otherCard: seen.name, mac: mac)
+            cards[card.key, default: (card, [])].found.formUnion(
+                seen.addresses.map { GuestAddress($0, origin: origin, device: seen.name) })
+        }
+        for (_, other) in cards.sorted(by: { $0.key < $1.key }).prefix(Bounds.otherCards) {
+            interfaces.append(other.card)
+            found.append(other.found)
+        }
     }
 
     /// VRRP gives its interface a hardware address of its own. The address goes to the interface
@@ -146,46 +173,5 @@ private struct Matches {
             }
             interfaces[index].addresses = Set(kept + added).sorted()
         }
-    }
-}
-
-/// Interfaces that a guest makes for itself, by their names.
-enum InnerInterface {
-    /// Made by container engines, hypervisors and tunnels inside the guest.
-    private static let droppedPrefixes = [
-        "cali", "cilium", "cni", "docker", "dummy", "flannel", "fwbr", "fwln", "fwpr",
-        "incusbr", "kube-", "lxcbr", "lxdbr", "nebula", "podman", "tailscale", "tap", "tun",
-        "vethernet", "veth", "virbr", "vnet", "vxlan", "weave", "wg", "zt",
-    ]
-
-    /// Whether the interface is ignored, even with the hardware address of a guest's.
-    static func isDropped(_ name: String) -> Bool {
-        let name = name.asciiLowercased
-        return isLoopback(name) || isDockersBridge(name)
-            || droppedPrefixes.contains { name.hasPrefix($0) }
-    }
-
-    /// `br-` and the id of a network. `br-lan` is OpenWrt's own, `br-ex` OpenStack's.
-    private static func isDockersBridge(_ name: String) -> Bool {
-        guard name.hasPrefix("br-") else { return false }
-        let number = name.dropFirst(3)
-        return number.utf8.count >= 6 && number.allSatisfy(\.isHexDigit)
-    }
-
-    /// Whether its name is that of a bridge or bond: `br0`, `br-lan`, `bridge0`, `bond0`, `team0`.
-    static func isBridge(_ name: String) -> Bool {
-        ["br", "bond", "team"].contains { name.asciiLowercased.hasPrefix($0) }
-    }
-
-    /// A VLAN, an alias or a macvlan on top of another interface.
-    static func isSubInterface(_ name: String) -> Bool {
-        name.utf8.contains { octet in
-            octet == UInt8(ascii: ".") || octet == UInt8(ascii: ":") || octet == UInt8(ascii: "@")
-        }
-    }
-
-    /// `lo`, `lo0`, `lo:1`.
-    private static func isLoopback(_ name: String) -> Bool {
-        name.hasPrefix("lo") && name.dropFirst(2).allSatisfy { $0.isNumber || $0 == ":" }
     }
 }

@@ -43,12 +43,13 @@ package struct AssignedAddresses: Hashable, Sendable {
 }
 
 extension GuestInterface {
-    /// The interface with the addresses that Proxmox assigned, beside those of its configuration.
+    /// The interface with the addresses that Proxmox assigned. Beside a fixed address of the same
+    /// family, such an address is a reservation that nobody uses.
     package func assigned(_ given: [InterfaceAddress]) -> GuestInterface {
         guard !given.isEmpty else { return self }
         var interface = self
-        let known = Set(addresses.map(\.address.address))
-        interface.addresses += given.filter { !known.contains($0.address) }
+        let fixed = Set(addresses.map(\.address.address.bitWidth))
+        interface.addresses += given.filter { !fixed.contains($0.address.bitWidth) }
             .map { GuestAddress($0, origin: .configured) }
         interface.addresses.sort()
         return interface

@@ -14,6 +14,8 @@ package enum Bounds {
     package static let observedAddresses = 4096
     /// Addresses of one guest that are reported.
     package static let guestAddresses = 256
+    /// Cards of one guest that are no netN.
+    static let otherCards = 16
 }
 
 extension StringProtocol {

@@ -25,6 +25,8 @@ package struct GuestConfiguration: Hashable, Sendable {
     package let interfaces: [GuestInterface]
     /// The guest agent is switched on. False for a container, which has none.
     package let isAgentEnabled: Bool
+    /// Its `ostype` is one of Windows.
+    package let isWindows: Bool
 
     /// Reads the present values, not those that wait for a restart or belong to a snapshot.
     ///
@@ -42,6 +44,7 @@ package struct GuestConfiguration: Hashable, Sendable {
         memoryBytes = Self.memoryBytes(values["memory"] ?? "")
         interfaces = NetworkDevices.interfaces(in: values, kind: kind)
         isAgentEnabled = kind == .qemu && Self.isAgentEnabled(values["agent"] ?? "")
+        isWindows = kind == .qemu && values["ostype"]?.hasPrefix("w") ?? false
     }
 
     /// Used to keep the former name while it is in doubt.

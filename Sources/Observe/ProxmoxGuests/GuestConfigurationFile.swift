@@ -4,18 +4,19 @@ import Inventory
 ///
 ///     #notes, one line each, percent-encoded
 ///     net0: virtio=BC:24:11:AA:BB:01,bridge=vmbr0
-///     [PENDING]        <- what follows waits for a restart, or is a snapshot's
+///     [PENDING]              <- what follows waits for a restart, or is a snapshot's
+///     [special:cloudinit]    <- what the cloud-init drive still has in place of the values above
 package enum GuestConfigurationFile {
     /// The longest file that pmxcfs can hold.
     package static let maximumOctets = 1 << 20
 
-    /// The present values that `GuestConfiguration` reads, by key. Nothing else leaves this
+    /// The values in force that `GuestConfiguration` reads, by key. Nothing else leaves this
     /// function, since the file has passwords too.
     package static func values(in octets: [UInt8]) -> [String: String] {
         var values: [String: String] = [:]
         var notes: [String] = []
-        for line in octets.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false) {
-            if line.first == UInt8(ascii: "[") { break }
+        let lines = octets.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
+        for line in lines.prefix(while: { !isHeading($0) }) {
             if line.first == UInt8(ascii: "#") {
                 notes.append(decoded(line.dropFirst()))
             } else if let (key, value) = pair(line), isWanted(key, value) {
@@ -25,7 +26,24 @@ package enum GuestConfigurationFile {
         if !notes.isEmpty {
             values["description"] = notes.joined(separator: "\n").bounded(to: Bounds.comment)
         }
+        let applied = lines.drop { !$0.starts(with: "[special:cloudinit]".utf8) }.dropFirst()
+        for (key, value) in applied.prefix(while: { !isHeading($0) }).compactMap(pair) {
+            if isCloudInitValue(key) { values[key] = value }
+            guard key == "added" else { continue }
+            for added in value.split(separator: ",").map(\.trimmed) where isCloudInitValue(added) {
+                values[added] = nil
+            }
+        }
         return values
+    }
+
+    private static func isHeading(_ line: ArraySlice<UInt8>) -> Bool {
+        line.first == UInt8(ascii: "[")
+    }
+
+    /// The value decides about addresses, once the cloud-init drive is made again.
+    private static func isCloudInitValue(_ key: String) -> Bool {
+        key == "cicustom" || key.hasPrefix("ipconfig") && isNumbered(key)
     }
 
     /// `key: value`; `nil` for anything else, such as a container's raw `lxc.` lines.
@@ -42,8 +60,8 @@ package enum GuestConfigurationFile {
     }
 
     private static let wanted: Set<String> = [
-        "agent", "cores", "description", "hostname", "lock", "memory", "meta", "name", "smbios1",
-        "sockets", "tags", "template", "vcpus",
+        "agent", "cicustom", "cores", "description", "hostname", "lock", "memory", "meta", "name",
+        "smbios1", "sockets", "tags", "template", "vcpus",
     ]
 
     private static func isWanted(_ key: String, _ value: String) -> Bool {

@@ -7,7 +7,9 @@ enum NetworkDevices {
 
     /// The interfaces, sorted by key, each with the addresses that the configuration gives it.
     static func interfaces(in members: [String: String], kind: Guest.Kind) -> [GuestInterface] {
-        let hasCloudInit = kind == .qemu && Self.hasCloudInit(members)
+        // A network configuration of the operator's own replaces every ipconfigN.
+        let isCustom = PropertyString(members["cicustom"] ?? "")["network"] != nil
+        let hasCloudInit = kind == .qemu && !isCustom && Self.hasCloudInit(members)
         let interfaces = keys.compactMap { key -> GuestInterface? in
             guard let text = members[key.device] else { return nil }
             let properties = PropertyString(text)

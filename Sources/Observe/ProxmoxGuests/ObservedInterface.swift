@@ -15,3 +15,25 @@ package struct ObservedInterface: Hashable, Sendable {
         self.addresses = addresses
     }
 }
+
+extension [ObservedInterface] {
+    /// Without the temporary IPv6 addresses of Windows (RFC 8981), which reports them as /128
+    /// beside the lasting /64. Elsewhere such an address is a lease of DHCPv6.
+    ///
+    /// - `isWindows`: the guest's configuration says so. The name of its loopback does too.
+    package func withoutTemporaryAddresses(isWindows: Bool) -> [ObservedInterface] {
+        guard isWindows || contains(where: { $0.name.hasPrefix("Loopback Pseudo-Interface") })
+        else { return self }
+        return map { seen in
+            let prefixes = Set(seen.addresses.filter { $0.prefixLength == 64 }.map(\.network))
+            let lasting = seen.addresses.filter { found in
+                guard case .v6(let address) = found.address, found.prefixLength == 128,
+                    address.low >> 32 != 0,
+                    let prefix = InterfaceAddress(found.address, prefixLength: 64)?.network
+                else { return true }
+                return !prefixes.contains(prefix)
+            }
+            return ObservedInterface(name: seen.name, mac: seen.mac, addresses: lasting)
+        }
+    }
+}

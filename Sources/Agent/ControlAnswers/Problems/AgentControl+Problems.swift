@@ -34,6 +34,9 @@ struct Overview: Sendable {
 extension AgentControl {
     /// Other hosts hand over a secret within seconds; until then, a missing one is no problem.
     private static let secretPatienceSeconds: UInt64 = 60
+    /// While Proxmox starts or changes a guest, its host differs from the configuration for some
+    /// seconds.
+    private static let driftPatienceSeconds: UInt64 = 8
     /// How long the leader may take to tell its problems.
     private static let leaderPatience = Duration.seconds(2)
     /// A provider that takes longer is failing. The caller of `health` has a time-out too.
@@ -126,15 +129,22 @@ extension AgentControl {
         let start = ContinuousClock.now
         if let last = parts.current.guests {
             let took = last.time.upperBound - last.time.lowerBound
-            guard last.index != index, start > last.time.upperBound + took * thrift else { return }
+            guard last.index != index || last.isUnsettled,
+                start > last.time.upperBound + took * thrift
+            else { return }
         }
         let hasAPI = !parts.current.source.isOff
+        // Drift that is shown already does not go whenever its guest changes.
+        let isShown = parts.current.problems.all.contains { $0.code == .networkDrift }
+        let settled = isShown ? .max : WallClock.nowSeconds() - Self.driftPatienceSeconds
         let (nameless, network, survey) = await stateStore.read { state in
             let start = ContinuousClock.now
-            let (nameless, network) = (NamelessGuests(state), state.networkProblems(hasAPI: hasAPI))
+            let nameless = NamelessGuests(state)
+            let network = state.networkProblems(hasAPI: hasAPI, settledSeconds: settled)
             let survey = PartStatus.GuestSurvey(
-                count: nameless.count, index: state.index, time: start..<ContinuousClock.now)
-            return (nameless.notices, network, survey)
+                count: nameless.count, index: state.index, time: start..<ContinuousClock.now,
+                isUnsettled: network.isUnsettled)
+            return (nameless.notices, network.problems, survey)
         }
         parts.set(network + nameless, of: .guests)
         parts.update { $0.guests = survey }

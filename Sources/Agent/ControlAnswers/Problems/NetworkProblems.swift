@@ -7,9 +7,19 @@ extension ReplicatedState {
     /// Problems in the hosts' networks, one for each kind.
     ///
     /// - `hasAPI`: this host also reads guests from Proxmox's API.
-    func networkProblems(hasAPI: Bool) -> [Problem] {
-        [pendingProblem, driftProblem, duplicateProblem, hasAPI ? nil : tokenAdvice]
-            .compactMap(\.self)
+    /// - `settledSeconds`: drift of guests that changed after this time is left out.
+    ///
+    /// `isUnsettled`: some was left out.
+    func networkProblems(
+        hasAPI: Bool, settledSeconds: UInt64
+    ) -> (problems: [Problem], isUnsettled: Bool) {
+        let drifts = guests.values.filter { $0.goneAtSeconds == nil }.flatMap { entry in
+            entry.guest.networkDrift(on: links[entry.guest.node]).map { (entry, $0) }
+        }
+        let settled = drifts.filter { $0.0.derivedAtSeconds <= settledSeconds }
+        let drift = Self.problem(of: settled.map { ($0.0.guest.id, $0.1) })
+        let problems = [pendingProblem, drift, duplicateProblem, hasAPI ? nil : tokenAdvice]
+        return (problems.compactMap(\.self), settled.count < drifts.count)
     }
 
     /// Advises to make a token for Proxmox's API where the addresses of virtual machines are
@@ -36,11 +46,9 @@ extension ReplicatedState {
             "changed in Proxmox and not applied on \(names.joined(separator: ", "))")
     }
 
-    private var driftProblem: Problem? {
-        let entries = guests.values.filter { $0.goneAtSeconds == nil }
-        let drifts = entries.flatMap { entry in
-            entry.guest.networkDrift(on: links[entry.guest.node]).map { (entry.guest.id, $0) }
-        }
+    private static func problem(
+        of drifts: [(GuestID, (interface: String, drift: NetworkDrift))]
+    ) -> Problem? {
         guard let (id, first) = drifts.min(by: { ($0.0, $0.1.interface) < ($1.0, $1.1.interface) })
         else { return nil }
         return Problem(

@@ -4,10 +4,8 @@ import Proxmox
 import Synchronization
 import Threads
 
-/// What this host reports about its guests through `pipam-observer`, and what the Proxmox API adds.
-///
-/// For its own guests, the host's reports count, and `HostWatch` alone proposes them. After 30 s of
-/// silence the API's reports count.
+/// What this host reports about its guests through `pipam-observer`. After 30 s of silence that no
+/// longer counts.
 package final class HostView: Sendable {
     /// The reports that count at one moment.
     struct Values {
@@ -15,8 +13,6 @@ package final class HostView: Sendable {
         var picture = HostPicture()
         /// A picture that is not complete yet.
         private var incoming: HostPicture?
-        /// The API's last reports about guests of this host, by number.
-        var reports: [UInt32: GuestReport] = [:]
         /// Guests with new reports, by number.
         var changed: Set<UInt32> = []
         /// The observer reported again on which hosts the guests are.
@@ -126,33 +122,6 @@ package final class HostView: Sendable {
         signal.send()
     }
 
-    /// Removes guests from a collection that the host reports itself. What only the API knows about
-    /// them becomes part of the host's reports.
-    func take(from collection: inout Collection) {
-        let isChanged = values.withLock { values in
-            guard values.isAuthority(at: .now) else { return false }
-            let picture = values.picture
-            var others: [GuestReport] = []
-            for report in collection.reports {
-                let vmid = report.guest.id.vmid
-                // A guest that is on another host in Proxmox's files has moved since. A guest that
-                // is not in them at all is reported by the API.
-                let hasMoved =
-                    report.guest.node == picture.node && picture.places.nodes[vmid] != nil
-                if picture.guests[vmid] != nil || hasMoved {
-                    values.reports[vmid] = report
-                    values.changed.insert(vmid)
-                } else {
-                    others.append(report)
-                }
-            }
-            collection.reports = others
-            collection.gone.removeAll { picture.guests[$0.vmid] != nil }
-            return !values.changed.isEmpty
-        }
-        if isChanged { signal.send() }
-    }
-
     /// Containers that need not be read through the API, since the host knows their addresses.
     func seenContainers(at now: ContinuousClock.Instant) -> Set<UInt32> {
         values.withLock { $0.isAuthority(at: now) ? $0.seenContainers : [] }
@@ -185,9 +154,10 @@ extension HostGuest {
     /// A container whose namespace the host could read, or that is stopped.
     fileprivate var isSeenInside: Bool { kind == .lxc && (inside != nil || !isRunning) }
 
-    /// A virtual machine that has other interfaces on the host than before.
+    /// A virtual machine that was started, or has other interfaces on the host than before.
     fileprivate func isPlugged(since former: HostGuest?) -> Bool {
-        kind == .qemu && isRunning && attachments.keys != (former?.attachments ?? [:]).keys
+        guard kind == .qemu, isRunning else { return false }
+        return former?.isRunning == false || attachments.keys != (former?.attachments ?? [:]).keys
     }
 }
 

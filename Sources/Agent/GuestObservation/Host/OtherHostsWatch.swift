@@ -1,8 +1,7 @@
 package import ClusterMembership
 import ClusterState
-package import ConfigurationFiles
 import HostNetwork
-package import Inventory
+import Inventory
 package import Logging
 import Proxmox
 package import StateStorage
@@ -15,8 +14,7 @@ import Threads
 package struct OtherHostsWatch: Sendable {
     let path: String
     let view: HostView
-    let configuration: Configuration
-    let cluster: ClusterID
+    let proposer: GuestProposer
     let stateStore: StateStore
     /// Which guests this node reports.
     let duty: @Sendable () async -> WatchDuty
@@ -24,13 +22,12 @@ package struct OtherHostsWatch: Sendable {
 
     /// - `path`: the socket of `pipam-observer`.
     package init(
-        path: String, view: HostView, configuration: Configuration, cluster: ClusterID,
+        path: String, view: HostView, proposer: GuestProposer,
         stateStore: StateStore, duty: @escaping @Sendable () async -> WatchDuty, logger: Logger
     ) {
         self.path = path
         self.view = view
-        self.configuration = configuration
-        self.cluster = cluster
+        self.proposer = proposer
         self.stateStore = stateStore
         self.duty = duty
         self.logger = logger
@@ -40,7 +37,6 @@ package struct OtherHostsWatch: Sendable {
 
     /// What is kept from one turn to the next.
     private struct Progress {
-        let notes = GuestNotesReader()
         var connection: ObserverConnection?
         /// Which guests this node reported last time.
         var duty: WatchDuty?
@@ -77,8 +73,8 @@ package struct OtherHostsWatch: Sendable {
         // This stream may show a move earlier than the one about this host's guests.
         let guests = found.filter { places.nodes[$0.key] == $0.value.node }
         let early = Set(found.keys).subtracting(guests.keys)
-        let reports = await reports(of: guests, progress.notes)
-        let isTaken = await propose(reports, places, besides: own, duty)
+        let facts = guests.values.map { GuestFact.file($0.host, node: $0.node) }
+        let isTaken = await propose(facts, places, besides: own, duty)
         progress.owed = isTaken ? early : Set(found.keys)
         progress.duty = isTaken ? duty : nil
     }
@@ -100,45 +96,15 @@ package struct OtherHostsWatch: Sendable {
         }
     }
 
-    private func reports(
-        of guests: [UInt32: OtherGuests.Guest], _ notes: GuestNotesReader
-    ) async -> [GuestReport] {
-        let zones = view.withValues(\.picture.zones)
-        let found = guests.values.map { guest in
-            let builder = HostReport(
-                cluster: cluster, node: guest.node,
-                routingDomains: configuration.proxmox.routingDomains, zones: zones)
-            return (builder, guest.host, builder.configuration(of: guest.host))
-        }
-        let ids = found.map { builder, host, configuration in builder.id(of: host, configuration) }
-        let known = await stateStore.read { state in
-            let guests = state.guests
-            return ids.map { guests[$0]?.guest }
-        }
-        return zip(found, known).map { found, known in
-            let (builder, host, configuration) = found
-            return notes.applied(to: builder.configured(host, configuration, known: known))
-        }
-    }
-
     /// Returns false if the cluster did not accept the reports.
     private func propose(
-        _ reports: [GuestReport], _ places: GuestPlaces, besides own: String, _ duty: WatchDuty
+        _ facts: [GuestFact], _ places: GuestPlaces, besides own: String, _ duty: WatchDuty
     ) async -> Bool {
-        let changes = await stateStore.read { state in
-            let gone = state.guests(missingFrom: places) { node in
-                node != own && duty.scope.contains(node)
-            }
-            return CollectionChanges(
-                Collection(reports: reports, gone: gone), reports: reports, duty: duty,
-                keepsNeighbours: configuration.takesNeighbours, state: state)
+        let gone = await stateStore.read { state in
+            state.guests(missingFrom: places) { $0 != own && duty.scope.contains($0) }
         }
         do throws(StateStoreError) {
-            for portion in changes.portions {
-                try await stateStore.propose(
-                    portion, atSeconds: WallClock.nowSeconds(), covering: duty.covered,
-                    isOrdered: true)
-            }
+            try await proposer.propose(Findings(time: .now, facts: facts, gone: gone), duty: duty)
             return true
         } catch {
             logger.debug("telling the cluster of other hosts' guests: \(error), retrying")

@@ -110,13 +110,17 @@ struct LocalAgent: Sendable {
             }.map { ($0.0, Signal()) })
         let feed = EventFeed(logger: logger)
         let source = try loaded.makeSource(cluster: cluster)
+        let proposer = GuestProposer(
+            GuestMerge(loaded.configuration, cluster: cluster, isOnce: true), stateStore: stateStore
+        )
         self.settingsNote = settingsNote
         self.source = source
         self.stateStore = stateStore
         self.parts = parts
         control = AgentControl(
             events: feed.events, stateStore: stateStore, cluster: runtime, parts: parts,
-            collectNow: { await Self.collect(source, stateStore, parts) }, reconcilers: reconcilers,
+            collectNow: { await Self.collect(source, proposer, stateStore, parts) },
+            reconcilers: reconcilers,
             statistics: { nil }, signing: SigningServices(secrets: SecretStore()),
             host: LocalHost.name())
     }
@@ -145,22 +149,24 @@ struct LocalAgent: Sendable {
 
     /// Reads all guests. Returns the reason if that failed.
     private static func collect(
-        _ source: ProxmoxSource, _ stateStore: StateStore, _ parts: PartStatus
+        _ source: ProxmoxSource, _ proposer: GuestProposer, _ stateStore: StateStore,
+        _ parts: PartStatus
     ) async -> String? {
         let progress = TerminalProgress(title: "guests read")
         defer { progress.clear() }
         do {
             let gaps = try await source.selfTest().problems
             let known = await stateStore.read { $0.guests.mapValues { GuestPlace($0.guest) } }
-            let collection = try await source.collect(
+            var collection = try await source.collect(
                 .full, known: known, progress: progress.show)
             parts.updateSource {
                 $0.gaps = gaps
                 $0.problems = collection.problems
                 $0.lastSuccessSeconds = WallClock.nowSeconds()
             }
-            let problems = try await propose(collection, to: stateStore)
-            parts.updateSource { $0.problems += problems }
+            collection.completeHosts(from: await stateStore.read(\.hosts))
+            let outcome = try await proposer.propose(Findings(collection), duty: .everything)
+            parts.updateSource { $0.problems += outcome.problems }
             return nil
         } catch let error as ProxmoxError {
             parts.updateSource { $0.failure = Problem(failure: error) }
@@ -168,26 +174,6 @@ struct LocalAgent: Sendable {
         } catch {
             return "\(error)"
         }
-    }
-
-    /// Proposes the changes. Returns the problems with guests that were left out.
-    private static func propose(
-        _ brought: Collection, to stateStore: StateStore
-    ) async throws -> [Problem] {
-        var collection = brought
-        collection.completeHosts(from: await stateStore.read(\.hosts))
-        let notes = GuestNotesReader()
-        let reports = collection.reports.map(notes.applied(to:))
-        let changes = await stateStore.read { [collection] state in
-            CollectionChanges(
-                collection, reports: reports, duty: .everything, keepsNeighbours: true, state: state
-            )
-        }
-        for portion in changes.portions {
-            try await stateStore.propose(
-                portion, atSeconds: WallClock.nowSeconds(), isOrdered: true)
-        }
-        return changes.problems
     }
 }
 

@@ -168,8 +168,9 @@ extension GuestReconciler {
     private func braked(
         _ plan: IPAMPlan<P.Work>, _ request: PublishingRequest, _ work: Work
     ) -> ([IPAMPlan<P.Work>.Step], PublishingReport.Objects) {
-        let counted = plan.steps.count(where: \.shown.isCounted)
-        let removals = plan.steps.count { $0.shown.isCounted && $0.shown.action == .remove }
+        let shown = plan.steps.map(\.shown)
+        let counted = shown.countedGuests
+        let removals = shown.filter { $0.action == .remove }.countedGuests
         let reason =
             request.isForced
             ? nil
@@ -204,7 +205,7 @@ extension GuestReconciler {
             refusals[steps[place].shown] = reason
             zone.objects?.conflicts.append(Self.conflict(steps[place].shown, reason))
         }
-        let counted = outcome.done.count { steps[$0].shown.isCounted }
+        let counted = outcome.done.map { steps[$0].shown }.countedGuests
         do throws(ProviderError) {
             if request.bringsIntoStep {
                 let lookedAt = question.only ?? Set(question.guests.keys).union(work.owed.keys)

@@ -5,6 +5,7 @@ import Planning
 import Records
 import StateStorage
 import Threads
+import Zones
 
 extension RecordReconciler {
     /// Plans one zone from the state and the provider's records.
@@ -20,6 +21,10 @@ extension RecordReconciler {
             if let refusal = refusals[key], refusal.set == set { impossible[key] = refusal.reason }
         }
         if request.isClean { desired = [:] }
+        let missing = desired.values.filter { reading.entries[$0.key] == nil }
+        for key in await awaited(among: missing, in: zone) {
+            impossible[key] = "the upgrade adds this name; pipamctl plan apply writes it"
+        }
         let planner = Planner(
             zone: zone, desired: desired, found: reading.entries, impossible: impossible)
         var context = Planner<RecordSetKey, RecordSet>.ZoneContext()
@@ -34,21 +39,35 @@ extension RecordReconciler {
             )
         }
         let plan = planner.plan(context)
-        // The size of the whole zone costs another request, and matters only for the brake.
-        guard request.depth == .owed, plan.countedSteps > 0 || !plan.held.isEmpty else {
-            return plan.limited(to: request)
+        // Guests matter only for the brake, and those of the whole zone cost another request.
+        guard plan.countedSteps > 0 || !plan.held.isEmpty else { return plan.limited(to: request) }
+        for step in (plan.groups + plan.held).flatMap(\.steps) {
+            context.guests[step.key] = step.former?.hostName
         }
-        context.wantedInZone = await wantedCount(in: zone)
+        let others = request.depth == .owed ? await wantedSets(in: zone) : []
+        context.wantedInZone = Set((others + desired.values).map(\.hostName)).count
         return planner.plan(context).limited(to: request)
     }
 
-    /// How many record sets a zone of the provider should have.
-    private func wantedCount(in zone: String) async -> Int {
+    /// The record sets that a zone of the provider should have.
+    private func wantedSets(in zone: String) async -> [RecordSet] {
         let name = provider.name
-        let keys = await stateStore.read { $0.wantedSets(for: name).keys }
-        // The survey before this one succeeded. Without an answer now, 0 makes the brake strict.
-        guard let survey = try? await provider.survey(keys) else { return 0 }
-        return survey.destinations.values.count { $0 == zone }
+        let sets = await stateStore.read { $0.wantedSets(for: name) }
+        // The survey before this one succeeded. Without an answer now, none makes the brake strict.
+        guard let survey = try? await provider.survey(sets.keys) else { return [] }
+        return sets.values.filter { survey.destinations[$0.key] == zone }
+    }
+
+    /// Of new record sets, those that wait for approval because an upgrade added their names.
+    private func awaited(among sets: [RecordSet], in zone: String) async -> [RecordSetKey] {
+        let name = provider.name
+        return await stateStore.read { state in
+            guard state.providers[name]?.zones[zone]?.awaitsAddedNames ?? false else { return [] }
+            return sets.filter { set in
+                state.isAddedByUpgrade(set.hostName)
+                    || set.key.type == .cname && state.isAddedByUpgrade(set.key.owner)
+            }.map(\.key)
+        }
     }
 }
 

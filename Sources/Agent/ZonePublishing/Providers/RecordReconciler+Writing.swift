@@ -4,6 +4,7 @@ import Inventory
 import Planning
 import Records
 import StateStorage
+import Zones
 
 extension RecordReconciler {
     /// Carries out a plan in portions.
@@ -41,9 +42,9 @@ extension RecordReconciler {
         if !done.isEmpty { try await finish(&report) }
         let steps = chunk.flatMap(\.steps).filter { done.contains($0.key) }
         report.growth += steps.reduce(0) { $0 + $1.growth }
-        let counted = steps.count { $0.isCounted && !work.sightings.contains($0.key) }
-        try await record(
-            done, counted: request.isForced ? 0 : counted, report.zone, work)
+        let counted = steps.filter { !work.sightings.contains($0.key) }
+        let guests = Set(counted.compactMap { $0.former?.hostName })
+        try await record(done, counted: request.isForced ? 0 : guests.count, report.zone, work)
     }
 
     /// Tells the provider that a change is complete. If that fails and only a person can correct

@@ -283,8 +283,12 @@ extension RecordReconciler {
         let zone = report.zone
         let keys = work.keys.filter { survey.destinations[$0] == zone }
         let name = provider.name
-        report.isApproved = await stateStore.read { $0.isApproved(provider: name, zone: zone) }
-        if case .approve = request.intent, report.obstacle == nil, !report.isApproved {
+        let (isApproved, known) = await stateStore.read {
+            ($0.isApproved(provider: name, zone: zone), $0.providers[name]?.zones[zone])
+        }
+        report.isApproved = isApproved
+        let awaits = !isApproved || known?.awaitsAddedNames ?? false
+        if case .approve = request.intent, report.obstacle == nil, awaits {
             try await propose([.approve(provider: name, zone: zone)], work)
             report.isApproved = true
         }

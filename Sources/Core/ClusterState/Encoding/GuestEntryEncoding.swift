@@ -15,6 +15,8 @@ extension GuestEntry {
         }
         goneAtSeconds = message.hasGoneAtSeconds ? message.goneAtSeconds : nil
         derivedAtSeconds = message.derivedAtSeconds
+        isHostNameTaken = message.isHostNameTaken
+        isNamedByUpgrade = message.isNamedByUpgrade
         if message.hasPast { past = try GuestPast(message.past) }
         if message.hasHiding {
             hiding = Hiding(
@@ -29,6 +31,8 @@ extension GuestEntry {
         message.addresses = addressStamps.sorted { $0.key < $1.key }.map { $1.message(of: $0) }
         if let goneAtSeconds { message.goneAtSeconds = goneAtSeconds }
         message.derivedAtSeconds = derivedAtSeconds
+        message.isHostNameTaken = isHostNameTaken
+        message.isNamedByUpgrade = isNamedByUpgrade
         if past != GuestPast() { message.past = past.message }
         if let hiding {
             message.hiding.comment = hiding.comment

@@ -78,6 +78,7 @@ extension ProviderZone {
     fileprivate init(_ message: MessageProviderLedger.Zone) {
         self.init()
         approvedAtSeconds = message.hasApprovedAtSeconds ? message.approvedAtSeconds : nil
+        awaitsAddedNames = message.awaitsAddedNames
         recent = Brake.Window(message.recent)
     }
 
@@ -85,6 +86,7 @@ extension ProviderZone {
         var message = MessageProviderLedger.Zone()
         message.name = name
         if let approvedAtSeconds { message.approvedAtSeconds = approvedAtSeconds }
+        message.awaitsAddedNames = awaitsAddedNames
         message.recent = recent.messages
         return message
     }

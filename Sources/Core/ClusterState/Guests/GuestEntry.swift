@@ -35,6 +35,10 @@ package struct GuestEntry: Hashable, Sendable {
     package internal(set) var derivedAtSeconds: UInt64 = 0
     /// Why the operator hides it; `nil` if nobody does.
     package internal(set) var hiding: Hiding?
+    /// Somebody else has the host name that it reports, so that it claims its name in Proxmox too.
+    var isHostNameTaken = false
+    /// The rise to level 3 gave it a name, or may give it one with its next report.
+    var isNamedByUpgrade = false
     /// What is remembered of its recent past.
     var past = GuestPast()
     /// When its claims have to be derived again though nothing is reported. Not part of snapshots.
@@ -76,13 +80,13 @@ package struct GuestEntry: Hashable, Sendable {
         return Naming.publication(
             of: named, under: policy, by: rules, nowSeconds: derivedAtSeconds,
             firstSeen: { addressStamps[$0]?.seconds ?? derivedAtSeconds },
-            hasMoved: { past.moved[$0] != nil })
+            hasMoved: { past.moved[$0] != nil }, isHostNameTaken: isHostNameTaken)
     }
 
     /// Which of its addresses count, before other guests are considered.
     func verdicts(under policy: NamingPolicy, _ rules: DerivationRules) -> [AddressVerdict] {
         AddressSelection(
-            of: named, under: policy.selection, by: rules, nowSeconds: derivedAtSeconds,
+            of: named, under: policy, by: rules, nowSeconds: derivedAtSeconds,
             firstSeen: { addressStamps[$0]?.seconds ?? derivedAtSeconds },
             hasMoved: { past.moved[$0] != nil }
         ).verdicts()

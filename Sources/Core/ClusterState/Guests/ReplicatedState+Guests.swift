@@ -58,7 +58,7 @@ extension ReplicatedState {
         idsByNumber[id.vmid] = id
         var entry = guests[id] ?? GuestEntry(Guest(id: id, kind: report.guest.kind, node: ""))
         let former = entry.guest
-        entry.guest = former.updated(by: report)
+        entry.guest = former.updated(by: report, under: rules)
         entry.goneAtSeconds = nil
         guard rules.remembersGuests else { return derive(entry, atSeconds: clockSeconds) }
         entry.past.note(entry.guest, after: former, atSeconds: clockSeconds)
@@ -121,6 +121,17 @@ extension ReplicatedState {
             takeOver(by: entry.guest)
         }
         schedule(id)
+    }
+
+    /// Gives guests whose host name somebody else has their name in Proxmox, and takes it back from
+    /// those that get their host name. Called before the zones follow the claims.
+    mutating func settleFallBacks() {
+        guard rules.derivesNames else { return }
+        for (id, isTaken) in zones.touchedHostNames.sorted(by: { $0.key < $1.key }) {
+            guard var entry = guests[id], entry.isHostNameTaken != isTaken else { continue }
+            entry.isHostNameTaken = isTaken
+            derive(entry, atSeconds: clockSeconds)
+        }
     }
 
     /// Stores a guest, or removes it if `entry` is `nil`, and updates the indexes that contain it.

@@ -51,10 +51,6 @@ extension Guest {
     }
 }
 
-extension AddressVerdict {
-    fileprivate var isAccepted: Bool { outcome == .accepted }
-}
-
 extension Withholding {
     /// What a finding says about a guest that has no name.
     fileprivate enum Kind { case chosen, skipped, taken, name, address, other, incidental }
@@ -67,13 +63,13 @@ extension Withholding {
             .taken
         case .noName, .illegalName, .tooLong, .outsideZones: .name
         case .noAddress, .inTransition, .selfAssigned, .notAttached, .notInUse, .notReported,
-            .maturing:
+            .maturing, .otherCardUnmapped:
             .address
         case .notTrusted, .delegated, .staticZone, .privateInPublicZone, .braked, .virtualRouter,
             .hostRoute, .movesAbout:
             .other
         case .notRoutable, .tunnel, .onePerPrefix, .noMapping, .tooManyAddresses,
-            .aliasWithoutTarget, .badSettings:
+            .aliasWithoutTarget, .badSettings, .otherCardBesideOwn, .rewritten:
             .incidental
         }
     }

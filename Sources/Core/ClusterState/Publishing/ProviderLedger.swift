@@ -68,6 +68,8 @@ package struct ProviderLedger: Hashable, Sendable {
 package struct ProviderZone: Hashable, Sendable {
     /// When a person approved the first plan, in seconds since 1970; `nil` until then.
     package internal(set) var approvedAtSeconds: UInt64?
+    /// Nobody has approved the names that the rise to level 3 adds.
+    package internal(set) var awaitsAddedNames = false
     /// The removals and changes that were carried out there, except forced ones.
     package internal(set) var recent = Brake.Window()
 

@@ -27,7 +27,8 @@ extension ReplicatedState {
         let verdicts = Dictionary(
             grouping: entry.verdicts(under: settings.naming, rules).filter(\.isShown),
             by: \.interface)
-        shown.interfaces = guest.interfaces.map { interface in
+        let interfaces = guest.interfaces.filter { !$0.isOtherCard || verdicts[$0.key] != nil }
+        shown.interfaces = interfaces.map { interface in
             IPAMGuest.Interface(
                 key: interface.key, mac: interface.mac, vlan: interface.vlan,
                 isEnabled: !interface.isLinkDown,

@@ -220,6 +220,7 @@ extension ReplicatedState {
         let known = providers[provider]?.zones[zone]?.approvedAtSeconds
         providers[provider]?.zones[zone, default: ProviderZone()].approvedAtSeconds =
             known ?? clockSeconds
+        providers[provider]?.zones[zone]?.awaitsAddedNames = false
     }
 
     /// After a pause nobody knows what the providers have, so everything is owed again.

@@ -78,6 +78,7 @@ extension ReplicatedState {
         for id in guests.keys.sorted() {
             derive(id)
         }
+        settleFallBacks()
         regroupStatics(under: resolved)
         let before = zones.zones
         let changes = zones.configure(

@@ -167,7 +167,7 @@ extension ReplicatedState {
             zones.setStaticZone(nil, at: apex)
             regroupStatics()
         }
-        return isOther ? reshape() : commitStatics()
+        return isOther ? reshape() : commitZones()
     }
 }
 

@@ -249,7 +249,7 @@ extension ReplicatedState {
             let comment = set == nil ? "" : staticIndex.notes[place]?.comment ?? ""
             put(set, at: place, comment: comment, by: node)
         }
-        return zone == former ? commitStatics() : reshape()
+        return zone == former ? commitZones() : reshape()
     }
 
     /// Removes the static sets of a zone, and the zone itself if it is static.
@@ -270,15 +270,16 @@ extension ReplicatedState {
         let gone = sets.reduce(into: ZoneAudit.Changes()) { $0[$1.key] = .some(nil) }
         remember(gone, in: removal.apex, leaving: nil)
         for key in gone.keys { put(nil, at: zones.place(of: key, in: removal.apex), by: node) }
-        guard isOurs else { return (.done, commitStatics()) }
+        guard isOurs else { return (.done, commitZones()) }
         staticIndex.version = index
         zones.setStaticZone(nil, at: removal.apex)
         regroupStatics()
         return (.done, reshape())
     }
 
-    /// Updates the zones after static sets have changed.
-    mutating func commitStatics() -> [ZoneChange] {
+    /// Updates the zones after claims or static sets have changed.
+    mutating func commitZones() -> [ZoneChange] {
+        settleFallBacks()
         let changes = zones.commit(atSeconds: clockSeconds)
         owe(changes)
         return changes

@@ -56,7 +56,8 @@ extension Guest {
     fileprivate func collectSubjects(
         into holders: inout [DuplicateAddress.Subject: Set<DuplicateHolder>]
     ) {
-        for interface in interfaces {
+        // Other cards may be inner networks, whose addresses repeat from guest to guest.
+        for interface in interfaces where !interface.isOtherCard {
             let holder = DuplicateHolder(
                 guest: id, interface: interface.key, isRunning: runState == .running)
             if let mac = interface.mac { holders[.mac(mac), default: []].insert(holder) }

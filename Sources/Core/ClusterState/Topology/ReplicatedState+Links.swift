@@ -8,8 +8,10 @@ extension ReplicatedState {
 
     /// The report without what members of an earlier version cannot read.
     package func readable(_ report: GuestReport) -> GuestReport {
-        guard !rules.keepsAttachments else { return report }
+        guard !rules.believesEvidence else { return report }
         var report = report
+        report.guest = report.guest.judgedByNames
+        guard !rules.keepsAttachments else { return report }
         for index in report.guest.interfaces.indices {
             report.guest.interfaces[index].attachment = nil
             report.guest.interfaces[index].addresses.removeAll { $0.origin == .neighbour }

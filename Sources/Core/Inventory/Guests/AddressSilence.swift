@@ -14,6 +14,8 @@ package struct AddressSilence: Hashable, Sendable {
     package static let starting = Self("it is starting and has no address yet")
     package static let locked = Self("not asked while Proxmox has it locked")
     package static let agentDisabled = Self("the guest agent is not enabled in the configuration")
+    /// The state of a virtual machine whose process has never run the guest.
+    package static let prelaunch = Self("prelaunch")
     /// What Proxmox answers when the guest agent does not.
     package static let agentNotRunning = Self("QEMU guest agent is not running")
 }

@@ -14,7 +14,7 @@ package struct Guest: Hashable, Sendable {
         case running, stopped, paused, unknown
     }
 
-    package let id: GuestID
+    package var id: GuestID
     /// Virtual machine or container.
     package var kind: Kind
     /// The Proxmox node that owns it.
@@ -44,8 +44,8 @@ package struct Guest: Hashable, Sendable {
     package var comment: String
     /// Sorted by `key`, no key twice.
     package var interfaces: [GuestInterface]
-    /// The addresses in use were read at least once. From then on an address that is only
-    /// configured does not count.
+    /// The addresses in use were read, and the configuration has not taken their place since.
+    /// Meanwhile an address that is only configured does not count.
     package var hasBeenObserved: Bool
     /// It was read at least once while Proxmox was neither creating nor destroying it.
     package var isSettled: Bool
@@ -99,10 +99,10 @@ package struct Guest: Hashable, Sendable {
     }
 }
 
-/// One network interface of a guest as Proxmox configures it (netN), with the addresses found
-/// on it.
+/// One network interface of a guest, with the addresses found on it: as Proxmox configures it
+/// (netN), or one of the guest's other cards.
 package struct GuestInterface: Hashable, Sendable {
-    /// `net0`...`net31`.
+    /// `net0`...`net31`, or `other:enp1s0`.
     package var key: String
     /// The hardware address, by which seen addresses are matched; `nil` when none is configured.
     package var mac: MACAddress?

@@ -40,6 +40,16 @@ package struct HostLabel: Hashable, Sendable {
         return label.isEmpty ? nil : String(decoding: label, as: UTF8.self)
     }
 
+    /// The label for a dotted name that lies in no zone: without an ending that stands for "here",
+    /// and with hyphens for its other dots. `nil` if that is too long.
+    init?(flattening name: String) {
+        var labels = name.asciiLowercased.split(separator: ".")
+        if let last = labels.last, ["local", "lan", "localdomain"].contains(last) {
+            labels.removeLast()
+        }
+        self.init(labels.joined(separator: "-"))
+    }
+
     /// This label in front of a domain; `nil` if that is longer than a name may be.
     package func name(in domain: DomainName) -> DomainName? {
         DomainName(label: text.utf8, in: domain)

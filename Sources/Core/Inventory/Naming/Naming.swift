@@ -1,16 +1,18 @@
 /// Gives a guest its names: from its name in Proxmox and the mapping of its addresses, and where
 /// the operator allows it from the guest's own host name and notes.
 package struct Naming {
-    private let guest: Guest
-    private let policy: NamingPolicy
-    private let rules: DerivationRules
-    private var rights: DomainRights
-    private var publication = Publication()
+    let guest: Guest
+    let policy: NamingPolicy
+    let rules: DerivationRules
+    var rights: DomainRights
+    private(set) var publication = Publication()
     /// The claims in `publication`, for quick look-up: a guest may have thousands of addresses.
     private var claimed: Set<Publication.Claim> = []
     private var found: Set<Publication.Finding> = []
     /// The domain that each interface's first IPv4 address was named in.
     private var inheritedDomains: [String: DomainName] = [:]
+    /// The families, as 32 and 128, in which the guest has a mapped address. Empty before level 3.
+    private var mappedFamilies: Set<Int> = []
     /// The addresses that the operator gave each interface.
     private let configured: [String: Set<IPAddress>]
 
@@ -29,11 +31,12 @@ package struct Naming {
     /// The names and addresses that a guest claims, and the reasons for those that are withheld.
     ///
     /// - `nowSeconds`, `firstSeen`, `hasMoved`: see `AddressSelection`.
+    /// - `isHostNameTaken`: somebody else has the host name that the guest reports.
     package static func publication(
         of guest: Guest, under policy: NamingPolicy, by rules: DerivationRules = .latest,
         nowSeconds: UInt64,
         firstSeen: @escaping (ScopedAddress) -> UInt64,
-        hasMoved: @escaping (ScopedAddress) -> Bool = { _ in false }
+        hasMoved: @escaping (ScopedAddress) -> Bool = { _ in false }, isHostNameTaken: Bool = false
     ) -> Publication {
         var naming = Naming(guest, policy, rules)
         if let problem = guest.settingsProblem {
@@ -44,7 +47,7 @@ package struct Naming {
             return naming.publication
         }
         let verdicts = AddressSelection(
-            of: guest, under: policy.selection, by: rules, nowSeconds: nowSeconds,
+            of: guest, under: policy, by: rules, nowSeconds: nowSeconds,
             firstSeen: firstSeen, hasMoved: hasMoved
         ).verdicts()
         let (kept, excessive) = AddressLimit.apply(
@@ -52,16 +55,16 @@ package struct Naming {
         if let excessive {
             naming.find("guest", .tooManyAddresses(count: excessive, limit: AddressLimit.count))
         }
-        naming.name(kept)
+        naming.name(kept, isHostNameTaken: isHostNameTaken)
         return naming.publication
     }
 
-    private mutating func find(_ subject: String, _ reason: Withholding) {
+    mutating func find(_ subject: String, _ reason: Withholding) {
         let finding = Publication.Finding(subject: subject, reason: reason)
         if found.insert(finding).inserted { publication.findings.append(finding) }
     }
 
-    private mutating func claim(_ claim: Publication.Claim) {
+    mutating func claim(_ claim: Publication.Claim) {
         if claimed.insert(claim).inserted { publication.claims.append(claim) }
     }
 
@@ -77,10 +80,14 @@ package struct Naming {
         return nil
     }
 
-    private mutating func name(_ verdicts: [AddressVerdict]) {
+    private mutating func name(_ verdicts: [AddressVerdict], isHostNameTaken: Bool) {
         let name = ownName()
         // IPv4 first: IPv6 inherits its domain.
         let ordered = verdicts.filter(\.isIPv4) + verdicts.filter { !$0.isIPv4 }
+        if rules.derivesNames {
+            let mapped = verdicts.filter { $0.isAccepted && policy.mapping(for: $0.address) != nil }
+            mappedFamilies = Set(mapped.map(\.address.address.bitWidth))
+        }
         for verdict in ordered {
             switch verdict.outcome {
             case .withheld(let reason):
@@ -88,14 +95,27 @@ package struct Naming {
             case .floating(let reason):
                 if !claimService(verdict) { note(verdict, reason) }
             case .accepted:
-                claimHost(verdict, name)
+                if let name { claimHost(verdict, name) }
                 _ = claimService(verdict)
             }
         }
         if verdicts.isEmpty {
             find("guest", .noAddress(because: guest.addressProblem))
         }
-        claimAliases()
+        var target = publication.claims.first(where: \.isHost)?.name
+        if name?.origin == .inside, isHostNameTaken || target == nil {
+            target = fallBack(for: ordered.filter(\.isAccepted)) ?? target
+        }
+        claimAliases(of: target)
+    }
+
+    /// Claims the name in Proxmox too, and returns it; `nil` if the guest cannot have it.
+    private mutating func fallBack(for verdicts: [AddressVerdict]) -> DomainName? {
+        guard var name = proxmoxName() else { return nil }
+        name.origin = .derived
+        let earlier = publication.claims.count
+        for verdict in verdicts { claimHost(verdict, name) }
+        return publication.claims.dropFirst(earlier).first?.name
     }
 
     private mutating func note(_ verdict: AddressVerdict, _ reason: Withholding) {
@@ -106,106 +126,10 @@ package struct Naming {
     }
 }
 
-// MARK: - The guest's own name
-
-extension Naming {
-    /// The name to publish, and whether the guest's side chose it; `nil` if there is none.
-    private mutating func ownName() -> ChosenName? {
-        if let wish = guest.settings.name {
-            return read(wish, isWish: true)
-        }
-        if let hostName = guest.hostName, let chosen = trustedHostName(hostName) {
-            return chosen
-        }
-        guard let name = guest.name, name.asciiLowercased != guest.syntheticName.asciiLowercased
-        else {
-            find("guest", .noName(synthetic: guest.syntheticName))
-            return nil
-        }
-        return read(name, isWish: false)
-    }
-
-    private mutating func read(_ text: String, isWish: Bool) -> ChosenName? {
-        switch GivenName.read(text) {
-        case .success(let given):
-            return ChosenName(given: given, isWish: isWish)
-        case .failure(let reason):
-            find("guest", reason)
-            return nil
-        }
-    }
-
-    /// The host name that the operating system reports, if it may be used: a full name in a domain
-    /// that trusts the guest, or a single label if Proxmox has no name for the guest.
-    private mutating func trustedHostName(_ hostName: String) -> ChosenName? {
-        guard case .success(let given) = GivenName.read(hostName),
-            !ImageDefaults.isDefault(hostName)
-        else { return nil }
-        switch given {
-        case .full(let name):
-            guard let zone = policy.zone(of: name) else {
-                return nil
-            }
-            guard isTrusted(name) else {
-                if !isOwnName(name) {
-                    let domain = rights.right(to: name)?.domain
-                    find(name.description, .notTrusted(name, zone: domain ?? zone))
-                }
-                return nil
-            }
-            return ChosenName(given: given, isWish: true)
-        case .label:
-            let isNamed = guest.name.map {
-                $0.asciiLowercased != guest.syntheticName.asciiLowercased
-            }
-            return isNamed ?? false ? nil : ChosenName(given: given, isWish: true)
-        }
-    }
-
-    private mutating func isTrusted(_ name: DomainName) -> Bool {
-        rights.right(to: name)?.isTrusted ?? false
-    }
-
-    /// The guest would have this name without asking: it is its name in Proxmox below a mapped
-    /// domain.
-    private func isOwnName(_ name: DomainName) -> Bool {
-        guard let own = guest.name, case .success(let given) = GivenName.read(own) else {
-            return false
-        }
-        return switch given {
-        case .full(let full): full == name
-        case .label(let label): policy.mappings.contains { label.name(in: $0.domain) == name }
-        }
-    }
-}
-
-/// A name, and whether the guest's side chose it, for which the domain must trust the guest.
-private struct ChosenName {
-    let given: GivenName
-    let isWish: Bool
-}
-
-/// Host names that come with operating system images and do not identify a guest.
-private enum ImageDefaults {
-    private static let names: Set<String> = [
-        "localhost", "localhost.localdomain", "localhost6.localdomain6", "debian", "ubuntu",
-        "cloudimg", "fedora", "centos", "rocky", "almalinux", "alpine", "archlinux", "opensuse",
-        "kali", "raspberrypi", "freebsd", "openwrt",
-    ]
-
-    static func isDefault(_ hostName: String) -> Bool {
-        let name = hostName.asciiLowercased
-        return names.contains(name) || name.hasPrefix("localhost.")
-            // Windows generates names of "WIN-" and eleven letters or digits.
-            || name.hasPrefix("win-") && name.utf8.count == 15
-    }
-}
-
 // MARK: - Claims
 
 extension Naming {
-    private mutating func claimHost(_ verdict: AddressVerdict, _ chosen: ChosenName?) {
-        guard let chosen else { return }
+    private mutating func claimHost(_ verdict: AddressVerdict, _ chosen: ChosenName) {
         switch hostName(for: verdict, chosen) {
         case .success(let name):
             let mapping = policy.mapping(for: verdict.address)
@@ -213,20 +137,23 @@ extension Naming {
                 .host(
                     name: name, address: verdict.address,
                     hasReverse: mapping?.hasReverse ?? (verdict.address.routingDomain == .global),
-                    evidence: evidence(for: verdict)))
+                    evidence: evidence(for: verdict, chosen.origin)))
         case .failure(let reason):
             find(verdict.address.description, reason)
         }
     }
 
-    private func evidence(for verdict: AddressVerdict) -> Publication.Evidence {
+    private func evidence(for verdict: AddressVerdict, _ origin: Publication.NameOrigin)
+        -> Publication.Evidence
+    {
         let interface = guest.interfaces.first { $0.key == verdict.interface }
         let address = verdict.found.address.address
         return Publication.Evidence(
             mac: interface?.mac, isRunning: guest.runState == .running,
             isConfigured: configured[verdict.interface]?.contains(address) ?? false,
             isPluggedIn: !rules.awardsTogether || !(interface?.isLinkDown ?? false),
-            isSeen: guest.hasInUse(verdict.found))
+            isSeen: guest.hasInUse(verdict.found), isOnOtherCard: interface?.isOtherCard ?? false,
+            nameOrigin: origin)
     }
 
     /// The full name of one address.
@@ -237,8 +164,9 @@ extension Naming {
         switch self.domain(for: verdict) {
         case .success(let found): domain = found
         case .failure(let reason):
-            // A name that is already full needs no mapping of its addresses.
+            // A name that is already full needs no mapping, unless a mapped address goes first.
             guard case .full = chosen.given, case .noMapping = reason,
+                !mappedFamilies.contains(verdict.address.address.bitWidth),
                 !AddressClass.isUniqueLocal(verdict.address.address)
             else { return .failure(reason) }
             domain = nil
@@ -264,7 +192,7 @@ extension Naming {
     }
 
     /// Why this guest may not have a name; `nil` if it may.
-    private mutating func objection(
+    mutating func objection(
         to name: DomainName, isWish: Bool, domain: DomainName?, address: IPAddress?,
         isService: Bool = false
     ) -> Withholding? {
@@ -346,47 +274,5 @@ extension Naming {
                 }
             }
         }
-    }
-
-    /// Aliases point at the guest's first name.
-    private mutating func claimAliases() {
-        let target = publication.claims.lazy.compactMap { claim -> DomainName? in
-            guard case .host(let name, _, _, _) = claim else { return nil }
-            return name
-        }.first
-        for wish in guest.settings.aliases {
-            switch GivenName.read(wish) {
-            case .failure(let reason): find(wish, reason)
-            case .success(let given): claimAlias(given, wish: wish, target: target)
-            }
-        }
-    }
-
-    private mutating func claimAlias(_ given: GivenName, wish: String, target: DomainName?) {
-        guard let target, let domain = target.parent else {
-            find(wish, .aliasWithoutTarget)
-            return
-        }
-        let name: DomainName
-        switch given {
-        case .full(let full): name = full
-        case .label(let label):
-            guard let whole = label.name(in: domain) else {
-                find(wish, .tooLong(wish))
-                return
-            }
-            name = whole
-        }
-        if let reason = objection(to: name, isWish: true, domain: nil, address: nil) {
-            find(wish, reason)
-        } else if !publication.claims.contains(where: { $0.name == name }) {
-            claim(.alias(name: name, target: target))
-        }
-    }
-}
-
-extension AddressVerdict {
-    fileprivate var isIPv4: Bool {
-        if case .v4 = address.address { true } else { false }
     }
 }

@@ -72,6 +72,12 @@ package struct NamingPolicy: Hashable, Sendable {
         return best?.mapping
     }
 
+    /// The mapped network that an address lies in: the longest prefix.
+    func network(of address: ScopedAddress) -> CIDR? {
+        mapping(for: address)?.networks.filter { $0.contains(address.address) }
+            .max { $0.prefixLength < $1.prefixLength }
+    }
+
     /// The mapping whose domain holds a name: the longest one.
     package func mapping(holding name: DomainName) -> Mapping? {
         mappings.filter { name.isAtOrBelow($0.domain) }

@@ -1,7 +1,17 @@
 /// The names and addresses that one guest would get if there were no other guests. `ZoneSet`
 /// decides between the claims of several guests.
 package struct Publication: Hashable, Sendable {
-    /// What supports a guest's claim on an address, when another guest claims it too.
+    /// How a guest came by a name. Always `given` before level 3.
+    package enum NameOrigin: Hashable, Sendable {
+        /// It stands in Proxmox or in the notes.
+        case given
+        /// It is the host name inside the guest, and differs from the name in Proxmox.
+        case inside
+        /// pipam made it of a name outside the zones, or fell back on it. It displaces no holder.
+        case derived
+    }
+
+    /// What supports a guest's claim on a name and address, when another guest claims one too.
     package struct Evidence: Hashable, Sendable {
         /// The hardware address of the interface that has the address.
         package let mac: MACAddress?
@@ -12,16 +22,21 @@ package struct Publication: Hashable, Sendable {
         package let isPluggedIn: Bool
         /// The guest uses the address now, see `Guest.hasInUse`.
         package let isSeen: Bool
+        /// The address is on a card that Proxmox does not know. It displaces no holder.
+        package let isOnOtherCard: Bool
+        package let nameOrigin: NameOrigin
 
         package init(
             mac: MACAddress?, isRunning: Bool, isConfigured: Bool, isPluggedIn: Bool = true,
-            isSeen: Bool = false
+            isSeen: Bool = false, isOnOtherCard: Bool = false, nameOrigin: NameOrigin = .given
         ) {
             self.mac = mac
             self.isRunning = isRunning
             self.isConfigured = isConfigured
             self.isPluggedIn = isPluggedIn
             self.isSeen = isSeen
+            self.isOnOtherCard = isOnOtherCard
+            self.nameOrigin = nameOrigin
         }
     }
 
@@ -40,6 +55,11 @@ package struct Publication: Hashable, Sendable {
             switch self {
             case .host(let name, _, _, _), .alias(let name, _), .service(let name, _): name
             }
+        }
+
+        /// It is the guest's own name.
+        package var isHost: Bool {
+            if case .host = self { true } else { false }
         }
 
         /// The name that an alias points at; `nil` for other claims.

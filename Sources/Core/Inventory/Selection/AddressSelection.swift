@@ -1,12 +1,14 @@
 /// Decides which addresses of one guest count. `ZoneSet` decides later what depends on other
 /// guests.
 package struct AddressSelection {
-    /// An IPv6 address that may be a temporary one (RFC 8981: preferred for a day) counts once the
-    /// guest has had it for this long.
+    /// Before level 3, an IPv6 address that may be a temporary one (RFC 8981: preferred for a day)
+    /// counts once the guest has had it for this long.
     package static let maturitySeconds: UInt64 = 25 * 3600
+    /// No temporary IPv6 address stays this long (RFC 4941: valid for a week).
+    package static let lastingSeconds: UInt64 = 7 * 86_400 + 3_600
 
     private let guest: Guest
-    private let selection: SelectionRules
+    private let policy: NamingPolicy
     private let rules: DerivationRules
     private let nowSeconds: UInt64
     private let firstSeen: (ScopedAddress) -> UInt64
@@ -16,13 +18,13 @@ package struct AddressSelection {
     /// - `firstSeen`: since when the guest has had an address, likewise.
     /// - `hasMoved`: an address came from another guest that runs on without it.
     package init(
-        of guest: Guest, under selection: SelectionRules, by rules: DerivationRules,
+        of guest: Guest, under policy: NamingPolicy, by rules: DerivationRules,
         nowSeconds: UInt64,
         firstSeen: @escaping (ScopedAddress) -> UInt64,
         hasMoved: @escaping (ScopedAddress) -> Bool
     ) {
         self.guest = guest
-        self.selection = selection
+        self.policy = policy
         self.rules = rules
         self.nowSeconds = nowSeconds
         self.firstSeen = firstSeen
@@ -32,7 +34,32 @@ package struct AddressSelection {
     /// A verdict for each address, by interface and then by address; an address that was found in
     /// several ways counts once per interface.
     package func verdicts() -> [AddressVerdict] {
-        guest.interfaces.flatMap(verdicts)
+        let own = guest.interfaces.filter { !$0.isOtherCard }.flatMap(verdicts)
+        let others = guest.interfaces.filter(\.isOtherCard)
+        guard !others.isEmpty else { return own }
+        let served = Set(own.filter(\.isAccepted).compactMap { policy.network(of: $0.address) })
+        return own + others.flatMap { verdicts(onOtherCard: $0, besides: served) }
+    }
+
+    /// An address of a card that Proxmox does not know counts in a mapped network in which no netN
+    /// has one. The card's global IPv6 addresses follow such an address.
+    private func verdicts(
+        onOtherCard card: GuestInterface, besides served: Set<CIDR>
+    ) -> [AddressVerdict] {
+        let verdicts = verdicts(on: card)
+        let isPlain = verdicts.contains { verdict in
+            verdict.isAccepted
+                && policy.network(of: verdict.address).map { !served.contains($0) } ?? false
+        }
+        return verdicts.map { verdict in
+            guard verdict.isAccepted else { return verdict }
+            if let network = policy.network(of: verdict.address) {
+                return served.contains(network)
+                    ? verdict.withheld(.otherCardBesideOwn(in: network)) : verdict
+            }
+            let follows = !verdict.isIPv4 && !AddressClass.isUniqueLocal(verdict.address.address)
+            return isPlain && follows ? verdict : verdict.withheld(.otherCardUnmapped)
+        }
     }
 
     private func verdicts(on interface: GuestInterface) -> [AddressVerdict] {
@@ -60,7 +87,7 @@ package struct AddressSelection {
 
     private func scoped(_ candidate: GuestAddress, on interface: GuestInterface) -> ScopedAddress {
         ScopedAddress(
-            selection.published(for: candidate.address.address), in: interface.routingDomain)
+            policy.selection.published(for: candidate.address.address), in: interface.routingDomain)
     }
 
     /// - `widths`: 32 and 128, for the families in which the interface has a shorter prefix.
@@ -92,17 +119,18 @@ package struct AddressSelection {
         let address = candidate.address.address
         if let reason = AddressClass.rejection(of: address) { return reason }
         if AddressClass.isNetworkOrBroadcast(candidate.address) { return .notRoutable }
-        if let network = selection.skipped.first(where: { $0.contains(address) }) {
+        if let network = policy.selection.skipped.first(where: { $0.contains(address) }) {
             return .skipped(by: network)
         }
-        if interface.bridge == nil { return .notAttached }
+        if interface.bridge == nil, !interface.isOtherCard { return .notAttached }
         if let primary = guest.settings.primaryMAC, interface.mac != primary {
             return .notPrimary(primary)
         }
-        if guest.hasBeenObserved, !candidate.origin.isObserved {
-            return candidate.origin.isConfigured ? .notInUse : .notReported
-        }
-        return nil
+        guard !candidate.origin.isObserved,
+            guest.hasBeenObserved
+                || rules.yieldsSightings && !interface.sightings(address.bitWidth).isEmpty
+        else { return nil }
+        return candidate.origin.isConfigured ? .notInUse : .notReported
     }
 
     /// Why a /32 or /128 beside a shorter prefix counts as floating; `nil` if it does not. Programs
@@ -149,16 +177,18 @@ package struct AddressSelection {
     }
 
     /// Of the addresses that a guest generated within one prefix, the oldest is published once it
-    /// is `maturitySeconds` old, unless the prefix has another address that counts.
+    /// is mature, unless the prefix has another address that counts.
     private func judge(
         _ open: [GuestAddress], on interface: GuestInterface, kept: inout [CIDR: IPAddress]
     ) -> [IPAddress: Withholding] {
         let byAge = open.map { (since: firstSeen(scoped($0, on: interface)), candidate: $0) }
             .sorted { ($0.since, $0.candidate) < ($1.since, $1.candidate) }
         var verdicts: [IPAddress: Withholding] = [:]
+        let prefixes = Dictionary(grouping: byAge, by: \.candidate.address.network)
         for (since, candidate) in byAge {
             let address = candidate.address.address
-            let matureAt = since + Self.maturitySeconds
+            let second = prefixes[candidate.address.network]?.dropFirst().first
+            let matureAt = maturity(ofAddressSince: since, secondOldestSince: second?.since)
             if let chosen = kept[candidate.address.network] {
                 verdicts[address] = .onePerPrefix(kept: chosen)
             } else if matureAt > nowSeconds {
@@ -168,6 +198,15 @@ package struct AddressSelection {
             }
         }
         return verdicts
+    }
+
+    /// When a generated address is known to be a lasting one, in seconds since 1970. One that is
+    /// older than all others of its prefix was alone there, or has outlived those that came with
+    /// it.
+    private func maturity(ofAddressSince since: UInt64, secondOldestSince second: UInt64?) -> UInt64
+    {
+        guard rules.tellsLastingAddresses else { return since + Self.maturitySeconds }
+        return since < second ?? .max ? 0 : since + Self.lastingSeconds
     }
 }
 

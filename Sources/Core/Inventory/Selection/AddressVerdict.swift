@@ -10,7 +10,7 @@ package struct AddressVerdict: Hashable, Sendable {
         case withheld(Withholding)
     }
 
-    /// The interface it was found on, `net0`...`net31`.
+    /// The interface it was found on, by its key.
     package let interface: String
     package let found: GuestAddress
     /// As it would be published: translated, in its routing domain.
@@ -24,6 +24,16 @@ package struct AddressVerdict: Hashable, Sendable {
         self.found = found
         self.address = address
         self.outcome = outcome
+    }
+
+    /// It may be published under the guest's own name.
+    package var isAccepted: Bool { outcome == .accepted }
+
+    var isIPv4: Bool { address.address.bitWidth == 32 }
+
+    func withheld(_ reason: Withholding) -> AddressVerdict {
+        AddressVerdict(
+            interface: interface, found: found, address: address, outcome: .withheld(reason))
     }
 }
 
@@ -46,6 +56,8 @@ package enum Withholding: Hashable, Sendable {
     case seenOnSeveralGuests
     case addressHeld(by: GuestID)
     case noMapping
+    case otherCardUnmapped
+    case otherCardBesideOwn(in: CIDR)
     case privateInPublicZone(DomainName)
 
     // Names.
@@ -61,6 +73,7 @@ package enum Withholding: Hashable, Sendable {
     case illegalName(String, suggestion: String?)
     case tooLong(String)
     case outsideZones(DomainName)
+    case rewritten(as: HostLabel)
     case notTrusted(DomainName, zone: DomainName)
     case reserved(DomainName)
     case staticName(DomainName)
@@ -97,12 +110,16 @@ extension Withholding: CustomStringConvertible {
         case .movesAbout:
             "floating address: another running guest had it before; give its guests a service name"
         case .maturing(let until):
-            "perhaps a temporary IPv6 address; it is published if the guest still has it on "
+            "perhaps a temporary IPv6 address; it is published if it outlives the others, or on "
                 + UTCText.minute(until)
         case .onePerPrefix(let kept): "\(kept) is published for this prefix"
         case .seenOnSeveralGuests: "in use on several guests; give them a service name"
         case .addressHeld(let guest): "guest \(guest) has this address"
         case .noMapping: "inside no network of [mapping]"
+        case .otherCardUnmapped:
+            "on a card that is no netN of the guest, and inside no network of [mapping]"
+        case .otherCardBesideOwn(let network):
+            "on a card that is no netN of the guest, and a netN has an address in \(network)"
         case .privateInPublicZone(let zone): "private address, and \(zone) is marked public"
         default: nil
         }
@@ -137,6 +154,8 @@ extension Withholding: CustomStringConvertible {
                 + (suggestion.map { "; \"\($0)\" would be" } ?? "")
         case .tooLong(let name): "\"\(name)\" makes a name of more than 255 octets"
         case .outsideZones(let name): "\(name) lies outside every zone"
+        case .rewritten(let label):
+            "it lies outside every zone, so the guest is named \(label.text)"
         case .notTrusted(let name, let zone):
             "\(name) was chosen by the guest, and \(zone) does not trust its pool or tags"
         case .reserved(let name): "\(name) is reserved"

@@ -45,7 +45,10 @@ extension GuestInterface {
             return .missingBridge(bridge, node: links.node)
         }
         guard isRunning, let attachment, attachment.doubt == nil else { return nil }
-        guard let live = attachment.bridge else { return .detached(configured: bridge) }
+        guard let live = attachment.bridge else {
+            // That is how Proxmox unplugs a container's cable.
+            return isLinkDown ? nil : .detached(configured: bridge)
+        }
         if live != bridge { return .bridge(configured: bridge, live: live) }
         guard let tag = attachment.tag, tag != attachment.vlan else { return nil }
         // Bridges put ports without a tag in VLAN 1, and their frames leave untagged.

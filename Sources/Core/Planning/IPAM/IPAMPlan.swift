@@ -140,3 +140,11 @@ package struct IPAMPlan<Work: Sendable>: Sendable {
             })
     }
 }
+
+extension [IPAMStep] {
+    /// How many guests the brake counts for these steps. A step without a guest counts as one.
+    package var countedGuests: Int {
+        let counted = filter(\.isCounted)
+        return Set(counted.compactMap(\.guest)).count + counted.count { $0.guest == nil }
+    }
+}

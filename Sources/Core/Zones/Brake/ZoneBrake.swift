@@ -77,6 +77,8 @@ package struct ZoneBrake: Hashable, Sendable {
     private(set) var counted = 0
     /// Removals among `held`.
     private(set) var removals = 0
+    /// How many of the removals and changes each guest has, by its name.
+    private(set) var countedByGuest: [DomainName: Int] = [:]
 
     package init() {}
 
@@ -104,18 +106,22 @@ package struct ZoneBrake: Hashable, Sendable {
         held[set.key] = set
         counted += set.isCounted ? 1 : 0
         removals += set.isRemoval ? 1 : 0
+        if set.isCounted, let name = set.current?.hostName { countedByGuest[name, default: 0] += 1 }
     }
 
     mutating func release(_ key: RecordSetKey) {
         guard let set = held.removeValue(forKey: key) else { return }
         counted -= set.isCounted ? 1 : 0
         removals -= set.isRemoval ? 1 : 0
+        guard set.isCounted, let name = set.current?.hostName else { return }
+        countedByGuest[name] = countedByGuest[name].flatMap { $0 > 1 ? $0 - 1 : nil }
     }
 
     /// Removes everything that is held, and returns it.
     mutating func releaseAll() -> [HeldSet] {
         defer {
             held.removeAll()
+            countedByGuest.removeAll()
             (counted, removals, reason, sinceSeconds) = (0, 0, nil, 0)
         }
         return Array(held.values)
@@ -127,6 +133,15 @@ package struct ZoneBrake: Hashable, Sendable {
             let other = RecordSetKey(owner: key.owner, type: type)
             return other.excludes(key) && held[other]?.current != nil
         }
+    }
+}
+
+extension RecordSet {
+    /// The name of the guest that the set is about: its owner, or what it points at. The brake
+    /// tells guests apart by it.
+    package var hostName: DomainName {
+        guard key.type == .ptr || key.type == .cname else { return key.owner }
+        return data.first.flatMap { DomainName(wire: $0) } ?? key.owner
     }
 }
 

@@ -2,9 +2,10 @@ import Inventory
 import Planning
 import Records
 
-// The brake in our own zones. It counts removals and changes of guests' record sets, zone by zone.
-// If they are too many, all of them are held: the zone keeps its records, and only additions pass.
-// Every commit judges anew what is held, and lets through all of it or none.
+// The brake in our own zones. It counts the guests whose record sets are removed or changed, zone
+// by zone; before level 3, those sets. If they are too many, all of them are held: the zone keeps
+// its records, and only additions pass. Every commit judges anew what is held, and lets through all
+// of it or none.
 
 // MARK: - What is held
 
@@ -86,7 +87,7 @@ extension ZoneSet {
         let additions = steps.count { $0.current == nil } + brake.waiting
         let moved = steps.count { $0.isSighting && $0.wanted == nil }
         let count = guestSetCount(apex) - brake.removals - moved + additions
-        if !judge(&brake, resultingIn: count, atSeconds: seconds) {
+        if !judge(&brake, of: apex, resultingIn: count, atSeconds: seconds) {
             steps += brake.releaseAll()
         }
         brakes[apex] = brake.isEmpty ? nil : brake
@@ -97,15 +98,22 @@ extension ZoneSet {
     ///
     /// - `count`: how many guests' sets the zone would have if nothing were held.
     private func judge(
-        _ brake: inout ZoneBrake, resultingIn count: Int, atSeconds seconds: UInt64
+        _ brake: inout ZoneBrake, of apex: DomainName, resultingIn count: Int,
+        atSeconds seconds: UInt64
     ) -> Bool {
         brake.window.prune(atSeconds: seconds)
         let recent = brake.window.count(atSeconds: seconds)
+        var (asked, entries, mayEmpty) = (brake.counted, count + brake.removals, false)
+        if rules.brakesGuests, asked > 0 {
+            (asked, entries) = (brake.countedByGuest.count, guestCount(apex, with: brake))
+            // One guest may be the last to go.
+            mayEmpty = asked == 1
+        }
         let reason = settings.brake.objection(
-            asked: brake.counted, recent: recent, entries: count + brake.removals + recent,
-            remaining: brake.removals > 0 ? count : 1)
+            asked: asked, recent: recent, entries: entries + recent,
+            remaining: brake.removals > 0 && !mayEmpty ? count : 1)
         guard let reason else {
-            brake.window.add(brake.counted, atSeconds: seconds)
+            brake.window.add(asked, atSeconds: seconds)
             return false
         }
         if brake.reason == nil { brake.sinceSeconds = seconds }
@@ -141,6 +149,21 @@ extension ZoneSet {
             apex: apex, removed: removed.sorted(), changed: changed.sorted { $0.key < $1.key },
             former: journal.compactMap(\.former))
         return [isDraft ? .drafted(difference) : .updated(difference)]
+    }
+
+    /// The most sets of a zone that a commit goes through to count its guests.
+    private static let countedSetLimit = 4_000
+
+    /// How many guests have sets in a zone, those of the brake included. For a larger zone, where
+    /// the brake's count decides and not its share, an upper limit.
+    private func guestCount(_ apex: DomainName, with brake: ZoneBrake) -> Int {
+        guard let zone = zones[apex], zone.count <= Self.countedSetLimit else {
+            return max(min(guestSetCount(apex), index.guestCount), brake.countedByGuest.count)
+        }
+        let sets = zone.sets.values.lazy.filter {
+            RecordType.ofGuests.contains($0.key.type) && !isOwn($0.key)
+        }
+        return Set(sets.map(\.hostName)).union(brake.countedByGuest.keys).count
     }
 
     /// How many sets of guests are in a zone.
@@ -185,7 +208,7 @@ extension ZoneSet {
             for loss in losses[apex] ?? [] {
                 brake.hold(loss)
             }
-            if judge(&brake, resultingIn: guestSetCount(apex), atSeconds: seconds) {
+            if judge(&brake, of: apex, resultingIn: guestSetCount(apex), atSeconds: seconds) {
                 restore(apex, &brake)
             } else {
                 _ = brake.releaseAll()

@@ -49,7 +49,7 @@ extension ZoneSet {
     }
 
     /// The PTR records of the addresses that a name loses, if they point to this name.
-    private func pointers(leftBy set: HeldSet) -> [RecordSetKey] {
+    func pointers(leftBy set: HeldSet) -> [RecordSetKey] {
         guard set.key.type != .ptr, let current = set.current else { return [] }
         let staying = Set(set.wanted?.data ?? [])
         return current.data.filter { !staying.contains($0) }.compactMap { data in

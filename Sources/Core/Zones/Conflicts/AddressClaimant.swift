@@ -35,7 +35,11 @@ struct AddressClaimant {
         return onlyOne(of: together)
     }
 
-    private var strength: (Presence, Int) { (presence, evidence.isPluggedIn ? 0 : 1) }
+    /// An address on a card that Proxmox does not know gives way even to a stopped guest.
+    private var strength: (Int, Presence, Int) {
+        let isWeak = evidence.isOnOtherCard || presence == .gone
+        return (isWeak ? 1 : 0, presence, evidence.isPluggedIn ? 0 : 1)
+    }
 
     /// The same by the rules of level 1: clones come first, and unplugged interfaces do not matter.
     static func ownerAtLevelOne(among rivals: [AddressClaimant]) -> GuestID? {

@@ -73,6 +73,9 @@ struct ClaimIndex: Sendable {
 
     func claim(at place: ClaimPlace) -> StampedClaim? { claims[place.guest]?[place.position] }
 
+    /// How many guests claim anything.
+    var guestCount: Int { claims.count }
+
     /// Every name that is claimed.
     var names: some Collection<DomainName> { claimants.keys }
 
@@ -132,6 +135,11 @@ extension ClaimIndex {
         } else {
             holders[name] = NameClaimant.first(among: rivals)
         }
+    }
+
+    /// Who will have a name after the next commit, from level 2 on.
+    func nextHolder(of name: DomainName) -> NameClaimant? {
+        NameClaimant.holder(among: claimants(of: name)) { holdsTargets($0) }
     }
 
     /// The rivals that have the names that their aliases point at. Aliases of others are ignored,

@@ -16,6 +16,10 @@ struct NameClaimant: Hashable, Sendable {
     private(set) var target: DomainName?
     /// At least one of the interfaces behind the claims is plugged in.
     private(set) var isPluggedIn = false
+    /// It is the host name inside the guest, and not its name in Proxmox.
+    private(set) var isFromInside = false
+    /// The name is derived, or has only addresses of cards that Proxmox does not know.
+    private var isModest = true
     /// The addresses for its service, if the service has the guest's own name.
     private(set) var sharedAddresses: Set<ScopedAddress> = []
 
@@ -55,8 +59,10 @@ struct NameClaimant: Hashable, Sendable {
         case .host(_, _, _, let evidence):
             isHost = true
             isPluggedIn = isPluggedIn || evidence.isPluggedIn
-        case .service: isService = true
-        case .alias(_, let target): self.target = target
+            isFromInside = evidence.nameOrigin == .inside
+            isModest = isModest && (evidence.nameOrigin == .derived || evidence.isOnOtherCard)
+        case .service: (isService, isModest) = (true, false)
+        case .alias(_, let target): (self.target, isModest) = (target, false)
         }
     }
 
@@ -79,7 +85,7 @@ extension NameClaimant {
     /// The first claim decides what the name is: a guest's own, a service's or an alias. Of the
     /// guests that claim it as that, a running one gets it first, then one whose interface is
     /// plugged in, then the earliest. Destroyed guests, and aliases without a target, count only if
-    /// nobody else claims the name.
+    /// nobody else claims the name. A modest claim does not count against an earlier one.
     ///
     /// - `holdingTargets`: selects the guests that have the names that their aliases point at.
     static func holder(
@@ -87,6 +93,9 @@ extension NameClaimant {
     ) -> NameClaimant? {
         let living = rivals.filter { $0.presence != .gone }
         var counted = living.isEmpty ? rivals : living
+        if let earliest = counted.filter({ !$0.isModest }).map(\.order).min() {
+            counted.removeAll { $0.isModest && $0.order >= earliest }
+        }
         let aliases = counted.filter(\.isAliasOnly)
         if !aliases.isEmpty {
             let sound = counted.filter { !$0.isAliasOnly } + holdingTargets(aliases)
@@ -95,11 +104,10 @@ extension NameClaimant {
         guard let first = first(among: counted), !first.isService else {
             return first(among: counted)
         }
-        return counted.filter { $0.rank == first.rank }.min { $0.isStronger(than: $1) }
+        return counted.filter { $0.rank == first.rank }.min { $0.strength < $1.strength }
     }
 
-    private func isStronger(than other: NameClaimant) -> Bool {
-        let own = (presence, isPluggedIn ? 0 : 1, order, guest)
-        return own < (other.presence, other.isPluggedIn ? 0 : 1, other.order, other.guest)
+    private var strength: (Presence, Int, UInt64, Int, GuestID) {
+        (presence, isPluggedIn ? 0 : 1, order, isFromInside ? 1 : 0, guest)
     }
 }

@@ -1,4 +1,5 @@
 package import Inventory
+import Records
 
 // Each commit decides who gets the names and addresses that were touched, and no others. Other code
 // looks this up. The outcome is the same as if everything were decided anew.
@@ -134,6 +135,22 @@ extension ZoneSet {
 }
 
 extension ZoneSet {
+    /// The guests whose host name from inside was touched since the last commit, each with whether
+    /// somebody else has that name.
+    package var touchedHostNames: [GuestID: Bool] {
+        var areTaken: [GuestID: Bool] = [:]
+        for name in touched.claimedNames.union(touched.names) {
+            let wishing = index.claimants(of: name).filter(\.isFromInside)
+            guard !wishing.isEmpty, let holder = index.nextHolder(of: name) else { continue }
+            let isBlocked = obstacle(at: name, to: .a) != nil
+            for claimant in wishing {
+                let hasIt = holder.isService ? claimant.isService : holder.guest == claimant.guest
+                areTaken[claimant.guest] = isBlocked || !hasIt
+            }
+        }
+        return areTaken
+    }
+
     /// The guests that claim an address as their own, sorted.
     package func guests(having address: ScopedAddress) -> [GuestID] {
         Set(index.places(of: address).map(\.guest)).sorted()

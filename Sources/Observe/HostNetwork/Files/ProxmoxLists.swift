@@ -34,13 +34,16 @@ struct GuestList: Hashable {
         let version: String
     }
 
+    /// The value of `FileVersions.guests` when it was made.
+    let version: String
     /// By VMID.
     let entries: [UInt32: Entry]
 
     /// `nil` if it is not what pmxcfs writes. One guest that cannot be read invalidates the whole
     /// list, since that guest would look destroyed.
     init?(_ octets: [UInt8]) {
-        guard let text = JSONText(octets), text["version"] != nil else { return nil }
+        guard let text = JSONText(octets), let version = text["version"] else { return nil }
+        self.version = version.text ?? ""
         // Without guests there is no list at all.
         let listed = text["ids"] ?? .object([:])
         guard let ids = listed.members, ids.count <= Bounds.guests else { return nil }
@@ -54,6 +57,14 @@ struct GuestList: Hashable {
             entries[vmid] = Entry(node: node, kind: kind, version: item["version"]?.text ?? "")
         }
         self.entries = entries
+    }
+
+    /// It is older than the counters: the kernel keeps each of the two files for up to a second.
+    func isBehind(_ versions: FileVersions) -> Bool {
+        guard let own = UInt64(version), let announced = UInt64(versions.guests) else {
+            return false
+        }
+        return own < announced
     }
 }
 

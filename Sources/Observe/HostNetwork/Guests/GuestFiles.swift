@@ -42,6 +42,8 @@ struct GuestFiles {
     private(set) var isComplete = false
 
     private var versions: FileVersions?
+    /// The last list was older than `versions`.
+    private var isListBehind = false
     /// Guests that are missing from the last list only. They count as gone if the next list lacks
     /// them too, since a list made while a file is moved may lack a guest.
     private var doubtful: Set<UInt32> = []
@@ -57,7 +59,7 @@ struct GuestFiles {
         }
         let isAsIs = problem == nil && withOthers == (others != nil)
         // No counter changes when the cluster gets a quorum.
-        let isSettled = isComplete && doubtful.isEmpty && places.isCertain
+        let isSettled = isComplete && !isListBehind && doubtful.isEmpty && places.isCertain
         guard new != versions || !isSettled || !isAsIs else { return Changes() }
         guard let members = files.clusterFile(".members").flatMap({ MemberList($0) }),
             let list = files.clusterFile(".vmlist").flatMap({ GuestList($0) })
@@ -90,7 +92,20 @@ struct GuestFiles {
         self.assigned = assigned
         changes.guests.formUnion(takeAssigned(of: hasNewAddresses ? Set(own.keys) : changes.guests))
         versions = new
+        isListBehind = list.isBehind(new)
         return changes
+    }
+
+    /// Reads a guest's configuration now, whatever the list says. Returns whether it has changed.
+    mutating func readAgain(_ vmid: UInt32, at files: HostFiles) -> Bool {
+        guard let known = own[vmid], let text = files.configuration(of: vmid, known.entry),
+            !text.isEmpty
+        else { return false }
+        let settings = GuestConfigurationFile.values(in: text)
+        own[vmid] = Own(
+            entry: known.entry, settings: settings,
+            assigned: assigned(of: settings, known.entry.kind))
+        return settings != known.settings
     }
 
     private mutating func takePlaces(of list: GuestList, isCertain: Bool) -> Bool {

@@ -12,9 +12,10 @@ enum Observation: Hashable {
 
 extension Observation {
     /// Reads the answer of `agent/network-get-interfaces`. An agent that refuses the command
-    /// answers with status 200 and an object instead of a list.
+    /// answers with status 200 and an object instead of a list. Every system has a loopback, so an
+    /// empty list is no answer either.
     init(agentAnswer data: JSONValue) {
-        guard let items = data["result"]?.elements else {
+        guard let items = data["result"]?.elements, !items.isEmpty else {
             self = .unknown(
                 reason: AddressSilence(AgentRefusal.text(data) ?? "the guest agent sent no list"))
             return
@@ -72,7 +73,9 @@ extension Observation {
             guard let text = entry["ip-address"]?.text, let address = IPAddress(text),
                 let prefix = entry["prefix"]?.integer
             else { return nil }
-            return InterfaceAddress(address, prefixLength: prefix)
+            // Older agents for Windows say -1.
+            let unknown = address.bitWidth == 32 ? 32 : 64
+            return InterfaceAddress(address, prefixLength: prefix == -1 ? unknown : prefix)
         }
     }
 }

@@ -94,9 +94,10 @@ extension Collector {
         else { return }
         guests[place.vmid]?.take(configuration, now: now)
         cycle.touched.insert(place.vmid)
-        // If another guest has its VMID now, the former one is gone.
+        // If another guest has its VMID now, the former one is gone. A configuration without an
+        // identity, as during a restore, is no other guest.
         let former = known[place.vmid]?.filter { $0.incarnation != configuration.incarnation }
-        if let former, !former.isEmpty {
+        if let former, !former.isEmpty, !configuration.incarnation.isEmpty {
             cycle.gone.formUnion(former)
             known[place.vmid]?.removeAll { former.contains($0) }
         }

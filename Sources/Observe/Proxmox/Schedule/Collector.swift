@@ -287,7 +287,10 @@ struct Collector {
         collection.reports = cycle.touched.sorted().compactMap { vmid in
             guests[vmid].flatMap(builder.report)
         }
-        for report in collection.reports { guests[report.guest.id.vmid]?.wasReported = true }
+        for vmid in collection.reports.map(\.guest.id.vmid) {
+            guests[vmid]?.wasReported = true
+            collection.lookTimes[vmid] = guests[vmid]?.lookedAt
+        }
         // Proxmox leaves out zones that the token may not see.
         let seesZones = permissions?.holds("SDN.Audit", on: "/sdn/zones") ?? true
         collection.sdnPublishing = seesZones ? topology.sdn.publishing : nil

@@ -27,6 +27,8 @@ final class TrackedGuest {
     private(set) var isUrgent: Bool
     /// The interfaces since the guest was started; `nil` if they were not asked for yet.
     private(set) var observation: Observation?
+    /// When `observation` was made.
+    private(set) var lookedAt: ContinuousClock.Instant?
     /// It has more addresses than are kept for one guest.
     private(set) var isCrowded = false
     /// It answered, and has an address or no interface that could have one.
@@ -40,15 +42,14 @@ final class TrackedGuest {
 
     private var uptime: Int
     private var lookDue: ContinuousClock.Instant?
-    private var backOff = BackOff()
+    private var pace = LookPace()
+    /// Since when it has been known to have its present lock.
+    private var lockedSince: ContinuousClock.Instant?
     /// Something happened after its configuration was last requested.
     private var isBehind = false
-    /// The remaining pauses between calls after a change that its agent may notice late.
-    private var followUps: ArraySlice<Duration> = []
 
-    private static let followUpPauses: [Duration] = [
-        .seconds(2), .seconds(5), .seconds(15), .seconds(60),
-    ]
+    /// How long the agent of a locked guest is not asked.
+    private static let lockPatience = Duration.seconds(30)
     /// How long a new guest is not reported while nothing but its existence is known.
     private static let firstLookPatience = Duration.seconds(60)
     /// How long a guest may take to start and get an address.
@@ -65,6 +66,8 @@ final class TrackedGuest {
         self.uptime = uptime
         self.isUrgent = isUrgent
         lookDue = entry.runState == .running ? now : nil
+        lockedSince = entry.lock == nil ? nil : now
+        if isUrgent, uptime < Self.startSeconds { pace.stir(at: now) }
     }
 
     /// Updates it from the cluster's list: another entry, or a shorter time since its start.
@@ -80,6 +83,7 @@ final class TrackedGuest {
             isBehind = true
             isUrgent = true
         }
+        if new.lock != entry.lock { lockedSince = new.lock == nil ? nil : now }
         entry = new
         // A node that has been silent lists no uptime.
         if new.runState != .unknown { uptime = newUptime }
@@ -87,7 +91,7 @@ final class TrackedGuest {
         if new.runState == .stopped { lookDue = nil }
         if new.runState == .running, isStarted || isRestarted || hasMoved || lookDue == nil {
             lookDue = now
-            backOff.reset()
+            pace.stir(at: now)
         }
     }
 
@@ -106,10 +110,8 @@ final class TrackedGuest {
         wantsConfiguration = true
         isBehind = true
         isUrgent = true
-        followUps = Self.followUpPauses[...]
-        guard entry.runState == .running else { return }
-        lookDue = now
-        backOff.reset()
+        pace.followUp(from: now)
+        if entry.runState == .running { lookDue = now }
     }
 
     // MARK: Configuration
@@ -129,7 +131,10 @@ final class TrackedGuest {
         let isRelevant =
             new.interfaces != configuration?.interfaces
             || new.isAgentEnabled != configuration?.isAgentEnabled
-        if isRelevant, entry.runState == .running { lookDue = now }
+        if isRelevant, entry.runState == .running {
+            lookDue = now
+            if configuration != nil { pace.stir(at: now) }
+        }
         isNameInDoubt = !isNameInDoubt && new.name == nil && configuration?.name != nil
         configuration = isNameInDoubt ? new.named(configuration?.name) : new
         confirmConfiguration(now: now)
@@ -163,12 +168,15 @@ final class TrackedGuest {
     func isDue(now: ContinuousClock.Instant) -> Bool {
         if wantsConfiguration { return true }
         guard let lookDue, lookDue <= now, entry.runState == .running else { return false }
-        return entry.place.kind == .lxc ? !isSeenByHost : mayAskAgent
+        return entry.place.kind == .lxc ? !isSeenByHost : mayAskAgent(now: now)
     }
 
     /// While a guest is locked, Proxmox itself may be using its agent, which serves one client at a
-    /// time: a backup freezes its file systems.
-    private var mayAskAgent: Bool { configuration?.isAgentEnabled == true && entry.lock == nil }
+    /// time: a backup begins by freezing its file systems. A failed task leaves its lock for ever.
+    private func mayAskAgent(now: ContinuousClock.Instant) -> Bool {
+        configuration?.isAgentEnabled == true
+            && lockedSince.map { now >= $0 + Self.lockPatience } ?? true
+    }
 
     /// The call for its interfaces, if one is due; `nil` if none is, or if no agent can answer.
     func dueLook(now: ContinuousClock.Instant) -> Call? {
@@ -177,47 +185,36 @@ final class TrackedGuest {
         else { return nil }
         switch entry.place.kind {
         case .lxc: return isSeenByHost ? nil : .containerInterfaces(entry.place)
-        case .qemu: return mayAskAgent ? .agentInterfaces(entry.place) : nil
+        case .qemu: return mayAskAgent(now: now) ? .agentInterfaces(entry.place) : nil
         }
     }
 
-    /// Stores the answer, and decides when to ask again: soon after a failure and while the guest
-    /// has no address yet, otherwise after its interval times `stretch`.
+    /// Stores the answer, and decides when to ask again.
+    ///
+    /// - `stretch`: the factor for the interval.
     func take(
         _ new: Observation, now: ContinuousClock.Instant, settings: ProxmoxSettings,
         stretch: Double, random: Double
     ) {
-        observation = new
-        defer {
-            if let pause = followUps.popFirst(), let due = lookDue {
-                lookDue = min(due, now + pause)
-            }
+        (observation, lookedAt, isCrowded, isSettled) = (new, now, false, false)
+        var answer: LookPace.Answer?
+        if case .interfaces(let all) = new {
+            let seen = all.withoutTemporaryAddresses(isWindows: configuration?.isWindows ?? false)
+            let own = configuration?.interfaces ?? []
+            let origin: GuestAddress.Origin = entry.place.kind == .lxc ? .host : .agent
+            let matched = AddressMatch.match(seen, to: own, origin: origin)
+            (observation, isCrowded) = (.interfaces(seen), matched.isCrowded)
+            isSettled =
+                own.allSatisfy { $0.mac == nil } || AddressMatch.isSettled(matched.interfaces)
+            answer = LookPace.Answer(matched.interfaces, isSettled: isSettled)
         }
-        let isContainer = entry.place.kind == .lxc
+        if isSettled { isUrgent = false }
         let interval =
-            (isContainer ? settings.containerInterval : settings.agentInterval) * stretch
-        let spread = settings.intervalSpread
-        isSettled = settle()
-        if isSettled {
-            isUrgent = false
-            backOff.reset()
-            lookDue = now + interval * (1 - spread + 2 * spread * random)
-            return
-        }
-        let isAnswer = if case .interfaces = new { true } else { false }
-        let maximum = isAnswer ? min(interval, settings.maximumBackOff) : settings.maximumBackOff
+            entry.place.kind == .lxc ? settings.containerInterval : settings.agentInterval
         lookDue =
-            now + backOff.next(first: settings.firstBackOff, maximum: maximum, random: random)
-    }
-
-    /// Whether the guest answered, and has an address or no interface that could have one.
-    private func settle() -> Bool {
-        isCrowded = false
-        guard case .interfaces(let seen)? = observation else { return false }
-        let own = configuration?.interfaces ?? []
-        let origin: GuestAddress.Origin = entry.place.kind == .lxc ? .host : .agent
-        let matched = AddressMatch.match(seen, to: own, origin: origin)
-        isCrowded = matched.isCrowded
-        return own.allSatisfy { $0.mac == nil } || AddressMatch.isSettled(matched.interfaces)
+            now
+            + pace.pause(
+                after: answer, at: now, interval: interval, stretch: stretch, settings,
+                random: random)
     }
 }

@@ -11,9 +11,7 @@ extension GuestReport {
         var report = self
         for index in report.guest.interfaces.indices where !report.guest.interfaces[index].hasIPv4 {
             let interface = report.guest.interfaces[index]
-            let before = known.interfaces.first {
-                $0.key == interface.key && $0.mac == interface.mac
-            }
+            let before = known.interfaces.first(where: interface.isSameCard)
             let kept = before?.addresses.filter { $0.origin == .neighbour } ?? []
             report.guest.interfaces[index].addresses = (interface.addresses + kept).sorted()
         }

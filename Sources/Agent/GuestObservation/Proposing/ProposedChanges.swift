@@ -1,12 +1,11 @@
-package import ClusterMembership
-package import ClusterState
-package import Inventory
-package import Problems
-package import Proxmox
+import ClusterMembership
+import ClusterState
+import Inventory
+import Problems
 import StateStorage
 
-/// The difference between a collection and the state, as commands.
-package struct CollectionChanges: Sendable {
+/// The difference between merged reports and the state, as commands.
+struct ProposedChanges: Sendable {
     /// The most guests in one proposal: with more, readers of the state would wait too long.
     private static let portionGuests = 64
     /// The same while most guests are new. Each proposal waits for the disk, and nobody is waiting
@@ -14,43 +13,36 @@ package struct CollectionChanges: Sendable {
     private static let newPortionGuests = 256
 
     /// The commands to propose, in this order. Each portion fits an entry of the log.
-    package let portions: [[Command.Body]]
+    let portions: [[Command.Body]]
     /// Guests that are new or have changed.
     let changed: [GuestID]
     /// Guests that were destroyed, with their names.
     let gone: [(id: GuestID, name: String?)]
     /// Reports that are too large for an entry of the log and are left out.
-    package let problems: [Problem]
+    let problems: [Problem]
 
-    /// - `duty`: which guests this node reads and reports.
-    /// - `reports`: the collection's reports, with the settings from the guests' notes.
-    /// - `fallbackHosts`: the hosts when Proxmox shows none.
-    /// - `keepsNeighbours`: an address from a neighbour table stays until another one is known.
-    package init(
-        _ collection: Collection, reports: [GuestReport], fallbackHosts: [Host] = [],
-        duty: WatchDuty, keepsNeighbours: Bool = false, state: borrowing ReplicatedState
+    /// - `findings`: for the guests that are gone, and for what is not about guests.
+    /// - `duty`: which guests this node reports.
+    init(
+        _ reports: [GuestReport], beside findings: Findings, duty: WatchDuty,
+        state: borrowing ReplicatedState
     ) {
-        // An empty list means that the hosts could not be read, not that there are none.
-        let isFirst = collection.hosts.isEmpty && state.hosts.isEmpty
-        let hosts = isFirst ? fallbackHosts : collection.hosts
         let guests = state.guests
         var pieces: [Command.Body] = []
-        if duty.isLeader, !hosts.isEmpty, state.isChange(hosts) {
-            pieces.append(.reportHosts(hosts))
+        if duty.isLeader, !findings.hosts.isEmpty, state.isChange(findings.hosts) {
+            pieces.append(.reportHosts(findings.hosts))
         }
-        if duty.isLeader, let publishing = collection.sdnPublishing,
+        if duty.isLeader, let publishing = findings.sdnPublishing,
             publishing != state.sdnPublishing
         {
             pieces.append(.reportSDN(publishing))
         }
+        if let links = findings.links, state.isChange(links) { pieces.append(.reportLinks(links)) }
         for report in reports {
-            let report =
-                keepsNeighbours
-                ? report.keepingNeighbours(of: guests[report.guest.id]?.guest) : report
             let readable = state.readable(report)
             if state.isChange(readable) { pieces.append(.reportGuests([readable])) }
         }
-        gone = collection.gone.filter { guests[$0]?.goneAtSeconds == nil }
+        gone = findings.gone.filter { guests[$0]?.goneAtSeconds == nil }
             .map { ($0, guests[$0]?.guest.name) }
         pieces += gone.map { .reportGone([$0.id]) }
         let sized = pieces.map { SizedPiece($0, covering: duty.covered) }

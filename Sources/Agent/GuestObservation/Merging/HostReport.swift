@@ -11,11 +11,11 @@ import ProxmoxGuests
 struct HostReport {
     let cluster: ClusterID
     /// The host's name among the nodes.
-    let node: String
+    var node: String
     /// The operator's assignment, by bridge, vnet or zone.
     let routingDomains: [String: RoutingDomain]
     /// The zones of Proxmox's own networks, by vnet.
-    let zones: [String: String]
+    var zones: [String: String]
     /// Whether addresses from the neighbour table are used for virtual machines without other known
     /// addresses.
     var takesNeighbours = false
@@ -33,10 +33,10 @@ struct HostReport {
     /// - `report`: the API's last report; `nil` if there is none.
     /// - `known`: the guest as it is in the state.
     func report(
-        of host: HostGuest, _ configuration: GuestConfiguration, beside report: GuestReport?,
-        known: Guest?
+        of host: HostGuest, as id: GuestID, _ configuration: GuestConfiguration,
+        beside report: GuestReport?, known: Guest?
     ) -> GuestReport {
-        var guest = Guest(id: id(of: host, configuration), kind: host.kind, node: node)
+        var guest = Guest(id: id, kind: host.kind, node: node)
         // Ignore a report about an earlier guest with the same VMID.
         let told = report.flatMap { $0.guest.id == guest.id ? $0 : nil }
         let before = told?.guest ?? known
@@ -59,7 +59,7 @@ struct HostReport {
             return interface
         }
         let (interfaces, knowledge) = addresses(
-            of: host, on: configured, told, before, hasAgent: configuration.isAgentEnabled)
+            of: host, on: configured, told, known, hasAgent: configuration.isAgentEnabled)
         guest.interfaces = interfaces
         if takesNeighbours, knowledge != .observed, !(known?.hasBeenObserved ?? false) {
             guest.interfaces = interfaces.map { $0.hinted(by: host.neighbours[$0.key]) }
@@ -69,9 +69,9 @@ struct HostReport {
 
     /// The same for a guest of another host, of which only the configuration can be read.
     func configured(
-        _ host: HostGuest, _ configuration: GuestConfiguration, known: Guest?
+        _ host: HostGuest, as id: GuestID, _ configuration: GuestConfiguration, known: Guest?
     ) -> GuestReport {
-        var report = report(of: host, configuration, beside: nil, known: known)
+        var report = report(of: host, as: id, configuration, beside: nil, known: known)
         report.guest.runState = .unknown
         report.addresses = .unknown(reason: "\(node) tells nothing of its guests")
         return report
@@ -123,39 +123,41 @@ struct HostReport {
     }
 
     private func addresses(
-        of host: HostGuest, on configured: [GuestInterface], _ told: GuestReport?, _ before: Guest?,
+        of host: HostGuest, on configured: [GuestInterface], _ told: GuestReport?, _ known: Guest?,
         hasAgent: Bool
     ) -> ([GuestInterface], GuestReport.AddressKnowledge) {
         guard host.isRunning else { return (configured, .unknown(reason: .stopped)) }
-        switch host.kind {
-        case .lxc:
-            guard let inside = host.inside else {
-                // Only the API's last answer is known.
-                let seen = told?.guest.interfaces ?? []
-                return (
-                    configured.map { $0.keepingSightings(of: seen) },
-                    told?.addresses ?? .unknown(reason: "the host cannot look into the container")
-                )
-            }
+        if host.kind == .lxc, let inside = host.inside {
             return (AddressMatch.attach(inside, to: configured, origin: .host), .observed)
-        case .qemu:
-            let interfaces = configured.map { $0.keepingSightings(of: before?.interfaces ?? []) }
-            guard hasAgent else { return (interfaces, .unknown(reason: .agentDisabled)) }
-            let known = told?.addresses ?? knowledge(before, interfaces)
-            // What was said of the machine before its start does not hold any more.
-            let isOutdated = [.stopped, .agentDisabled].contains { known == .unknown(reason: $0) }
-            return (interfaces, isOutdated ? .unknown(reason: .notAskedYet) : known)
         }
+        guard host.kind == .lxc || hasAgent else {
+            return (configured, .unknown(reason: .agentDisabled))
+        }
+        if let told, told.addresses == .observed {
+            let seen = told.guest.interfaces
+            return (
+                configured.map { $0.keepingSightings(of: seen) } + seen.filter(\.isOtherCard),
+                .observed
+            )
+        }
+        guard host.kind == .qemu else {
+            let reason: AddressSilence = "the host cannot look into the container"
+            return (configured, told?.addresses ?? .unknown(reason: reason))
+        }
+        let knowledge = told?.addresses ?? knowledge(known, configured)
+        // What was said of the machine before its start does not hold any more.
+        let isOutdated = [.stopped, .agentDisabled].contains { knowledge == .unknown(reason: $0) }
+        return (configured, isOutdated ? .unknown(reason: .notAskedYet) : knowledge)
     }
 
     /// Whether the addresses are known. Without a new answer, what was known before still holds.
     private func knowledge(
-        _ before: Guest?, _ interfaces: [GuestInterface]
+        _ known: Guest?, _ configured: [GuestInterface]
     ) -> GuestReport.AddressKnowledge {
-        guard let before else { return .unknown(reason: .notAskedYet) }
-        let isEmpty = interfaces.allSatisfy(\.addresses.isEmpty)
-        if isEmpty, before.hasBeenObserved, before.addressProblem == nil { return .observed }
-        return .unknown(reason: before.addressProblem ?? .notAskedYet)
+        guard let known else { return .unknown(reason: .notAskedYet) }
+        let isEmpty = (known.interfaces + configured).allSatisfy(\.addresses.isEmpty)
+        if isEmpty, known.hasBeenObserved, known.addressProblem == nil { return .observed }
+        return .unknown(reason: known.addressProblem ?? .notAskedYet)
     }
 }
 
@@ -171,7 +173,7 @@ extension GuestInterface {
     /// The interface with the addresses that were seen on it. An address that was seen replaces the
     /// same address from the configuration.
     fileprivate func keepingSightings(of others: [GuestInterface]) -> GuestInterface {
-        guard let other = others.first(where: { $0.key == key && $0.mac == mac }) else {
+        guard let other = others.first(where: isSameCard) else {
             return self
         }
         var interface = self

@@ -9,16 +9,15 @@ package import Proxmox
 package import StateStorage
 import Threads
 
-/// Reads guests from the Proxmox API at regular times, and proposes what changed.
+/// Reads guests from the Proxmox API at regular times, and hands them to the proposer.
 package struct ClusterWatch: Sendable {
     private let source: ProxmoxSource
     private let stateStore: StateStore
-    private let notes: GuestNotesReader
+    private let proposer: GuestProposer
     private let quickInterval: Duration
     private let fullInterval: Duration
     /// The hosts to publish when Proxmox shows none.
     private let fallbackHosts: [Host]
-    private let keepsNeighbours: Bool
     private let requests: CollectionRequests
     private let host: HostView
     private let duty: @Sendable () async -> WatchDuty
@@ -40,22 +39,22 @@ package struct ClusterWatch: Sendable {
 
     /// Reads nothing before `run`.
     ///
-    /// - `host`: gets the API's reports about this host's own guests.
+    /// - `host`: tells which guests have to be asked for, and which need not.
     /// - `duty`: returns which guests this node reads; called before each collection.
     /// - `notifier`: tells the other members, if this node leads, that it has read the list.
     package init(
-        source: ProxmoxSource, stateStore: StateStore, configuration: Configuration,
-        fallbackHosts: [Host], requests: CollectionRequests, host: HostView,
+        source: ProxmoxSource, stateStore: StateStore, proposer: GuestProposer,
+        configuration: Configuration, fallbackHosts: [Host], requests: CollectionRequests,
+        host: HostView,
         duty: @escaping @Sendable () async -> WatchDuty, notifier: ListNotifier,
         parts: PartStatus, logger: Logger
     ) {
         self.source = source
         self.stateStore = stateStore
-        notes = GuestNotesReader()
+        self.proposer = proposer
         quickInterval = configuration.quickInterval
         fullInterval = configuration.collectInterval
         self.fallbackHosts = fallbackHosts
-        keepsNeighbours = configuration.takesNeighbours
         self.requests = requests
         self.host = host
         self.duty = duty
@@ -134,17 +133,18 @@ package struct ClusterWatch: Sendable {
             var collection = try await source.collect(
                 depth, in: duty.scope, within: min(quickInterval, LookSchedule.busyInterval)
             ) { await stateStore.read { $0.guests.mapValues { GuestPlace($0.guest) } } }
-            collection.completeHosts(from: await stateStore.read(\.hosts))
-            host.take(from: &collection)
+            let hosts = await stateStore.read(\.hosts)
+            collection.completeHosts(from: hosts)
+            // An empty list means that the hosts could not be read, not that there are none.
+            if collection.hosts.isEmpty, hosts.isEmpty { collection.hosts = fallbackHosts }
             progress.schedule.take(collection)
             let isFull = collection.endsFullCollection
             if depth != .due { progress.reported.reportAnswer() }
-            let changes = await changes(of: collection, duty)
-            let problems = collection.problems + changes.problems
-            progress.reported.report(problems, isFull: isFull)
-            note(problems, of: collection, depth)
+            note(collection, depth)
             notifyOthers(collection, duty, interval: progress.schedule.listInterval)
-            let touched = try await propose(changes, duty)
+            let outcome = try await proposer.propose(Findings(collection), duty: duty)
+            progress.reported.report(collection.problems + outcome.problems, isFull: isFull)
+            let touched = note(outcome)
             parts.set([], of: .guestReports)
             if !touched.isEmpty {
                 await progress.findings.report(on: stateStore, lookingAt: touched)
@@ -176,9 +176,8 @@ package struct ClusterWatch: Sendable {
         return "\(error); \(error.remedy)"
     }
 
-    private func note(
-        _ problems: [Problem], of collection: Collection, _ depth: CollectionDepth
-    ) {
+    private func note(_ collection: Collection, _ depth: CollectionDepth) {
+        let problems = collection.problems
         parts.updateSource { source in
             // Only a full collection shows that a problem is over.
             source.problems =
@@ -201,27 +200,12 @@ package struct ClusterWatch: Sendable {
         notifier.post(Dictionary(notices, uniquingKeysWith: { $1 }))
     }
 
-    private func changes(of collection: Collection, _ duty: WatchDuty) async -> CollectionChanges {
-        let reports = collection.reports.map(notes.applied(to:))
-        let (fallbackHosts, keepsNeighbours) = (fallbackHosts, keepsNeighbours)
-        // Keep no copy of the state: the next command would have to duplicate it.
-        return await stateStore.read { state in
-            CollectionChanges(
-                collection, reports: reports, fallbackHosts: fallbackHosts, duty: duty,
-                keepsNeighbours: keepsNeighbours, state: state)
+    /// Logs what the cluster has taken, and returns the guests that it is about.
+    private func note(_ changes: GuestProposer.Outcome) -> Set<GuestID> {
+        parts.updateSource { source in
+            source.lastChanged = changes.changed.count
+            source.problems = Set(source.problems).union(changes.problems).sorted()
         }
-    }
-
-    /// Proposes the changes, and returns the guests that they are about.
-    private func propose(_ changes: CollectionChanges, _ duty: WatchDuty) async throws -> Set<
-        GuestID
-    > {
-        for portion in changes.portions {
-            try await stateStore.propose(
-                portion, atSeconds: WallClock.nowSeconds(), covering: duty.covered,
-                isOrdered: true)
-        }
-        parts.updateSource { $0.lastChanged = changes.changed.count }
         if !changes.changed.isEmpty {
             logger.info("guests changed", metadata: ["changed": "\(changes.changed.count)"])
         }
@@ -231,16 +215,5 @@ package struct ClusterWatch: Sendable {
                 metadata: ["guest": "\(id)", "name": "\(name ?? "-")"])
         }
         return Set(changes.changed + changes.gone.map(\.id))
-    }
-}
-
-extension GuestNotesReader {
-    /// The report with the settings from the guest's notes.
-    package func applied(to report: GuestReport) -> GuestReport {
-        let reading = read(report.guest.comment)
-        var report = report
-        report.guest.settings = reading.settings
-        report.guest.settingsProblem = reading.problem
-        return report
     }
 }

@@ -2,7 +2,6 @@ import ClusterMembership
 import ClusterState
 import Inventory
 import Problems
-import Proxmox
 import StateStorage
 import Testing
 
@@ -10,7 +9,7 @@ import Testing
 @testable import GuestObservation
 
 /// The changes of a collection fit into entries of the log, whatever guests say of themselves.
-@Suite struct CollectionChangesTests {
+@Suite struct ProposedChangesTests {
     private let sample = SampleCluster()
 
     private func reports(_ count: UInt32, notes: String) throws -> [GuestReport] {
@@ -21,15 +20,13 @@ import Testing
         }
     }
 
-    private func changes(_ reports: [GuestReport], gone: [GuestID] = []) -> CollectionChanges {
-        var collection = Collection()
-        collection.reports = reports
-        collection.gone = gone
-        return CollectionChanges(
-            collection, reports: reports, duty: .everything, state: ReplicatedState())
+    private func changes(_ reports: [GuestReport], gone: [GuestID] = []) -> ProposedChanges {
+        ProposedChanges(
+            reports, beside: Findings(time: .now, gone: gone), duty: .everything,
+            state: ReplicatedState())
     }
 
-    private func reported(_ changes: CollectionChanges) -> [GuestReport] {
+    private func reported(_ changes: ProposedChanges) -> [GuestReport] {
         changes.portions.flatMap(\.self).flatMap { body -> [GuestReport] in
             guard case .reportGuests(let reports) = body else { return [] }
             return reports

@@ -1,5 +1,5 @@
 /// Records since when parts of guests have been missing, to keep them for a while.
-struct Absences<Part: Hashable> {
+struct Absences<Part: Hashable & Sendable> {
     /// How long a part is kept.
     let length: Duration
     private var starts: [UInt32: [Part: ContinuousClock.Instant]] = [:]
@@ -15,6 +15,9 @@ struct Absences<Part: Hashable> {
     func due(at now: ContinuousClock.Instant) -> Set<UInt32> {
         Set(starts.filter { $0.value.values.contains { $0 + length <= now } }.keys)
     }
+
+    /// Whether a part of the guest is missing.
+    func concern(_ vmid: UInt32) -> Bool { starts[vmid] != nil }
 
     /// Called while a part is missing. Returns `true` as long as it is kept.
     mutating func keep(_ part: Part, of vmid: UInt32, at now: ContinuousClock.Instant) -> Bool {

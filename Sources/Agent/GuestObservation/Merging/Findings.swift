@@ -1,0 +1,60 @@
+import HostNetwork
+import Inventory
+package import Proxmox
+
+/// What one source says about one guest.
+enum GuestFact: Sendable {
+    /// From Proxmox's API.
+    ///
+    /// - `lookedAt`: when the addresses in it were read; `nil` if they never were.
+    case api(GuestReport, lookedAt: ContinuousClock.Instant?)
+    /// From this host's files and kernel.
+    case host(HostGuest)
+    /// This host has the guest no longer.
+    case departure(vmid: UInt32)
+    /// From this host's copy of the files of another host, which tells nothing itself.
+    case file(HostGuest, node: String)
+
+    var vmid: UInt32 {
+        switch self {
+        case .api(let report, _): report.guest.id.vmid
+        case .host(let guest), .file(let guest, _): guest.vmid
+        case .departure(let vmid): vmid
+        }
+    }
+}
+
+/// What a source has found out at one time.
+package struct Findings: Sendable {
+    /// What the observer says about the host as a whole.
+    enum HostNews: Sendable {
+        /// - `zones`: those of Proxmox's own networks, by vnet.
+        /// - `places`: `nil` if they have not changed.
+        case heard(node: String, zones: [String: String], places: GuestPlaces?)
+        /// It has been silent for so long that its facts no longer count.
+        case silent
+    }
+
+    var time: ContinuousClock.Instant
+    var facts: [GuestFact] = []
+    /// Guests that provably no longer exist.
+    var gone: [GuestID] = []
+    var hostNews: HostNews?
+    var links: HostLinks?
+    /// The cluster's hosts; empty if they were not read.
+    var hosts: [Host] = []
+    var sdnPublishing: SDNPublishing?
+}
+
+extension Findings {
+    /// What a collection from Proxmox's API has found.
+    package init(_ collection: Collection) {
+        self.init(time: .now)
+        facts = collection.reports.map {
+            .api($0, lookedAt: collection.lookTimes[$0.guest.id.vmid])
+        }
+        gone = collection.gone
+        hosts = collection.hosts
+        sdnPublishing = collection.sdnPublishing
+    }
+}

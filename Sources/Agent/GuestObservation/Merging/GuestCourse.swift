@@ -1,0 +1,106 @@
+import HostNetwork
+import Inventory
+
+/// What Proxmox is doing with a guest.
+enum GuestPhase: Hashable {
+    /// It was started, and what its guest agent said before counts no longer.
+    case starting
+    case running, paused, stopped
+    /// No source can tell.
+    case unknown
+    /// It is stopped, although a backup runs a process for it.
+    case backedUp
+    /// Its configuration is a stub, as while a restore replaces it.
+    case restored
+    /// It runs on another host, or will in a moment.
+    case migrated
+    /// It was destroyed, and nothing but a stub has its VMID.
+    case gone
+}
+
+/// The latest facts about one guest, and what is remembered of the way to them.
+struct GuestCourse {
+    /// A report of Proxmox's API.
+    struct Told {
+        let report: GuestReport
+        /// When the report was made, and when its addresses were read.
+        let time: ContinuousClock.Instant
+        let lookedAt: ContinuousClock.Instant?
+    }
+
+    private(set) var host: HostGuest?
+    private(set) var api: Told?
+    private(set) var file: (guest: HostGuest, node: String)?
+    /// When this host saw it start.
+    private var startedAt: ContinuousClock.Instant?
+    /// It ran when its present backup began. In the mode "stop", it is stopped and started again.
+    private(set) var ranBeforeBackup = false
+    /// The cluster has had it on the node that the facts name.
+    var wasHere = false
+    /// No fact has come since the last report.
+    var isMerged = false
+
+    mutating func take(_ fact: GuestFact, at time: ContinuousClock.Instant) {
+        isMerged = false
+        switch fact {
+        case .api(let report, let lookedAt):
+            api = Told(report: report, time: time, lookedAt: lookedAt)
+        case .host(let guest):
+            if guest.isRunning, host?.isRunning == false { startedAt = time }
+            host = guest
+        case .file(let guest, let node): file = (guest, node)
+        case .departure: self = GuestCourse()
+        }
+    }
+
+    /// The API's report, without what it knows only from before the guest's last start.
+    var told: GuestReport? {
+        guard let api, let startedAt else { return api?.report }
+        var report = api.report
+        if api.time < startedAt { report.guest.runState = .unknown }
+        if isStarting { report.addresses = .unknown(reason: .notAskedYet) }
+        return report
+    }
+
+    private var isStarting: Bool {
+        guard let startedAt, host?.kind == .qemu else { return false }
+        return api?.lookedAt.map { $0 < startedAt } ?? true
+    }
+
+    /// Decides what the guest's phase is.
+    ///
+    /// - `report`: what the facts say, taken at their word.
+    /// - `known`: the guest that the cluster has under the VMID.
+    mutating func phase(of report: GuestReport, after known: Guest?, isGone: Bool) -> GuestPhase {
+        let guest = report.guest
+        if guest.isStub, guest.id.incarnation.isEmpty, let known, known.kind == guest.kind,
+            known.isSettled, !known.isStub
+        {
+            return isGone ? .gone : .restored
+        }
+        let before = known?.id == guest.id && !isGone ? known : nil
+        let ran = before?.runState == .running || before?.runState == .paused
+        ranBeforeBackup = guest.lock == "backup" && (ranBeforeBackup || ran)
+        if guest.kind == .qemu, guest.runState != .unknown, guest.runState != .stopped {
+            let isHeard = told?.addresses == .observed
+            let isIdle = guest.lock == "backup" && before != nil && !ranBeforeBackup && !isHeard
+            if isIdle || report.addresses == .unknown(reason: .prelaunch) && host == nil {
+                return .backedUp
+            }
+        }
+        if guest.kind == .qemu, guest.lock == "migrate", guest.runState == .stopped, ran {
+            return .migrated
+        }
+        return switch guest.runState {
+        case .running: isStarting ? .starting : .running
+        case .paused: .paused
+        case .stopped: .stopped
+        case .unknown: .unknown
+        }
+    }
+}
+
+extension Guest {
+    /// Its configuration has neither a name nor an interface.
+    var isStub: Bool { name == nil && interfaces.isEmpty }
+}

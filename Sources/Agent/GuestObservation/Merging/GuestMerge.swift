@@ -1,0 +1,171 @@
+package import ConfigurationFiles
+import HostNetwork
+package import Inventory
+import ProxmoxGuests
+
+/// Decides what is known of each guest, from the facts of all sources and from what was known.
+///
+///     take(findings) ──> the VMIDs concerned ──> report(of:known:) for each
+///
+/// It has no clock and does no I/O. It keeps the facts about this host's guests, and those about
+/// others only while it may need them again.
+package struct GuestMerge: Sendable {
+    private var builder: HostReport
+    private let keepsNeighbours: Bool
+    private var gracePeriods: GracePeriods?
+    private let notes = GuestNotesReader()
+    private var courses: [UInt32: GuestCourse] = [:]
+    /// Where Proxmox's files have the guests; `nil` while the host is silent.
+    private var places: GuestPlaces?
+
+    /// - `isOnce`: a command reads the guests once, and cannot wait for the end of a grace period.
+    package init(_ configuration: Configuration, cluster: ClusterID, isOnce: Bool = false) {
+        builder = HostReport(
+            cluster: cluster, node: "", routingDomains: configuration.proxmox.routingDomains,
+            zones: [:], takesNeighbours: configuration.takesNeighbours)
+        keepsNeighbours = isOnce || configuration.takesNeighbours
+        gracePeriods = isOnce ? nil : GracePeriods()
+    }
+
+    /// When time alone may change a report; `nil` if it cannot.
+    var nextReview: ContinuousClock.Instant? { gracePeriods?.nextReview }
+
+    /// The guests whose reports time alone may have changed.
+    func due(at now: ContinuousClock.Instant) -> Set<UInt32> { gracePeriods?.due(at: now) ?? [] }
+
+    /// Takes the facts. Returns the guests to report, and those that count as gone.
+    mutating func take(_ findings: Findings) -> (vmids: [UInt32], gone: [GuestID]) {
+        var vmids: Set<UInt32> = []
+        switch findings.hostNews {
+        case .heard(let node, let zones, let new)?:
+            (builder.node, builder.zones, places) = (node, zones, new ?? places)
+        case .silent?:
+            vmids = forgetHost()
+        case nil: break
+        }
+        for fact in findings.facts where !isOutdated(fact) {
+            courses[fact.vmid, default: GuestCourse()].take(fact, at: findings.time)
+            vmids.insert(fact.vmid)
+        }
+        let gone = findings.gone.filter { courses[$0.vmid]?.host == nil }
+        for id in gone where !vmids.contains(id.vmid) { forget(id.vmid) }
+        return (vmids.sorted(), gone)
+    }
+
+    /// The API still has a guest on this host that Proxmox's files have on another.
+    private func isOutdated(_ fact: GuestFact) -> Bool {
+        guard case .api(let report, _) = fact, report.guest.node == builder.node,
+            courses[fact.vmid]?.host == nil
+        else { return false }
+        return places?.nodes[fact.vmid].map { $0 != builder.node } ?? false
+    }
+
+    /// From now on the API's facts count alone. Returns the guests that have such facts.
+    private mutating func forgetHost() -> Set<UInt32> {
+        places = nil
+        let own = courses.filter { $0.value.host != nil }
+        for (vmid, course) in own {
+            forget(vmid)
+            guard let api = course.api else { continue }
+            courses[vmid, default: GuestCourse()]
+                .take(.api(api.report, lookedAt: api.lookedAt), at: api.time)
+        }
+        return Set(own.keys)
+    }
+
+    /// The reports of these guests did not reach the cluster. Returns those of this host. Facts
+    /// about others are dropped, since they may be out of date by the next attempt.
+    mutating func abandon(_ vmids: some Sequence<UInt32>) -> [UInt32] {
+        vmids.filter { vmid in
+            if courses[vmid]?.host == nil { forget(vmid) }
+            return courses[vmid] != nil
+        }
+    }
+
+    private mutating func forget(_ vmid: UInt32) {
+        courses[vmid] = nil
+        gracePeriods?.end(of: vmid)
+    }
+
+    /// What the cluster should know of a guest; `nil` if nothing speaks against what it knows.
+    ///
+    /// - `known`: the guest that the cluster has under the VMID.
+    /// - `isGone`: that guest was destroyed.
+    mutating func report(
+        of vmid: UInt32, known: Guest?, isGone: Bool, at now: ContinuousClock.Instant
+    ) -> GuestReport? {
+        guard var course = courses[vmid],
+            var report = literalReport(course, known, isGone: isGone)
+        else {
+            forget(vmid)
+            return nil
+        }
+        let before = known?.id == report.guest.id ? known : nil
+        // The host that a guest has moved to reports it, although this one still has facts.
+        let hasLeft = course.wasHere && before.map { $0.node != report.guest.node } ?? false
+        if hasLeft, course.host != nil, report.guest.lock == "migrate" { return nil }
+        let phase = course.phase(of: report, after: known, isGone: isGone)
+        if phase == .gone || hasLeft && course.host == nil && course.isMerged {
+            if course.host == nil { forget(vmid) }
+            return nil
+        }
+        if phase == .restored, let known { report = known.restored(under: report.guest) }
+        if phase == .backedUp {
+            (report.guest.runState, report.addresses) = (.stopped, .unknown(reason: .stopped))
+        }
+        gracePeriods?.apply(to: &report, in: phase, known: before, at: now)
+        if keepsNeighbours { report = report.keepingNeighbours(of: before) }
+        (course.wasHere, course.isMerged) = (before?.node == report.guest.node, true)
+        let isNeeded =
+            course.host != nil || course.ranBeforeBackup || gracePeriods?.runs(for: vmid) ?? false
+        courses[vmid] = isNeeded ? course : nil
+        return notes.applied(to: report)
+    }
+
+    /// The facts in one report, each part from the source that knows it best.
+    private func literalReport(_ course: GuestCourse, _ known: Guest?, isGone: Bool) -> GuestReport?
+    {
+        // A configuration without an identity is no other guest.
+        let identity = { (id: GuestID, kind: Guest.Kind) -> GuestID in
+            guard id.incarnation.isEmpty, !isGone, let known, known.kind == kind else { return id }
+            return known.id
+        }
+        var told = course.told
+        if let guest = told?.guest, !guest.isStub {
+            told?.guest.id = identity(guest.id, guest.kind)
+        }
+        guard let host = course.host ?? course.file?.guest else { return told }
+        var builder = builder
+        if course.host == nil, let node = course.file?.node { builder.node = node }
+        let configuration = builder.configuration(of: host)
+        var id = builder.id(of: host, configuration)
+        if configuration.name != nil || !configuration.interfaces.isEmpty {
+            id = identity(id, host.kind)
+        }
+        let before = known?.id == id ? known : nil
+        return course.host == nil
+            ? builder.configured(host, as: id, configuration, known: before)
+            : builder.report(of: host, as: id, configuration, beside: told, known: before)
+    }
+}
+
+extension Guest {
+    /// This guest as it was, with a lock under which the cluster changes nothing else.
+    fileprivate func restored(under stub: Guest) -> GuestReport {
+        var guest = self
+        guest.lock = stub.isInTransition ? stub.lock : "create"
+        guest.node = stub.node
+        return GuestReport(guest: guest, addresses: .unknown(reason: .locked))
+    }
+}
+
+extension GuestNotesReader {
+    /// The report with the settings from the guest's notes.
+    package func applied(to report: GuestReport) -> GuestReport {
+        let reading = read(report.guest.comment)
+        var report = report
+        report.guest.settings = reading.settings
+        report.guest.settingsProblem = reading.problem
+        return report
+    }
+}

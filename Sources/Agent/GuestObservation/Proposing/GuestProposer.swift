@@ -1,0 +1,127 @@
+package import ClusterMembership
+import ClusterState
+import Inventory
+package import Problems
+package import StateStorage
+import Synchronization
+import Threads
+
+/// The one place where reports about guests are proposed. Sources hand over their findings;
+/// `GuestMerge` decides what they mean.
+package final class GuestProposer: Sendable {
+    /// What the cluster has taken.
+    package struct Outcome: Sendable {
+        /// Guests that are new or have changed.
+        fileprivate(set) var changed: [GuestID] = []
+        /// Guests that were destroyed, with their names.
+        fileprivate(set) var gone: [(id: GuestID, name: String?)] = []
+        /// Reports that are too large and were left out.
+        package fileprivate(set) var problems: [Problem] = []
+    }
+
+    private struct Values {
+        var merge: GuestMerge
+        /// Guests whose reports the cluster has not taken yet.
+        var owed: Set<UInt32> = []
+    }
+
+    /// How many guests are merged and proposed before another source has its turn.
+    private static let turnGuests = 1_024
+    /// The shortest pause between two reviews.
+    private static let reviewPause = Duration.seconds(1)
+    private static let idleInterval = Duration.seconds(600)
+
+    private let values: Mutex<Values>
+    private let stateStore: StateStore
+    /// A report is made from the state, so it has to be in the state before the next one is made.
+    private let turnstile = Turnstile()
+    private let signal = Signal()
+
+    package init(_ merge: GuestMerge, stateStore: StateStore) {
+        values = Mutex(Values(merge: merge))
+        self.stateStore = stateStore
+    }
+
+    /// Merges findings, and returns when the cluster has what changed.
+    ///
+    /// - `duty`: which guests this node reports.
+    ///
+    /// After an error `run` proposes this host's guests again. The rest has to be found again.
+    @discardableResult
+    package func propose(
+        _ findings: Findings, duty: WatchDuty
+    ) async throws(StateStoreError) -> Outcome {
+        let (vmids, gone) = values.withLock { $0.merge.take(findings) }
+        var rest = findings
+        (rest.facts, rest.gone) = ([], gone)
+        defer { signal.send() }
+        return try await propose(vmids, beside: rest, duty: duty)
+    }
+
+    /// Reports what time alone changes and what is owed, until the task is cancelled.
+    package func run(duty: @Sendable () async -> WatchDuty) async {
+        while !Task.isCancelled {
+            let now = ContinuousClock.now
+            let (vmids, next) = values.withLock { values in
+                defer { values.owed = [] }
+                return (values.owed.union(values.merge.due(at: now)), values.merge.nextReview)
+            }
+            guard !vmids.isEmpty else {
+                await signal.wait(until: next ?? now + Self.idleInterval)
+                continue
+            }
+            // What fails is owed again.
+            _ = try? await propose(vmids.sorted(), beside: Findings(time: now), duty: await duty())
+            await Task.pause(for: Self.reviewPause)
+        }
+    }
+
+    /// The hosts come before the guests, and the guests that are gone after them.
+    private func propose(
+        _ vmids: [UInt32], beside findings: Findings, duty: WatchDuty
+    ) async throws(StateStoreError) -> Outcome {
+        var outcome = Outcome()
+        for start in stride(from: 0, to: max(1, vmids.count), by: Self.turnGuests) {
+            let turn = Array(vmids.dropFirst(start).prefix(Self.turnGuests))
+            var part = start == 0 ? findings : Findings(time: findings.time)
+            part.gone = start + turn.count == vmids.count ? findings.gone : []
+            do throws(StateStoreError) {
+                let changes = try await turnstile.pass { () async throws(StateStoreError) in
+                    try await takeTurn(turn, beside: part, duty: duty)
+                }
+                outcome.changed += changes.changed
+                outcome.gone += changes.gone
+                outcome.problems += changes.problems
+            } catch {
+                values.withLock { values in
+                    values.owed.formUnion(values.merge.abandon(vmids.dropFirst(start)))
+                }
+                throw error
+            }
+        }
+        return outcome
+    }
+
+    private func takeTurn(
+        _ vmids: [UInt32], beside findings: Findings, duty: WatchDuty
+    ) async throws(StateStoreError) -> ProposedChanges {
+        // Keep no copy of the state: the next command would have to duplicate it.
+        let known = await stateStore.read { state in
+            vmids.map { state.guest(numbered: $0).map { ($0.guest, $0.goneAtSeconds != nil) } }
+        }
+        let now = ContinuousClock.now
+        let reports = values.withLock { values in
+            zip(vmids, known).compactMap { vmid, known in
+                values.merge.report(of: vmid, known: known?.0, isGone: known?.1 ?? false, at: now)
+            }
+        }
+        let changes = await stateStore.read { state in
+            ProposedChanges(reports, beside: findings, duty: duty, state: state)
+        }
+        for portion in changes.portions {
+            try await stateStore.propose(
+                portion, atSeconds: WallClock.nowSeconds(), covering: duty.covered, isOrdered: true)
+        }
+        return changes
+    }
+}

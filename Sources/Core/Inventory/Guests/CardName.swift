@@ -1,0 +1,41 @@
+/// What the name of an interface inside a guest suggests. A matching hardware address goes before
+/// that.
+package enum CardName {
+    /// Made by container engines, hypervisors and tunnels inside the guest.
+    private static let innerPrefixes = [
+        "antrea", "cali", "cilium", "cni", "docker", "dummy", "epair", "flannel", "fwbr", "fwln",
+        "fwpr", "hassio", "incusbr", "kube-", "lxcbr", "lxdbr", "nebula", "podman", "tailscale",
+        "tap", "tun", "vboxnet", "veth", "virbr", "vmnet", "vnet", "vxlan", "weave", "wg", "zt",
+    ]
+
+    /// The guest made it for itself: the loopback, an inner network or a tunnel.
+    package static func isInner(_ name: String) -> Bool {
+        let name = name.asciiLowercased
+        return isLoopback(name) || isDockersBridge(name)
+            || innerPrefixes.contains { name.hasPrefix($0) }
+    }
+
+    /// `br-` and the id of a network. `br-lan` is OpenWrt's own, `br-ex` OpenStack's.
+    private static func isDockersBridge(_ name: String) -> Bool {
+        guard name.hasPrefix("br-") else { return false }
+        let number = name.dropFirst(3)
+        return number.utf8.count >= 6 && number.allSatisfy(\.isHexDigit)
+    }
+
+    /// A bridge or bond: `br0`, `br-lan`, `bridge0`, `bond0`, `team0`.
+    package static func isBridge(_ name: String) -> Bool {
+        ["br", "bond", "team"].contains { name.asciiLowercased.hasPrefix($0) }
+    }
+
+    /// A VLAN, an alias or a macvlan on top of another interface.
+    package static func isSubInterface(_ name: String) -> Bool {
+        name.utf8.contains { octet in
+            octet == UInt8(ascii: ".") || octet == UInt8(ascii: ":") || octet == UInt8(ascii: "@")
+        }
+    }
+
+    /// `lo`, `lo0`, `lo:1`.
+    private static func isLoopback(_ name: String) -> Bool {
+        name.hasPrefix("lo") && name.dropFirst(2).allSatisfy { $0.isNumber || $0 == ":" }
+    }
+}

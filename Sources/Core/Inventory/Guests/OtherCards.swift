@@ -1,0 +1,28 @@
+extension GuestInterface {
+    private static let otherPrefix = "other:"
+
+    /// A card that the guest reports and Proxmox's configuration does not have as a netN, such as
+    /// one that is passed through.
+    package init(otherCard name: String, mac: MACAddress) {
+        let short = String(decoding: name.asciiLowercased.utf8.prefix(48), as: UTF8.self)
+        self.init(key: Self.otherPrefix + short)
+        self.mac = mac
+        guestName = name
+    }
+
+    /// It is no netN.
+    package var isOtherCard: Bool { key.utf8.starts(with: Self.otherPrefix.utf8) }
+}
+
+extension Guest {
+    /// The guest as it is reported before `DerivationRules.believesEvidence`: without other cards,
+    /// and without the addresses of cards whose names are those of inner networks.
+    package var judgedByNames: Guest {
+        var guest = self
+        guest.interfaces.removeAll(where: \.isOtherCard)
+        for index in guest.interfaces.indices {
+            guest.interfaces[index].addresses.removeAll { CardName.isInner($0.device) }
+        }
+        return guest
+    }
+}

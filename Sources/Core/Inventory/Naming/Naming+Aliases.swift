@@ -1,0 +1,42 @@
+extension Naming {
+    /// Claims the aliases in the notes.
+    ///
+    /// - `target`: the guest's first name; `nil` if it has none.
+    mutating func claimAliases(of target: DomainName?) {
+        for wish in guest.settings.aliases {
+            switch alias(wish, of: target) {
+            case .failure(let reason): find(wish, reason)
+            case .success(let name):
+                guard let target, !publication.claims.contains(where: { $0.name == name }) else {
+                    continue
+                }
+                claim(.alias(name: name, target: target))
+            }
+        }
+    }
+
+    private mutating func alias(
+        _ wish: String, of target: DomainName?
+    ) -> Result<DomainName, Withholding> {
+        let isWildcard = rules.derivesNames && wish.hasPrefix("*.")
+        return GivenName.read(isWildcard ? String(wish.dropFirst(2)) : wish).flatMap { given in
+            guard let domain = target?.parent else { return .failure(.aliasWithoutTarget) }
+            let base: DomainName? =
+                switch given {
+                case .full(let full): full
+                case .label(let label): label.name(in: domain)
+                }
+            guard let base, let name = isWildcard ? DomainName(label: "*".utf8, in: base) : base
+            else { return .failure(.tooLong(wish)) }
+            // Directly below a domain, it would answer for every guest that does not exist.
+            if isWildcard,
+                policy.zones.contains(base) || policy.mapping(holding: base)?.domain == base
+            {
+                return .failure(.reserved(name))
+            }
+            // The name above a wildcard needs the same rights as the wildcard.
+            let reason = objection(to: base, isWish: true, domain: nil, address: nil)
+            return reason.map { .failure($0) } ?? .success(name)
+        }
+    }
+}

@@ -1,0 +1,104 @@
+extension Naming {
+    /// The name to publish, and whether the guest's side chose it; `nil` if there is none.
+    mutating func ownName() -> ChosenName? {
+        if let wish = guest.settings.name {
+            return read(wish, isWish: true)
+        }
+        if let hostName = guest.hostName, let chosen = trustedHostName(hostName) {
+            return chosen
+        }
+        return proxmoxName()
+    }
+
+    /// The guest's name in Proxmox. A dotted one outside the zones is made a single label.
+    mutating func proxmoxName() -> ChosenName? {
+        guard let name = guest.name, name.asciiLowercased != guest.syntheticName.asciiLowercased
+        else {
+            find("guest", .noName(synthetic: guest.syntheticName))
+            return nil
+        }
+        let chosen = read(name, isWish: false)
+        guard rules.derivesNames, case .full(let full)? = chosen?.given,
+            policy.zone(of: full) == nil, let label = HostLabel(flattening: name)
+        else { return chosen }
+        find(full.description, .rewritten(as: label))
+        return ChosenName(given: .label(label), isWish: false, origin: .derived)
+    }
+
+    private mutating func read(_ text: String, isWish: Bool) -> ChosenName? {
+        switch GivenName.read(text) {
+        case .success(let given):
+            return ChosenName(given: given, isWish: isWish)
+        case .failure(let reason):
+            find("guest", reason)
+            return nil
+        }
+    }
+
+    /// The host name that the operating system reports, if it may be used: a full name in a domain
+    /// that trusts the guest, or a single label if Proxmox has no name for the guest.
+    private mutating func trustedHostName(_ hostName: String) -> ChosenName? {
+        guard case .success(let given) = GivenName.read(hostName),
+            !ImageDefaults.isDefault(hostName)
+        else { return nil }
+        switch given {
+        case .full(let name):
+            guard let zone = policy.zone(of: name) else {
+                return nil
+            }
+            guard isTrusted(name) else {
+                if !isOwnName(name) {
+                    let domain = rights.right(to: name)?.domain
+                    find(name.description, .notTrusted(name, zone: domain ?? zone))
+                }
+                return nil
+            }
+            let differs = rules.derivesNames && !isOwnName(name)
+            return ChosenName(given: given, isWish: true, origin: differs ? .inside : .given)
+        case .label:
+            let isNamed = guest.name.map {
+                $0.asciiLowercased != guest.syntheticName.asciiLowercased
+            }
+            return isNamed ?? false ? nil : ChosenName(given: given, isWish: true)
+        }
+    }
+
+    mutating func isTrusted(_ name: DomainName) -> Bool {
+        rights.right(to: name)?.isTrusted ?? false
+    }
+
+    /// The guest would have this name without asking: it is its name in Proxmox below a mapped
+    /// domain.
+    private func isOwnName(_ name: DomainName) -> Bool {
+        guard let own = guest.name, case .success(let given) = GivenName.read(own) else {
+            return false
+        }
+        return switch given {
+        case .full(let full): full == name
+        case .label(let label): policy.mappings.contains { label.name(in: $0.domain) == name }
+        }
+    }
+}
+
+/// A name, and whether the guest's side chose it, for which the domain must trust the guest.
+struct ChosenName {
+    let given: GivenName
+    let isWish: Bool
+    var origin = Publication.NameOrigin.given
+}
+
+/// Host names that come with operating system images and do not identify a guest.
+private enum ImageDefaults {
+    private static let names: Set<String> = [
+        "localhost", "localhost.localdomain", "localhost6.localdomain6", "debian", "ubuntu",
+        "cloudimg", "fedora", "centos", "rocky", "almalinux", "alpine", "archlinux", "opensuse",
+        "kali", "raspberrypi", "freebsd", "openwrt",
+    ]
+
+    static func isDefault(_ hostName: String) -> Bool {
+        let name = hostName.asciiLowercased
+        return names.contains(name) || name.hasPrefix("localhost.")
+            // Windows generates names of "WIN-" and eleven letters or digits.
+            || name.hasPrefix("win-") && name.utf8.count == 15
+    }
+}

@@ -1,0 +1,87 @@
+import Inventory
+
+/// Decides how soon a guest is asked for its interfaces again: often while an address is to be
+/// expected, and seldom otherwise.
+struct LookPace {
+    /// What an answer says about that.
+    struct Answer {
+        /// The guest has an address, or no interface that could have one.
+        let isSettled: Bool
+        /// How many cards have an IPv4 address.
+        let cardsWithIPv4: Int
+        /// A card that is plugged in has no IPv4 address, which often comes later than IPv6.
+        let lacksIPv4: Bool
+        /// The configuration has an address that the guest does not use.
+        let differs: Bool
+
+        /// - `interfaces`: with the addresses that were seen in place of the configured ones.
+        init(_ interfaces: [GuestInterface], isSettled: Bool) {
+            let bare = interfaces.filter { $0.sightings(32).isEmpty }
+            self.isSettled = isSettled
+            cardsWithIPv4 = interfaces.count - bare.count
+            lacksIPv4 = cardsWithIPv4 == 0 || bare.contains { !$0.isLinkDown }
+            differs = interfaces.contains { $0.addresses.contains(where: \.origin.isConfigured) }
+        }
+    }
+
+    private var backOff = BackOff()
+    /// When the guest last started or moved, its interfaces changed, or it lost an IPv4 address.
+    private var stirredAt: ContinuousClock.Instant?
+    private var cardsWithIPv4 = 0
+    /// The remaining pauses after a change that the guest agent may notice late.
+    private var followUps: ArraySlice<Duration> = []
+
+    private static let followUpPauses: [Duration] = [
+        .seconds(2), .seconds(5), .seconds(15), .seconds(60),
+    ]
+    /// For so long after a stir, a guest that is silent or lacks an address is asked at this pace.
+    private static let booting = (length: Duration.seconds(90), pause: Duration.seconds(2))
+    /// Until so long after a stir, a missing IPv4 address is waited for with growing pauses.
+    private static let waitingLength = Duration.seconds(600)
+    /// The pauses while the guest does not use a configured address: within that time, and later.
+    private static let differing = (soon: Duration.seconds(5), later: Duration.seconds(30))
+
+    /// Something happened after which the guest may get other addresses.
+    mutating func stir(at now: ContinuousClock.Instant) {
+        stirredAt = now
+        backOff.reset()
+    }
+
+    /// The same, and the guest is asked several times whatever it answers.
+    mutating func followUp(from now: ContinuousClock.Instant) {
+        stir(at: now)
+        followUps = Self.followUpPauses[...]
+    }
+
+    /// The time until the next call.
+    ///
+    /// - `answer`: `nil` if there was none.
+    /// - `interval`, `stretch`: their product is the pause if nothing is expected.
+    /// - `random`: 0..<1.
+    mutating func pause(
+        after answer: Answer?, at now: ContinuousClock.Instant, interval: Duration, stretch: Double,
+        _ settings: ProxmoxSettings, random: Double
+    ) -> Duration {
+        if let answer {
+            if answer.cardsWithIPv4 < cardsWithIPv4 { stir(at: now) }
+            cardsWithIPv4 = answer.cardsWithIPv4
+        }
+        let age = stirredAt.map { now - $0 } ?? Self.waitingLength
+        let isRecent = age < Self.waitingLength
+        let usual = interval * stretch
+        var pause: Duration
+        if answer?.lacksIPv4 ?? true, age < Self.booting.length {
+            pause = min(Self.booting.pause, settings.firstBackOff, usual)
+        } else if let answer, answer.isSettled, !(answer.lacksIPv4 && isRecent) {
+            backOff.reset()
+            pause = usual * (1 - settings.intervalSpread + 2 * settings.intervalSpread * random)
+        } else {
+            let most = answer == nil ? settings.maximumBackOff : min(usual, settings.maximumBackOff)
+            pause = backOff.next(first: settings.firstBackOff, maximum: most, random: random)
+        }
+        if answer?.differs ?? false {
+            pause = min(pause, isRecent ? Self.differing.soon : Self.differing.later * stretch)
+        }
+        return min(pause, followUps.popFirst() ?? pause)
+    }
+}

@@ -1,0 +1,160 @@
+import ClusterState
+import ConfigurationFiles
+import HostNetwork
+import Inventory
+import Proxmox
+import ProxmoxGuests
+import Records
+import Testing
+import Zones
+
+@testable import AgentTestSupport
+@testable import GuestObservation
+
+/// A host, the API, the merge and the state, with a clock that is moved by hand. Tests say what the
+/// sources see, and ask DNS.
+struct Transcript {
+    static let mac = "BC:24:11:00:00:01"
+
+    private(set) var state = ReplicatedState()
+    private var merge: GuestMerge
+    private var now = ContinuousClock.now
+    private var seconds: UInt64
+    private let sample = SampleCluster()
+    /// What the host last said of each guest.
+    private var guests: [UInt32: HostGuest] = [:]
+
+    init(withdrawsStopped: Bool = false) throws {
+        merge = GuestMerge(Configuration(), cluster: sample.id)
+        seconds = sample.seconds
+        var settings = try sample.settings()
+        settings.naming.withdrawsStopped = withdrawsStopped
+        try apply(.found(sample.id))
+        try apply(.configure(settings))
+    }
+
+    /// A machine's configuration file with one interface.
+    static func machine(_ name: String, _ lines: String...) -> String {
+        (["name: \(name)", "smbios1: uuid=0001", "net0: virtio=\(mac),bridge=vmbr0"]
+            + ["ide2: local:vm-100-cloudinit,media=cdrom"] + lines).joined(separator: "\n")
+    }
+
+    /// A container's configuration file with one interface.
+    static func container(_ name: String, ip: String = "dhcp") -> String {
+        "hostname: \(name)\nnet0: name=eth0,bridge=vmbr0,hwaddr=\(mac),ip=\(ip)"
+    }
+
+    // MARK: What happens
+
+    /// A guest's file is written. VMIDs from 200 on are containers.
+    mutating func write(_ file: String, of vmid: UInt32 = 100) throws {
+        let settings = GuestConfigurationFile.values(in: Array(file.utf8))
+        let kind: Guest.Kind = vmid < 200 ? .qemu : .lxc
+        guests[vmid] =
+            guests[vmid] ?? HostGuest(vmid: vmid, kind: kind, settings: [:], isRunning: false)
+        try host(vmid) { $0.settings = settings }
+    }
+
+    /// - `inside`: a container's addresses.
+    mutating func run(_ vmid: UInt32 = 100, inside: [String] = [], on bridge: String? = "vmbr0")
+        throws
+    {
+        try host(vmid) { guest in
+            guest.isRunning = true
+            guest.inside = guest.kind == .lxc ? [Self.card(inside)] : nil
+            guest.attachments = [
+                "net0": Attachment(bridge: bridge, vlan: nil, uplinks: [], path: [])
+            ]
+        }
+    }
+
+    mutating func stop(_ vmid: UInt32 = 100) throws {
+        try host(vmid) { ($0.isRunning, $0.inside, $0.attachments) = (false, nil, [:]) }
+    }
+
+    /// The API reports a machine, with what its guest agent said so many seconds ago.
+    mutating func agentSays(
+        _ addresses: String..., of vmid: UInt32 = 100, ago: Int = 0, on node: String = "pve1",
+        others: [ObservedInterface] = []
+    ) throws {
+        var guest = try #require(state.guest(numbered: vmid)?.guest)
+        let configured = GuestConfiguration(guests[vmid]?.settings ?? [:], kind: .qemu).interfaces
+        guest.interfaces = AddressMatch.attach(
+            [Self.card(addresses)] + others, to: configured, origin: .agent)
+        (guest.node, guest.runState, guest.addressProblem) = (node, .running, nil)
+        let report = GuestReport(guest: guest, addresses: .observed)
+        try take(Findings(time: now, facts: [.api(report, lookedAt: now - .seconds(ago))]))
+    }
+
+    /// The guest's file has moved to another host.
+    mutating func move(_ vmid: UInt32 = 100, to node: String) throws {
+        let places = GuestPlaces(nodes: [vmid: node], isCertain: true)
+        try take(
+            Findings(
+                time: now, facts: [.departure(vmid: vmid)],
+                hostNews: .heard(node: "pve1", zones: [:], places: places)))
+    }
+
+    mutating func silenceHost() throws { try take(Findings(time: now, hostNews: .silent)) }
+
+    mutating func wait(_ length: Int) throws {
+        now += .seconds(length)
+        seconds += UInt64(length)
+        try report(merge.due(at: now).sorted())
+        try apply(.advance)
+    }
+
+    mutating func apply(_ body: Command.Body) throws {
+        _ = try state.apply(Command(body, atSeconds: seconds))
+    }
+
+    // MARK: What is known
+
+    /// The IPv4 addresses that DNS has for a name.
+    func answer(_ label: String) throws -> [String] {
+        let name = try #require(DomainName("\(label).example.com"))
+        let data = state.zones.set(RecordSetKey(owner: name, type: .a))?.data ?? []
+        return data.compactMap { IPAddress(octets: $0)?.description }
+    }
+
+    func guest(_ vmid: UInt32 = 100) throws -> Guest {
+        try #require(state.guest(numbered: vmid)?.guest)
+    }
+
+    var awaitsReview: Bool { merge.nextReview != nil }
+
+    static func card(_ addresses: [String], _ name: String = "eth0", mac: String = mac)
+        -> ObservedInterface
+    {
+        ObservedInterface(
+            name: name, mac: MACAddress(mac),
+            addresses: addresses.compactMap { InterfaceAddress($0) })
+    }
+
+    private mutating func host(_ vmid: UInt32, change: (inout HostGuest) -> Void) throws {
+        var guest = try #require(guests[vmid])
+        change(&guest)
+        guests[vmid] = guest
+        try take(
+            Findings(
+                time: now, facts: [.host(guest)],
+                hostNews: .heard(node: "pve1", zones: [:], places: nil)))
+    }
+
+    private mutating func take(_ findings: Findings) throws {
+        try report(merge.take(findings).vmids)
+        now += .milliseconds(1)
+    }
+
+    private mutating func report(_ vmids: [UInt32]) throws {
+        for vmid in vmids {
+            let known = state.guest(numbered: vmid)
+            let isGone = known?.goneAtSeconds != nil
+            guard let report = merge.report(of: vmid, known: known?.guest, isGone: isGone, at: now)
+            else { continue }
+            try apply(.reportGuests([report]))
+            // Otherwise it would be proposed again for ever.
+            #expect(!state.isChange(report))
+        }
+    }
+}

@@ -1,0 +1,53 @@
+import Testing
+
+@testable import Proxmox
+
+/// How soon a guest agent is asked again while an address is to be expected.
+@Suite struct LookPaceTests {
+    private static let list = Machine.list(Machine.item(uptime: 9_000))
+    private var cluster: SimulatedCluster
+
+    init() throws {
+        cluster = try Machine.cluster()
+        _ = try cluster.collect(.full, list: Self.list)
+    }
+
+    /// The seconds, from now, at which the agent is asked within some time.
+    private mutating func calls(within seconds: Int, list: String = list) throws -> [Int] {
+        try (1...seconds).filter { _ in
+            cluster.now += .seconds(1)
+            _ = try cluster.collect(.changes, list: list)
+            return cluster.asked.contains(Machine.interfaces)
+        }
+    }
+
+    @Test mutating func aMachineHasIPv6BeforeItsLease() throws {
+        let six = Machine.seen.replacing("10.0.5.10", with: "2001:db8::5")
+        try cluster.answer(Machine.interfaces, six)
+        let restarted = Machine.list(Machine.item(uptime: 5))
+        #expect(try calls(within: 7, list: restarted) == [1, 3, 5, 7])
+        try cluster.answer(Machine.interfaces, Machine.seen)
+        #expect(try calls(within: 200, list: restarted) == [2])
+    }
+
+    @Test mutating func aMachineThatNeverGetsIPv4IsLeftAloneInTheEnd() throws {
+        try cluster.answer(Machine.interfaces, Machine.seen.replacing("10.0.5.10", with: "fd00::5"))
+        _ = try calls(within: 1_200)
+        #expect(try calls(within: 600).count == 2)
+    }
+
+    @Test mutating func theCloudInitAddressDiffersFromWhatTheAgentSees() throws {
+        let more = #""ide2": "local:cloudinit", "ipconfig0": "ip=10.0.5.11/24", "digest": "2""#
+        try cluster.answer(
+            Machine.config, Machine.configuration().replacing(#""digest": "1""#, with: more))
+        _ = try cluster.collect(.full, list: Self.list)
+        #expect(try calls(within: 15) == [5, 10, 15])
+        _ = try calls(within: 900)
+        #expect(try calls(within: 90).count == 3)
+    }
+
+    @Test mutating func aLockThatAFailedTaskLeft() throws {
+        let locked = Machine.list(Machine.item(uptime: 5, more: #", "lock": "backup""#))
+        #expect(try calls(within: 60, list: locked) == [31])
+    }
+}
