@@ -36,6 +36,10 @@ suite-%:
 	@echo "# $*"
 	@Tests/again --no-parallel --filter '$(call filter_of,$*)'
 
+.PHONY: replay-test
+replay-test:
+	.build/servers/bin/python Tests/Servers/host_replay.py $(ARGS)
+
 .PHONY: test
 test: BUILD_PACKAGES += debhelper mmdebstrap shellcheck python3-venv
 test: dependencies ## Everything that a change must pass, with the programs of the package (root)
@@ -43,7 +47,7 @@ test: dependencies ## Everything that a change must pass, with the programs of t
 	@rm -f $(REPEATED)
 	@$(MAKE) --no-print-directory check $(PROGRAMS)
 	@$(submake) --keep-going --jobs=$(SUITE_JOBS) \
-	    $(addprefix suite-,$(SLOW) $(filter-out $(QUICK) $(SLOW),$(SUITES))) \
+	    $(addprefix suite-,$(SLOW) $(filter-out $(QUICK) $(SLOW),$(SUITES))) replay-test \
 	    $(if $(filter shipped,$(PROGRAMS)),install-test); \
 	status=$$?; cat $(REPEATED) 2> /dev/null || echo "no test was repeated"; exit $$status
 
@@ -52,7 +56,7 @@ test-long: BUILD_PACKAGES += debhelper user-mode-linux
 test-long: servers tests $(PROGRAMS) ## The rest: 600 simulations, more mutated inputs, recordings with pauses, user-mode Linux, fuzzers
 	@Tests/again --filter '$(call filter_of,$(LONG))'
 	.build/servers/bin/python Tests/Servers/mutated_inputs.py --programs $(PIPAM_PROGRAMS) --rounds 10
-	.build/servers/bin/python Tests/Servers/host_replay.py --pauses
+	@$(submake) replay-test ARGS=--pauses
 	@LAYOUTS=optional Tests/Layouts/run $(PIPAM_PROGRAMS)/pipam-observer
 	@$(submake) --jobs=2 fuzz SECONDS=30
 

@@ -92,6 +92,15 @@ import Testing
         #expect(try lab.guest().node == "pve2" && lab.guest().runState == .running)
     }
 
+    @Test(arguments: [true, false])
+    mutating func aMachineMovesToAHostWithoutAnAgent(isFileFirst: Bool) throws {
+        try startWeb()
+        if isFileFirst { try lab.readFile(at: "pve2") }
+        try lab.move(to: "pve2")
+        if !isFileFirst { try lab.readFile(at: "pve2") }
+        #expect(try lab.guest().node == "pve2" && lab.answer("web") == ["10.0.0.5"])
+    }
+
     @Test mutating func theAPICountsOnceTheHostIsSilent() throws {
         try startWeb()
         try lab.stop()

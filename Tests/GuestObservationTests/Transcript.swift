@@ -95,6 +95,11 @@ struct Transcript {
                 hostNews: .heard(node: "pve1", zones: [:], places: places)))
     }
 
+    /// The leader reads the guest's file at a host without an agent.
+    mutating func readFile(of vmid: UInt32 = 100, at node: String) throws {
+        try take(Findings(time: now, facts: [.file(try #require(guests[vmid]), node: node)]))
+    }
+
     mutating func silenceHost() throws { try take(Findings(time: now, hostNews: .silent)) }
 
     mutating func wait(_ length: Int) throws {

@@ -36,13 +36,6 @@ struct HostSourceTests {
         #expect(outcome.output.contains("wrong_answers=0\n"))
     }
 
-    /// DNS answers what it should during the operations of Tests/Recordings.
-    @Test func recordingsOfRealHostsAreReplayed() async throws {
-        let outcome = try await run("Tests/Servers/host_replay.py")
-        #expect(outcome.status == 0, "\(outcome)")
-        #expect(outcome.output.contains("recordings=48\nwrong=0\n"))
-    }
-
     @Test func whatBefallsAHostAndItsGuestsIsSurvived() async throws {
         let outcome = try await run("Tests/Servers/host_life.py")
         #expect(outcome.status == 0, "\(outcome)")

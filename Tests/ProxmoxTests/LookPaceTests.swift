@@ -46,6 +46,15 @@ import Testing
         #expect(try calls(within: 90).count == 3)
     }
 
+    /// Otherwise `status` could not tell why it has no name.
+    @Test func aLockedMachineIsReportedBeforeItsAgentIsAsked() throws {
+        var cluster = try Machine.cluster()
+        let locked = Machine.list(Machine.item(more: #", "lock": "backup""#))
+        _ = try cluster.collect(.full, list: locked)
+        cluster.collector.guests[100]?.wasReported = false
+        #expect(cluster.collector.guests[100]?.isAwaited(now: cluster.now) == false)
+    }
+
     @Test mutating func aLockThatAFailedTaskLeft() throws {
         let locked = Machine.list(Machine.item(uptime: 5, more: #", "lock": "backup""#))
         #expect(try calls(within: 60, list: locked) == [31])

@@ -88,8 +88,8 @@ def ask(name, server='127.0.0.1', kind=1):
 class Watcher:
     """Asks for names over and over, and keeps the answers that were not allowed."""
 
-    def __init__(self, servers):
-        self.servers = servers
+    def __init__(self, servers, pause=0.001):
+        self.servers, self.pause = servers, pause
         # By name, the answers that are right at the moment.
         self.allowed = {}
         self.wrong = []
@@ -110,7 +110,7 @@ class Watcher:
                     self.wrong.append('{0} answered {1} for {2}, not one of {3}'.format(
                         server, answer, name, before))
                 self.asked += 1
-            time.sleep(0.001)
+            time.sleep(self.pause)
 
     def end(self):
         self.is_over = True

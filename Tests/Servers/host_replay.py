@@ -14,6 +14,7 @@ import json
 import os
 import pathlib
 import re
+import signal
 import subprocess
 import sys
 import tempfile
@@ -34,6 +35,7 @@ SHORT_PAUSE_SECONDS = 0.15
 LAG_SECONDS = 1.2
 PATIENCE_SECONDS = 60
 CONFIGURATION_PATH = re.compile(r'/etc/pve/nodes/(\w+)/(qemu|lxc)(?:-server)?/(\d+)\.conf')
+CARD = re.compile(r'net(\d+): .*hwaddr=([\w:]+)')
 
 CONFIGURATION = """\
 quick_interval = 1
@@ -102,7 +104,7 @@ class Replay:
         self.api = recorded_api.RecordedAPI(cluster_network.HUB, addresses)
         self.servers = list(addresses.values())
         macs = {f'veth{vmid}i{number}': mac for (_, _, vmid), line in self.files
-                for number, mac in re.findall(r'net(\d+): .*hwaddr=([\w:]+)', line['content'] or '')}
+                for number, mac in CARD.findall(line['content'] or '')}
         (directory / 'common').mkdir(mode=0o700)
         self.hosts = {name: RecordedHost(name, directory / name, f'n{name[3:]}', macs)
                       for name in addresses}
@@ -157,7 +159,7 @@ class Replay:
             if time.monotonic() > deadline:
                 problems = [self.problems(host) for host in self.hosts.values() if host.agent]
                 raise Mistake(f'waited in vain until {what}; problems: {problems}')
-            time.sleep(0.05)
+            time.sleep(0.2)
 
     def wait_for_answer(self, name, addresses):
         self.wait(f'{name} is {addresses}', lambda: all(
@@ -223,7 +225,7 @@ class Replay:
     # The recording
 
     def play(self, has_pauses):
-        watcher = host_lab.Watcher(self.servers)
+        watcher = host_lab.Watcher(self.servers, pause=0.02)
         coming = {name: steps[1:] for name, steps in self.answers.items()}
         watcher.allowed = {name: [steps[0][1]] for name, steps in self.answers.items()}
         # By name, when the last change that is not waited for yet happened.
@@ -280,7 +282,7 @@ def replay(recording, has_pauses):
         finally:
             for host in lab.hosts.values():
                 host_lab.end(host.agent)
-                host_lab.end(host.observer)
+                host_lab.end(host.observer, signal.SIGKILL)
 
 
 def main():
@@ -294,7 +296,7 @@ def main():
         return replay(arguments.names[0], arguments.pauses)
     names = arguments.names or sorted(path.stem for path in RECORDINGS.glob('*.jsonl'))
     command = [sys.executable, __file__, '--alone', *['--pauses'] * arguments.pauses]
-    with concurrent.futures.ThreadPoolExecutor(8 if arguments.pauses else 3) as pool:
+    with concurrent.futures.ThreadPoolExecutor(8 if arguments.pauses else 4) as pool:
         outcomes = list(pool.map(lambda name: subprocess.run(
             [*command, name], capture_output=True, text=True, check=False), names))
     for name, outcome in zip(names, outcomes, strict=True):

@@ -103,13 +103,13 @@ def levels(lab):
     return {agent.ask('GET', '/v1/cluster')['level'] for agent in lab.running}
 
 
-def upgrade(lab, name, last):
+def upgrade(lab, name, first_levels, last):
     agent = lab.agents[name]
     agent.stop()
     agent.start(NEW)
     lab.catch_up(name)
     if not last:
-        if levels(lab) != {1}:
+        if levels(lab) != first_levels:
             fail('the level rose before {0} hosts could follow'.format(len(NAMES)), lab)
         lab.lead(name)
         lab.compare()
@@ -128,9 +128,10 @@ def run(lab, program):
     questions = [Questions(lab.agents[name]) for name in NAMES]
     for thread in questions:
         thread.start()
+    first_levels = levels(lab)
     for name in NAMES:
-        upgrade(lab, name, last=name == NAMES[-1])
-    level = lab.wait('a higher level', lambda: max(levels(lab)) > 1 and levels(lab))
+        upgrade(lab, name, first_levels, last=name == NAMES[-1])
+    level = lab.wait('a higher level', lambda: max(levels(lab)) > max(first_levels) and levels(lab))
     lab.wait('one level', lambda: len(levels(lab)) == 1)
     lab.say('level: {0} on all hosts'.format(max(level)))
     lab.compare()

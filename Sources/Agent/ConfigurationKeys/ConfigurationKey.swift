@@ -161,11 +161,10 @@ extension ConfigurationKey {
             "How often all records at providers are compared, and differences reported."),
         ConfigurationKey(
             "brake.count", .integer(5...1_000_000), default: "100",
-            "Hold back removals and changes beyond this many in a zone within an hour."),
+            "Hold back removals and changes of more guests than this in a zone within an hour."),
         ConfigurationKey(
             "brake.percent", .integer(1...100), default: "10",
-            "Hold them back when more than this share of a zone would change, or no guest would be "
-                + "left in it."),
+            "Hold them back when more than this share of a zone's guests would change."),
         ConfigurationKey(
             "history_days", .integer(1...3_650), default: "365",
             "For how many days this host keeps the history of changes."),

@@ -80,13 +80,17 @@ package struct ClusterWatch: Sendable {
         await testToken(&progress)
         // Reported after the first collection: until then, a restored state is busy with its zones.
         var restored = await stateStore.read { Set($0.guests.keys) }
+        var level = await stateStore.read(\.level)
         while !Task.isCancelled {
+            // At a higher level the cluster stores more of each guest.
+            let former = level
+            level = await stateStore.read(\.level)
             let started = ContinuousClock.now
             let duty = await duty()
             await source.leave(host.seenContainers(at: started))
             await source.expectChanges(of: host.takePlugged())
             let depth = progress.schedule.next(
-                at: started, in: duty.scope, isAskedFor: requests.isAskedFor,
+                at: started, in: duty.scope, isAskedFor: requests.isAskedFor || level != former,
                 isQuiet: host.isQuiet(in: duty.scope, at: started)
             ) { !duty.isLeader && requests.isListLeft(at: started) }
             if depth == .full { progress.waiting += requests.take() }

@@ -49,7 +49,11 @@ struct GuestCourse {
             if guest.isRunning, host?.isRunning == false { startedAt = time }
             host = guest
         case .file(let guest, let node): file = (guest, node)
-        case .departure: self = GuestCourse()
+        case .departure:
+            // The file at the guest's new host may have been read before this host let go.
+            let arrived = host == nil ? nil : file
+            self = GuestCourse()
+            file = arrived
         }
     }
 

@@ -2,8 +2,8 @@ import Inventory
 import Records
 
 /// What changed since the last commit for a reason that is no mistake: a guest was renamed, was
-/// proven to be destroyed, or is seen with only some of its addresses. The brake of our own zones lets it
-/// pass. That of a provider counts it.
+/// proven to be destroyed, or is seen with only some of its addresses. The brake of our own zones
+/// lets it pass. That of a provider counts it.
 struct EvidentChanges: Sendable {
     /// Names that may change in any way.
     fileprivate var names: Set<DomainName> = []

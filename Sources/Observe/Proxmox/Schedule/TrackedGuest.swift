@@ -159,7 +159,7 @@ final class TrackedGuest {
     func isAwaited(now: ContinuousClock.Instant) -> Bool {
         guard !wasReported, observation == nil, entry.runState == .running, let configuration,
             let configurationReadAt, configurationReadAt + Self.firstLookPatience > now,
-            entry.place.kind == .lxc || configuration.isAgentEnabled
+            entry.place.kind == .lxc || mayAskAgent(now: now)
         else { return false }
         return configuration.interfaces.allSatisfy(\.addresses.isEmpty)
     }
