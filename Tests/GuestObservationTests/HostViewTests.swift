@@ -84,13 +84,17 @@ import Testing
         #expect(view.takePlugged() == [100])
         view.take(.frames([.guest(machine)]))
         #expect(view.takePlugged() == [])
+        // Proxmox writes the configuration after it has made the interface.
+        machine.settings["net1"] = "virtio=BC:24:11:00:00:02,bridge=vmbr0"
+        view.take(.frames([.guest(machine)]))
+        #expect(view.takePlugged() == [100])
     }
 
     @Test func findingsAreTakenOnceAndNotFromASilentHost() {
         var values = HostView.Values()
         values.take(.frames(Self.picture), at: Self.start)
-        #expect(values.takeFindings(besides: [], at: Self.start)?.facts.map(\.vmid) == [200])
-        #expect(values.takeFindings(besides: [], at: Self.start)?.facts.count == 0)
-        #expect(values.takeFindings(besides: [200], at: Self.start + .seconds(31)) == nil)
+        #expect(values.drainFindings(besides: [], at: Self.start)?.facts.map(\.vmid) == [200])
+        #expect(values.drainFindings(besides: [], at: Self.start)?.facts.count == 0)
+        #expect(values.drainFindings(besides: [200], at: Self.start + .seconds(31)) == nil)
     }
 }

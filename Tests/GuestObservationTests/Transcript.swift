@@ -83,13 +83,13 @@ struct Transcript {
             [Self.card(addresses)] + others, to: configured, origin: .agent)
         (guest.node, guest.runState, guest.addressProblem) = (node, .running, nil)
         let report = GuestReport(guest: guest, addresses: .observed)
-        try take(Findings(time: now, facts: [.api(report, lookedAt: now - .seconds(ago))]))
+        try hear(Findings(time: now, facts: [.api(report, lookedAt: now - .seconds(ago))]))
     }
 
     /// The guest's file has moved to another host.
     mutating func move(_ vmid: UInt32 = 100, to node: String) throws {
         let places = GuestPlaces(nodes: [vmid: node], isCertain: true)
-        try take(
+        try hear(
             Findings(
                 time: now, facts: [.departure(vmid: vmid)],
                 hostNews: .heard(node: "pve1", zones: [:], places: places)))
@@ -97,10 +97,10 @@ struct Transcript {
 
     /// The leader reads the guest's file at a host without an agent.
     mutating func readFile(of vmid: UInt32 = 100, at node: String) throws {
-        try take(Findings(time: now, facts: [.file(try #require(guests[vmid]), node: node)]))
+        try hear(Findings(time: now, facts: [.file(try #require(guests[vmid]), node: node)]))
     }
 
-    mutating func silenceHost() throws { try take(Findings(time: now, hostNews: .silent)) }
+    mutating func silenceHost() throws { try hear(Findings(time: now, hostNews: .silent)) }
 
     mutating func wait(_ length: Int) throws {
         now += .seconds(length)
@@ -140,14 +140,14 @@ struct Transcript {
         var guest = try #require(guests[vmid])
         change(&guest)
         guests[vmid] = guest
-        try take(
+        try hear(
             Findings(
                 time: now, facts: [.host(guest)],
                 hostNews: .heard(node: "pve1", zones: [:], places: nil)))
     }
 
-    private mutating func take(_ findings: Findings) throws {
-        try report(merge.take(findings).vmids)
+    private mutating func hear(_ findings: Findings) throws {
+        try report(merge.add(findings).vmids)
         now += .milliseconds(1)
     }
 

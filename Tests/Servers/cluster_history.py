@@ -95,7 +95,26 @@ def leader(agents):
 
 def history(agent, *words):
     """The history as a host tells it."""
-    return json.loads(control(agent, 'history', *words, '--json'))
+    return json.loads(control(agent, 'history', *words, '--limit', '10000', '--json'))
+
+
+def stop_with_snapshot(agent):
+    """Stops an agent so that it writes a snapshot. It does that only if its log would take a while
+    to apply, so a large zone is imported first, as often as it takes."""
+    snapshots = set(agent.state.glob('log/snapshots/*.state'))
+    file = agent.directory / 'ballast.zone'
+    head = '@ 300 IN SOA ns hostmaster 1 3600 600 86400 300\n@ 300 IN NS ns.example.net.\n'
+    for turn in range(10):
+        file.write_text(head + ''.join(
+            'h{0} 300 IN TXT "{1} {2}"\n'.format(number % 50, turn, number)
+            for number in range(20000)))
+        wait('the ballast is imported', lambda: control(
+            agent, 'zone', 'import', str(file), '--zone', 'ballast.test', '--replace', '--yes'), 30)
+        agent.stop()
+        if set(agent.state.glob('log/snapshots/*.state')) - snapshots:
+            return
+        agent.start()
+    raise RuntimeError('no snapshot was written')
 
 
 def expect(what, is_so, found):
@@ -197,7 +216,7 @@ def carry_out(agents):
     check(wait('pve4 has read the log', lambda: (
         lambda answer: answer if answer['index'] >= last else None)(history(late))))
     # A host that was given a snapshot does not have the history before it.
-    late.stop()
+    stop_with_snapshot(late)
     shutil.rmtree(late.state / 'history')
     late.start()
     told = wait('pve4 asks the others', lambda: (

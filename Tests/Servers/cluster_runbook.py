@@ -21,7 +21,7 @@ import zlib
 import cluster_network
 import cluster_scenario
 from cluster_alerts import RULES, ROOT, SHARED, alerts, start_prometheus
-from cluster_history import control, expect, leader
+from cluster_history import control, expect, leader, stop_with_snapshot
 from cluster_scenario import wait
 
 NODES = [1, 2, 3]
@@ -153,18 +153,6 @@ def snapshot(agent):
     return max(agent.state.glob('log/snapshots/*.state'), key=lambda path: path.name)
 
 
-def is_saved(host):
-    """Stops the agent; whether its last snapshot has the record, which may still be in the log
-    only."""
-    host.agent.stop()
-    if RIGHT in snapshot(host.agent).read_bytes():
-        return True
-    host.start()
-    wait('it has the record', lambda: '10.0.9.1' in control(
-        host.agent, 'record', 'list', '--name', NAME))
-    return False
-
-
 def falsify(path):
     """Changes an address in a snapshot, and corrects all checksums."""
     octets, new, start, number = path.read_bytes(), b'', 0, 0
@@ -208,7 +196,8 @@ def put_clock_off(host, others):
 
 def withhold_zone(host, other):
     """The host has a wrong address on its disk."""
-    wait('the record is in a snapshot', lambda: is_saved(host))
+    stop_with_snapshot(host.agent)
+    expect('the snapshot has the record', RIGHT in snapshot(host.agent).read_bytes(), host.name)
     falsify(snapshot(host.agent))
     host.start()
     said = fires('PipamZoneWithheld', host, 'differs from what most voters have')

@@ -7,7 +7,7 @@ extension HostView.Values {
     /// do not count.
     ///
     /// - `others`: guests that are included even if nothing changed.
-    mutating func takeFindings(
+    mutating func drainFindings(
         besides others: Set<UInt32>, at now: ContinuousClock.Instant
     ) -> Findings? {
         guard isAuthority(at: now) else { return nil }

@@ -154,10 +154,18 @@ extension HostGuest {
     /// A container whose namespace the host could read, or that is stopped.
     fileprivate var isSeenInside: Bool { kind == .lxc && (inside != nil || !isRunning) }
 
-    /// A virtual machine that was started, or has other interfaces on the host than before.
+    /// A virtual machine that was started, or has other interfaces than before: on the host, or in
+    /// its configuration, which follows seconds later.
     fileprivate func isPlugged(since former: HostGuest?) -> Bool {
         guard kind == .qemu, isRunning else { return false }
         return former?.isRunning == false || attachments.keys != (former?.attachments ?? [:]).keys
+            || networkSettings != (former?.networkSettings ?? [:])
+    }
+
+    private var networkSettings: [String: String] {
+        settings.filter { key, _ in
+            key == "agent" || key.hasPrefix("net") || key.hasPrefix("ipconfig")
+        }
     }
 }
 

@@ -23,8 +23,7 @@ package struct HostWatch: Sendable {
     /// Does not connect to the observer before `run`.
     package init(
         view: HostView, configuration: Configuration, proposer: GuestProposer,
-        stateStore: StateStore,
-        parts: PartStatus, logger: Logger
+        stateStore: StateStore, parts: PartStatus, logger: Logger
     ) {
         self.view = view
         self.configuration = configuration
@@ -92,7 +91,7 @@ package struct HostWatch: Sendable {
         let isFirst = !progress.hadAuthority
         let heard = view.withValues { values in
             if isFirst { values.changesPlaces = true }
-            return values.takeFindings(
+            return values.drainFindings(
                 besides: isFirst ? Set(values.picture.guests.keys) : others, at: now)
         }
         updateStatus(heardAny: heard != nil)

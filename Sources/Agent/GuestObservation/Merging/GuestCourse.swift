@@ -40,7 +40,7 @@ struct GuestCourse {
     /// No fact has come since the last report.
     var isMerged = false
 
-    mutating func take(_ fact: GuestFact, at time: ContinuousClock.Instant) {
+    mutating func record(_ fact: GuestFact, at time: ContinuousClock.Instant) {
         isMerged = false
         switch fact {
         case .api(let report, let lookedAt):

@@ -5,7 +5,7 @@ import ProxmoxGuests
 
 /// Decides what is known of each guest, from the facts of all sources and from what was known.
 ///
-///     take(findings) ──> the VMIDs concerned ──> report(of:known:) for each
+///     add(findings) ──> the VMIDs concerned ──> report(of:known:) for each
 ///
 /// It has no clock and does no I/O. It keeps the facts about this host's guests, and those about
 /// others only while it may need them again.
@@ -33,8 +33,8 @@ package struct GuestMerge: Sendable {
     /// The guests whose reports time alone may have changed.
     func due(at now: ContinuousClock.Instant) -> Set<UInt32> { gracePeriods?.due(at: now) ?? [] }
 
-    /// Takes the facts. Returns the guests to report, and those that count as gone.
-    mutating func take(_ findings: Findings) -> (vmids: [UInt32], gone: [GuestID]) {
+    /// Stores the facts. Returns the guests to report, and those that count as gone.
+    mutating func add(_ findings: Findings) -> (vmids: [UInt32], gone: [GuestID]) {
         var vmids: Set<UInt32> = []
         switch findings.hostNews {
         case .heard(let node, let zones, let new)?:
@@ -44,7 +44,7 @@ package struct GuestMerge: Sendable {
         case nil: break
         }
         for fact in findings.facts where !isOutdated(fact) {
-            courses[fact.vmid, default: GuestCourse()].take(fact, at: findings.time)
+            courses[fact.vmid, default: GuestCourse()].record(fact, at: findings.time)
             vmids.insert(fact.vmid)
         }
         let gone = findings.gone.filter { courses[$0.vmid]?.host == nil }
@@ -68,7 +68,7 @@ package struct GuestMerge: Sendable {
             forget(vmid)
             guard let api = course.api else { continue }
             courses[vmid, default: GuestCourse()]
-                .take(.api(api.report, lookedAt: api.lookedAt), at: api.time)
+                .record(.api(api.report, lookedAt: api.lookedAt), at: api.time)
         }
         return Set(own.keys)
     }

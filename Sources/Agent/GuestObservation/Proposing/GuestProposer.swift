@@ -51,7 +51,7 @@ package final class GuestProposer: Sendable {
     package func propose(
         _ findings: Findings, duty: WatchDuty
     ) async throws(StateStoreError) -> Outcome {
-        let (vmids, gone) = values.withLock { $0.merge.take(findings) }
+        let (vmids, gone) = values.withLock { $0.merge.add(findings) }
         var rest = findings
         (rest.facts, rest.gone) = ([], gone)
         defer { signal.send() }
@@ -87,7 +87,7 @@ package final class GuestProposer: Sendable {
             part.gone = start + turn.count == vmids.count ? findings.gone : []
             do throws(StateStoreError) {
                 let changes = try await turnstile.pass { () async throws(StateStoreError) in
-                    try await takeTurn(turn, beside: part, duty: duty)
+                    try await mergeAndPropose(turn, beside: part, duty: duty)
                 }
                 outcome.changed += changes.changed
                 outcome.gone += changes.gone
@@ -102,7 +102,7 @@ package final class GuestProposer: Sendable {
         return outcome
     }
 
-    private func takeTurn(
+    private func mergeAndPropose(
         _ vmids: [UInt32], beside findings: Findings, duty: WatchDuty
     ) async throws(StateStoreError) -> ProposedChanges {
         // Keep no copy of the state: the next command would have to duplicate it.
