@@ -13,6 +13,8 @@ LONG := SimulationTests.LongSimulationTests
 # How many suites run at a time. Each has a process of its own and runs one test after the other, so
 # that no test waits for a thread that another one blocks.
 SUITE_JOBS ?= 3
+# The output of the suites. What failed in it is printed again at the end.
+TEST_LOG := .build/test.log
 export REPEATED := $(CURDIR)/.build/repeated
 
 empty :=
@@ -48,8 +50,10 @@ test: dependencies ## Everything that a change must pass, with the programs of t
 	@$(MAKE) --no-print-directory check $(PROGRAMS)
 	@$(submake) --keep-going --jobs=$(SUITE_JOBS) \
 	    $(addprefix suite-,$(SLOW) $(filter-out $(QUICK) $(SLOW),$(SUITES))) replay-test \
-	    $(if $(filter shipped,$(PROGRAMS)),install-test); \
-	status=$$?; cat $(REPEATED) 2> /dev/null || echo "no test was repeated"; exit $$status
+	    $(if $(filter shipped,$(PROGRAMS)),install-test) 2>&1 | tee $(TEST_LOG); \
+	status=$${PIPESTATUS[0]}; \
+	grep -aE '^(failed|FAILED|the tests ended|make.*: \*\*\* |[a-z-]+ WRONG: )' $(TEST_LOG); \
+	cat $(REPEATED) 2> /dev/null || echo "no test was repeated"; exit $$status
 
 .PHONY: test-long
 test-long: BUILD_PACKAGES += debhelper user-mode-linux

@@ -22,7 +22,7 @@ import urllib.request
 import cluster_network
 import cluster_scenario
 from cluster_history import API_PORT, KEY, control, leader, start_powerdns
-from cluster_scenario import wait
+from cluster_scenario import have_votes, wait
 
 NODES = [1, 2, 3]
 ROOT = pathlib.Path(__file__).resolve().parents[2]
@@ -148,7 +148,7 @@ def carry_out(agents):
         agent.configuration.write_text(text)
         agent.enroll()
         agent.start()
-    wait('the cluster forms', lambda: leader(agents))
+    wait('the cluster forms', lambda: have_votes(agents) and leader(agents))
     wait('there is the zone', lambda: agents[0].ask('GET', '/v1/zones/example.com')[0] == 200)
     prometheus = start_prometheus(directory)
     wait('Prometheus answers', lambda: alerts() is not None)

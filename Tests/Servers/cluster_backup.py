@@ -24,7 +24,7 @@ import cluster_network
 import cluster_scenario
 from cluster_history import (
     API_PORT, KEY, DNS_PORT, control, expect, leader, start_powerdns)
-from cluster_scenario import wait
+from cluster_scenario import have_votes, wait
 
 ZONE, PLAIN = 'corp.example.', 'plain.example.'
 ZONES = (ZONE, PLAIN)
@@ -204,7 +204,7 @@ def carry_out(agents, later):
         agent.configuration.write_text(text)
         agent.enroll()
         agent.start()
-    wait('the cluster forms', lambda: leader(agents))
+    wait('the cluster forms', lambda: have_votes(agents) and leader(agents))
     wait('there is the zone', lambda: first.ask('GET', '/v1/zones/example.com')[0] == 200)
     wait('there is the guest', lambda: first.ask('GET', '/v1/guests/101')[0] == 200)
     fill(first)
@@ -246,7 +246,7 @@ def carry_out(agents, later):
 def bring_back(agents, directory, key, before):
     """Restores the encrypted backup into the new cluster; returns pipamctl's output."""
     first, second, third = (agents * 3)[:3]
-    wait('a new cluster forms', lambda: leader(agents))
+    wait('a new cluster forms', lambda: have_votes(agents) and leader(agents))
     wait('the guest is seen', lambda: second.ask('GET', '/v1/guests/101')[0] == 200)
     words = [str(directory / 'closed.backup'), '--key', str(key)]
     wait('it is shown', lambda: control(second, 'restore', '--dry-run', *words))

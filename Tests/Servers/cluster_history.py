@@ -21,7 +21,7 @@ import tempfile
 
 import cluster_network
 import cluster_scenario
-from cluster_scenario import wait
+from cluster_scenario import have_votes, wait
 
 NODES = [1, 2, 3, 4]
 NAME = 'www.example.com'
@@ -186,7 +186,7 @@ def carry_out(agents):
     first, second, third, late = agents
     for agent in agents[:3]:
         agent.start()
-    wait('the cluster forms', lambda: leader(agents[:3]))
+    wait('the cluster forms', lambda: have_votes(agents[:3]) and leader(agents[:3]))
     wait('there is the zone', lambda: first.ask('GET', '/v1/zones/example.com')[0] == 200)
     wait('all vote', lambda: len([
         member for member in first.ask('GET', '/v1/cluster/members')[1]['members']

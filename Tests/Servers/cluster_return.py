@@ -12,7 +12,7 @@ status is 1 if node 3 is not where the others are in time, and the logs are kept
 import time
 
 import cluster_scenario
-from cluster_scenario import wait
+from cluster_scenario import have_votes, wait
 
 NODES = [1, 2, 3, 4, 5]
 
@@ -20,16 +20,6 @@ NODES = [1, 2, 3, 4, 5]
 def status(agent):
     """The cluster's status, as this agent sees it."""
     return agent.ask('GET', '/v1/cluster')[1]
-
-
-def have_votes(agents):
-    """Whether each of these agents lists all of them as voters."""
-    for agent in agents:
-        members = agent.ask('GET', '/v1/cluster/members?stale=true')[1]['members']
-        voters = {member['name'] for member in members if member['is_voter']}
-        if not {'pve{0}'.format(other.node) for other in agents} <= voters:
-            return False
-    return True
 
 
 def leave(agent, others):

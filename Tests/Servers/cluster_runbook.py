@@ -22,7 +22,7 @@ import cluster_network
 import cluster_scenario
 from cluster_alerts import RULES, ROOT, SHARED, alerts, start_prometheus
 from cluster_history import control, expect, leader, stop_with_snapshot
-from cluster_scenario import wait
+from cluster_scenario import have_votes, wait
 
 NODES = [1, 2, 3]
 DAY = 86400
@@ -236,8 +236,10 @@ def let_certificate_end(host, others):
         one.set_clock(95 * DAY)
     host.agent.stop()
     host.agent.start()
-    said = wait('it says so', lambda: (
-        lambda text: text if 'member certificate ended' in text else None)(host.first_problem()))
+    # Not the first problem: Proxmox has the real time, so the clock is off too.
+    said = wait('it says so', lambda: next((
+        problem['message'] for problem in host.agent.ask('GET', '/v1/status')[1]['problems']
+        if problem['code'] == 'member_certificate_ended'), None))
     Entry('PipamCertificateEnding').type('pipam enroll', host)
     wait('it is let in', lambda: control(host.agent, 'record', 'list', '--name', NAME))
     return said
@@ -251,7 +253,7 @@ def carry_out(agents):
     for host in hosts:
         host.set_clock(-85 * DAY)
         host.start()
-    wait('the cluster forms', lambda: leader(agents))
+    wait('the cluster forms', lambda: have_votes(agents) and leader(agents))
     wait('there is the zone', lambda: agents[0].ask('GET', '/v1/zones/example.com')[0] == 200)
     for host in hosts:
         host.set_clock(0)

@@ -38,6 +38,16 @@ def wait(what, condition, seconds=PATIENCE_SECONDS):
     raise WaitTimedOut('{0}: not within {1} s; {2!r}'.format(what, seconds, last))
 
 
+def have_votes(agents):
+    """Whether each of these agents lists all of them as voters."""
+    for agent in agents:
+        members = agent.ask('GET', '/v1/cluster/members?stale=true')[1]['members']
+        voters = {member['name'] for member in members if member['is_voter']}
+        if not {'pve{0}'.format(other.node) for other in agents} <= voters:
+            return False
+    return True
+
+
 class Cluster:
     """A network with a host for each node, Proxmox's API, and agents that are not started yet."""
 

@@ -15,7 +15,7 @@ import time
 
 import cluster_network
 import cluster_scenario
-from cluster_scenario import wait
+from cluster_scenario import have_votes, wait
 
 NODES = [1, 2, 3]
 ZONE = 'example.com.'
@@ -76,7 +76,7 @@ def carry_out(agents):
             '[dns]\n', '[dns]\nttl_guest = 1\nttl_static = 1\nttl_ns = 1\nsoa_minimum = 1\n'))
         agent.enroll()
         agent.start()
-    wait('the cluster forms', lambda: leader(agents))
+    wait('the cluster forms', lambda: have_votes(agents) and leader(agents))
     wait('there is the zone', lambda: agents[0].ask('GET', '/v1/zones/' + ZONE)[0] == 200)
     wait('it is to be signed', lambda: done(agents[1], '/v1/signing/enable', {
         'zone': ZONE, 'key_ttl': 1, 'propagation': 1, 'parent_ttl': 1}))
