@@ -31,6 +31,23 @@ import Zones
                 server: Self.name, plannedAtIndex: index, done: vmids.map(id), counted: counted))
     }
 
+    @Test func aMissingAddressIsAwaitedForTheGraceTime() throws {
+        var test = try test(level: 3)
+        try test.configure { $0.graceSeconds = 600 }
+        try test.apply(.reportGuests([try test.report(1, nil, "10.0.0.5")]))
+        try test.apply(
+            .reportGuests([try test.report(1, nil, "10.0.0.6") { $0.settings.tags = ["shop"] }]))
+        try test.restart()
+        try test.apply(done(1..<2, plannedAt: test.state.index))
+        try test.apply(.advance, after: 598)
+        #expect(test.state.ipamGuest(id(1))?.missingAddresses.map(\.description) == ["10.0.0.5"])
+        #expect(test.state.ipamGuest(id(1))?.tags == ["shop"] && owed(test).isEmpty)
+        try test.apply(.advance)
+        #expect(test.state.ipamGuest(id(1))?.missingAddresses == [] && owed(test) == [1])
+        try test.apply(.reportGuests([try test.report(1) { $0.isTemplate = true }]))
+        #expect(test.state.ipamQuestion.leftOut == [id(1)])
+    }
+
     @Test func whoeverChangesIsOwedUntilItIsShown() throws {
         var test = try test()
         try test.add(1..<4)

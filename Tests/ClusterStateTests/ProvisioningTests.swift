@@ -56,6 +56,16 @@ import Zones
                     requester: "foreman"), takesOffer: takesOffer))
     }
 
+    @Test mutating func foremansRecordsKeepNoSettingsWaiting() throws {
+        #expect(try make("metal.example.com", "10.0.5.60") == nil)
+        lab.settings.zones.times.guest = 120
+        try lab.apply(.configure(lab.settings))
+        #expect(lab.state.pendingSettings == nil)
+        lab.settings.naming = NamingPolicy()
+        try lab.apply(.configure(lab.settings))
+        #expect(lab.state.pendingSettings?.count == 1)
+    }
+
     /// Why a command was refused; `nil` if it was not.
     private mutating func outcome(_ body: Command.Body) throws -> Refusal.Reason? {
         do {

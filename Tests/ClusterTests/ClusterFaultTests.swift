@@ -72,6 +72,12 @@ struct ClusterFaultTests {
         #expect(outcome.status == 0, "\(outcome)")
     }
 
+    /// All clocks were ahead once; two hosts are off at a backup: Tests/Servers/cluster_clock.py.
+    @Test func aClusterHealsAfterWrongClocks() async throws {
+        let outcome = try await Scenario.run("cluster_clock.py", seconds: 600)
+        #expect(outcome.status == 0, "\(outcome)")
+    }
+
     /// The only host is lost: Tests/Servers/cluster_backup.py.
     @Test func aBackupBringsALoneHostBack() async throws {
         let outcome = try await Scenario.run("cluster_backup.py", seconds: 600, ["--hosts", "1"])

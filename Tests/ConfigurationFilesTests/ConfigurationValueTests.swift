@@ -191,7 +191,7 @@ import Testing
         ),
         ("stopped = \"drop\"", "stopped: found the text \"drop\", wanted \"keep\" or \"withdraw\""),
         ("proxmox.fingerprint = \"AB\"", "proxmox.fingerprint: wanted the SHA-256"),
-        ("proxmox.routing_domains.a = \"b c\"", "proxmox.routing_domains.a: found \"b c\", wanted"),
+        ("proxmox.routing_domains.a = \"\"", "proxmox.routing_domains.a: found \"\", wanted"),
         ("proxmox.user = \"other\"", "proxmox.token_id: is of another user"),
         (
             "mapping.\"x_y\".networks = [\"10.0.0.0/9\"]",

@@ -131,6 +131,45 @@ import Testing
         #expect(records(content) == wanted && !content.isBroken, "\(content.remarks)")
     }
 
+    @Test(arguments: [
+        (
+            """
+            [dns]
+              hosts = [ "192.0.2.1 nas.a.test" ]
+              cnameRecords = []
+              [dns.cache]
+                size = 10000
+            [dhcp]
+              hosts = [
+                "00:00:5e:00:53:01,192.0.2.9,tv"
+              ]
+            [misc]
+              dnsmasq_lines = [ "address=/apps.a.test/192.0.2.7", "no-negcache" ]
+            """, ["tv in dhcp.hosts", "apps.a.test in misc.dnsmasq_lines"]
+        ),
+        (
+            """
+            filtering:
+              rewrites:
+                - domain: nas.a.test
+                  answer: 192.0.2.1
+            user_rules:
+              - '||ads.example.net^'
+              - 0.0.0.0 tracker.example.net
+              - '! ||old.a.test^$dnsrewrite=192.0.2.6'
+              - '||apps.a.test^$dnsrewrite=192.0.2.7'
+              - 192.0.2.9 tv.a.test
+            """, ["||apps.a.test^", "192.0.2.9 tv.a.test"]
+        ),
+    ])
+    func whatNamesAHostAndIsLeftOutIsTold(text: String, told: [String]) throws {
+        let content = try read(text)
+        #expect(records(content) == ["nas 300 A 192.0.2.1"] && !content.isBroken)
+        let warnings = content.remarks.map(\.message).filter { $0.contains("left out") }
+        #expect(warnings.count == told.count, "\(warnings)")
+        for (warning, words) in zip(warnings, told) { #expect(warning.contains(words)) }
+    }
+
     // MARK: Tables
 
     @Test(arguments: [

@@ -234,13 +234,19 @@ import Zones
             shown.findings.first?.message
                 == "fax.example.com. A: not undone, since it was changed later")
         let done = try await control.undoZone(.init(zone: "example.com.", version: shown.version))
-        #expect(done.outcome == .done && done.canUndo == true)
+        #expect(done.outcome == .done && done.canUndo == false)
+        // Somebody who got no answer tries again.
+        #expect(try await control.undoZone(.init(zone: "example.com.")).outcome == .unchanged)
         let records = try await control.zone("example.com.").records.filter { $0.type == "A" }
         #expect(
             records.map(\.data).sorted() == [
                 "10.0.0.1", "10.20.0.200", "10.20.0.201", "10.20.0.202",
             ])
         await #expect(throws: ControlError.self) { try await control.undoZone(.init(zone: "com.")) }
+        let redo = ZoneUndoRequest(zone: "example.com.", redo: true)
+        #expect(try await control.undoZone(redo).removed == 1)
+        #expect(try await control.undoZone(redo).outcome == .unchanged)
+        #expect(try await control.undoZone(.init(zone: "example.com.")).added == 1)
     }
 
     /// Clients never ask a name server for `local`, and would miss all other names in `org`.

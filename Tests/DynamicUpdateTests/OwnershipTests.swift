@@ -76,6 +76,18 @@ import Testing
         #expect(try await rig.cycle(desired, with: other).isSettled)
     }
 
+    @Test(arguments: kinds)
+    func whatWasWrittenBeforeARestoreStaysOurs(kind: UpdateServer.Kind) async throws {
+        let rig = try await UpdateRig(kind) { $0.interim = Sample.stranger }
+        let before = try rig.server.records()
+        let desired = try Sample.hosts(3)
+        try await rig.cycle(
+            desired, with: try UpdateRig.provider(rig.server, cluster: Sample.stranger))
+        #expect(try await rig.cycle(desired).isSettled)
+        try await rig.cycle([])
+        #expect(try rig.server.records().count == before.count)
+    }
+
     @Test(arguments: kinds) func adoptingMarksAndChangesNothingElse(
         kind: UpdateServer.Kind
     ) async throws {

@@ -261,11 +261,28 @@ import Testing
         net0: virtio=BC:24:11:AA:BB:99,bridge=vmbr9
         """
 
+    @Test(
+        arguments: [
+            (
+                "scsi0: a:vm-1-disk-0,size=32G\nvirtio1: a:b,size=1.5T"
+                    + "\nide2: a:x.iso,media=cdrom,size=4G"
+                    + "\nscsihw: lsi\nunused0: a:c\n[old]\nscsi5: a:d,size=9G", 1_568 << 30
+            ),
+            ("rootfs: a:b,size=8G\nmp0: a:c,mp=/srv,size=512M\nmp1: /tank,mp=/tank", 8_704 << 20),
+            ("scsi0: a:b,size=1e30G\nsata0: a:c,size=-1G\nide0: a:d,size=nan", 0),
+        ] as [(String, UInt64)])
+    func theDiskIsAllDisksAndMountPoints(text: String, bytes: UInt64) {
+        let values = GuestConfigurationFile.values(in: Array(text.utf8))
+        #expect(GuestConfiguration(values, kind: .qemu).diskBytes == bytes)
+    }
+
     @Test func onlyWhatCountsNowIsRead() throws {
         let values = GuestConfigurationFile.values(in: Array(Self.text.utf8))
         #expect(
             values.keys.sorted()
-                == ["cores", "description", "ide2", "ipconfig0", "name", "net0", "smbios1"])
+                == [
+                    "cores", "description", "ide2", "ipconfig0", "name", "net0", "scsi0", "smbios1",
+                ])
         let guest = GuestConfiguration(values, kind: .qemu)
         #expect(guest.name == "web" && guest.virtualCPUs == 2)
         #expect(guest.comment == " web: 100%\nü")

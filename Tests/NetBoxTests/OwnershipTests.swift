@@ -43,27 +43,6 @@ import Testing
         #expect(notes.contains("comments of web101") && notes.contains("primary_ip4"))
     }
 
-    @Test func whatOthersPutBelowAMachineKeepsItThere() async throws {
-        var rig = try await Rig()
-        try rig.add(101)
-        try await rig.run()
-        let interface = try #require(try await rig.rows(.interface).first?["id"]?.integer)
-        let address = try await rig.call(
-            .post, .address, nil,
-            """
-            {"address":"\(rig.address(9))/24","assigned_object_type":"virtualization.vminterface",
-             "assigned_object_id":\(interface)}
-            """)
-        rig.guests = [:]
-        let plan = try await rig.plan()
-        #expect(
-            plan.steps.map(\.shown.fields) == [[.init("status", from: "active", to: "offline")]])
-        #expect(plan.conflicts.first?.reason.contains(rig.address(9)) == true)
-        try await rig.call(.delete, .address, address["id"]?.integer)
-        try await rig.run()
-        #expect(try await rig.rows(.machine).isEmpty)
-    }
-
     /// Somebody adds an object after the plan was made.
     @Test func whatCameSinceThePlanKeepsAMachineToo() async throws {
         var rig = try await Rig()

@@ -133,7 +133,7 @@ import Testing
         rig.guests = [:]
         try await rig.run()
         let plan = try await rig.plan()
-        #expect(plan.steps.isEmpty && plan.conflicts.count == 1)
+        #expect(plan.steps.isEmpty && plan.conflicts.isEmpty)
         #expect(try await rig.row(.machine, "web101")["status"]?["value"]?.text == "offline")
     }
 

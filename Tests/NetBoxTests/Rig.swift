@@ -25,6 +25,8 @@ struct Rig {
     let network: Int
     var provider: NetBoxProvider
     var guests: [GuestID: IPAMGuest] = [:]
+    var leftOut: Set<GuestID> = []
+    var unsettled: Set<UInt32> = []
     /// The cluster of the guests; after a restore, marks name another one.
     private var cluster: ClusterID
 
@@ -118,8 +120,9 @@ struct Rig {
     func plan(
         _ purpose: IPAMQuestion.Purpose = .bringIntoStep, only: [Int]? = nil
     ) async throws -> IPAMPlan<[NetBoxOperation]> {
-        try await provider.plan(
-            IPAMQuestion(purpose, guests: guests, only: only.map { Set($0.map(id)) }))
+        var question = IPAMQuestion(purpose, guests: guests, only: only.map { Set($0.map(id)) })
+        (question.leftOut, question.unsettled) = (leftOut, unsettled)
+        return try await provider.plan(question)
     }
 
     /// Makes a plan and carries it out; returns its steps.

@@ -136,6 +136,18 @@ import Testing
     }
 
     @Test(arguments: [PowerDNSServer.Backend.sqlite, .lmdb])
+    func whatWasWrittenBeforeARestoreStaysOurs(backend: PowerDNSServer.Backend) async throws {
+        let rig = try await Rig(backend) { $0.interim = Sample.stranger }
+        let before = try await rig.sets()
+        let other = try Rig.provider(rig.server, zones: ["example.net."], cluster: Sample.stranger)
+        let desired = try Sample.hosts(3)
+        try await rig.cycle(desired, with: other)
+        #expect(try await rig.cycle(desired).plans.allSatisfy(\.isEmpty))
+        try await rig.cycle([])
+        #expect(try await rig.sets().count == before.count)
+    }
+
+    @Test(arguments: [PowerDNSServer.Backend.sqlite, .lmdb])
     func adoptingMarksAndChangesNothingElse(backend: PowerDNSServer.Backend) async throws {
         let rig = try await Rig(backend)
         try await patch(

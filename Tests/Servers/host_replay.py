@@ -28,8 +28,9 @@ from recorded_host import RecordedHost  # noqa: E402
 
 RECORDINGS = pathlib.Path(__file__).resolve().parents[1] / 'Recordings'
 DOMAIN = 'homelab.internal'
-# Lines so close together are of one sample.
-SAMPLE_SECONDS = 0.06
+# Lines so close together are of one sample. With less, vm-hotplug-unplug would show a new version
+# of a guest in the list before its file has changed, which pmxcfs never does.
+SAMPLE_SECONDS = 0.08
 SHORT_PAUSE_SECONDS = 0.15
 # The list of guests may show a change so much later than the guest's file.
 LAG_SECONDS = 1.2

@@ -32,6 +32,12 @@ LISTS = {
     'ipam/vrfs/': 'ipam.vrf',
     'ipam/services/': 'ipam.service',
     'dcim/sites/': 'dcim.site',
+    'dcim/devices/': 'dcim.device',
+    'extras/journal-entries/': 'extras.journalentry',
+    'extras/image-attachments/': 'extras.imageattachment',
+    'tenancy/contact-assignments/': 'tenancy.contactassignment',
+    'vpn/tunnel-terminations/': 'vpn.tunneltermination',
+    'core/object-changes/': 'core.objectchange',
     'dcim/regions/': 'dcim.region',
     'extras/tags/': 'extras.tag',
     'extras/custom-fields/': 'extras.customfield',
@@ -41,7 +47,7 @@ VM, INTERFACE, MAC, IP = ('virtualization.virtualmachine', 'virtualization.vmint
 DEFAULTS = {
     VM: dict(status='active', vcpus=None, memory=None, disk=None, tags=[], comments='',
              primary_ip4=None, primary_ip6=None, role=None, tenant=None, virtual_disk_count=0,
-             description=''),
+             description='', device=None, start_on_boot='off'),
     INTERFACE: dict(enabled=True, mode=None, untagged_vlan=None, tagged_vlans=[],
                     primary_mac_address=None, description=''),
     IP: dict(vrf=None, status='active', role=None, dns_name='', assigned_object_type=None,
@@ -59,8 +65,8 @@ REFERENCES = {'site': 'dcim.site', 'region': 'dcim.region', 'cluster': 'virtuali
               'type': 'virtualization.clustertype',
               'virtual_machine': VM, 'untagged_vlan': 'ipam.vlan', 'vrf': 'ipam.vrf',
               'group': 'ipam.vlangroup', 'primary_mac_address': MAC, 'primary_ip4': IP,
-              'primary_ip6': IP}
-CHOICES = {'status', 'mode', 'role'}
+              'primary_ip6': IP, 'device': 'dcim.device'}
+CHOICES = {'status', 'mode', 'role', 'action', 'start_on_boot'}
 STATES = {'offline', 'active', 'planned', 'staged', 'failed', 'decommissioning', 'paused'}
 DONE = {'POST': 'created', 'PATCH': 'updated', 'DELETE': 'deleted'}
 WORDS = {'virtualization.cluster': 'Cluster', VM: 'VirtualMachine', INTERFACE: 'VMInterface',
@@ -282,6 +288,8 @@ class NetBox(canned.CannedServer):
         if name == 'virtual_machine_id' and model == IP:
             holder = self.objects[INTERFACE].get(row['assigned_object_id'])
             return bool(holder) and str(holder['virtual_machine']) in values
+        if name == 'vminterface_id' and model == IP:
+            return str(row['assigned_object_id']) in values
         if name == 'prefix':
             return row['prefix'] in values
         if name == 'parent':
@@ -349,6 +357,10 @@ class NetBox(canned.CannedServer):
             del self.objects[model][row['id']]
             self.last[model] -= 1
             raise
+        if model in (VM, INTERFACE, IP):
+            self.create('core.objectchange', {
+                'action': 'create', 'changed_object_type': model, 'changed_object_id': row['id'],
+                'postchange_data': {'custom_fields': dict(row['custom_fields'])}})
         return row
 
     def check_new(self, model, row, item):

@@ -10,6 +10,8 @@ protocol in many ways, which options imitate. Options of the command "set", all 
     ttl          every set has this time to live; 0: none is sent
     split        one endpoint for each target
     refused_type adjustendpoints leaves this type out
+    unlisted     sets of this type are written and not listed, as PTR at Cloudflare and Route 53
+    room         the zone holds so many sets
     null         an empty list is sent as null
     blind        no record is listed, as by a provider that may not read its host
     joins        a new set is joined with the existing one, as with dynamic updates
@@ -69,6 +71,8 @@ class Provider:
         endpoints = []
         for _, endpoint in sorted(self.shown.items()):
             endpoint = dict(endpoint)
+            if endpoint['recordType'] == self.options.get('unlisted'):
+                continue
             if self.options.get('case'):
                 endpoint['dnsName'] = endpoint['dnsName'].upper() + '.'
             if endpoint['recordType'] == 'TXT':
@@ -112,6 +116,8 @@ class Provider:
             endpoint = dict(endpoint, targets=targets)
         elif kind == 'create' and place in self.sets:
             raise Refusal('{0} is there already'.format(place))
+        elif kind == 'create' and len(self.sets) >= self.options.get('room', float('inf')):
+            raise Refusal('the zone is full')
         if kind == 'delete':
             del self.sets[place]
         elif not (endpoint['recordType'] == 'TXT' and self.options.get('no_txt')):

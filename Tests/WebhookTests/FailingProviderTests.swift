@@ -71,6 +71,46 @@ import Testing
         #expect(try await rig.cycle(desired).refused.count == 1)
     }
 
+    @Test func aFullZoneTakesChangesAndRemovals() async throws {
+        let rig = try await WebhookRig("{\"room\": 8}")
+        let old = [
+            try WebhookRig.set("a", .a, "192.0.2.1"), try WebhookRig.set("b", .a, "192.0.2.2"),
+        ]
+        try await rig.cycle(old)
+        let new = try Self.hosts(0)
+        for _ in 1...2 {
+            await #expect(throws: ProviderError.self) { try await rig.cycle(old + new) }
+        }
+        let cycle = try await rig.cycle([try WebhookRig.set("a", .a, "192.0.2.9")] + new)
+        #expect(cycle.refused.count == new.count && Set(cycle.done) == Set(old.map(\.key)))
+    }
+
+    @Test func aPointerThatTheHostDoesNotListIsChangedAndRemoved() async throws {
+        let rig = try await WebhookRig("{\"unlisted\": \"PTR\"}")
+        let others = try await rig.lines()
+        for target in ["web.example.com.", "www.example.com."] {
+            let desired = [try WebhookRig.set("10", .ptr, target)]
+            #expect(try await rig.cycle(desired).done == desired.map(\.key))
+            #expect(try await rig.cycle(desired).isSettled)
+            #expect(try await rig.records().count { $0.contains("PTR \(target.dropLast())") } == 1)
+        }
+        try await rig.cycle([], with: try WebhookRig.provider(rig.server, rig.marks))
+        #expect(try await rig.lines() == others)
+    }
+
+    @Test(arguments: ["{}", "{\"no_txt\": true}"])
+    func whatWasWrittenBeforeARestoreStaysOurs(options: String) async throws {
+        let rig = try await WebhookRig(options)
+        let others = try await rig.lines()
+        try await rig.cycle(try Self.hosts(0))
+        let restored = try WebhookRig.provider(
+            rig.server, rig.marks, cluster: ClusterID(high: 1, low: 2), interim: WebhookRig.cluster)
+        #expect(try await rig.cycle(try Self.hosts(0), with: restored).isSettled)
+        #expect(try await rig.cycle(try Self.hosts(100), with: restored).done.count == 8)
+        try await rig.cycle([], with: restored)
+        #expect(try await rig.lines() == others)
+    }
+
     @Test func suddenSilenceIsNoAbsence() async throws {
         let rig = try await WebhookRig()
         let desired = try Self.hosts(0)

@@ -39,13 +39,14 @@ struct WebhookRig {
     /// A new provider, which knows only the server's records and the marks that were kept.
     static func provider(
         _ server: TestServer, _ marks: KeptMarks, deadline: Duration = .seconds(60),
-        zones: [DomainName] = []
+        zones: [DomainName] = [], cluster: ClusterID = cluster, interim: ClusterID? = nil
     ) throws -> WebhookProvider {
         var settings = WebhookSettings(
             name: "webhook.test", baseURL: try server.text("url"), cluster: cluster,
             zones: [try #require(DomainName(zone))] + zones)
         settings.patience = [.milliseconds(1), .milliseconds(1), .milliseconds(1)]
         settings.writeDeadline = deadline
+        settings.interim = interim
         return try WebhookProvider(settings, store: marks)
     }
 
@@ -83,7 +84,6 @@ struct WebhookRig {
                 chunk, to: Self.zone, stamp: FencingStamp(term: 1, index: 1))
             cycle.done += outcome.done
             cycle.refused.merge(outcome.refused) { $1 }
-            if !cycle.refused.isEmpty { break }
         }
         return cycle
     }

@@ -178,7 +178,7 @@ import ZonePublishing
         #expect(await bench.isInStep())
     }
 
-    @Test func whatIsRefusedKeepsRemovalsWaitingOnce() async throws {
+    @Test func aRefusedCreationHoldsUpOnlyItself() async throws {
         let bench = try await Bench()
         #expect(await bench.perform(.write).failure == nil)
         let poison = try Self.key("web9.example.com")
@@ -188,10 +188,7 @@ import ZonePublishing
         try await bench.add(1, name: "other1")
         let first = await bench.perform(.write)
         #expect(first.zones.flatMap(\.refused).map(\.key) == [poison])
-        #expect(try await bench.provider.entries[Self.key("web1.example.com")] != nil)
-        // Now the set is known to be refused, and the other changes no longer wait for it.
-        let second = await bench.perform(.write, .owed)
-        #expect(second.failure == nil)
+        #expect(first.failure == nil)
         #expect(try await bench.provider.entries[Self.key("web1.example.com")] == nil)
         #expect(try await bench.provider.entries[Self.key("other1.example.com")] != nil)
     }

@@ -90,7 +90,7 @@ package struct AllocationDuty: Service {
 extension Command.Body {
     package var mayEndClaims: Bool {
         switch self {
-        case .settleClaim, .freeAddress, .advance, .allocate(.keep): true
+        case .settleClaim, .freeAddress, .advance, .allocate(.keep), .restoreBackup: true
         default: false
         }
     }

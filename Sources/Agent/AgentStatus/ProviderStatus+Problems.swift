@@ -10,7 +10,16 @@ extension ProviderStatus {
             problems(of: zone, .provider(self.name, zone: name), held: held[name] ?? [])
         }
         let failing = failure.map { Problem(.providerFailing, .provider(name), error: $0) }
-        return [failing, conflictProblem, driftProblem].compactMap(\.self) + ofZones
+        return [failing, conflictProblem, driftProblem, permissionProblem].compactMap(\.self)
+            + ofZones
+    }
+
+    private var permissionProblem: Problem? {
+        guard !missingPermissions.isEmpty else { return nil }
+        return Problem(
+            .providerLacksPermission, .provider(name),
+            "the token lacks \(missingPermissions.joined(separator: ", ")), so pipam releases what "
+                + "it cannot check and skips what it cannot see")
     }
 
     private func problems(of zone: Zone, _ subject: Problem.Subject, held: [OpenEntry]) -> [Problem]

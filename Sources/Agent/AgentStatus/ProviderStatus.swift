@@ -57,6 +57,8 @@ package struct ProviderStatus: Sendable {
     package let name: String
     /// The server's description, such as `NetBox 4.2`; empty until it was reached.
     package private(set) var server = ""
+    /// Permissions that the server denies, and without which pipam does less.
+    package private(set) var missingPermissions: [String] = []
     /// The zones, by the provider's names for them.
     package private(set) var zones: [String: Zone] = [:]
     /// Record sets that differ from the plan, and that only a person can correct.
@@ -85,7 +87,9 @@ package struct ProviderStatus: Sendable {
         written += UInt64(report.written)
         // A cancelled request says nothing about the provider.
         guard report.failure?.kind != .cancelled else { return }
-        if !report.server.isEmpty { server = report.server }
+        if !report.server.isEmpty {
+            (server, missingPermissions) = (report.server, report.missingPermissions)
+        }
         // A successful read does not prove that writing works again.
         if report.failure != nil || request.mayWrite || failsToRead {
             failure = report.failure

@@ -65,12 +65,17 @@ extension PublishingReport.Objects {
     }
 
     /// The objects that the steps change; with `onlyDone`, only those that were changed.
-    package func entries(in zone: String, at provider: String, onlyDone: Bool) -> [EntryItem] {
-        steps.filter { !onlyDone || done.contains($0) }.map { step in
+    ///
+    /// - `released`: those that are released, in place of all others.
+    package func entries(in zone: String, at provider: String, onlyDone: Bool, released: Bool)
+        -> [EntryItem]
+    {
+        steps.filter { ($0.action == .release) == released && (!onlyDone || done.contains($0)) }.map
+        { step in
             let line = ZonePlan.Step(step)
             return EntryItem(
                 provider: provider, zone: zone, name: line.name, type: line.type,
-                data: line.from.isEmpty ? line.to : line.from)
+                data: line.from.isEmpty || released ? line.to : line.from)
         }
     }
 }
@@ -83,6 +88,7 @@ extension ZonePlan.Step {
             case .change: .change
             case .remove: .remove
             case .adopt: .adopt
+            case .release: .release
             }
         self.init(
             action: action, name: step.object.name, type: step.object.kind,

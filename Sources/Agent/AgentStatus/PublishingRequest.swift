@@ -32,6 +32,10 @@ package struct PublishingRequest: Hashable, Sendable {
     package var depth: Depth
     /// The one zone of the provider that the request is about; `nil` for all.
     package var zone: String?
+    /// With `adopt`, at an IPAM server: releases what was adopted.
+    package var undoes = false
+    /// With `clean`, at an IPAM server: also deletes what would be released.
+    package var purges = false
 
     package init(_ intent: Intent, _ depth: Depth = .everything, zone: String? = nil) {
         self.intent = intent
@@ -95,6 +99,8 @@ package struct PublishingReport: Sendable {
     package let provider: String
     /// The server's description, such as `NetBox 4.2`; empty if there is none.
     package var server = ""
+    /// Permissions that the server denies, and without which pipam does less.
+    package var missingPermissions: [String] = []
     /// The zones, sorted by name.
     package var zones: [ZoneReport] = []
     /// Record sets for which the provider has no zone, with the reason.

@@ -326,7 +326,7 @@ extension Configuration {
     package struct NetBox: Equatable, Sendable {
         /// The values that `fields` may have.
         package static let allFields = [
-            "name", "status", "vcpus", "memory", "disk", "tags", "comments", "primary_ip",
+            "name", "status", "device", "vcpus", "memory", "disk", "tags", "comments", "primary_ip",
             "enabled", "vlan", "dns_name",
         ]
 

@@ -209,7 +209,8 @@ extension ConfigurationKey {
             "How many requests run at once, not counting those to guest agents."),
         ConfigurationKey(
             "proxmox.routing_domains.<name>", .text, default: "\"global\"",
-            "The routing domain of a bridge, vnet or SDN zone of that name."),
+            "The routing domain of a bridge, vnet or SDN zone of that name, or of one VLAN, such "
+                + "as \"vmbr0.20\". For an IPAM server it is the name of a VRF."),
     ]
 
     private static let mapping = [

@@ -103,13 +103,8 @@ package struct EventFeed: Sendable {
         case .releaseBrake(.zones): [("the brake in our own zones released", nil)]
         case .releaseBrake(.provider(let name, let zone)):
             [("the brake for \(zone) at \(name) released", nil)]
-        case .reportSDN(let publishing):
-            [
-                (
-                    "Proxmox's SDN publishes itself: "
-                        + Wording.count(publishing.zones.count, "zone"), nil
-                )
-            ]
+        case .reportSDN(let sdn):
+            [("Proxmox's SDN publishes itself: \(Wording.count(sdn.zones.count, "zone"))", nil)]
         case .pausePublishing(let isPaused):
             [(isPaused ? "publishing paused" : "publishing resumed", nil)]
         case .settleSettings(let version, let isApproved):
@@ -146,7 +141,9 @@ package struct EventFeed: Sendable {
             [(body.zoneText, nil)]
         case .hideGuest(let hiding):
             [(hiding.isHidden ? "guest hidden" : "guest shown again", hiding.guest.vmid)]
-        case .restoreState: [("a part of a backup restored", nil)]
+        case .restoreState, .stageBackup: [("a part of a backup restored", nil)]
+        case .restoreBackup: [("a backup restored", nil)]
+        case .turnClockBack: [("the cluster's time set back", nil)]
         }
     }
 

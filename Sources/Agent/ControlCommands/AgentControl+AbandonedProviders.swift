@@ -16,8 +16,11 @@ extension AgentControl {
     func takeAway(
         _ request: CleanRequest, fromAbandoned name: String
     ) async throws(ControlError) -> CleanAnswer {
-        let (ledger, known, cluster) = await stateStore.read { state in
-            (state.abandonedProviders[name], state.abandonedProviders.keys.sorted(), state.cluster)
+        let (ledger, known, cluster, interim) = await stateStore.read { state in
+            (
+                state.abandonedProviders[name], state.abandonedProviders.keys.sorted(),
+                state.markingCluster, state.interimCluster
+            )
         }
         guard let ledger, let cluster else {
             let all = reconcilers.current.map(\.name) + known
@@ -36,7 +39,7 @@ extension AgentControl {
         var answer = CleanAnswer(
             isDryRun: request.dryRun, isPaused: await stateStore.read(\.isPublishingPaused))
         if !request.forget {
-            let reconciler = try reconciler(for: name, ledger, cluster)
+            let reconciler = try reconciler(for: name, ledger, cluster, interim: interim)
             let report = await reconciler.perform(
                 PublishingRequest(.clean(only: nil, writes: !request.dryRun)))
             answer = CleanAnswer(
@@ -53,7 +56,7 @@ extension AgentControl {
 
     /// The state keeps the provider's address but no key, so this works only for webhooks.
     private func reconciler(
-        for name: String, _ ledger: ProviderLedger, _ cluster: ClusterID
+        for name: String, _ ledger: ProviderLedger, _ cluster: ClusterID, interim: ClusterID?
     ) throws(ControlError) -> any Reconciler {
         guard name.hasPrefix("webhook.") else {
             throw .conflict(
@@ -62,9 +65,10 @@ extension AgentControl {
                     "put [dns.\(name)] back, run pipam clean --provider \(name), and take it out "
                     + "again; or add --forget")
         }
-        let settings = WebhookSettings(
+        var settings = WebhookSettings(
             name: name, baseURL: ledger.address, cluster: cluster,
             zones: ledger.zones.keys.sorted().compactMap { DomainName($0) })
+        settings.interim = interim
         do {
             return RecordReconciler(
                 provider: try WebhookProvider(

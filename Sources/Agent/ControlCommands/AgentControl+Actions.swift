@@ -27,11 +27,15 @@ extension AgentControl {
         var conflicts: [Conflict] = []
         var problems: [ReportedProblem] = []
         var isKnown = false
-        for reconciler in reconcilers.current {
-            let report = await reconciler.perform(
-                PublishingRequest(.adopt(writes: !request.dryRun), zone: request.zone))
+        var asked = PublishingRequest(.adopt(writes: !request.dryRun), zone: request.zone)
+        asked.undoes = request.undo ?? false
+        let servers = await stateStore.read { Set($0.settings.ipamServers.keys) }
+        for reconciler in reconcilers.current
+        where !asked.undoes || servers.contains(reconciler.name) {
+            let report = await reconciler.perform(asked)
             for zone in report.zones {
-                adopted += zone.entries(at: report.provider, onlyDone: !request.dryRun)
+                adopted += zone.entries(
+                    at: report.provider, onlyDone: !request.dryRun, released: asked.undoes)
             }
             if let failure = report.failure {
                 problems.append(
@@ -53,12 +57,14 @@ extension AgentControl {
                 throw .unavailable(silent.message, remedy: silent.remedy)
             }
             throw .notFound(
-                "no provider has the zone \(request.zone)",
+                "no \(asked.undoes ? "IPAM server" : "provider") has the zone \(request.zone)",
                 remedy: "pipamctl plan show lists them")
         }
-        return AdoptAnswer(
-            zone: request.zone, isDryRun: request.dryRun, adopted: adopted, conflicts: conflicts,
-            problems: problems)
+        var answer = AdoptAnswer(
+            zone: request.zone, isDryRun: request.dryRun, adopted: asked.undoes ? [] : adopted,
+            conflicts: conflicts, problems: problems)
+        if asked.undoes { answer.released = adopted }
+        return answer
     }
 
     package func collect() async throws(ControlError) -> CollectAnswer {
@@ -141,23 +147,27 @@ extension AgentControl {
         // Reads the guests before pausing, so that nothing stays paused if reading fails.
         if request.collect { _ = try await collect() }
         if !request.dryRun { _ = try await setPublishing(isPaused: true) }
-        var removed: [EntryItem] = []
+        var (removed, released): ([EntryItem], [EntryItem]) = ([], [])
         var problems: [ReportedProblem] = []
         for reconciler in meant {
             let name = reconciler.name
             let only: Set<RecordSetKey>? =
                 request.collect
                 ? await stateStore.read { Set($0.wantedSets(for: name).keys) } : nil
-            let report = await reconciler.perform(
-                PublishingRequest(.clean(only: only, writes: !request.dryRun)))
+            var asked = PublishingRequest(.clean(only: only, writes: !request.dryRun))
+            asked.purges = request.purge ?? false
+            let report = await reconciler.perform(asked)
             for zone in report.zones {
                 removed += zone.entries(at: name, onlyDone: !request.dryRun)
+                released += zone.entries(at: name, onlyDone: !request.dryRun, released: true)
             }
             problems += report.cleaningProblems
         }
-        return CleanAnswer(
+        var answer = CleanAnswer(
             isDryRun: request.dryRun, isPaused: await stateStore.read(\.isPublishingPaused),
             removed: removed, problems: problems)
+        answer.released = released.isEmpty ? nil : released
+        return answer
     }
 }
 
@@ -212,11 +222,13 @@ extension PublishingReport {
 
 extension PublishingReport.ZoneReport {
     /// The entries that the plan's steps change; with `onlyDone`, only those that were changed.
-    func entries(at provider: String, onlyDone: Bool) -> [EntryItem] {
+    ///
+    /// - `released`: those that are released, in place of all others.
+    func entries(at provider: String, onlyDone: Bool, released: Bool = false) -> [EntryItem] {
         if let objects {
-            return objects.entries(in: zone, at: provider, onlyDone: onlyDone)
+            return objects.entries(in: zone, at: provider, onlyDone: onlyDone, released: released)
         }
-        let steps = plan?.groups.flatMap(\.steps) ?? []
+        let steps = released ? [] : plan?.groups.flatMap(\.steps) ?? []
         return steps.filter { !onlyDone || done.contains($0.key) }.map { step in
             let line = ZonePlan.Step(step)
             return EntryItem(

@@ -128,7 +128,9 @@ extension AgentControl {
     }
 
     private static func routingDomain(_ text: String) throws(ControlError) -> RoutingDomain {
-        guard let domain = RoutingDomain(text) else { throw invalid("routing_domain", text) }
+        guard let domain = RoutingDomain(spelled: text) else {
+            throw invalid("routing_domain", text)
+        }
         return domain
     }
 

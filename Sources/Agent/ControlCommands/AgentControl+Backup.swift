@@ -1,5 +1,6 @@
 import ClusterMembership
 import ClusterState
+import ConfigurationFiles
 package import Control
 package import ControlAnswers
 import ControlServing
@@ -15,7 +16,7 @@ import Zones
 /// Backup and restore of the replicated state.
 extension AgentControl {
     package func backup(_ request: BackupRequest) async throws(ControlError) -> String {
-        try await catchUp()
+        let isCurrent = await isCaughtUp()
         let reader = try request.recipient.map { text throws(ControlError) in
             guard let key = BackupKey.publicKey(text) else {
                 throw .invalid(
@@ -25,6 +26,10 @@ extension AgentControl {
             return key
         }
         let state = await stateStore.state
+        guard state.cluster != nil else {
+            throw .unavailable(
+                "this host has nothing of a cluster yet", remedy: "pipamctl cluster status")
+        }
         let needed = Set(
             state.zones.signed.values.flatMap(\.keys).compactMap {
                 ClusterSecret.id(of: $0.sealedPrivateKey)
@@ -37,10 +42,21 @@ extension AgentControl {
         }
         do {
             return try BackupFile.text(
-                try BackupContent.encode(state, secrets: secrets), lines: headLines(state),
+                try BackupContent.encode(state, secrets: secrets),
+                lines: headLines(state, isCurrent: isCurrent),
                 reader: reader, holdsKeys: !needed.isEmpty)
         } catch {
             throw .unavailable("the backup cannot be made: \(error)", remedy: "see the agent's log")
+        }
+    }
+
+    /// Whether a majority has confirmed that this host's state is the latest.
+    private func isCaughtUp() async -> Bool {
+        do throws(ControlError) {
+            try await catchUp()
+            return true
+        } catch {
+            return false
         }
     }
 
@@ -49,40 +65,72 @@ extension AgentControl {
     ) async throws(ControlError) -> RestoreAnswer {
         try await catchUp()
         let content = try Self.content(of: text)
-        guard await stateStore.read(\.rules.keepsHistory) else {
+        let backup = content.state
+        let (cluster, refusal, settings, members) = await stateStore.read { state in
+            (
+                state.rules.restoresWholeState ? state.cluster : nil,
+                state.objection(toRestoring: backup), state.settings, state.members.count
+            )
+        }
+        guard let cluster else {
             throw .unavailable(
                 "this cluster cannot restore backups yet, since a member runs an older version",
                 remedy: "upgrade every member: pipamctl cluster members shows them")
         }
+        if let refusal { throw Self.restoreError(refusal) }
+        var index = await stateStore.read(\.index)
+        let displaced = await stateStore.read { $0.claimsDisplaced(in: backup) }
+        if !request.dryRun {
+            var handed = backup
+            handed.handOver(to: cluster, keys: try resealedKeys(of: content))
+            for command in handed.restoringCommands(as: .random(in: 1 ... .max)) {
+                let receipt = try await submit(command)
+                if let refusal = receipt.outcomes.first?.refusal {
+                    throw Self.restoreError(refusal)
+                }
+                index = receipt.index
+            }
+        }
+        // Such a file is proposed again by itself, and takes the place of the backup's settings.
+        let file = files.flatMap { files in
+            files.countsByItself(among: members)
+                && !backup.settings.differences(from: files.settings).isEmpty
+                ? files.loaded.shared?.file.path ?? files.path : nil
+        }
+        return RestoreAnswer(
+            backup, after: settings, otherFile: file, displaced: displaced, index: index,
+            isDryRun: request.dryRun)
+    }
+
+    /// The keys of the backup's zones, sealed with this cluster's secret.
+    private func resealedKeys(
+        of content: BackupContent
+    ) throws(ControlError) -> [DomainName: [ZoneKey]] {
         let others = SecretStore()
         for secret in content.secrets { others.add(secret) }
-        let present = await stateStore.state
-        let isFromFile = files?.countsByItself(among: present.members.count) ?? false
-        let keys = signing.keys
-        let plan = try RestorePlan(
-            content.state, into: present, files: isFromFile ? files?.path : nil
-        ) { apex, sealed throws(ControlError) in
-            // A dry run uses no keys, and a new cluster may have no secret to seal them yet.
-            guard !request.dryRun else { return sealed }
+        var keys: [DomainName: [ZoneKey]] = [:]
+        for (apex, zone) in content.state.zones.signed {
             do throws(SecretError) {
-                return try keys.takenOver(sealed, of: apex, from: others)
+                keys[apex] = try signing.keys.takenOver(zone.keys, of: apex, from: others)
             } catch {
                 throw .unavailable("the keys of \(apex): \(error)", remedy: "try again in a minute")
             }
         }
-        var index = present.index
-        if !request.dryRun {
-            for command in plan.commands { index = try await carryOut(command) }
-        }
-        return RestoreAnswer(content.state, plan, index: index, isDryRun: request.dryRun)
+        return keys
     }
 
-    private func carryOut(_ command: Command.Body) async throws(ControlError) -> UInt64 {
-        let receipt = try await submit(command)
-        guard let refusal = receipt.outcomes.first?.refusal else { return receipt.index }
-        throw .conflict(
-            "the restore broke off: \(refusal)",
-            remedy: "put that right and restore again: what is there stays")
+    private static func restoreError(_ refusal: Refusal) -> ControlError {
+        let remedy =
+            switch refusal.reason {
+            case .ownRecords:
+                "restore into an empty cluster; pipamctl record remove takes records away"
+            case .ownZone: "restore into an empty cluster; pipamctl zone remove takes zones away"
+            case .otherKeys:
+                "run pipamctl zone dnssec disable \(refusal.detail), then the same with "
+                    + "--parent-removed, then restore"
+            default: "nothing was changed; restore again"
+            }
+        return .conflict("\(refusal)", remedy: remedy)
     }
 
     private static func content(of text: [UInt8]) throws(ControlError) -> BackupContent {
@@ -96,33 +144,74 @@ extension AgentControl {
         }
     }
 
-    private func headLines(_ state: ReplicatedState) -> KeyValuePairs<String, String> {
-        let sets = state.zones.statics.count
-        let signed = state.zones.signed.count
+    /// - `isCurrent`: a majority has confirmed the state.
+    private func headLines(
+        _ state: ReplicatedState, isCurrent: Bool
+    ) -> KeyValuePairs<String, String> {
+        let now = WallClock.nowSeconds()
+        let minutes = Int(clamping: (now - min(now, state.clockSeconds)) / 60)
+        let age =
+            isCurrent
+            ? ""
+            : "; no majority answered, so it is this host's state of "
+                + "\(Wording.time(state.clockSeconds)), "
+                + "\(Wording.count(minutes, "minute")) old"
+        let noted = state.guests.values.count { !$0.guest.comment.isEmpty }
+        let notes =
+            noted == 0
+            ? "" : ", the notes of \(Wording.count(noted, "guest")) with any passwords in them"
         return [
             "Cluster": "\(state.cluster.map(\.description) ?? "")",
             "Members": state.memberList.map(\.name).joined(separator: ", "),
-            "Made": "\(Wording.time(WallClock.nowSeconds())) on \(cluster?.nodeName ?? host)"
-                + " by pipam \(PipamVersion.text), entry \(state.index) of the log",
+            "Made": "\(Wording.time(now)) on \(cluster?.nodeName ?? host)"
+                + " by pipam \(PipamVersion.text), entry \(state.index) of the log\(age)",
             "Holds": [
                 Wording.count(state.zones.zones.count, "zone"),
-                Wording.count(sets, "own record set"),
+                Wording.count(state.zones.statics.count, "own record set"),
                 Wording.count(state.claims.count, "claim"),
-                Wording.count(signed, "signed zone"),
-            ].joined(separator: ", "),
+                Wording.count(state.zones.signed.count, "signed zone"),
+                Wording.count(state.zones.provisioned.count, "record set") + " of Foreman's",
+                Wording.count(state.guests.count, "guest"), "the settings",
+            ].joined(separator: ", ") + notes,
         ]
     }
 }
 
 extension RestoreAnswer {
+    /// - `settings`: those in force before.
+    /// - `otherFile`: the file whose other settings take the place of the backup's.
+    /// - `displaced`: the backup's claims that yield to those of this cluster.
     fileprivate init(
-        _ old: ReplicatedState, _ plan: RestorePlan, index: UInt64, isDryRun: Bool
+        _ backup: ReplicatedState, after settings: ClusterSettings, otherFile: String?,
+        displaced: [Claim],
+        index: UInt64, isDryRun: Bool
     ) {
+        let problem = otherFile.map { path in
+            ReportedProblem(
+                about: "settings",
+                message: "\(path) has other settings than the backup; they count again at once, "
+                    + "or wait for pipamctl plan apply if they would remove names",
+                remedy: "if the backup is right, put its settings into that file")
+        }
+        let lost = displaced.first.map { claim in
+            ReportedProblem(
+                about: "claims",
+                message:
+                    "\(displaced.count) of the backup's are left out, such as \(claim.address) "
+                    + "for \(claim.key): this cluster has given out the address or the key since",
+                remedy: "check that no two hosts use one address")
+        }
         self.init(
-            index: index, isDryRun: isDryRun, cluster: "\(old.cluster.map(\.description) ?? "")",
-            time: old.clockSeconds, members: old.memberList.map(\.name),
-            zones: old.zones.statics.zones.count, records: old.zones.statics.count,
-            claims: old.claims.count, signedZones: old.zones.signed.count,
-            settings: plan.settings, problems: plan.remarks)
+            index: index, isDryRun: isDryRun,
+            cluster: "\(backup.cluster.map(\.description) ?? "")", time: backup.clockSeconds,
+            members: backup.memberList.map(\.name), zones: backup.zones.statics.zones.count,
+            records: backup.zones.statics.count, claims: backup.claims.count,
+            signedZones: backup.zones.signed.count,
+            settings: backup.settings.differences(from: settings).count,
+            problems: [problem, lost].compactMap(\.self))
+        guests = backup.guests.count
+        provisionedRecords = backup.zones.provisioned.count
+        reservations = backup.reservations.count
+        settingsFile = otherFile.map { _ in backup.settings.fileText }
     }
 }

@@ -233,6 +233,8 @@ package struct Agent: Sendable {
             if command.body.bringsMarks { marks.send() }
             if command.body.mayEndClaims { claimsEnded.send() }
         }
+        // A host that catches up by a snapshot does not see the restore in it.
+        if applied.hasFormerCluster { marks.send() }
         let isBraked = parts.current.problems.all.contains { $0.code == .zoneBrake }
         if applied.commands.contains(where: { $0.held.isEmpty == isBraked }) {
             problemsChanged.send()
@@ -281,13 +283,16 @@ package struct Agent: Sendable {
             view: host, configuration: loaded.configuration, proposer: proposer,
             stateStore: stateStore,
             parts: parts, logger: logger)
-        let markingCluster = await stateStore.read(\.markingCluster) ?? id
+        let (markingCluster, interim) = await stateStore.read {
+            ($0.markingCluster ?? id, $0.interimCluster)
+        }
         return Activity(
             watch: watch, hostWatch: hostWatch,
             otherHosts: otherHosts(loaded.configuration, proposer, at: hostWatch.expectedPath),
             reviewGuests: { [cluster] in await proposer.run { await cluster.watchDuty() } },
             hosts: MemberHosts(stateStore: stateStore, logger: logger),
-            publishing: try publishingLoops(loaded.configuration, cluster: markingCluster),
+            publishing: try publishingLoops(
+                loaded.configuration, cluster: markingCluster, interim: interim),
             addressServers: try loaded.configuration.makeAddressServers(cluster: markingCluster),
             followSettings: { await files.run { try await take($0) } })
     }
@@ -410,10 +415,10 @@ extension ConfigurationFile.Loaded {
 
 extension Agent {
     private func publishingLoops(
-        _ configuration: Configuration, cluster: ClusterID
+        _ configuration: Configuration, cluster: ClusterID, interim: ClusterID?
     ) throws -> [ReconcilerLoop] {
         let reconcilers = try configuration.makeReconcilers(
-            cluster: cluster, stateStore: stateStore, tell: recordOutcome)
+            cluster: cluster, interim: interim, stateStore: stateStore, tell: recordOutcome)
         return reconcilers.map { reconciler, schedule in
             ReconcilerLoop(
                 reconciler: reconciler, schedule: schedule, signal: Signal(),

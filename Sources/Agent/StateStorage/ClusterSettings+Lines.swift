@@ -4,6 +4,9 @@ import Planning
 import Zones
 
 extension ClusterSettings {
+    /// The value of a name server that has only a name.
+    static let noAddresses = "no addresses"
+
     /// The settings by configuration key, without secrets, for comparing them.
     var lines: [String: String] {
         var lines: [String: String] = [
@@ -29,7 +32,8 @@ extension ClusterSettings {
             lines["dns.\(key)"] = "\(seconds)"
         }
         for server in zones.nameServers {
-            lines["dns.name_servers.\(server.name)"] = Self.list(server.addresses)
+            lines["dns.name_servers.\(server.name)"] =
+                server.addresses.isEmpty ? Self.noAddresses : Self.list(server.addresses)
         }
         naming.filter.add(to: &lines)
         for mapping in naming.mappings {
@@ -89,7 +93,7 @@ extension NamingPolicy.Mapping {
         lines["\(key).trust"] = trustsAll ? "all" : ""
         lines["\(key).trusted_pools"] = trustedPools.sorted().joined(separator: ", ")
         lines["\(key).trusted_tags"] = trustedTags.sorted().joined(separator: ", ")
-        lines["\(key).services"] = services.map { "\($0)" }.sorted().joined(separator: ", ")
+        lines["\(key).services"] = services.map(\.text).sorted().joined(separator: ", ")
         lines["\(key).public"] = isPublic ? "true" : ""
         lines["\(key).reverse"] = hasReverse ? "" : "false"
         filter.add(to: &lines, below: key + ".")

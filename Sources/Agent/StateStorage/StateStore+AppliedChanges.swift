@@ -12,6 +12,8 @@ extension StateStore {
         package var changesMembers = false
         /// The whole state was replaced by a snapshot.
         package var isRestored = false
+        /// That snapshot is of a cluster into which a backup was restored.
+        package var hasFormerCluster = false
 
         /// Reservations may have changed.
         package var changesReservations: Bool {
@@ -73,7 +75,7 @@ extension Command.Body {
 extension Command.Body {
     fileprivate var concernsReservations: Bool {
         switch self {
-        case .reserveAddress, .freeAddress, .settleClaim: true
+        case .reserveAddress, .freeAddress, .settleClaim, .restoreBackup: true
         default: false
         }
     }

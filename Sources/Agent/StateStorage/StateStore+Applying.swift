@@ -86,7 +86,10 @@ extension StateStore: StateMachine {
         showEverything()
         wakeReaders()
         wakeFollowers()
-        listener(AppliedChanges(changesMembers: true, isRestored: true))
+        listener(
+            AppliedChanges(
+                changesMembers: true, isRestored: true, hasFormerCluster: state.formerCluster != nil
+            ))
     }
 
     private func note(_ apexes: some Collection<DomainName>) {

@@ -81,7 +81,7 @@ package nonisolated struct MessageCommand: @unchecked Sendable {
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
-  /// When the command was proposed. The state's clock never goes back.
+  /// When the command was proposed.
   package var timeSeconds: UInt64 {
     get {_storage._timeSeconds}
     set {_uniqueStorage()._timeSeconds = newValue}
@@ -439,6 +439,30 @@ package nonisolated struct MessageCommand: @unchecked Sendable {
     set {_uniqueStorage()._body = .allocateAddress(newValue)}
   }
 
+  package var stageBackup: MessageBackupPart {
+    get {
+      if case .stageBackup(let v)? = _storage._body {return v}
+      return MessageBackupPart()
+    }
+    set {_uniqueStorage()._body = .stageBackup(newValue)}
+  }
+
+  package var restoreBackup: MessageRestoreBackup {
+    get {
+      if case .restoreBackup(let v)? = _storage._body {return v}
+      return MessageRestoreBackup()
+    }
+    set {_uniqueStorage()._body = .restoreBackup(newValue)}
+  }
+
+  package var turnClockBack: MessageTurnClockBack {
+    get {
+      if case .turnClockBack(let v)? = _storage._body {return v}
+      return MessageTurnClockBack()
+    }
+    set {_uniqueStorage()._body = .turnClockBack(newValue)}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package nonisolated enum OneOf_Body: Equatable, Sendable {
@@ -482,6 +506,9 @@ package nonisolated struct MessageCommand: @unchecked Sendable {
     case keepMarks(MessageKeepMarks)
     case forgetProvider(MessageForgetProvider)
     case allocateAddress(MessageAllocationStep)
+    case stageBackup(MessageBackupPart)
+    case restoreBackup(MessageRestoreBackup)
+    case turnClockBack(MessageTurnClockBack)
 
   }
 
@@ -725,6 +752,54 @@ package nonisolated struct MessageRestoreState: @unchecked Sendable {
   package init() {}
 
   fileprivate var _storage = _StorageClass.defaultInstance
+}
+
+/// A part of the snapshot in a backup. From level 3 on.
+package nonisolated struct MessageBackupPart: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  /// Tells one restore from another.
+  package var number: UInt64 = 0
+
+  /// How many parts come before it.
+  package var place: UInt32 = 0
+
+  package var octets: Data = Data()
+
+  /// When the first part came; only in snapshots.
+  package var sinceSeconds: UInt64 = 0
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+}
+
+/// Continues from the backup whose parts have come. From level 3 on.
+package nonisolated struct MessageRestoreBackup: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var number: UInt64 = 0
+
+  package var parts: UInt32 = 0
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+}
+
+/// Sets the state's time back to that of the command. From level 3 on.
+package nonisolated struct MessageTurnClockBack: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
 }
 
 /// A record to be made for a provisioned host, or records to be removed. From level 2 on.
@@ -1588,6 +1663,12 @@ package nonisolated struct MessageZoneChangeRecord: @unchecked Sendable {
   package var formers: [MessageZoneChangeRecord.Former] {
     get {_storage._formers}
     set {_uniqueStorage()._formers = newValue}
+  }
+
+  /// The change took back another one. From level 3 on.
+  package var isUndo: Bool {
+    get {_storage._isUndo}
+    set {_uniqueStorage()._isUndo = newValue}
   }
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
@@ -3974,6 +4055,15 @@ package nonisolated struct MessageSnapshotRecord: Sendable {
     set {record = .allocation(newValue)}
   }
 
+  /// The parts of a backup that is being restored, in order. From level 3 on.
+  package var backupPart: MessageBackupPart {
+    get {
+      if case .backupPart(let v)? = record {return v}
+      return MessageBackupPart()
+    }
+    set {record = .backupPart(newValue)}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package nonisolated enum OneOf_Record: Equatable, Sendable {
@@ -4011,6 +4101,8 @@ package nonisolated struct MessageSnapshotRecord: Sendable {
     case provisionedRecords(MessageProvisionedRecords)
     case reservation(MessageReservation)
     case allocation(MessageAllocation)
+    /// The parts of a backup that is being restored, in order. From level 3 on.
+    case backupPart(MessageBackupPart)
 
   }
 
@@ -4286,6 +4378,18 @@ package nonisolated struct MessageSnapshotHeader: @unchecked Sendable {
   /// Clears the value of `marks`. Subsequent reads from it will return its default value.
   package mutating func clearMarks() {_uniqueStorage()._marks = nil}
 
+  /// What is added to the index for the order of guests' names and addresses. From level 3 on.
+  package var orderOffset: UInt64 {
+    get {_storage._orderOffset}
+    set {_uniqueStorage()._orderOffset = newValue}
+  }
+
+  /// The leader's time before its last leap forward. From level 3 on.
+  package var beforeLeapSeconds: UInt64 {
+    get {_storage._beforeLeapSeconds}
+    set {_uniqueStorage()._beforeLeapSeconds = newValue}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -4463,6 +4567,9 @@ package nonisolated struct MessageGuestEntry: Sendable {
     /// Addresses that came from another guest, which still runs. Of the times, only
     /// `until_seconds` is set.
     package var moved: [MessageGuestEntry.HeldAddress] = []
+
+    /// Addresses that it lost, and that stay at IPAM servers until then. From level 3 on.
+    package var missing: [MessageGuestEntry.HeldAddress] = []
 
     package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -4901,7 +5008,7 @@ nonisolated extension MessageNodeKey: SwiftProtobuf.Message, SwiftProtobuf._Mess
 
 nonisolated extension MessageCommand: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Command"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}time_seconds\0\u{1}found\0\u{1}configure\0\u{3}report_guests\0\u{3}report_hosts\0\u{3}report_gone\0\u{1}advance\0\u{3}record_writes\0\u{1}owe\0\u{1}approve\0\u{3}release_brake\0\u{3}pause_publishing\0\u{3}report_sdn\0\u{1}term\0\u{3}covered_nodes\0\u{3}report_member\0\u{3}request_join\0\u{3}allow_replacement\0\u{3}settle_settings\0\u{3}raise_level\0\u{3}claim_address\0\u{3}settle_claim\0\u{4}\u{12}edit_records\0\u{3}stage_records\0\u{3}import_zone\0\u{3}remove_zone\0\u{4}\u{7}sign_zone\0\u{3}publish_zone\0\u{3}unsign_zone\0\u{4}\u{8}keep_secret\0\u{3}share_secret\0\u{4}'reverse_zone\0\u{4}d\u{1}owe_guests\0\u{3}record_guests\0\u{4}\u{13}provision_record\0\u{3}reserve_address\0\u{3}free_address\0\u{2}\u{12}author\0\u{3}hide_guest\0\u{3}restore_state\0\u{4}\u{12}keep_marks\0\u{3}forget_provider\0\u{4}\u{13}report_links\0\u{4}<allocate_address\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}time_seconds\0\u{1}found\0\u{1}configure\0\u{3}report_guests\0\u{3}report_hosts\0\u{3}report_gone\0\u{1}advance\0\u{3}record_writes\0\u{1}owe\0\u{1}approve\0\u{3}release_brake\0\u{3}pause_publishing\0\u{3}report_sdn\0\u{1}term\0\u{3}covered_nodes\0\u{3}report_member\0\u{3}request_join\0\u{3}allow_replacement\0\u{3}settle_settings\0\u{3}raise_level\0\u{3}claim_address\0\u{3}settle_claim\0\u{3}turn_clock_back\0\u{4}\u{11}edit_records\0\u{3}stage_records\0\u{3}import_zone\0\u{3}remove_zone\0\u{4}\u{7}sign_zone\0\u{3}publish_zone\0\u{3}unsign_zone\0\u{4}\u{8}keep_secret\0\u{3}share_secret\0\u{4}'reverse_zone\0\u{4}d\u{1}owe_guests\0\u{3}record_guests\0\u{4}\u{13}provision_record\0\u{3}reserve_address\0\u{3}free_address\0\u{2}\u{12}author\0\u{3}hide_guest\0\u{3}restore_state\0\u{3}stage_backup\0\u{3}restore_backup\0\u{4}\u{10}keep_marks\0\u{3}forget_provider\0\u{4}\u{13}report_links\0\u{4}<allocate_address\0")
 
   fileprivate class _StorageClass {
     var _timeSeconds: UInt64 = 0
@@ -5192,6 +5299,19 @@ nonisolated extension MessageCommand: SwiftProtobuf.Message, SwiftProtobuf._Mess
             _storage._body = .settleClaim(v)
           }
         }()
+        case 23: try {
+          var v: MessageTurnClockBack?
+          var hadOneofValue = false
+          if let current = _storage._body {
+            hadOneofValue = true
+            if case .turnClockBack(let m) = current {v = m}
+          }
+          try decoder.decodeSingularMessageField(value: &v)
+          if let v = v {
+            if hadOneofValue {try decoder.handleConflictingOneOf()}
+            _storage._body = .turnClockBack(v)
+          }
+        }()
         case 40: try {
           var v: MessageEditRecords?
           var hadOneofValue = false
@@ -5414,6 +5534,32 @@ nonisolated extension MessageCommand: SwiftProtobuf.Message, SwiftProtobuf._Mess
             _storage._body = .restoreState(v)
           }
         }()
+        case 243: try {
+          var v: MessageBackupPart?
+          var hadOneofValue = false
+          if let current = _storage._body {
+            hadOneofValue = true
+            if case .stageBackup(let m) = current {v = m}
+          }
+          try decoder.decodeSingularMessageField(value: &v)
+          if let v = v {
+            if hadOneofValue {try decoder.handleConflictingOneOf()}
+            _storage._body = .stageBackup(v)
+          }
+        }()
+        case 244: try {
+          var v: MessageRestoreBackup?
+          var hadOneofValue = false
+          if let current = _storage._body {
+            hadOneofValue = true
+            if case .restoreBackup(let m) = current {v = m}
+          }
+          try decoder.decodeSingularMessageField(value: &v)
+          if let v = v {
+            if hadOneofValue {try decoder.handleConflictingOneOf()}
+            _storage._body = .restoreBackup(v)
+          }
+        }()
         case 260: try {
           var v: MessageKeepMarks?
           var hadOneofValue = false
@@ -5567,6 +5713,10 @@ nonisolated extension MessageCommand: SwiftProtobuf.Message, SwiftProtobuf._Mess
         guard case .settleClaim(let v)? = _storage._body else { preconditionFailure() }
         try visitor.visitSingularMessageField(value: v, fieldNumber: 22)
       }()
+      case .turnClockBack?: try {
+        guard case .turnClockBack(let v)? = _storage._body else { preconditionFailure() }
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 23)
+      }()
       case .editRecords?: try {
         guard case .editRecords(let v)? = _storage._body else { preconditionFailure() }
         try visitor.visitSingularMessageField(value: v, fieldNumber: 40)
@@ -5640,6 +5790,14 @@ nonisolated extension MessageCommand: SwiftProtobuf.Message, SwiftProtobuf._Mess
       case .restoreState?: try {
         guard case .restoreState(let v)? = _storage._body else { preconditionFailure() }
         try visitor.visitSingularMessageField(value: v, fieldNumber: 242)
+      }()
+      case .stageBackup?: try {
+        guard case .stageBackup(let v)? = _storage._body else { preconditionFailure() }
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 243)
+      }()
+      case .restoreBackup?: try {
+        guard case .restoreBackup(let v)? = _storage._body else { preconditionFailure() }
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 244)
       }()
       case .keepMarks?: try {
         guard case .keepMarks(let v)? = _storage._body else { preconditionFailure() }
@@ -5994,6 +6152,105 @@ nonisolated extension MessageRestoreState: SwiftProtobuf.Message, SwiftProtobuf.
       }
       if !storagesAreEqual {return false}
     }
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageBackupPart: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".BackupPart"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}number\0\u{1}place\0\u{1}octets\0\u{3}since_seconds\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt64Field(value: &self.number) }()
+      case 2: try { try decoder.decodeSingularUInt32Field(value: &self.place) }()
+      case 3: try { try decoder.decodeSingularBytesField(value: &self.octets) }()
+      case 4: try { try decoder.decodeSingularUInt64Field(value: &self.sinceSeconds) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if self.number != 0 {
+      try visitor.visitSingularUInt64Field(value: self.number, fieldNumber: 1)
+    }
+    if self.place != 0 {
+      try visitor.visitSingularUInt32Field(value: self.place, fieldNumber: 2)
+    }
+    if !self.octets.isEmpty {
+      try visitor.visitSingularBytesField(value: self.octets, fieldNumber: 3)
+    }
+    if self.sinceSeconds != 0 {
+      try visitor.visitSingularUInt64Field(value: self.sinceSeconds, fieldNumber: 4)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageBackupPart, rhs: MessageBackupPart) -> Bool {
+    if lhs.number != rhs.number {return false}
+    if lhs.place != rhs.place {return false}
+    if lhs.octets != rhs.octets {return false}
+    if lhs.sinceSeconds != rhs.sinceSeconds {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageRestoreBackup: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".RestoreBackup"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}number\0\u{1}parts\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt64Field(value: &self.number) }()
+      case 2: try { try decoder.decodeSingularUInt32Field(value: &self.parts) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if self.number != 0 {
+      try visitor.visitSingularUInt64Field(value: self.number, fieldNumber: 1)
+    }
+    if self.parts != 0 {
+      try visitor.visitSingularUInt32Field(value: self.parts, fieldNumber: 2)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageRestoreBackup, rhs: MessageRestoreBackup) -> Bool {
+    if lhs.number != rhs.number {return false}
+    if lhs.parts != rhs.parts {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageTurnClockBack: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".TurnClockBack"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap()
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    // Load everything into unknown fields
+    while try decoder.nextFieldNumber() != nil {}
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageTurnClockBack, rhs: MessageTurnClockBack) -> Bool {
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -7285,7 +7542,7 @@ nonisolated extension MessageReverseZone: SwiftProtobuf.Message, SwiftProtobuf._
 
 nonisolated extension MessageZoneChangeRecord: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".ZoneChangeRecord"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}apex\0\u{1}version\0\u{1}seconds\0\u{3}former_zone\0\u{3}present_zone\0\u{1}formers\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}apex\0\u{1}version\0\u{1}seconds\0\u{3}former_zone\0\u{3}present_zone\0\u{1}formers\0\u{3}is_undo\0")
 
   fileprivate class _StorageClass {
     var _apex: String = String()
@@ -7294,6 +7551,7 @@ nonisolated extension MessageZoneChangeRecord: SwiftProtobuf.Message, SwiftProto
     var _formerZone: MessageStaticZone? = nil
     var _presentZone: MessageStaticZone? = nil
     var _formers: [MessageZoneChangeRecord.Former] = []
+    var _isUndo: Bool = false
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -7310,6 +7568,7 @@ nonisolated extension MessageZoneChangeRecord: SwiftProtobuf.Message, SwiftProto
       _formerZone = source._formerZone
       _presentZone = source._presentZone
       _formers = source._formers
+      _isUndo = source._isUndo
     }
   }
 
@@ -7334,6 +7593,7 @@ nonisolated extension MessageZoneChangeRecord: SwiftProtobuf.Message, SwiftProto
         case 4: try { try decoder.decodeSingularMessageField(value: &_storage._formerZone) }()
         case 5: try { try decoder.decodeSingularMessageField(value: &_storage._presentZone) }()
         case 6: try { try decoder.decodeRepeatedMessageField(value: &_storage._formers) }()
+        case 7: try { try decoder.decodeSingularBoolField(value: &_storage._isUndo) }()
         default: break
         }
       }
@@ -7364,6 +7624,9 @@ nonisolated extension MessageZoneChangeRecord: SwiftProtobuf.Message, SwiftProto
       if !_storage._formers.isEmpty {
         try visitor.visitRepeatedMessageField(value: _storage._formers, fieldNumber: 6)
       }
+      if _storage._isUndo != false {
+        try visitor.visitSingularBoolField(value: _storage._isUndo, fieldNumber: 7)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -7379,6 +7642,7 @@ nonisolated extension MessageZoneChangeRecord: SwiftProtobuf.Message, SwiftProto
         if _storage._formerZone != rhs_storage._formerZone {return false}
         if _storage._presentZone != rhs_storage._presentZone {return false}
         if _storage._formers != rhs_storage._formers {return false}
+        if _storage._isUndo != rhs_storage._isUndo {return false}
         return true
       }
       if !storagesAreEqual {return false}
@@ -11001,7 +11265,7 @@ nonisolated extension MessageGuestFilter: SwiftProtobuf.Message, SwiftProtobuf._
 
 nonisolated extension MessageSnapshotRecord: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".SnapshotRecord"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}header\0\u{1}member\0\u{3}pending_join\0\u{1}proposals\0\u{1}serial\0\u{1}guest\0\u{1}claim\0\u{1}brake\0\u{1}provider\0\u{1}owed\0\u{3}former_provider\0\u{1}end\0\u{1}journal\0\u{4}\u{7}static_zone\0\u{1}statics\0\u{1}stage\0\u{4}\u{8}signed_zone\0\u{3}signed_sets\0\u{2}\u{9}secret\0\u{4}<zone_change\0\u{4}d\u{1}guest_ledger\0\u{4}\u{14}provisioned_records\0\u{1}reservation\0\u{4}'provider_marks\0\u{4}\u{14}host_links\0\u{2}<allocation\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}header\0\u{1}member\0\u{3}pending_join\0\u{1}proposals\0\u{1}serial\0\u{1}guest\0\u{1}claim\0\u{1}brake\0\u{1}provider\0\u{1}owed\0\u{3}former_provider\0\u{1}end\0\u{1}journal\0\u{4}\u{7}static_zone\0\u{1}statics\0\u{1}stage\0\u{4}\u{8}signed_zone\0\u{3}signed_sets\0\u{2}\u{9}secret\0\u{4}<zone_change\0\u{4}d\u{1}guest_ledger\0\u{4}\u{14}provisioned_records\0\u{1}reservation\0\u{4}\u{16}backup_part\0\u{4}\u{11}provider_marks\0\u{4}\u{14}host_links\0\u{2}<allocation\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -11308,6 +11572,19 @@ nonisolated extension MessageSnapshotRecord: SwiftProtobuf.Message, SwiftProtobu
           self.record = .reservation(v)
         }
       }()
+      case 243: try {
+        var v: MessageBackupPart?
+        var hadOneofValue = false
+        if let current = self.record {
+          hadOneofValue = true
+          if case .backupPart(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.record = .backupPart(v)
+        }
+      }()
       case 260: try {
         var v: MessageProviderMarks?
         var hadOneofValue = false
@@ -11449,6 +11726,10 @@ nonisolated extension MessageSnapshotRecord: SwiftProtobuf.Message, SwiftProtobu
     case .reservation?: try {
       guard case .reservation(let v)? = self.record else { preconditionFailure() }
       try visitor.visitSingularMessageField(value: v, fieldNumber: 221)
+    }()
+    case .backupPart?: try {
+      guard case .backupPart(let v)? = self.record else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 243)
     }()
     case .providerMarks?: try {
       guard case .providerMarks(let v)? = self.record else { preconditionFailure() }
@@ -11744,7 +12025,7 @@ nonisolated extension MessageRecordStage: SwiftProtobuf.Message, SwiftProtobuf._
 
 nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".SnapshotHeader"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}index\0\u{3}clock_seconds\0\u{3}advanced_seconds\0\u{1}level\0\u{3}leader_term\0\u{1}cluster\0\u{1}settings\0\u{3}settings_version\0\u{3}last_settings_version\0\u{3}pending_settings\0\u{1}hosts\0\u{1}sdn\0\u{3}is_publishing_paused\0\u{1}voters\0\u{1}learners\0\u{1}replaceable\0\u{3}former_members\0\u{4}\u{d}static_version\0\u{2}R\u{3}marks\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}index\0\u{3}clock_seconds\0\u{3}advanced_seconds\0\u{1}level\0\u{3}leader_term\0\u{1}cluster\0\u{1}settings\0\u{3}settings_version\0\u{3}last_settings_version\0\u{3}pending_settings\0\u{1}hosts\0\u{1}sdn\0\u{3}is_publishing_paused\0\u{1}voters\0\u{1}learners\0\u{1}replaceable\0\u{3}former_members\0\u{3}before_leap_seconds\0\u{4}\u{c}static_version\0\u{2}R\u{3}marks\0\u{3}order_offset\0")
 
   fileprivate class _StorageClass {
     var _index: UInt64 = 0
@@ -11766,6 +12047,8 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
     var _formerMembers: [MessageNodeKey] = []
     var _staticVersion: UInt64 = 0
     var _marks: MessageFound? = nil
+    var _orderOffset: UInt64 = 0
+    var _beforeLeapSeconds: UInt64 = 0
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -11795,6 +12078,8 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
       _formerMembers = source._formerMembers
       _staticVersion = source._staticVersion
       _marks = source._marks
+      _orderOffset = source._orderOffset
+      _beforeLeapSeconds = source._beforeLeapSeconds
     }
   }
 
@@ -11830,8 +12115,10 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
         case 15: try { try decoder.decodeRepeatedFixed64Field(value: &_storage._learners) }()
         case 16: try { try decoder.decodeRepeatedStringField(value: &_storage._replaceable) }()
         case 17: try { try decoder.decodeRepeatedMessageField(value: &_storage._formerMembers) }()
+        case 18: try { try decoder.decodeSingularUInt64Field(value: &_storage._beforeLeapSeconds) }()
         case 30: try { try decoder.decodeSingularUInt64Field(value: &_storage._staticVersion) }()
         case 240: try { try decoder.decodeSingularMessageField(value: &_storage._marks) }()
+        case 241: try { try decoder.decodeSingularUInt64Field(value: &_storage._orderOffset) }()
         default: break
         }
       }
@@ -11895,12 +12182,18 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
       if !_storage._formerMembers.isEmpty {
         try visitor.visitRepeatedMessageField(value: _storage._formerMembers, fieldNumber: 17)
       }
+      if _storage._beforeLeapSeconds != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._beforeLeapSeconds, fieldNumber: 18)
+      }
       if _storage._staticVersion != 0 {
         try visitor.visitSingularUInt64Field(value: _storage._staticVersion, fieldNumber: 30)
       }
       try { if let v = _storage._marks {
         try visitor.visitSingularMessageField(value: v, fieldNumber: 240)
       } }()
+      if _storage._orderOffset != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._orderOffset, fieldNumber: 241)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -11929,6 +12222,8 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
         if _storage._formerMembers != rhs_storage._formerMembers {return false}
         if _storage._staticVersion != rhs_storage._staticVersion {return false}
         if _storage._marks != rhs_storage._marks {return false}
+        if _storage._orderOffset != rhs_storage._orderOffset {return false}
+        if _storage._beforeLeapSeconds != rhs_storage._beforeLeapSeconds {return false}
         return true
       }
       if !storagesAreEqual {return false}
@@ -12204,7 +12499,7 @@ nonisolated extension MessageGuestEntry.HeldAddress: SwiftProtobuf.Message, Swif
 
 nonisolated extension MessageGuestEntry.Past: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = MessageGuestEntry.protoMessageName + ".Past"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}returns_by_seconds\0\u{1}name\0\u{1}names\0\u{1}addresses\0\u{1}moved\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}returns_by_seconds\0\u{1}name\0\u{1}names\0\u{1}addresses\0\u{1}moved\0\u{1}missing\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -12217,6 +12512,7 @@ nonisolated extension MessageGuestEntry.Past: SwiftProtobuf.Message, SwiftProtob
       case 3: try { try decoder.decodeRepeatedMessageField(value: &self.names) }()
       case 4: try { try decoder.decodeRepeatedMessageField(value: &self.addresses) }()
       case 5: try { try decoder.decodeRepeatedMessageField(value: &self.moved) }()
+      case 6: try { try decoder.decodeRepeatedMessageField(value: &self.missing) }()
       default: break
       }
     }
@@ -12242,6 +12538,9 @@ nonisolated extension MessageGuestEntry.Past: SwiftProtobuf.Message, SwiftProtob
     if !self.moved.isEmpty {
       try visitor.visitRepeatedMessageField(value: self.moved, fieldNumber: 5)
     }
+    if !self.missing.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.missing, fieldNumber: 6)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -12251,6 +12550,7 @@ nonisolated extension MessageGuestEntry.Past: SwiftProtobuf.Message, SwiftProtob
     if lhs.names != rhs.names {return false}
     if lhs.addresses != rhs.addresses {return false}
     if lhs.moved != rhs.moved {return false}
+    if lhs.missing != rhs.missing {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

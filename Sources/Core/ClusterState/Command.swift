@@ -81,8 +81,14 @@ package struct Command: Hashable, Sendable {
         case reportLinks(HostLinks)
         /// Hide a guest, or publish it again.
         case hideGuest(GuestHiding)
-        /// Take over the parts of a backup that no other command carries.
+        /// Raise the serials of zones. Version 0.2.0 also restored backups with it.
         case restoreState(Restoration)
+        /// Store a part of a backup, for the `restoreBackup` that names its number.
+        case stageBackup(BackupPart)
+        /// Continue from the state in a backup, of which this many parts were stored.
+        case restoreBackup(UInt64, parts: UInt32)
+        /// Set the state's time back to the leader's, if most voters agree with it.
+        case turnClockBack
         /// Store marks that a provider has no room for. Proposed before the records that they mark
         /// are written.
         case keepMarks(provider: String, [KeptMark])

@@ -48,12 +48,7 @@ extension ReplicatedState {
             }
             expireParts()
             return (.done, commitZones())
-        case .raiseLevel(let level):
-            let former = rules
-            self.level = level
-            let changes = rederive(believing: former.believesSightings ? nil : heldMoves)
-            if rules.derivesNames, !former.derivesNames { awaitAddedNames() }
-            return (.done, changes)
+        case .raiseLevel(let level): return (.done, raiseLevel(to: level))
         case .releaseBrake(.zones):
             let changes = zones.releaseBrake(atSeconds: clockSeconds)
             owe(changes)
@@ -64,6 +59,9 @@ extension ReplicatedState {
         case .publishZone(let publication): return take(publication)
         case .unsignZone(let apex, let base): return unsign(apex, base: base)
         case .restoreState(let restoration): return take(restoration)
+        case .stageBackup(let part): return (stage(part), [])
+        case .restoreBackup(let number, let parts): return restoreBackup(number, parts: parts)
+        case .turnClockBack: return (.done, turnClockBack(to: command.timeSeconds))
         case .found, .reportGuests, .reportGone, .recordWrites, .owe, .approve,
             .releaseBrake(.provider), .pausePublishing, .reportSDN, .reportMember, .requestJoin,
             .allowReplacement, .claim, .settleClaim, .editRecords, .stageRecords, .signZone,
@@ -114,10 +112,19 @@ extension ReplicatedState {
         case .allocate(let step): return take(step)
         case .configure, .settleSettings, .reportHosts, .advance, .raiseLevel,
             .releaseBrake(.zones), .importZone, .removeZone, .reverseZone, .publishZone,
-            .unsignZone, .restoreState:
+            .unsignZone, .restoreState, .stageBackup, .restoreBackup, .turnClockBack:
             preconditionFailure("\(command.body) changes the zones' settings")
         }
         return .done
+    }
+
+    /// Derives the zones by the rules of a higher level.
+    mutating func raiseLevel(to level: UInt32) -> [ZoneChange] {
+        let former = rules
+        self.level = level
+        let changes = rederive(believing: former.believesSightings ? nil : heldMoves)
+        if rules.derivesNames, !former.derivesNames { awaitAddedNames() }
+        return changes
     }
 
     private mutating func found(_ founder: Member?, atSeconds seconds: UInt64) {
@@ -138,6 +145,7 @@ extension ReplicatedState {
         expiredClaims = claimTable.expire(atSeconds: advancedSeconds)
         staticIndex.expire(atSeconds: advancedSeconds)
         expirePendingJoins()
+        expireBackupStage()
     }
 }
 
@@ -168,14 +176,14 @@ extension Command.Body {
     fileprivate var isLeaders: Bool {
         switch self {
         case .advance, .recordWrites, .owe, .raiseLevel, .publishZone, .keepSecret, .oweGuests,
-            .recordGuests, .keepMarks, .allocate(.end):
+            .recordGuests, .keepMarks, .allocate(.end), .turnClockBack:
             true
         case .found, .configure, .settleSettings, .reportGuests, .reportHosts, .reportGone,
             .approve, .releaseBrake, .pausePublishing, .reportSDN, .reportMember, .requestJoin,
             .allowReplacement, .claim, .settleClaim, .editRecords, .stageRecords, .importZone,
             .removeZone, .reverseZone, .signZone, .unsignZone, .shareSecret, .hideGuest,
             .restoreState, .reportLinks, .forgetProvider, .provisionRecord, .reserveAddress,
-            .freeAddress, .allocate:
+            .freeAddress, .allocate, .stageBackup, .restoreBackup:
             false
         }
     }

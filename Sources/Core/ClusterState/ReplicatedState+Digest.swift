@@ -16,7 +16,8 @@ extension ReplicatedState {
             headRecords + serialRecords + brakeRecords + formerProviderRecords
             + staticZoneRecords + stageRecords + signedZoneRecords + guestLedgerRecords
         let provisioning = provisionedRecords + reservationRecords + allocationRecords
-        for record in records + zoneChangeRecords + linkRecords + markRecords + provisioning {
+        let others = zoneChangeRecords + linkRecords + markRecords + backupPartRecords
+        for record in records + others + provisioning {
             octets += Digest128(hashing: Wire.encode(record)).octets
         }
         for (name, ledger) in providers.sorted(by: { $0.key < $1.key }) {

@@ -12,6 +12,11 @@ package struct ReplicatedState: Sendable {
     package internal(set) var clockSeconds: UInt64 = 0
     /// The latest time by the leader's clock, in seconds since 1970. It decides what expires.
     package internal(set) var advancedSeconds: UInt64 = 0
+    /// That time before its last leap forward, as after a night without any host; 0 before any.
+    var beforeLeapSeconds: UInt64 = 0
+    /// What is added to `index` to tell who had a name or address first. After a restore, guests
+    /// have stamps from the lost cluster's log, and later stamps have to be greater.
+    var orderOffset: UInt64 = 0
     /// The highest term that a leader's command carried.
     package internal(set) var leaderTerm: UInt64 = 0
     /// The level of the rules that zones are derived by.
@@ -74,8 +79,10 @@ package struct ReplicatedState: Sendable {
     var provisionNotes: [RecordSetKey: ProvisionNote] = [:]
     /// Who gave which static records, and imports under way.
     var staticIndex = StaticIndex()
+    /// The parts of a backup that is being restored.
+    var backupStage: BackupStage?
     /// The levels that this program knows the rules of.
-    package let knownLevels: ClosedRange<UInt32>
+    package internal(set) var knownLevels: ClosedRange<UInt32>
 
     /// The cluster's secrets, the latest last, each encrypted for the members that use it.
     package internal(set) var secrets: [KeptSecret] = []
@@ -94,6 +101,13 @@ package struct ReplicatedState: Sendable {
 
     /// The cluster that marks at providers name.
     package var markingCluster: ClusterID? { formerCluster ?? cluster }
+
+    /// This cluster, if its marks count beside those of `markingCluster`: it may have written to
+    /// providers before the restore.
+    package var interimCluster: ClusterID? { formerCluster == nil ? nil : cluster }
+
+    /// The order of names and addresses that guests get by the present command.
+    var order: UInt64 { index + orderOffset }
 
     package init() {
         self.init(knownLevels: DerivationRules.knownLevels)

@@ -67,7 +67,7 @@ package struct DerivationRules: Hashable, Sendable {
     /// guests in their neighbour tables.
     package var keepsAttachments: Bool { level >= 2 }
 
-    /// Commands name their author, guests can be hidden, and a backup can be restored.
+    /// Commands name their author, and guests can be hidden.
     package var keepsHistory: Bool { level >= 2 }
 
     /// A provider may get only part of the zones, and translated addresses.
@@ -102,4 +102,19 @@ package struct DerivationRules: Hashable, Sendable {
 
     /// The brake counts guests and not record sets, and lets renamed and destroyed guests pass.
     package var brakesGuests: Bool { level >= 3 }
+
+    /// Foreman's records do not count as names that other settings would remove.
+    package var keepsProvisionedNames: Bool { level >= 3 }
+
+    /// A backup is restored as a whole state.
+    package var restoresWholeState: Bool { level >= 3 }
+
+    /// The state's time goes back if the voters' clocks were ahead and are right again.
+    package var turnsClockBack: Bool { level >= 3 }
+
+    /// A change of a zone that took back another one is known as such.
+    package var marksUndoing: Bool { level >= 3 }
+
+    /// An address that a guest lost stays at IPAM servers for the grace time.
+    package var awaitsAddresses: Bool { level >= 3 }
 }

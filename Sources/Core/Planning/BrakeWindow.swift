@@ -57,6 +57,13 @@ extension Brake {
             }
         }
 
+        /// What was done later than `now` counts as done now.
+        package mutating func turnClockBack(to now: UInt64) {
+            let later = events.filter { $0.atSeconds > now }
+            events.removeLast(later.count)
+            add(later.reduce(0) { $0 + $1.count }, atSeconds: now)
+        }
+
         /// Forgets everything, so that the brake begins to count again.
         package mutating func clear() {
             events.removeAll()

@@ -48,7 +48,10 @@ package struct Plan<Key: EntryKey, Content: Hashable & Sendable>: Hashable, Send
         /// At least one.
         package let steps: [Step]
 
-        /// It has nothing but removals, and waits until everything else is done.
+        /// It changes and removes nothing.
+        package var isCreation: Bool { steps.allSatisfy { $0.former == nil } }
+
+        /// It has nothing but removals, which come last.
         package var isRemoval: Bool {
             steps.allSatisfy { $0.isRemoval }
         }

@@ -183,12 +183,13 @@ package struct ChunkLimit: Hashable, Sendable {
 }
 
 extension Plan {
-    /// The groups to be done, in chunks that a provider accepts. Removals are in chunks of their
-    /// own at the end: they wait until everything before them has succeeded.
+    /// The groups to be done, in chunks that a provider accepts: creations, changes and removals,
+    /// each in chunks of their own, since a provider may refuse one kind and take the others.
     package func chunks(
         _ limit: ChunkLimit, octets: (Step) -> Int
     ) -> [[Group]] {
-        Self.chunks(groups.filter { !$0.isRemoval }, limit, octets)
+        Self.chunks(groups.filter(\.isCreation), limit, octets)
+            + Self.chunks(groups.filter { !$0.isCreation && !$0.isRemoval }, limit, octets)
             + Self.chunks(groups.filter(\.isRemoval), limit, octets)
     }
 

@@ -17,7 +17,7 @@ extension ProblemCode {
         keysOnTooFewHosts, keysNotReadable, networkNotApplied, networkDrift, addressInUseTwice,
         tokenMissing, publishingPaused, guestsNotRecorded, guestNoAgent, guestAgentNotRunning,
         guestLocked, guestNoAddress, guestNoUsableName, guestNameTaken, guestNameWithheld,
-        memberSilent, leaderSilent, versionsDiffer, apiCaution,
+        memberSilent, leaderSilent, versionsDiffer, apiCaution, providerLacksPermission,
     ]
 }
 
@@ -332,4 +332,8 @@ extension ProblemCode {
         "api_caution", .notice, .proxmox,
         "Something about Proxmox's API works, and may not be what you want.",
         remedy: "see docs/CONFIGURATION.md")
+    package static let providerLacksPermission = Self(
+        "provider_lacks_permission", .notice, .provider,
+        "An IPAM server does not let pipam see all that it looks at.",
+        remedy: "give the token's user these permissions")
 }

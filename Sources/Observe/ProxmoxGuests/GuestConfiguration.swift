@@ -21,6 +21,8 @@ package struct GuestConfiguration: Hashable, Sendable {
     package let virtualCPUs: Int
     /// 0 if the configuration does not say.
     package let memoryBytes: UInt64
+    /// The size of all disks and mount points; 0 if the configuration does not say.
+    package let diskBytes: UInt64
     /// Sorted by key, with the addresses that the configuration itself gives.
     package let interfaces: [GuestInterface]
     /// The guest agent is switched on. False for a container, which has none.
@@ -42,6 +44,7 @@ package struct GuestConfiguration: Hashable, Sendable {
         comment = Self.comment(values["description"] ?? "")
         virtualCPUs = Self.virtualCPUs(values, kind: kind)
         memoryBytes = Self.memoryBytes(values["memory"] ?? "")
+        diskBytes = GuestDisks.bytes(in: values)
         interfaces = NetworkDevices.interfaces(in: values, kind: kind)
         isAgentEnabled = kind == .qemu && Self.isAgentEnabled(values["agent"] ?? "")
         isWindows = kind == .qemu && values["ostype"]?.hasPrefix("w") ?? false

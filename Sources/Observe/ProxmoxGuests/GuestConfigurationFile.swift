@@ -19,7 +19,7 @@ package enum GuestConfigurationFile {
         for line in lines.prefix(while: { !isHeading($0) }) {
             if line.first == UInt8(ascii: "#") {
                 notes.append(decoded(line.dropFirst()))
-            } else if let (key, value) = pair(line), isWanted(key, value) {
+            } else if let (key, value) = pair(line), isWanted(key) {
                 values[key] = value
             }
         }
@@ -64,11 +64,8 @@ package enum GuestConfigurationFile {
         "smbios1", "sockets", "tags", "template", "vcpus",
     ]
 
-    private static func isWanted(_ key: String, _ value: String) -> Bool {
-        if wanted.contains(key) { return true }
-        // The only disk that matters is the one that cloud-init reads.
-        let isDrive = ["ide", "scsi", "sata"].contains { key.hasPrefix($0) }
-        return isDrive ? value.split { !$0.isLetter }.contains("cloudinit") : isNumbered(key)
+    private static func isWanted(_ key: String) -> Bool {
+        wanted.contains(key) || GuestDisks.isKey(key) || isNumbered(key)
     }
 
     private static func isNumbered(_ key: String) -> Bool {

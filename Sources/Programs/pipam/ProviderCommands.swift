@@ -59,7 +59,9 @@ struct Clean: AsyncParsableCommand {
         abstract: "Remove all of pipam's records from other servers, and pause writing to them.",
         discussion: """
             Uses the agent if one runs. Records without pipam's mark, and records that somebody \
-            changed by hand, stay. pipamctl publish resume writes everything again. \(statuses)
+            changed by hand, stay. At IPAM servers, what people made or added to is released: it \
+            stays without the mark. pipamctl publish resume writes everything again. \
+            \(statuses)
             """)
 
     @OptionGroup var common: CommonOptions
@@ -77,19 +79,40 @@ struct Clean: AsyncParsableCommand {
         help: "Forget a provider that is no longer in the configuration, and remove nothing there.")
     var forget = false
 
+    @Flag(help: "List what would be released at IPAM servers, ask, and delete it too.")
+    var purge = false
+
+    @Flag(help: "With --purge: do not ask.")
+    var yes = false
+
     @Flag(help: "Print JSON.")
     var json = false
 
     func run() async throws {
         try await failing(asJSON: json) {
-            let answer = try await ProviderVerbs.clean(
-                path: common.config, environment: common.environment,
-                CleanRequest(
-                    collect: collect, dryRun: dryRun, provider: provider, forget: forget),
-                warn: StandardStreams.complain)
+            if purge, !dryRun { try await confirmPurge() }
+            let answer = try await clean(dryRun: dryRun, purge: purge)
             try show(
                 answer, asJSON: json, text: answer.text, needsAttention: answer.needsAttention)
         }
+    }
+
+    private func clean(dryRun: Bool, purge: Bool) async throws -> CleanAnswer {
+        try await ProviderVerbs.clean(
+            path: common.config, environment: common.environment,
+            CleanRequest(
+                collect: collect, dryRun: dryRun, provider: provider, forget: forget, purge: purge),
+            warn: StandardStreams.complain)
+    }
+
+    /// Lists what only --purge deletes. Throws unless a person agrees.
+    private func confirmPurge() async throws {
+        let planned = try await clean(dryRun: true, purge: false)
+        guard let lines = planned.purgeLines else { return }
+        lines.forEach(StandardStreams.complain)
+        guard !yes, !Terminal.agrees(to: "Delete these too?") else { return }
+        throw ControlError.conflict(
+            "nothing was deleted", remedy: "add --yes to delete them, or leave --purge out")
     }
 }
 

@@ -1,6 +1,5 @@
 import ArgumentParser
 import Control
-import Glibc
 import GuardedFiles
 import PipamAgent
 import TerminalText
@@ -38,15 +37,9 @@ struct SetupNetBox: AsyncParsableCommand {
             let verb = try NetBoxVerb(path: common.config, environment: common.environment)
             let isDone = try await verb.run(
                 administrator: administrator, say: { try StandardStreams.emit($0 + "\n") },
-                agrees: { yes || Self.asks() })
+                agrees: { yes || Terminal.agrees(to: "Create them?") })
             if !isDone { throw ExitCode.attention }
         }
-    }
-
-    private static func asks() -> Bool {
-        guard isatty(STDIN_FILENO) == 1 else { return false }
-        StandardStreams.complain("Create them? [y/N]")
-        return readLine()?.lowercased().hasPrefix("y") ?? false
     }
 
     /// The file's text without any white space. No error quotes it.

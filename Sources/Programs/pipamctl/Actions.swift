@@ -72,9 +72,12 @@ struct Adopt: AsyncParsableCommand {
     @Flag(help: "Only show what would be taken over.")
     var dryRun = false
 
+    @Flag(help: "At an IPAM server: release what was taken over. Nothing is deleted.")
+    var undo = false
+
     func run() async throws {
         try await common.show(
-            try .adopt(.init(zone: zone, dryRun: dryRun)), text: \.text,
+            try .adopt(.init(zone: zone, dryRun: dryRun, undo: undo)), text: \.text,
             needsAttention: \.needsAttention)
     }
 }

@@ -9,8 +9,8 @@ struct Backup: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         abstract: "Write the state of the cluster to one file, from any host.",
         discussion: """
-            Your own records and zones, settings, claims, DNSSEC keys, approvals at providers and \
-            who the members are; not the files below /etc/pipam. It needs root.
+            Everything that the cluster agreed on; not the files below /etc/pipam. Without a \
+            majority it writes what this host has, and says how old that is. It needs root.
 
             Without --to the file is not encrypted: it holds the private keys of signed zones, and \
             says so. With a directory in place of a file each backup gets a name of its own there.
@@ -72,7 +72,7 @@ struct Restore: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         abstract: "Restore a backup into this empty cluster.",
         discussion: """
-            Records, claims and DNSSEC keys come back as they were. Serials rise, so that \
+            Everything comes back as it was, except the members. Serials rise, so that \
             secondaries follow. This cluster takes over the lost one's entries at providers: never \
             restore while the lost one still runs. It needs root. Exits with 2 if something is \
             left to do.

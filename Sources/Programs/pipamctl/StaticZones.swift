@@ -135,8 +135,8 @@ extension Zone {
             commandName: "undo",
             abstract: "Take back the last import, addition or removal of a zone.",
             discussion: """
-                Run it on any host. Later changes stay, and are listed. Undoing is a change \
-                itself: undo it to get the first one back.
+                Run it on any host. Later changes stay, and are listed. Running it twice \
+                changes nothing more; --redo brings back what was undone.
                 """)
 
         @OptionGroup var common: CommonOptions
@@ -147,6 +147,9 @@ extension Zone {
 
         @Flag(help: "Take names back from guests that use them now.")
         var replace = false
+
+        @Flag(help: "Bring back what the last undo took back.")
+        var redo = false
 
         @Flag(help: "Only show what would change.")
         var dryRun = false
@@ -159,7 +162,8 @@ extension Zone {
                 ) { isDryRun, shown in
                     try .undoZone(
                         ZoneUndoRequest(
-                            zone: zone, version: shown, replace: replace, dryRun: isDryRun))
+                            zone: zone, version: shown, replace: replace, dryRun: isDryRun,
+                            redo: redo))
                 }
                 return try await change.run()
             }

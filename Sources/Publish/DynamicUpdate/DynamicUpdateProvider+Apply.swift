@@ -52,7 +52,8 @@ extension DynamicUpdateProvider {
             keys.filter { $0.type == .txt }.compactMap {
                 MarkRecords.key(markedAt: $0.owner)?.owner
             })
-        let view = ZoneView(copy, cluster: settings.cluster, places: places)
+        let view = ZoneView(
+            copy, cluster: settings.cluster, interim: settings.interim, places: places)
         let encoder = UpdateEncoder(
             cluster: settings.cluster, registry: view.registry, entries: view.entries,
             isSigned: copy.isSigned)

@@ -18,7 +18,8 @@ extension DynamicUpdateProvider {
             throw ProviderError(
                 .permanent, reason: "\(stray) does not lie in \(copy.apex)", remedy: "")
         }
-        let view = ZoneView(copy, cluster: settings.cluster, places: places)
+        let view = ZoneView(
+            copy, cluster: settings.cluster, interim: settings.interim, places: places)
         return Reading(view.entries, objection: view.obstacles.objection)
     }
 

@@ -11,6 +11,8 @@ package struct DynamicUpdateSettings: Sendable {
     package var key: TSIGKey?
     /// Our cluster, whose marks are written.
     package var cluster: ClusterID
+    /// The cluster whose marks we wrote before a backup was restored; they stay ours.
+    package var interim: ClusterID?
     /// The zones that the operator listed, `dns.zones`: forward names go into these only.
     package var zones: [DomainName]
     /// How long one call of `apply` may go on writing. A new leader waits so long before it writes,

@@ -30,6 +30,12 @@ package struct GuestMark: Hashable, Sendable {
         text == cluster.description || text.hasPrefix("\(cluster)/")
     }
 
+    /// The mark as `cluster` would write it, if it is one of `interim`'s; otherwise itself.
+    package func moved(from interim: ClusterID?, to cluster: ClusterID) -> GuestMark {
+        guard let interim, belongs(to: interim) else { return self }
+        return GuestMark(text: "\(cluster)\(text.dropFirst(interim.description.count))")
+    }
+
     /// The guest's number, for people; "?" where there is none.
     package var number: String {
         let parts = text.split(separator: "/", omittingEmptySubsequences: false)
@@ -53,7 +59,7 @@ extension IPAMQuestion {
     ///
     /// - `cluster`: whose marks we write.
     package func guest(named mark: GuestMark, in cluster: ClusterID) -> GuestID? {
-        let known = guests.keys.first ?? only?.first
+        let known = guests.keys.first ?? only?.first ?? leftOut.first
         return mark.guest(in: cluster, now: known?.cluster ?? cluster)
     }
 }

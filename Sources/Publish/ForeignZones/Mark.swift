@@ -21,10 +21,11 @@ package struct Mark: Hashable, Sendable {
         _ marks: [Mark], of content: RecordSet?, _ sealer: inout Sealer
     ) -> Ownership {
         guard !marks.isEmpty else { return .unmarked }
-        let own = sealer.clusterText
-        if let other = marks.first(where: { $0.cluster != own }) { return .another(other.cluster) }
+        for mark in marks where !sealer.owns(mark.cluster) { return .another(mark.cluster) }
         guard let content else { return .ours(isIntact: false) }
-        let seal = sealer.seal(content)
-        return .ours(isIntact: marks.contains { $0.seal == seal })
+        for mark in marks where mark.seal == sealer.seal(content, in: mark.cluster) {
+            return .ours(isIntact: true)
+        }
+        return .ours(isIntact: false)
     }
 }

@@ -34,8 +34,10 @@ package enum RegistryEntry: Hashable, Sendable {
     ///
     /// - `text`: the presentation form of the set's only record; `nil` if it cannot be a mark.
     /// - `ttlSeconds`: `nil` if the server shows a time to live that DNS does not have.
+    /// - `interim`: see `Sealer`.
     package static func read(
-        _ found: RecordSetKey, text: String?, ttlSeconds: UInt32?, cluster: ClusterID
+        _ found: RecordSetKey, text: String?, ttlSeconds: UInt32?, cluster: ClusterID,
+        interim: ClusterID? = nil
     ) -> (RecordSetKey, RegistryEntry)? {
         // No TXT record can stand beside a CNAME.
         guard found.type == .txt || found.type == .cname,
@@ -44,7 +46,7 @@ package enum RegistryEntry: Hashable, Sendable {
         guard found.type == .txt, let text, let mark = MarkRecords.mark(text), let ttlSeconds else {
             return (key, .foreign(found))
         }
-        let isOurs = mark.cluster == "\(cluster)"
+        let isOurs = mark.cluster == "\(cluster)" || mark.cluster == interim?.description
         return (key, isOurs ? .ours(mark, text: text, ttlSeconds: ttlSeconds) : .another(mark))
     }
 

@@ -80,17 +80,32 @@ package struct Sealer: ~Copyable {
     package let cluster: ClusterID
     /// The cluster's id as it stands in marks: 32 hexadecimal digits.
     package let clusterText: String
+    /// See `init`.
+    private let interim: ClusterID?
     private var hasher = SHA256Hasher()
     private let head: [UInt8]
 
-    /// `cluster` is ours.
-    package init(cluster: ClusterID) {
+    /// - `cluster`: whose marks we write.
+    /// - `interim`: whose marks we wrote before a backup was restored; they stay ours.
+    package init(cluster: ClusterID, interim: ClusterID? = nil) {
         self.cluster = cluster
+        self.interim = interim
         clusterText = "\(cluster)"
         var head: [UInt8] = []
         Self.append(cluster.high, to: &head)
         Self.append(cluster.low, to: &head)
         self.head = head
+    }
+
+    /// Marks that name this cluster are ours.
+    package func owns(_ cluster: String) -> Bool {
+        cluster == clusterText || cluster == interim?.description
+    }
+
+    /// The seal that a set has in a mark of ours that names this cluster.
+    package mutating func seal(_ set: RecordSet, in cluster: String) -> Seal {
+        guard cluster != clusterText, let interim else { return seal(set) }
+        return Seal(of: set, in: interim)
     }
 
     /// Hashes a record set in the format that `Seal` describes.

@@ -39,6 +39,14 @@ package struct NetBoxDefaults: Hashable, Sendable {
         }
     }
 
+    /// A field of NetBox's own has the value that new objects get.
+    func gives(_ value: JSONValue, to field: String, of model: NetBoxModel) -> Bool {
+        guard Self.models[field]?.contains(model) ?? false, let given = values[field] else {
+            return false
+        }
+        return [value.text, value["slug"]?.text, value["name"]?.text].contains(given)
+    }
+
     /// A reference to an object, by slug or name. Owners have no slug.
     private static func object(_ field: (key: String, value: String)) -> JSONValue {
         let isSlug = field.value.utf8.allSatisfy {

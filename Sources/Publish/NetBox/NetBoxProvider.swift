@@ -21,6 +21,8 @@ package actor NetBoxProvider: IPAMProvider {
     private let client: NetBoxClient
     /// What guests refer to, as it was when everything was last read.
     private var context: NetBoxContext?
+    /// Kinds of objects that the token's user may not view, and that pipam does without.
+    private var hidden: Set<NetBoxModel> = []
     /// How many objects go into a request: fewer for a while after the server did not keep up.
     private var portion = NetBoxWriter.largestPortion
 
@@ -37,19 +39,31 @@ package actor NetBoxProvider: IPAMProvider {
     package func plan(
         _ question: IPAMQuestion
     ) async throws(ProviderError) -> IPAMPlan<[NetBoxOperation]> {
-        guard question.only != [] else { return try await ask() }
+        var plan = question.only == [] ? try await ask() : try await compare(question)
+        plan.missingPermissions = hidden.map { $0.permission(to: "view") }.sorted()
+        return plan
+    }
+
+    /// A first comparison finds out what else has to be read.
+    private func compare(
+        _ question: IPAMQuestion
+    ) async throws(ProviderError) -> IPAMPlan<[NetBoxOperation]> {
         var view = try await view(question)
-        let (makesObjects, othersAddresses): (Bool, Set<Int>)
+        let (makesObjects, othersAddresses, ending): (Bool, Set<Int>, Set<NetBoxObject>)
         // The scope frees the first plan, as large as what was read, before the second is made.
         do {
             var comparison = NetBoxComparison(view, question, settings)
             let plan = try comparison.compare()
             makesObjects = plan.steps.contains { $0.shown.action == .create }
-            othersAddresses = comparison.othersAddresses
-            guard makesObjects || !othersAddresses.isEmpty else { return plan }
+            (othersAddresses, ending) = (comparison.othersAddresses, comparison.ending)
+            guard makesObjects || !othersAddresses.isEmpty || !ending.isEmpty else { return plan }
         }
         view.details = try await NetBoxReader(client: client).details(
             makesObjects: makesObjects, with: settings.defaults, of: othersAddresses)
+        let inspection = try await NetBoxInspector(client: client, settings: settings).inspect(
+            ending)
+        view.inspection = inspection
+        hidden.formUnion(inspection.hidden)
         var comparison = NetBoxComparison(view, question, settings)
         return try comparison.compare()
     }
@@ -60,7 +74,7 @@ package actor NetBoxProvider: IPAMProvider {
         mayWrite: @escaping @Sendable () async throws(ProviderError) -> Void
     ) async -> IPAMOutcome {
         var writer = NetBoxWriter(
-            steps, client: client, cluster: settings.cluster,
+            steps, client: client, settings: settings,
             version: client.version ?? .oldest, portion: portion, mayWrite: mayWrite)
         // What guests share may have changed.
         if steps.contains(where: { $0.shown.guest == nil }) { context = nil }
@@ -97,13 +111,31 @@ package actor NetBoxProvider: IPAMProvider {
             let isMoving = view.addresses.contains { row in
                 row.mark.map { $0.belongs(to: settings.cluster) && !marks.contains($0) } ?? false
             }
-            if !isMoving { return view }
+            // So has a machine that a guest may inherit.
+            let mayInherit =
+                !Set(guests.keys).isSubset(of: view.machines.compactMap(\.mark))
+                && view.machines.map(settings.assumingOurs).contains { row in
+                    row.releasedMark != nil || row.needsMark
+                        || row.mark.map { $0.belongs(to: settings.cluster) && !marks.contains($0) }
+                            ?? false
+                }
+            if !isMoving, !mayInherit { return view }
         }
         let needsVLANs = question.guests.values.contains { guest in
             guest.interfaces.contains { $0.vlan != nil }
         }
         let context = try await reader.context(for: settings, needsVLANs: needsVLANs)
         self.context = context
+        if context.devices == nil || !hidden.isEmpty { hidden = try await hiddenModels() }
         return try await reader.everything(context)
+    }
+
+    private func hiddenModels() async throws(ProviderError) -> Set<NetBoxModel> {
+        var hidden: Set<NetBoxModel> = []
+        for model in NetBoxInspector.optionalModels
+        where model != .device || settings.fields.contains(.device) {
+            if try await !client.mayView(model) { hidden.insert(model) }
+        }
+        return hidden
     }
 }

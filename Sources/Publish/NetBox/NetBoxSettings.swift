@@ -1,3 +1,4 @@
+import ForeignInventory
 package import HTTPClient
 package import Inventory
 
@@ -9,6 +10,8 @@ package struct NetBoxSettings: Sendable {
     package var token: NetBoxToken
     /// Our cluster, whose marks are written.
     package var cluster: ClusterID
+    /// The cluster whose marks we wrote before a backup was restored; they stay ours.
+    package var interim: ClusterID?
     /// The NetBox cluster that machines are put into, by its name.
     package var clusterName: String
     /// The fields that are written; the others are left to people.
@@ -28,6 +31,13 @@ package struct NetBoxSettings: Sendable {
         self.token = token
         self.cluster = cluster
         self.clusterName = clusterName
+    }
+
+    /// The row with the mark that we write, if it has one of `interim`'s.
+    func assumingOurs(_ row: NetBoxRow) -> NetBoxRow {
+        var row = row
+        if let mark = row.mark { row.assume(mark.moved(from: interim, to: cluster)) }
+        return row
     }
 }
 

@@ -19,6 +19,8 @@ package struct PHPIPAMSettings: Sendable {
     package var access: Access
     /// Our cluster, whose marks are written.
     package var cluster: ClusterID
+    /// The cluster whose marks we wrote before a backup was restored; they stay ours.
+    package var interim: ClusterID?
     /// The sections whose subnets are used, by name; `nil` for all.
     package var sections: Set<String>?
     /// The fields that are written; the others are left to people.

@@ -19,6 +19,8 @@ package struct PowerDNSSettings: Sendable {
     package var apiKey: APIKey
     /// Our cluster, whose marks are written.
     package var cluster: ClusterID
+    /// The cluster whose marks we wrote before a backup was restored; they stay ours.
+    package var interim: ClusterID?
     /// The zones that the operator listed, `dns.zones`: forward names go into these only.
     package var zones: [DomainName]
     /// Which certificates are trusted.

@@ -131,7 +131,9 @@ extension ZoneSigner {
             tally.count(set, 1)
             if key.type.isMadeBySigning { continue }
             tally.noteSigning(set, near: seconds)
-            if tree.isSigned(key) ? signer.isSignedRight(set) : set.signatures.isEmpty {
+            if tree.isSigned(key)
+                ? signer.isSignedRight(set, atSeconds: seconds) : set.signatures.isEmpty
+            {
                 noteDue(set, atSeconds: seconds)
             } else {
                 pending.insert(key)
@@ -151,7 +153,7 @@ extension ZoneSigner {
         for key in apexKeys {
             let wanted = madeSet(key, atSeconds: seconds)
             let set = published[key]
-            if let set, set.unsigned == wanted, signer.isSignedRight(set) {
+            if let set, set.unsigned == wanted, signer.isSignedRight(set, atSeconds: seconds) {
                 right.append(set)
             } else if set != nil || wanted != nil {
                 missing.append(key)
@@ -159,7 +161,8 @@ extension ZoneSigner {
         }
         chain.forEachSet(ttlSeconds: denialTTLSeconds, tree) { key, data in
             if let set = published[key], set.ttlSeconds == denialTTLSeconds,
-                set.data.count == 1, set.data[0] == data, signer.isSignedRight(set)
+                set.data.count == 1, set.data[0] == data,
+                signer.isSignedRight(set, atSeconds: seconds)
             {
                 right.append(set)
             } else {
@@ -199,7 +202,7 @@ extension ZoneSigner {
     }
 
     private func dueSeconds(of set: RecordSet, atSeconds seconds: UInt64) -> UInt64 {
-        guard signer.isSignedRight(set),
+        guard signer.isSignedRight(set, atSeconds: seconds),
             let end = SetSigner.expirationSeconds(of: set, atSeconds: seconds)
         else { return 0 }
         return end > signer.refreshSeconds ? end - signer.refreshSeconds : 0

@@ -101,7 +101,8 @@ extension WebhookProvider {
         }
         counts[zone] = records.endpoints.count
         let entries = records.entries(
-            cluster: settings.cluster, kept: await store.marks(), wanted: wanted[zone] ?? [],
+            cluster: settings.cluster, interim: settings.interim, kept: await store.marks(),
+            wanted: wanted[zone] ?? [],
             ttls: adjusted.mapValues(\.wanted.ttlSeconds))
         let obstacles = records.obstacles
         let refused = Set(adjusted.filter { $0.value.endpoint == nil }.keys)
@@ -126,8 +127,7 @@ extension WebhookProvider {
         guard let apex = DomainName(zone) else {
             throw ProviderError(.permanent, reason: "\(zone) is not a zone name", remedy: "")
         }
-        return try await client.records(
-            of: apex, cluster: settings.cluster, deadline: settings.readDeadline)
+        return try await client.records(of: apex, settings)
     }
 }
 
@@ -147,14 +147,15 @@ extension WebhookClient {
 
     /// What the provider has in a zone. `null` is an empty list, as Go writes it.
     func records(
-        of apex: DomainName, cluster: ClusterID, deadline: Duration
+        of apex: DomainName, _ settings: WebhookSettings
     ) async throws(ProviderError) -> ZoneRecords {
-        let document = try await document(.get, "/records", deadline: deadline)
+        let document = try await document(.get, "/records", deadline: settings.readDeadline)
         guard document == .null || document.elements != nil else {
             throw malformed(.get, "/records", "no list")
         }
         return ZoneRecords(
             (document.elements ?? []).compactMap { Endpoint($0) }, apex: apex,
-            inner: zones.filter { $0 != apex && $0.isAtOrBelow(apex) }, cluster: cluster)
+            inner: zones.filter { $0 != apex && $0.isAtOrBelow(apex) }, cluster: settings.cluster,
+            interim: settings.interim)
     }
 }

@@ -8,6 +8,8 @@ package struct WebhookSettings: Sendable {
     package var baseURL: String
     /// Our cluster, whose marks are written.
     package var cluster: ClusterID
+    /// The cluster whose marks we wrote before a backup was restored; they stay ours.
+    package var interim: ClusterID?
     package var zones: [DomainName]
     /// How long one call of `apply` may go on writing. A new leader waits so long before it writes.
     /// Default 10 s: behind a provider stands an API that takes changes one by one.

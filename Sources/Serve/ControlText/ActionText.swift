@@ -29,7 +29,8 @@ extension ApplyAnswer {
 
 extension AdoptAnswer {
     package var text: String {
-        let verb = isDryRun ? "would be adopted" : "adopted"
+        let verb = (isDryRun ? "would be " : "") + (released == nil ? "adopted" : "released")
+        let adopted = released ?? adopted
         let entries = Wording.count(adopted.count, "entry", "entries")
         // Names at IPAM servers have no dot at the end.
         return "\(adopted.first?.zone ?? zone): \(entries) \(verb)".printable + "\n"
@@ -73,9 +74,24 @@ extension CleanAnswer {
         let verb = isDryRun ? "would be removed" : "removed"
         return "\(Wording.count(removed.count, "entry", "entries")) \(verb)\n"
             + (removed.isEmpty ? "" : "\n" + EntryItem.table(removed))
+            + (released.map { released in
+                "\n\(Wording.count(released.count, "object")) \(isDryRun ? "would be " : "")"
+                    + "released\(isDryRun ? "; --purge would delete them" : "")\n\n"
+                    + EntryItem.table(released)
+            } ?? "")
             + (isPaused
                 ? "\nPublishing is paused; pipamctl publish resume writes everything again.\n" : "")
             + section("To do", problems.map(\.line))
+    }
+
+    /// What only `--purge` deletes, for a dry run without it; `nil` if there is nothing.
+    package var purgeLines: [String]? {
+        released.map { released in
+            ["--purge also deletes these, with all that people added to them:"]
+                + released.map {
+                    "  \($0.provider) \($0.type) \($0.name) (\($0.data.joined(separator: ", ")))"
+                }
+        }
     }
 
     /// Whether something could not be removed.

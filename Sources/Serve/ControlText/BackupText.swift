@@ -9,12 +9,19 @@ extension RestoreAnswer {
         let parts = [
             Wording.count(zones, "zone"), Wording.count(records, "record set"),
             Wording.count(claims, "claim"), Wording.count(signedZones, "signed zone"),
-            Wording.count(settings, "setting"),
-        ]
+            Wording.count(settings, "setting"), guests.map { Wording.count($0, "guest") },
+            provisionedRecords.map { Wording.count($0, "record set") + " of Foreman's" },
+            reservations.map { Wording.count($0, "reservation") },
+        ].compactMap(\.self)
+        let file = settingsFile.map { text in
+            "\nThe settings in the backup:\n\n"
+                + text.split(separator: "\n", omittingEmptySubsequences: false)
+                .map { String($0).printable }.joined(separator: "\n")
+        }
         let hosts = members.joined(separator: ", ").printable
         return "Backup of \(Wording.time(time)), cluster \(cluster), hosts \(hosts).\n"
             + "\(isDryRun ? "It has" : "Restored:") \(parts.joined(separator: ", ")).\n"
-            + section("To do", problems.map(\.line))
+            + section("To do", problems.map(\.line)) + (file ?? "")
     }
 }
 

@@ -8,6 +8,7 @@ import Inventory
 import Nameserver
 import PipamAgent
 import Proxmox
+import StateStorage
 import Testing
 import Zones
 
@@ -33,6 +34,23 @@ import Zones
     private func address(_ text: String) throws -> IPAddress { try #require(IPAddress(text)) }
 
     // MARK: The cluster's settings
+
+    /// A restore prints the backup's settings as a file.
+    @Test func printedSettingsCanBeSaved() throws {
+        var settings = ClusterSettings(try configuration(clusterText))
+        let saved = ClusterSettings(try configuration(settings.fileText))
+        (settings.providers, settings.ipamServers) = ([:], [:])
+        #expect(saved == settings, "\(saved.differences(from: settings))")
+    }
+
+    @Test func aVLANHasTheRoutingDomainOfItsVRF() throws {
+        let domains = try configuration(
+            "proxmox.routing_domains = { \"vmbr0.20\" = \"Customer A\", vmbr0 = \"lab\" }"
+        ).proxmox.routingDomains
+        #expect(domains.of("vmbr0", vlan: VLANID(20), zone: nil).name == "Customer-A")
+        #expect(domains.of("vmbr0", vlan: VLANID(30), zone: nil).name == "lab")
+        #expect(domains.of("vmbr1", vlan: VLANID(20), zone: nil) == .global)
+    }
 
     private let clusterText = """
         skip_cidrs = ["10.9.0.0/16"]

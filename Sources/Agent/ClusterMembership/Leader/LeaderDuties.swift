@@ -11,6 +11,11 @@ struct LeaderDuties: Sendable {
     private static let interval = Duration.seconds(1)
     /// A learner that lacks at most this many entries may vote, since they are on their way.
     private static let tolerableLag: UInt64 = 1_000
+    /// How long most clocks have to be behind the state's time before they are believed, if it did
+    /// not leap over them.
+    private static let clockPatience = Duration.seconds(3_600)
+    /// The beginning of 2026. A clock that says less has lost its time.
+    private static let earliestSeconds: UInt64 = 1_767_225_600
 
     let stateStore: StateStore
     let replica: any ReplicaControl
@@ -27,15 +32,17 @@ struct LeaderDuties: Sendable {
         let started = clock.now
         var keeping = VoterSelection(patience: patience, wanted: voters)
         var term: UInt64 = 0
+        var aheadSince: ContinuousClock.Instant?
         while !Task.isCancelled {
             await Task.pause(for: Self.interval)
             let lead = await stateStore.lead
             guard lead.isOurs else { continue }
             if lead.term != term {
-                term = lead.term
+                (term, aheadSince) = (lead.term, nil)
                 keeping = VoterSelection(patience: patience, wanted: voters)
             }
             do {
+                try await turnClockBack(&aheadSince, under: term)
                 try await proposeTime(under: term)
                 try await keepVoters(&keeping, at: clock.now - started)
                 try await raiseLevel(under: term)
@@ -52,6 +59,24 @@ struct LeaderDuties: Sendable {
         let now = WallClock.nowSeconds()
         guard await stateStore.read(\.nextAdvanceSeconds) <= now else { return }
         try await stateStore.propose([.advance], atSeconds: now, underTerm: term)
+    }
+
+    /// - `aheadSince`: since when the state's time has been ahead of most clocks.
+    private func turnClockBack(
+        _ aheadSince: inout ContinuousClock.Instant?, under term: UInt64
+    ) async throws(StateStoreError) {
+        let now = WallClock.nowSeconds()
+        let (isAhead, hasLeapt, former) = await stateStore.read { state in
+            (state.isAhead(ofAgreed: now), state.hasLeapt(over: now), state.advancedSeconds)
+        }
+        aheadSince = isAhead ? aheadSince ?? .now : nil
+        guard let aheadSince else { return }
+        let hasLasted = .now - aheadSince >= Self.clockPatience && now >= Self.earliestSeconds
+        guard hasLeapt || hasLasted else { return }
+        try await stateStore.propose([.turnClockBack], atSeconds: now, underTerm: term)
+        logger.notice(
+            "the clocks were ahead; the cluster's time is set back",
+            metadata: ["seconds": "\(former - now)"])
     }
 
     private func raiseLevel(under term: UInt64) async throws(StateStoreError) {

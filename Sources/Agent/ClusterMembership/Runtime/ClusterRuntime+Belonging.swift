@@ -138,7 +138,7 @@ extension ClusterRuntime {
         let now = WallClock.nowSeconds()
         let isTold = await stateStore.read { state in
             guard let known = state.members[node] else { return true }
-            if let due = state.nextReportSeconds(of: node), due <= now { return false }
+            if state.isReportDue(from: node, atSeconds: now) { return false }
             return known.version == member.version && known.level == member.level
                 && known.addresses == member.addresses && known.sealingKey == sealingKey
         }

@@ -50,7 +50,7 @@ extension ConfigurationDecoder {
         mapping.trustedPools = pools(section, "trusted_pools")
         mapping.trustedTags = tags(section, "trusted_tags")
         if let text = section.text("routing_domain") {
-            if let routingDomain = RoutingDomain(text) {
+            if let routingDomain = RoutingDomain(spelled: text) {
                 mapping.routingDomain = routingDomain
             } else {
                 report(section, "routing_domain", Self.wantedRoutingDomain(text))

@@ -159,7 +159,7 @@ extension ConfigurationDecoder {
         var domains: [String: RoutingDomain] = [:]
         for entry in section.entries {
             guard let text = entry.node.text else { continue }
-            if let domain = RoutingDomain(text) {
+            if let domain = RoutingDomain(spelled: text) {
                 domains[entry.key] = domain
             } else {
                 report(section, entry.key, line: entry.line, Self.wantedRoutingDomain(text))
@@ -170,7 +170,7 @@ extension ConfigurationDecoder {
 
     /// The message for a text that is no routing domain.
     static func wantedRoutingDomain(_ text: String) -> String {
-        "found \"\(text.prefix(80))\", wanted 1...64 letters, digits, '-', '_' and '.'"
+        "found \"\(text.prefix(80))\", wanted a name of 1...64 characters"
     }
 
     /// The path itself if it is absolute, else below the directory of the configuration file.

@@ -56,8 +56,19 @@ struct RecordDocument {
                 return
             }
             add(Self.owner(name, fields), type, fields, line: node.line)
-        case .string, .integer, .boolean, .null, .unsupported: break
+        case .string:
+            if name == "user_rules", let rule = node.text { noteRule(rule, line: node.line) }
+        case .integer, .boolean, .null, .unsupported: break
         }
+    }
+
+    /// AdGuard Home's filtering rules may give addresses too, in two forms.
+    private mutating func noteRule(_ rule: String, line: Int) {
+        let isRewrite = rule.contains("dnsrewrite=") && !["!", "#", "@"].contains(rule.first)
+        guard isRewrite || !NamingLine(rule, number: line).records.isEmpty else { return }
+        warn(
+            "the rule \(rule.prefix(120)) is left out; add its name with pipamctl record add",
+            line: line)
     }
 
     private mutating func warn(_ reason: String, line: Int) {

@@ -34,8 +34,11 @@ struct RecordList {
         case .configuration:
             if let export = RouterExport(lines) {
                 (records, warnings) = (export.records, export.warnings)
+            } else if let settings = PiHoleSettings(lines) {
+                take(settings.lines, areHosts: false)
+                warnings += settings.warnings
             } else {
-                take(Self.piHole(lines) ?? Self.namingLines(lines), areHosts: false)
+                take(Self.namingLines(lines), areHosts: false)
             }
         case .table:
             guard let table = RecordTable(lines) else { return nil }
@@ -99,23 +102,6 @@ struct RecordList {
                     + error.reason,
                 remedy: "correct it, or export the zone in the format of BIND")
         }
-    }
-
-    /// The two lists of names in pihole.toml; `nil` for any other file.
-    private static func piHole(_ lines: [String]) -> [NamingLine]? {
-        var isWanted = false
-        // Other sections have fractions, which are not valid in settings of pipam.
-        let text = lines.map { line in
-            if line.hasPrefix("[") { isWanted = line.hasPrefix("[dns]") }
-            return isWanted ? line : ""
-        }.joined(separator: "\n")
-        guard text.contains("cnameRecords"),
-            let settings = (try? DocumentFormat.toml.read(Array(text.utf8)))?["dns"],
-            let aliases = settings["cnameRecords"], case .list(let names) = aliases.value,
-            let hosts = settings["hosts"], case .list(let addresses) = hosts.value
-        else { return nil }
-        return addresses.map { NamingLine($0.text ?? "", number: $0.line) }
-            + names.map { NamingLine("cname=\($0.text ?? "")", number: $0.line) }
     }
 
     /// The records as from a zone file, without SOA records, which belong to another server.

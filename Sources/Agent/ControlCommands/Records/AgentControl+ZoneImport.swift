@@ -129,9 +129,24 @@ extension AgentControl {
             guard let plan = state.reversal(of: apex, takesNames: request.replace) else {
                 throw Self.error(of: Refusal(.nothingToUndo, "\(apex)"))
             }
+            // The request is repeated, or asks to redo what was not undone.
+            if state.rules.marksUndoing, plan.isRedo != request.redo ?? false {
+                return (
+                    ZoneReversalPlan?.none, StaticReview([:], in: apex, scope: .init(), state),
+                    state.index
+                )
+            }
             return (
                 plan, StaticReview(plan.changes, in: apex, scope: plan.scope, state), state.index
             )
+        }
+        guard let plan else {
+            let reason =
+                request.redo == nil
+                ? "the last change of \(apex) is undone already; --redo brings it back"
+                : "the last change of \(apex) was not undone"
+            return review.answer(
+                .unchanged, index: index, remarks: [RecordRemark(.warning, reason)])
         }
         let remarks = plan.kept.map { RecordRemark(.warning, $0.description) }
         let isEmpty = plan.changes.isEmpty && !plan.changesZone
@@ -151,8 +166,10 @@ extension AgentControl {
         _ answer: RecordChangeAnswer, _ apex: DomainName
     ) async -> RecordChangeAnswer {
         var answer = answer
-        let version = await stateStore.read { $0.reversibleVersion(of: apex) }
-        answer.canUndo = version.map { $0 == answer.index }
+        let (version, isUndone) = await stateStore.read {
+            ($0.reversibleVersion(of: apex), $0.isUndone(apex))
+        }
+        answer.canUndo = version.map { $0 == answer.index && !isUndone }
         return answer
     }
 

@@ -12,6 +12,8 @@ import ProxmoxGuests
 package struct GuestMerge: Sendable {
     private var builder: HostReport
     private let keepsNeighbours: Bool
+    /// This host's configuration has NetBox show the guests' notes; `nil` if it has no NetBox.
+    let showsNotes: Bool?
     private var gracePeriods: GracePeriods?
     private let notes = GuestNotesReader()
     private var courses: [UInt32: GuestCourse] = [:]
@@ -24,6 +26,7 @@ package struct GuestMerge: Sendable {
             cluster: cluster, node: "", routingDomains: configuration.proxmox.routingDomains,
             zones: [:], takesNeighbours: configuration.takesNeighbours)
         keepsNeighbours = isOnce || configuration.takesNeighbours
+        showsNotes = configuration.netBox.map { $0.fields?.contains("comments") ?? true }
         gracePeriods = isOnce ? nil : GracePeriods()
     }
 

@@ -49,7 +49,8 @@ struct HostReport {
             configuration.virtualCPUs > 0 ? configuration.virtualCPUs : before?.virtualCPUs ?? 0
         guest.memoryBytes =
             configuration.memoryBytes > 0 ? configuration.memoryBytes : before?.memoryBytes ?? 0
-        guest.diskBytes = before?.diskBytes ?? 0
+        guest.diskBytes =
+            configuration.diskBytes > 0 ? configuration.diskBytes : before?.diskBytes ?? 0
         guest.pool = host.pool
         guest.tags = configuration.tags
         guest.comment = configuration.comment
@@ -118,8 +119,7 @@ struct HostReport {
         }
         let place = interface.attachment ?? former?.attachment
         let bridge = place.flatMap { $0.doubt == nil ? $0.bridge : nil } ?? interface.bridge
-        return [bridge, bridge.flatMap { zones[$0] }].lazy.compactMap(\.self)
-            .compactMap { routingDomains[$0] }.first ?? .global
+        return routingDomains.of(bridge, vlan: interface.vlan, zone: bridge.flatMap { zones[$0] })
     }
 
     private func addresses(

@@ -115,13 +115,26 @@ package final class GuestProposer: Sendable {
                 values.merge.report(of: vmid, known: known?.0, isGone: known?.1 ?? false, at: now)
             }
         }
+        let showsNotes = values.withLock { $0.merge.showsNotes }
         let changes = await stateStore.read { state in
-            ProposedChanges(reports, beside: findings, duty: duty, state: state)
+            // People keep passwords in the notes, which would be in every log and backup.
+            let needsNotes = showsNotes ?? (state.settings.ipamServers["netbox"] != nil)
+            return ProposedChanges(
+                needsNotes ? reports : reports.map(\.withoutNotes), beside: findings, duty: duty,
+                state: state)
         }
         for portion in changes.portions {
             try await stateStore.propose(
                 portion, atSeconds: WallClock.nowSeconds(), covering: duty.covered, isOrdered: true)
         }
         return changes
+    }
+}
+
+extension GuestReport {
+    fileprivate var withoutNotes: GuestReport {
+        var report = self
+        report.guest.comment = ""
+        return report
     }
 }

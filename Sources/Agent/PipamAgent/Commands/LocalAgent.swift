@@ -97,11 +97,15 @@ struct LocalAgent: Sendable {
             preconditionFailure("a runtime is ready once it has a cluster")
         }
         let stateStore = runtime.stateStore
-        let marks = await stateStore.read(\.markingCluster) ?? cluster
+        let (marks, interim) = await stateStore.read {
+            ($0.markingCluster ?? cluster, $0.interimCluster)
+        }
         let parts = PartStatus(startedSeconds: WallClock.nowSeconds())
         let reconcilers = Reconcilers()
         reconcilers.replace(
-            with: try loaded.configuration.makeReconcilers(cluster: marks, stateStore: stateStore) {
+            with: try loaded.configuration.makeReconcilers(
+                cluster: marks, interim: interim, stateStore: stateStore
+            ) {
                 report, request in
                 parts.update {
                     $0.providers[report.provider, default: ProviderStatus(name: report.provider)]

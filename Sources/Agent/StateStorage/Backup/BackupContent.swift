@@ -21,8 +21,7 @@ package struct BackupContent: Sendable {
             octets += secret.forBackup
         }
         var copy = state
-        // Another cluster has no use for the earlier changes of zones.
-        copy.forgetJournals()
+        copy.trimForBackup()
         return octets + copy.snapshot()
     }
 

@@ -53,6 +53,7 @@ extension AppliedStep {
         case .reportHosts: "hosts reported"
         case .reportGone: "guest destroyed"
         case .advance: "time passed"
+        case .turnClockBack: "clock set back"
         case .raiseLevel(let level): "level \(level) reached"
         case .signZone: "key replaced"
         case .recordWrites, .owe, .recordGuests, .oweGuests, .keepMarks, .forgetProvider:
@@ -65,7 +66,7 @@ extension AppliedStep {
         case .settleSettings, .approve, .releaseBrake, .pausePublishing, .reportSDN, .reportMember,
             .requestJoin, .allowReplacement, .claim, .settleClaim, .editRecords, .stageRecords,
             .importZone, .removeZone, .reverseZone, .publishZone, .unsignZone, .keepSecret,
-            .shareSecret, .hideGuest, .restoreState, .allocate:
+            .shareSecret, .hideGuest, .restoreState, .allocate, .stageBackup, .restoreBackup:
             "asked for"
         }
     }
@@ -87,8 +88,10 @@ extension AppliedStep {
         case .reportGone(let ids): ids.compactMap { item(origin, gone: $0) }
         case .hideGuest(let hiding): [item(origin, hiding)]
         case .approve, .releaseBrake, .pausePublishing, .restoreState, .allowReplacement,
-            .raiseLevel:
+            .raiseLevel, .turnClockBack:
             [clusterItem(origin)].compactMap(\.self)
+        case .restoreBackup:
+            [HistoryItem(origin, .cluster, "backup", to: ["restored"])] + settingItems(origin)
         case .claim, .settleClaim, .allocate: claimItems(origin)
         case .reserveAddress, .freeAddress: [reservationItem(origin)].compactMap(\.self)
         case .signZone(let order): keyItems(origin, order.apex, order.keys)
@@ -96,7 +99,7 @@ extension AppliedStep {
         case .reportHosts, .advance, .recordWrites, .owe, .reportSDN, .reportMember, .requestJoin,
             .editRecords, .stageRecords, .importZone, .removeZone, .reverseZone, .publishZone,
             .keepSecret, .shareSecret, .oweGuests, .recordGuests, .keepMarks, .forgetProvider,
-            .reportLinks, .provisionRecord:
+            .reportLinks, .provisionRecord, .stageBackup:
             []
         }
     }
@@ -123,6 +126,7 @@ extension AppliedStep {
                 to: [Wording.count(restoration.claims.count, "claim") + " restored"])
         case .allowReplacement(let name):
             HistoryItem(origin, .cluster, "member \(name)", to: ["may be replaced"])
+        case .turnClockBack: HistoryItem(origin, .cluster, "time", to: ["set back"])
         case .raiseLevel(let level): HistoryItem(origin, .cluster, "level", to: ["\(level)"])
         default: nil
         }

@@ -26,7 +26,7 @@ struct CommandContext: Sendable {
 
     init(_ command: Command, in state: ReplicatedState) {
         switch command.body {
-        case .configure, .settleSettings:
+        case .configure, .settleSettings, .restoreBackup:
             settings = state.settings
             zones = state.zones.zones
         case .importZone, .removeZone, .reverseZone, .reportHosts, .raiseLevel:
@@ -45,7 +45,7 @@ struct CommandContext: Sendable {
             .reportMember, .requestJoin, .allowReplacement, .editRecords, .stageRecords,
             .publishZone, .keepSecret, .shareSecret, .oweGuests, .recordGuests, .restoreState,
             .reportLinks, .keepMarks, .forgetProvider, .provisionRecord, .reserveAddress,
-            .freeAddress, .allocate:
+            .freeAddress, .allocate, .stageBackup, .turnClockBack:
             break
         }
     }

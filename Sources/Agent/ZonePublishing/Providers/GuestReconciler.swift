@@ -66,12 +66,14 @@ extension GuestReconciler {
         var term: UInt64 = 0
         /// The index of the state from which the guests were taken.
         var index: UInt64 = 0
-        var guests: [GuestID: IPAMGuest] = [:]
+        var question = IPAMQuestion(.bringIntoStep, guests: [:])
         var owed: [GuestID: UInt64] = [:]
         var isApproved = false
         var brake = Brake()
         /// How many removals and changes the brake counts within the last hour.
         var recent = 0
+
+        var guests: [GuestID: IPAMGuest] { question.guests }
     }
 
     private func work(under term: UInt64) async -> Work {
@@ -80,7 +82,7 @@ extension GuestReconciler {
             var work = Work()
             work.term = term
             work.index = state.index
-            work.guests = state.ipamGuests
+            work.question = state.ipamQuestion
             work.owed = state.guestLedgers[name]?.owed ?? [:]
             work.isApproved = state.isApproved(ipamServer: name)
             work.brake = state.settings.brake
@@ -104,6 +106,7 @@ extension GuestReconciler {
         var plan = try await provider.plan(question)
         await addForgottenClaims(&plan)
         report.server = plan.server
+        report.missingPermissions = plan.missingPermissions
         // The request may end with a dot, as names of DNS zones do.
         guard request.zone.map({ $0 == plan.place || $0 == plan.place + "." }) ?? true else {
             return
@@ -144,24 +147,25 @@ extension GuestReconciler {
     }
 
     private func question(_ request: PublishingRequest, _ work: Work) -> IPAMQuestion {
-        var only: Set<GuestID>?
-        // Zones without approval are not read, unless a person wants to see the plan.
+        var question = work.question
         if request.depth == .owed {
-            only =
-                work.isApproved
-                ? Set(work.owed.filter { parked[$0.key] != $0.value }.map(\.key)) : []
-        } else if work.guests.isEmpty, request.comparesWithState {
+            // An earlier guest with the same VMID may have waited for this one.
+            let vmids = Set(work.owed.filter { parked[$0.key] != $0.value }.map(\.key.vmid))
+            // Zones without approval are not read, unless a person wants to see the plan.
+            question.only =
+                work.isApproved ? Set(work.owed.keys.filter { vmids.contains($0.vmid) }) : []
+        } else if work.guests.isEmpty, question.leftOut.isEmpty, request.comparesWithState {
             // An agent that lost its data knows no guests yet, and must not remove theirs.
-            only = []
+            question.only = []
         }
         switch request.intent {
-        case .show, .write, .approve:
-            return IPAMQuestion(.bringIntoStep, guests: work.guests, only: only)
-        case .adopt: return IPAMQuestion(.adopt, guests: work.guests, only: only)
+        case .show, .write, .approve: break
+        case .adopt: question.purpose = request.undoes ? .undoAdoption : .adopt
         case .clean(let sets, _):
-            return IPAMQuestion(
-                .clean, guests: work.guests, only: sets.map { _ in Set(work.guests.keys) })
+            question.purpose = request.purges ? .purge : .clean
+            question.only = sets.map { _ in Set(work.guests.keys) }
         }
+        return question
     }
 
     /// Splits a plan into steps that may be taken and steps that the brake holds back.
@@ -170,7 +174,7 @@ extension GuestReconciler {
     ) -> ([IPAMPlan<P.Work>.Step], PublishingReport.Objects) {
         let shown = plan.steps.map(\.shown)
         let counted = shown.countedGuests
-        let removals = shown.filter { $0.action == .remove }.countedGuests
+        let removals = shown.filter(\.isEnd).countedGuests
         let reason =
             request.isForced
             ? nil
@@ -209,7 +213,9 @@ extension GuestReconciler {
         do throws(ProviderError) {
             if request.bringsIntoStep {
                 let lookedAt = question.only ?? Set(question.guests.keys).union(work.owed.keys)
-                let done = settled(among: lookedAt, zone.objects)
+                let done = settled(among: lookedAt, zone.objects).filter { guest in
+                    question.leftOut.contains(guest) || !question.unsettled.contains(guest.vmid)
+                }
                 // After a failure, the steps that were not tried may still work.
                 if outcome.failure == nil { park(work, except: done) }
                 try await record(done, counted: request.isForced ? 0 : counted, work)

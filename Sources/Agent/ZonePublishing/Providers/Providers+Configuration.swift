@@ -17,38 +17,47 @@ extension Configuration {
 
     /// A reconciler for each provider, with its schedule. This reads the files of certificate
     /// authorities and connects to no server.
+    ///
+    /// - `cluster`, `interim`: see `ReplicatedState.markingCluster` and `interimCluster`.
     package func makeReconcilers(
-        cluster: ClusterID, stateStore: StateStore, tell: @escaping PublishingListener
+        cluster: ClusterID, interim: ClusterID? = nil, stateStore: StateStore,
+        tell: @escaping PublishingListener
     ) throws -> [(any Reconciler, ReconcilerLoop.Schedule)] {
         var reconcilers: [(any Reconciler, ReconcilerLoop.Schedule)] = []
-        if let powerDNS, let settings = PowerDNSSettings(self, cluster: cluster) {
+        if let powerDNS, var settings = PowerDNSSettings(self, cluster: cluster) {
+            settings.interim = interim
             reconcilers.append(
                 reconciler(
                     try PowerDNSProvider(settings), delay: powerDNS.delay,
                     timeout: powerDNS.timeout, stateStore, tell))
         }
-        if let dynamicUpdate, let settings = DynamicUpdateSettings(self, cluster: cluster) {
+        if let dynamicUpdate, var settings = DynamicUpdateSettings(self, cluster: cluster) {
+            settings.interim = interim
             reconcilers.append(
                 reconciler(
                     DynamicUpdateProvider(settings), delay: dynamicUpdate.delay,
                     timeout: dynamicUpdate.timeout, stateStore, tell))
         }
         for webhook in webhooks {
+            var settings = WebhookSettings(webhook, cluster: cluster)
+            settings.interim = interim
             let provider = try WebhookProvider(
-                WebhookSettings(webhook, cluster: cluster),
+                settings,
                 store: ReplicatedMarks(provider: webhook.providerName, stateStore: stateStore))
             reconcilers.append(
                 reconciler(
                     provider, delay: webhook.delay, timeout: webhook.timeout, stateStore, tell))
         }
 
-        if let netBox, let settings = NetBoxSettings(self, cluster: cluster) {
+        if let netBox, var settings = NetBoxSettings(self, cluster: cluster) {
+            settings.interim = interim
             let reconciler = GuestReconciler(
                 provider: try NetBoxProvider(settings), stateStore: stateStore, tell: tell,
                 settling: netBox.timeout)
             reconcilers.append((reconciler, schedule(delay: netBox.delay)))
         }
-        if let phpIPAM, let settings = PHPIPAMSettings(self, cluster: cluster) {
+        if let phpIPAM, var settings = PHPIPAMSettings(self, cluster: cluster) {
+            settings.interim = interim
             let reconciler = GuestReconciler(
                 provider: try PHPIPAMProvider(settings), stateStore: stateStore, tell: tell,
                 settling: phpIPAM.timeout)

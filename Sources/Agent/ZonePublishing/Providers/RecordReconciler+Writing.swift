@@ -14,11 +14,19 @@ extension RecordReconciler {
     ) async throws(ProviderError) {
         let zone = report.zone
         let chunks = plan.chunks(provider.chunkLimit) { provider.octets(of: $0) }
+        // A host whose zone is full fails at every creation, and still takes the rest.
+        var creationFailure: ProviderError?
         for chunk in chunks {
-            // Nothing is removed while new records are missing.
-            if chunk.allSatisfy(\.isRemoval), !report.refused.isEmpty { break }
-            try await write(chunk, request, work, &report)
+            let isCreation = chunk.allSatisfy(\.isCreation)
+            if isCreation, creationFailure != nil { continue }
+            do throws(ProviderError) {
+                try await write(chunk, request, work, &report)
+            } catch {
+                guard isCreation, error.kind != .cancelled else { throw error }
+                creationFailure = error
+            }
         }
+        if let creationFailure { throw creationFailure }
         if request.isForced, !request.isClean {
             try await propose([.releaseBrake(.provider(provider.name, zone: zone))], work)
         }

@@ -78,6 +78,12 @@ extension RecordReconciler {
             parked = [:]
             refusals = [:]
         }
+        // Removals may have made room for what was refused.
+        defer {
+            if !refusals.isEmpty, report.zones.contains(where: { $0.growth < 0 }) {
+                retryEverything()
+            }
+        }
         let work = await work(for: request, under: try await term())
         let survey = try await provider.survey(work.keys)
         report.server = survey.server

@@ -101,12 +101,13 @@ extension Command.Body {
         case .keepSecret(let message): self = .keepSecret(SecretOffer(message))
         case .shareSecret(let message): self = .shareSecret(SecretOffer(message))
         case .oweGuests, .recordGuests, .hideGuest, .restoreState, .reportLinks, .keepMarks,
-            .forgetProvider, .provisionRecord, .reserveAddress, .freeAddress, .allocateAddress:
+            .forgetProvider, .provisionRecord, .reserveAddress, .freeAddress, .allocateAddress,
+            .stageBackup, .restoreBackup, .turnClockBack:
             self = try Self(later: message, cluster: cluster)
         }
     }
 
-    /// Reads the other commands of level 2.
+    /// Reads the other commands of levels 2 and 3.
     private init(
         later message: MessageCommand.OneOf_Body, cluster: ClusterID?
     ) throws(ClusterStateError) {
@@ -124,6 +125,10 @@ extension Command.Body {
         case .provisionRecord, .reserveAddress, .freeAddress:
             self = try Self.provisioning(message)
         case .allocateAddress(let message): self = .allocate(try AllocationStep(message))
+        case .stageBackup(let message): self = .stageBackup(BackupPart(message))
+        case .restoreBackup(let message):
+            self = .restoreBackup(message.number, parts: message.parts)
+        case .turnClockBack: self = .turnClockBack
         default: throw .unknownCommand
         }
     }
@@ -200,13 +205,13 @@ extension Command.Body {
         case .keepSecret(let offer): return .keepSecret(offer.keepMessage)
         case .shareSecret(let offer): return .shareSecret(offer.shareMessage)
         case .oweGuests, .recordGuests, .reportLinks, .hideGuest, .restoreState, .keepMarks,
-            .forgetProvider, .allocate:
+            .forgetProvider, .allocate, .stageBackup, .restoreBackup, .turnClockBack:
             return laterMessage
         case .provisionRecord, .reserveAddress, .freeAddress: return provisioningMessage
         }
     }
 
-    /// The messages of the other commands of level 2.
+    /// The messages of the other commands of levels 2 and 3.
     private var laterMessage: MessageCommand.OneOf_Body {
         switch self {
         case .oweGuests(let server, let ids): return .oweGuests(Self.owing(ids, to: server))
@@ -218,6 +223,10 @@ extension Command.Body {
             return .keepMarks(KeptMark.message(of: marks, for: provider))
         case .forgetProvider(let name): return .forgetProvider(.with { $0.provider = name })
         case .allocate(let step): return .allocateAddress(step.message)
+        case .stageBackup(let part): return .stageBackup(part.message)
+        case .restoreBackup(let number, let parts):
+            return .restoreBackup(.with { ($0.number, $0.parts) = (number, parts) })
+        case .turnClockBack: return .turnClockBack(MessageTurnClockBack())
         default: preconditionFailure("\(self) has a message of level 1")
         }
     }

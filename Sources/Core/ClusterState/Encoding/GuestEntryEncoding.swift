@@ -97,6 +97,7 @@ extension GuestPast {
                 untilSeconds: held.untilSeconds)
         }
         for held in message.moved { moved[try ScopedAddress(held)] = held.untilSeconds }
+        for held in message.missing { missing[try ScopedAddress(held)] = held.untilSeconds }
     }
 
     fileprivate var message: MessageGuestEntry.Past {
@@ -112,9 +113,16 @@ extension GuestPast {
         message.addresses = addresses.sorted { $0.key < $1.key }.map { address, held in
             held.stamp.message(of: address, until: held.untilSeconds)
         }
-        message.moved = moved.sorted { $0.key < $1.key }.map { address, until in
+        message.moved = Self.messages(of: moved)
+        message.missing = Self.messages(of: missing)
+        return message
+    }
+
+    private static func messages(
+        of ends: [ScopedAddress: UInt64]
+    ) -> [MessageGuestEntry.HeldAddress] {
+        ends.sorted { $0.key < $1.key }.map { address, until in
             GuestEntry.Stamp(order: 0, seconds: 0).message(of: address, until: until)
         }
-        return message
     }
 }

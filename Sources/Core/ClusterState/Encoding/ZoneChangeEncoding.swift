@@ -11,7 +11,8 @@ extension ZoneChangeRecord {
         self.init(
             formerZone: message.hasFormerZone ? try StaticZone(message.formerZone) : nil,
             presentZone: message.hasPresentZone ? try StaticZone(message.presentZone) : nil,
-            formers: earlier?.formers ?? [], version: message.version, seconds: message.seconds)
+            formers: earlier?.formers ?? [], version: message.version, seconds: message.seconds,
+            isUndo: message.isUndo)
         for message in message.formers { formers.append(try Former(message)) }
     }
 
@@ -22,6 +23,7 @@ extension ZoneChangeRecord {
         message.apex = apex.description
         message.version = version
         message.seconds = seconds
+        message.isUndo = isUndo
         if let formerZone { message.formerZone = formerZone.message(for: apex) }
         if let presentZone { message.presentZone = presentZone.message(for: apex) }
         message.formers = formers.map(\.message)

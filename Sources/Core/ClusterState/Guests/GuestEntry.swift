@@ -5,7 +5,7 @@ import Zones
 package struct GuestEntry: Hashable, Sendable {
     /// Since when a guest has had an address or a name.
     package struct Stamp: Hashable, Sendable {
-        /// The index of the command that brought it.
+        /// Greater for a later command; see `ReplicatedState.order`.
         package var order: UInt64
         /// The time of that command, in seconds since 1970.
         package var seconds: UInt64
@@ -14,6 +14,8 @@ package struct GuestEntry: Hashable, Sendable {
             self.order = order
             self.seconds = seconds
         }
+
+        func notLater(than now: UInt64) -> Stamp { Stamp(order: order, seconds: min(seconds, now)) }
     }
 
     /// The operator's decision not to publish a guest.
@@ -95,11 +97,11 @@ package struct GuestEntry: Hashable, Sendable {
     /// Brings the stamps up to date and returns the claims with them.
     mutating func derive(
         under policy: NamingPolicy, _ rules: DerivationRules, nowSeconds: UInt64,
-        commandIndex: UInt64
+        order: UInt64
     ) -> [StampedClaim] {
         derivedAtSeconds = nowSeconds
         past.expire(for: guest, atSeconds: nowSeconds)
-        let new = Stamp(order: commandIndex, seconds: nowSeconds)
+        let new = Stamp(order: order, seconds: nowSeconds)
         addressStamps = stamps(
             of: publishedAddresses(under: policy), before: addressStamps, past: \.addresses,
             new: new, by: rules, kind: \.address.bitWidth)
@@ -112,7 +114,7 @@ package struct GuestEntry: Hashable, Sendable {
         let presence = presence(by: rules)
         return publication.claims.map { claim in
             StampedClaim(
-                claim, nameOrder: nameStamps[claim.name]?.order ?? commandIndex,
+                claim, nameOrder: nameStamps[claim.name]?.order ?? order,
                 addressOrder: claim.address.flatMap { addressStamps[$0]?.order } ?? 0,
                 presence: presence)
         }

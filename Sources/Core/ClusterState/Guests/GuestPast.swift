@@ -42,10 +42,12 @@ struct GuestPast: Hashable, Sendable {
     /// Addresses that this guest got from another one, which still runs without them, and until
     /// when they count as floating ones. The guest may still have them.
     var moved: [ScopedAddress: UInt64] = [:]
+    /// Addresses that it lost, and until when they stay at IPAM servers.
+    var missing: [ScopedAddress: UInt64] = [:]
 
-    /// When `returnsBySeconds` or `name` ends, which changes what the guest claims.
+    /// When something ends that changes what the guest claims, or what IPAM servers show.
     var nextSeconds: UInt64? {
-        [returnsBySeconds, name?.untilSeconds].compactMap(\.self).min()
+        [returnsBySeconds, name?.untilSeconds, missing.values.min()].compactMap(\.self).min()
     }
 
     var rememberedAddresses: Set<ScopedAddress> { Set(addresses.keys).union(moved.keys) }
@@ -85,6 +87,35 @@ extension GuestPast {
         if !names.isEmpty { names = names.filter { $0.value.untilSeconds > now } }
         if !addresses.isEmpty { addresses = addresses.filter { $0.value.untilSeconds > now } }
         if !moved.isEmpty { moved = moved.filter { $0.value > now } }
+        if !missing.isEmpty { missing = missing.filter { $0.value > now } }
+    }
+
+    /// Records which addresses the guest lost, and which it has again.
+    mutating func noteAddresses(
+        _ present: Set<ScopedAddress>, after former: Set<ScopedAddress>, untilSeconds: UInt64
+    ) {
+        if !missing.isEmpty { missing = missing.filter { !present.contains($0.key) } }
+        let lost = former.subtracting(present).filter { !$0.address.isLinkLocal }.sorted()
+        for address in lost.prefix(max(0, Self.countLimit - missing.count)) {
+            missing[address] = untilSeconds
+        }
+    }
+
+    /// Lets nothing last longer than if it had begun now.
+    mutating func turnClockBack(to now: UInt64, graceSeconds: UInt64) {
+        returnsBySeconds = returnsBySeconds.map { min($0, now.adding(Self.restartSeconds)) }
+        if let until = name?.untilSeconds {
+            name?.untilSeconds = min(until, now.adding(Self.renameSeconds))
+        }
+        let shortened = { (held: Held) in
+            Held(
+                stamp: held.stamp.notLater(than: now),
+                untilSeconds: min(held.untilSeconds, now.adding(Self.holdSeconds)))
+        }
+        names = names.mapValues(shortened)
+        addresses = addresses.mapValues(shortened)
+        moved = moved.mapValues { min($0, now.adding(Self.moveSeconds)) }
+        missing = missing.mapValues { min($0, now.adding(graceSeconds)) }
     }
 
     /// An address came from another guest that runs on.

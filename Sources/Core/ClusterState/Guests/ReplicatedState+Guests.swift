@@ -48,7 +48,8 @@ extension ReplicatedState {
         return { !silenced.contains($0) }
     }
 
-    private mutating func take(_ report: GuestReport) {
+    /// Stores one report.
+    mutating func take(_ report: GuestReport) {
         let id = report.guest.id
         // A VMID has one guest at a time: another guest with it proves that the former one was
         // destroyed.
@@ -57,15 +58,22 @@ extension ReplicatedState {
         }
         idsByNumber[id.vmid] = id
         var entry = guests[id] ?? GuestEntry(Guest(id: id, kind: report.guest.kind, node: ""))
-        let former = entry.guest
+        let (former, used) = (entry.guest, awaitsAddresses ? entry.usedAddresses : [])
         entry.guest = former.updated(by: report, under: rules)
         entry.goneAtSeconds = nil
         guard rules.remembersGuests else { return derive(entry, atSeconds: clockSeconds) }
         entry.past.note(entry.guest, after: former, atSeconds: clockSeconds)
+        if awaitsAddresses {
+            entry.past.noteAddresses(
+                entry.usedAddresses, after: used,
+                untilSeconds: clockSeconds.adding(settings.graceSeconds))
+        }
         if former.hasBeenObserved { noteArrivals(at: &entry) }
         derive(entry, atSeconds: clockSeconds)
         if case .observed = report.addresses { noteDepartures(from: id) }
     }
+
+    private var awaitsAddresses: Bool { rules.awaitsAddresses && !settings.ipamServers.isEmpty }
 
     /// Removes the guests whose grace time is over, and derives the claims of the others that are
     /// due.
@@ -110,8 +118,7 @@ extension ReplicatedState {
         let id = entry.guest.id
         let former = guests[id]?.guest
         let claims = entry.derive(
-            under: settings.naming, rules, nowSeconds: seconds,
-            commandIndex: index)
+            under: settings.naming, rules, nowSeconds: seconds, order: order)
         keep(entry, as: id)
         if isRestored {
             zones.restoreClaims(claims, of: id)
@@ -139,7 +146,9 @@ extension ReplicatedState {
         let former = guests[id]
         if former?.past != entry?.past { remember(entry?.past, of: id, after: former?.past) }
         guests[id] = entry
-        if former?.guest != entry?.guest || former?.goneAtSeconds != entry?.goneAtSeconds {
+        if former?.guest != entry?.guest || former?.goneAtSeconds != entry?.goneAtSeconds
+            || former?.past.missing != entry?.past.missing
+        {
             oweToIPAM([id])
         }
         guard former?.guest.interfaces != entry?.guest.interfaces else { return }

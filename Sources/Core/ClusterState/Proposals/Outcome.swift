@@ -71,6 +71,12 @@ package struct Refusal: Hashable, Sendable {
         case unusableSecret = 62
         // Guests.
         case unknownGuest = 240
+        // Restores.
+        case ownRecords = 241
+        case ownZone = 242
+        case otherKeys = 243
+        case backupLost = 244
+        case unusableBackup = 245
         // Hosts that are provisioned.
         case noRecord = 220
         // Addresses that IPAM servers make.
@@ -132,6 +138,11 @@ extension Refusal: CustomStringConvertible {
         case .unknownSecret: "there is no secret \(detail)"
         case .unusableSecret: "no member could open secret \(detail)"
         case .unknownGuest: "there is no guest \(detail)"
+        case .ownRecords: "this cluster has records of its own, such as \(detail)"
+        case .ownZone: "this cluster has a zone of its own, \(detail)"
+        case .otherKeys: "\(detail) is signed with other keys"
+        case .backupLost: "the restore took too long, or another one began meanwhile"
+        case .unusableBackup: "the backup cannot be used: \(detail)"
         case .allocationLost: "the server took so long that the claim was given up"
         case .noRecord: "there is no record \(detail)"
         case .claimsFull: "no more than \(detail) addresses can be claimed"

@@ -1,3 +1,5 @@
+import Inventory
+
 extension ReplicatedState {
     /// How far a clock may be ahead of those of most voters; later times are cut to that. A node
     /// with a wrong clock can advance serials, and shorten waiting times, by no more than this.
@@ -6,7 +8,9 @@ extension ReplicatedState {
     /// state's time falls behind, and correct times are cut.
     package static let advanceIntervalSeconds: UInt64 = 120
     /// Clocks that differ by no more than this count as equal.
-    private static let clockToleranceSeconds: UInt64 = 60
+    static let clockToleranceSeconds: UInt64 = 60
+    /// A longer step of the leader's time is a leap.
+    static let leapSeconds = clockLeadSeconds + advanceIntervalSeconds
     /// The end of the year 9999; later times are cut to it.
     private static let latestSeconds: UInt64 = 253_402_300_799
 
@@ -22,6 +26,12 @@ extension ReplicatedState {
         return member.heardSeconds.adding(Self.advanceIntervalSeconds)
     }
 
+    /// A voter has to propose something now, also since the time that it told last was ahead.
+    package func isReportDue(from node: NodeID, atSeconds now: UInt64) -> Bool {
+        guard let due = nextReportSeconds(of: node) else { return false }
+        return due <= now || due > now.adding(Self.leapSeconds)
+    }
+
     /// Records the time that a command carries. Serials and stamps are made from it; nothing
     /// expires by it.
     mutating func moveClock(to seconds: UInt64) {
@@ -34,6 +44,9 @@ extension ReplicatedState {
     /// voters have reported, so that it is checked even after all hosts were off for a long time.
     mutating func advance(to seconds: UInt64) {
         let limit = majoritySeconds.map { $0.adding(Self.clockLeadSeconds) } ?? seconds
+        if rules.turnsClockBack, min(seconds, limit) > advancedSeconds.adding(Self.leapSeconds) {
+            beforeLeapSeconds = advancedSeconds
+        }
         believe(min(seconds, limit))
     }
 

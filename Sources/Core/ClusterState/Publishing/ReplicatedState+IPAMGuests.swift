@@ -8,6 +8,16 @@ extension ReplicatedState {
         guests.keys.reduce(into: [:]) { $0[$1] = ipamGuest($1) }
     }
 
+    /// The guests that IPAM servers should show, and those that they should not.
+    package var ipamQuestion: IPAMQuestion {
+        var question = IPAMQuestion(.bringIntoStep, guests: ipamGuests)
+        for (id, entry) in guests where question.guests[id] == nil {
+            question.leftOut.insert(id)
+            if entry.guest.isInTransition { question.unsettled.insert(id.vmid) }
+        }
+        return question
+    }
+
     /// A guest as an IPAM server should show it; `nil` if it should not: templates, and guests that
     /// the notes or the settings leave out. A destroyed one is shown until the grace time is over.
     package func ipamGuest(_ id: GuestID) -> IPAMGuest? {
@@ -21,7 +31,10 @@ extension ReplicatedState {
         shown.virtualCPUs = guest.virtualCPUs
         shown.memoryBytes = guest.memoryBytes
         shown.diskBytes = guest.diskBytes
-        shown.tags = guest.tags
+        shown.tags = Set(guest.tags + guest.settings.tags).sorted()
+        shown.node = guest.node
+        shown.isDestroyed = entry.goneAtSeconds != nil
+        shown.missingAddresses = Set(entry.past.missing.keys.map(\.address))
         shown.comment = guest.comment
         let names = names(of: publication, id)
         let verdicts = Dictionary(

@@ -102,9 +102,10 @@ extension ReplicatedState {
         var regrouped = zones
         for move in zones.staticMoves(under: resolved) { regrouped.carryOut(move) }
         trial.adopt(regrouped.statics)
+        if rules.keepsProvisionedNames { trial.adopt(zones.provisioned) }
         for (id, var entry) in guests {
             let claims = entry.derive(
-                under: new.naming, rules, nowSeconds: clockSeconds, commandIndex: index)
+                under: new.naming, rules, nowSeconds: clockSeconds, order: order)
             trial.setClaims(claims, of: id)
         }
         trial.restore(resolved, hosts: hostNames(under: new.naming))

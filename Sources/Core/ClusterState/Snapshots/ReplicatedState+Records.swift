@@ -54,6 +54,8 @@ extension ReplicatedState {
         message.formerMembers = formerMembers.map(\.message)
         message.staticVersion = staticIndex.version
         if let formerCluster { message.marks = formerCluster.message }
+        message.orderOffset = orderOffset
+        message.beforeLeapSeconds = beforeLeapSeconds
         return message
     }
 
@@ -156,6 +158,8 @@ extension ReplicatedState {
         formerMembers = header.formerMembers.map(NodeID.init)
         staticIndex.version = header.staticVersion
         formerCluster = header.hasMarks ? ClusterID(header.marks) : nil
+        orderOffset = header.orderOffset
+        beforeLeapSeconds = header.beforeLeapSeconds
     }
 }
 

@@ -143,6 +143,7 @@ extension SnapshotReader {
         case .provisionedRecords(let message): try state.restore(message, into: &provisioned)
         case .reservation(let message): try state.restore(message)
         case .allocation(let message): try state.restore(message)
+        case .backupPart(let message): state.restore(message)
         case .end(let end):
             guard end.records == count + 1 else {
                 throw damage("has \(count + 1) records instead of \(end.records)")
@@ -216,7 +217,8 @@ extension SnapshotReader {
             case .provisionedRecords: 20
             case .reservation: 21
             case .allocation: 22
-            case .end: 23
+            case .backupPart: 23
+            case .end: 24
             }
         guard next >= kind, (next == 1) == (kind == 0) else {
             throw damage("has record \(count) out of order")

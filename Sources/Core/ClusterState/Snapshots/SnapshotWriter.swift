@@ -33,7 +33,7 @@ package struct SnapshotWriter: Sendable {
     private enum Section {
         case head, serials, guests, claims, brakes, formerProviders
         case staticZones, statics, stages, zoneChanges, guestLedgers, links, marks
-        case provisioned, reservations, allocations, end
+        case provisioned, reservations, allocations, backupParts, end
         case journal(DomainName)
         case provider(String)
         case owed(String)
@@ -61,7 +61,7 @@ package struct SnapshotWriter: Sendable {
             sections += [.signedZone(apex), .signedSets(apex)]
         }
         sections += [.zoneChanges, .guestLedgers, .links, .marks]
-        sections += [.provisioned, .reservations, .allocations, .end]
+        sections += [.provisioned, .reservations, .allocations, .backupParts, .end]
         sections.reverse()
     }
 
@@ -159,6 +159,7 @@ package struct SnapshotWriter: Sendable {
         case .provisioned: return .records(state.provisionedRecords)
         case .reservations: return .records(state.reservationRecords)
         case .allocations: return .records(state.allocationRecords)
+        case .backupParts: return .records(state.backupPartRecords)
         case .signedZone(let apex):
             return .records(state.zones.signed[apex].map { [$0.record(for: apex)] } ?? [])
         case .signedSets(let apex):

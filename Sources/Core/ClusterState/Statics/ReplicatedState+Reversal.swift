@@ -10,12 +10,18 @@ extension ReplicatedState {
         staticIndex.zoneChanges[apex]?.version
     }
 
+    /// That change took back another one.
+    package func isUndone(_ apex: DomainName) -> Bool {
+        staticIndex.zoneChanges[apex]?.isUndo ?? false
+    }
+
     /// What undoing that change would do; `nil` if there is nothing to undo.
     ///
     /// - `takesNames`: guests that have the names by now lose them.
     package func reversal(of apex: DomainName, takesNames: Bool) -> ZoneReversalPlan? {
         guard let record = staticIndex.zoneChanges[apex] else { return nil }
-        var plan = ZoneReversalPlan(apex: apex, version: record.version, seconds: record.seconds)
+        var plan = ZoneReversalPlan(
+            apex: apex, version: record.version, seconds: record.seconds, isRedo: record.isUndo)
         settleZone(record, &plan)
         // The zone around keeps a copy of the delegation: a difference there is no edit of this
         // zone.
@@ -153,6 +159,9 @@ extension ReplicatedState {
             former.map { ($0.key, $0.comment) }, uniquingKeysWith: { first, _ in first })
         let isOther = plan.zone != zones.statics.zones[apex]
         remember(plan.changes, in: apex, leaving: plan.zone)
+        if rules.marksUndoing, reversibleVersion(of: apex) == index {
+            staticIndex.zoneChanges[apex]?.isUndo = !plan.isRedo
+        }
         let comes = isOther && plan.zone != nil
         if isOther { staticIndex.version = index }
         if comes {

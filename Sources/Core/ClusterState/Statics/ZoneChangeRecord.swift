@@ -3,7 +3,7 @@ package import Records
 package import Zones
 
 /// What an import, addition or removal of a zone changed. It is kept until the next such change of
-/// the zone, so that it can be undone. Undoing is such a change too, and can be undone itself.
+/// the zone, so that it can be undone. Undoing is such a change too, so that it can be redone.
 struct ZoneChangeRecord: Hashable, Sendable {
     /// One set as it was before.
     struct Former: Hashable, Sendable {
@@ -22,9 +22,11 @@ struct ZoneChangeRecord: Hashable, Sendable {
     /// The sets that were changed.
     var formers: [Former] = []
     /// The index of the command that made the change.
-    let version: UInt64
+    var version: UInt64
     /// When it was made, in seconds since 1970.
     let seconds: UInt64
+    /// It took back another change.
+    var isUndo = false
 
     /// How many zones have a change that can be undone.
     static let countLimit = 16
@@ -47,6 +49,8 @@ package struct ZoneReversalPlan: Sendable {
     package let version: UInt64
     /// When that was made, in seconds since 1970.
     package let seconds: UInt64
+    /// That change took back another one, which this would make again.
+    package let isRedo: Bool
     /// The set that there would be again at each key; `nil` for none.
     package internal(set) var changes: ZoneAudit.Changes = [:]
     /// What stays as it is though the change concerned it, sorted by name and type.

@@ -17,8 +17,24 @@ package struct RoutingDomain: Hashable, Sendable {
         self.name = String(name)
     }
 
+    /// The domain for a name as people give it to a VRF, such as "Customer A": other characters
+    /// than those of `name` become '-'. `nil` for a name that is empty or too long.
+    package init?(spelled name: some StringProtocol) {
+        self.init(String(name.map { Self(String($0)) == nil ? "-" : $0 }))
+    }
+
     private init(known name: String) {
         self.name = name
+    }
+}
+
+extension [String: RoutingDomain] {
+    /// The domain that the operator gave to a VLAN of a bridge ("vmbr0.20"), else to the bridge or
+    /// vnet, else to its SDN zone.
+    package func of(_ bridge: String?, vlan: VLANID?, zone: String?) -> RoutingDomain {
+        guard !isEmpty, let bridge else { return .global }
+        return [vlan.map { "\(bridge).\($0.number)" }, bridge, zone].lazy
+            .compactMap { $0.flatMap { self[$0] } }.first ?? .global
     }
 }
 

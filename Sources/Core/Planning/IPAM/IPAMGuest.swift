@@ -61,6 +61,12 @@ package struct IPAMGuest: Hashable, Sendable {
     package var interfaces: [Interface] = []
     /// The addresses that it is reached at: at most one of each family.
     package var primary: [ScopedAddress] = []
+    /// Addresses that it lost a short while ago. Their objects stay as they are.
+    package var missingAddresses: Set<IPAddress> = []
+    /// The Proxmox host that it is on; empty when not known.
+    package var node = ""
+    /// It was destroyed, and its objects wait for the end of the grace time.
+    package var isDestroyed = false
 
     /// A guest of which no more is known.
     package init(id: GuestID, kind: Guest.Kind, name: String, runState: Guest.RunState) {

@@ -31,6 +31,9 @@ package struct IPAMStep: Hashable, Sendable {
         case remove
         /// Somebody else made it, and it says what ours would: it gets our mark.
         case adopt
+        /// It stays without our mark: somebody else made it or added to it, or its guest is left
+        /// out.
+        case release
     }
 
     /// A field that is written.
@@ -68,6 +71,9 @@ package struct IPAMStep: Hashable, Sendable {
         self.fields = fields
         self.isCounted = isCounted
     }
+
+    /// The object is no longer ours afterwards.
+    package var isEnd: Bool { action == .remove || action == .release }
 }
 
 /// An object that cannot be made what it should be, or that is somebody else's.
@@ -122,6 +128,8 @@ package struct IPAMPlan<Work: Sendable>: Sendable {
     package var settled = 0
     /// What people who read the plan should know.
     package var notes: [String] = []
+    /// Permissions that the server denies, and without which pipam does less; sorted.
+    package var missingPermissions: [String] = []
     /// Addresses that were made for claims and that no guest was seen with, by the number they were
     /// made under. Complete only if all guests were compared.
     package var claimed: [UInt64: IPAMObjectName] = [:]

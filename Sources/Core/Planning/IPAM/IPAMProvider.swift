@@ -29,8 +29,15 @@ package struct IPAMQuestion: Sendable {
         case bringIntoStep
         /// Adopt objects of others that say what ours would.
         case adopt
-        /// Remove what is ours.
+        /// Release what was adopted.
+        case undoAdoption
+        /// Remove what we made and nobody added to, and release the rest.
         case clean
+        /// Remove whatever has our mark.
+        case purge
+
+        /// Nothing keeps our mark.
+        package var isCleaning: Bool { self == .clean || self == .purge }
     }
 
     package var purpose: Purpose
@@ -38,6 +45,11 @@ package struct IPAMQuestion: Sendable {
     package var guests: [GuestID: IPAMGuest]
     /// The guests to compare, also those that should not be there any more; `nil` for all.
     package var only: Set<GuestID>?
+    /// Guests that exist and are not to be shown. Their objects are released, never removed.
+    package var leftOut: Set<GuestID> = []
+    /// VMIDs whose guests Proxmox is still creating. Objects of earlier guests with these numbers
+    /// wait, since the new guest may be the same one made anew.
+    package var unsettled: Set<UInt32> = []
 
     package init(
         _ purpose: Purpose, guests: [GuestID: IPAMGuest], only: Set<GuestID>? = nil

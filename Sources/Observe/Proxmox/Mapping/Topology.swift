@@ -21,7 +21,7 @@ struct Topology {
             interface.vlan ?? sdn.vlan(ofVNet: bridge) ?? networks[node]?.uplinkVLANs[bridge]
         let zone = sdn.vnets[bridge]?.zone
         interface.routingDomain =
-            routingDomains[bridge] ?? zone.flatMap { routingDomains[$0] } ?? .global
+            routingDomains.of(bridge, vlan: interface.vlan, zone: zone)
         return interface
     }
 

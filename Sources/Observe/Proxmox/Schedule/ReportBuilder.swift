@@ -27,7 +27,7 @@ struct ReportBuilder {
             configuration.virtualCPUs > 0 ? configuration.virtualCPUs : entry.virtualCPUs
         guest.memoryBytes =
             configuration.memoryBytes > 0 ? configuration.memoryBytes : entry.memoryBytes
-        guest.diskBytes = entry.diskBytes
+        guest.diskBytes = configuration.diskBytes > 0 ? configuration.diskBytes : entry.diskBytes
         guest.pool = entry.pool
         guest.tags = configuration.tags
         guest.comment = configuration.comment

@@ -14,7 +14,8 @@ struct ZoneView {
     let obstacles: Obstacles
 
     /// `places` is `nil` for all names. Our marks of sets that are missing at a name belong to it.
-    init(_ copy: ZoneCopy, cluster: ClusterID, places: Set<DomainName>?) {
+    init(_ copy: ZoneCopy, cluster: ClusterID, interim: ClusterID? = nil, places: Set<DomainName>?)
+    {
         let owners = places.map(Self.surroundings)
         var registry: [RecordSetKey: RegistryEntry] = [:]
         var sets: [RecordSetKey: ZoneCopy.Found] = [:]
@@ -22,7 +23,8 @@ struct ZoneView {
             for (type, found) in copy.sets(at: owner) {
                 let key = RecordSetKey(owner: owner, type: type)
                 let entry = RegistryEntry.read(
-                    key, text: found.markText, ttlSeconds: found.ttlSeconds, cluster: cluster)
+                    key, text: found.markText, ttlSeconds: found.ttlSeconds, cluster: cluster,
+                    interim: interim)
                 if let (marked, entry) = entry {
                     // If several sets have the name of one mark, the one that is no mark counts.
                     if registry[marked]?.isForeign != true { registry[marked] = entry }
@@ -34,7 +36,8 @@ struct ZoneView {
         if let owners { owners.forEach(note) } else { copy.owners.forEach(note) }
         self.registry = registry
         let cuts = copy.cuts
-        entries = cuts.withoutGlue(Self.entries(sets, registry, cluster)).filter { key, entry in
+        var sealer = Sealer(cluster: cluster, interim: interim)
+        entries = cuts.withoutGlue(Self.entries(sets, registry, &sealer)).filter { key, entry in
             places.map { Self.belongs(key, entry, to: $0) } ?? true
         }
         obstacles = Obstacles(cuts: cuts, registry: registry)
@@ -52,11 +55,10 @@ struct ZoneView {
 
     private static func entries(
         _ sets: [RecordSetKey: ZoneCopy.Found], _ registry: [RecordSetKey: RegistryEntry],
-        _ cluster: ClusterID
+        _ sealer: inout Sealer
     ) -> [RecordSetKey: FoundEntry<RecordSet>] {
         var entries: [RecordSetKey: FoundEntry<RecordSet>] = [:]
         entries.reserveCapacity(sets.count)
-        var sealer = Sealer(cluster: cluster)
         for (key, found) in sets {
             let content = found.content(key)
             let marks = registry[key]?.mark.map { [$0] } ?? []

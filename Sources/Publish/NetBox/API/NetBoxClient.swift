@@ -72,6 +72,30 @@ final class NetBoxClient: Sendable {
         try await list(model, fields: fields, where: filters) { $0 }
     }
 
+    /// The same; `nil` if the token's user may not view this kind of object.
+    ///
+    /// - `condition`: a further part of the query, which begins with "&".
+    func listIfPermitted(
+        _ model: NetBoxModel, fields: String, where filters: [(name: String, value: String)],
+        and condition: String = ""
+    ) async throws(ProviderError) -> [JSONValue]? {
+        do {
+            return try await list(model, fields: fields + condition, where: filters)
+        } catch {
+            guard error.kind == .permanent, try await !mayView(model) else { throw error }
+            return nil
+        }
+    }
+
+    /// Whether the token's user may view a kind of object.
+    func mayView(_ model: NetBoxModel) async throws(ProviderError) -> Bool {
+        let response = try await probe(model, "view")
+        guard response.status == 403, case .lacksPermission = NetBoxLogin(response) else {
+            return true
+        }
+        return false
+    }
+
     /// Reads each row into another value. Those of a long list take less memory than its JSON.
     ///
     /// - `read`: reads one row; `nil` leaves it out.

@@ -14,6 +14,12 @@ package enum NetBoxModel: String, Hashable, Sendable, CaseIterable {
     case service = "ipam.service"
     case tag = "extras.tag"
     case customField = "extras.customfield"
+    case device = "dcim.device"
+    case journalEntry = "extras.journalentry"
+    case image = "extras.imageattachment"
+    case contactAssignment = "tenancy.contactassignment"
+    case tunnelTermination = "vpn.tunneltermination"
+    case objectChange = "core.objectchange"
 
     /// The path of the objects in the API, below `/api/`.
     package var path: String {
@@ -32,6 +38,12 @@ package enum NetBoxModel: String, Hashable, Sendable, CaseIterable {
         case .service: "ipam/services/"
         case .tag: "extras/tags/"
         case .customField: "extras/custom-fields/"
+        case .device: "dcim/devices/"
+        case .journalEntry: "extras/journal-entries/"
+        case .image: "extras/image-attachments/"
+        case .contactAssignment: "tenancy/contact-assignments/"
+        case .tunnelTermination: "vpn/tunnel-terminations/"
+        case .objectChange: "core/object-changes/"
         }
     }
 
@@ -52,6 +64,12 @@ package enum NetBoxModel: String, Hashable, Sendable, CaseIterable {
         case .service: "service"
         case .tag: "tag"
         case .customField: "custom field"
+        case .device: "device"
+        case .journalEntry: "journal entry"
+        case .image: "image"
+        case .contactAssignment: "contact"
+        case .tunnelTermination: "tunnel"
+        case .objectChange: "change"
         }
     }
 

@@ -8,13 +8,18 @@ package struct NetBoxAddresses: AddressServer {
     /// The name in settings and messages.
     package var name: String { NetBoxProvider.name }
 
+    /// What the description of a claim's address begins with.
+    static let claimedFor = "claimed for "
+
     private let client: NetBoxClient
+    private let inspector: NetBoxInspector
     private let cluster: ClusterID
     private let defaults: NetBoxDefaults
 
     /// Sends nothing yet. Throws if the URL or the trust cannot be used.
     package init(_ settings: NetBoxSettings) throws(ProviderError) {
         client = try NetBoxClient(settings)
+        inspector = NetBoxInspector(client: client, settings: settings)
         cluster = settings.cluster
         defaults = settings.defaults
     }
@@ -56,9 +61,9 @@ package struct NetBoxAddresses: AddressServer {
     private func table(of place: AddressPlace) async throws(ProviderError) -> Int? {
         guard place.routingDomain != .global else { return nil }
         let name = place.routingDomain.name
-        // NetBox lets several have one name.
-        let found = try await client.list(.vrf, fields: "id,name", where: [("name", name)])
-            .filter { $0["name"]?.text == name }.compactMap { $0["id"]?.integer }
+        var context = NetBoxContext()
+        for value in try await client.list(.vrf, fields: "id,name") { context.add(vrf: value) }
+        let found = context.vrfs(of: place.routingDomain)
         guard found.count <= 1 else {
             throw ProviderError(
                 .permanent, reason: "NetBox has \(found.count) VRFs named \(name)",
@@ -106,7 +111,7 @@ package struct NetBoxAddresses: AddressServer {
         let mark = GuestMark(claim: label.number, of: cluster)
         let fields: [String: JSONValue] = [
             "status": .string("active"),
-            "description": .string("claimed for \(label.holder)"),
+            "description": .string("\(Self.claimedFor)\(label.holder)"),
             "custom_fields": .object([GuestMark.field: .string(mark.text)]),
         ]
         return fields.merging(defaults.body(for: .address)) { own, _ in own }
@@ -180,10 +185,15 @@ package struct NetBoxAddresses: AddressServer {
         try await rows(made: number).first.flatMap(Self.allocated)
     }
 
-    /// Deletes a claim's address. One that somebody put on an interface stays, without our mark.
+    /// Deletes a claim's address. One that somebody put on an interface or added to is released.
     package func remove(_ number: UInt64) async throws(ProviderError) {
-        for row in try await rows(made: number) {
-            let isUsed = !(row.fields[.interface] ?? "").isEmpty
+        let rows = try await rows(made: number)
+        let inspection = try await inspector.inspect(
+            Set(rows.map { NetBoxObject(.address, $0.id) }))
+        for row in rows {
+            let isUsed =
+                row.fields[.interface] != ""
+                || inspection.additions[NetBoxObject(.address, row.id)] != nil
             let path = "\(NetBoxModel.address.path)\(row.id)/"
             let unmarked = JSONValue.object([
                 "custom_fields": .object([GuestMark.field: .null])

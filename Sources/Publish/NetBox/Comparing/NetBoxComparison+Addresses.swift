@@ -18,11 +18,6 @@ extension NetBoxComparison {
         row.mark?.belongs(to: settings.cluster) ?? false
     }
 
-    /// It is deleted with its machine before anything is created.
-    func isGoing(_ address: NetBoxRow) -> Bool {
-        address.parent.flatMap { index.interfaces[$0]?.parent }.map(makingRoom.contains) ?? false
-    }
-
     private func object(_ address: IPAMGuest.Address, _ guest: IPAMGuest) -> IPAMObjectName {
         IPAMObjectName(
             kind: NetBoxModel.address.word, name: "\(guest.label) \(address.scoped)")
@@ -38,11 +33,12 @@ extension NetBoxComparison {
                 continue
             }
             guard holders[key] == guest.id else {
+                if guest.isDestroyed { continue }
                 let holder = holders[key].map { "guest \($0)" } ?? "another guest"
                 conflict(address, guest, "\(holder) has it too; give one of them another")
                 continue
             }
-            let rows = (index.addresses[key] ?? []).filter { !isGoing($0) }
+            let rows = index.addresses[key] ?? []
             if let row = rows.first(where: isOurs) {
                 keptAddresses.insert(row.id)
                 if question.purpose == .bringIntoStep {
@@ -50,7 +46,13 @@ extension NetBoxComparison {
                 }
             } else if let row = rows.first(where: { !$0.mayBeDouble }) {
                 takeOver(address, key, of: guest, row, place)
-            } else if question.purpose == .bringIntoStep {
+            } else if let vrf = inOtherTable(key, of: guest) {
+                conflict(
+                    address, guest,
+                    "NetBox has it in the VRF \(vrf); name that VRF for the guest's bridge or VLAN "
+                        + "in proxmox.routing_domains, or, if that is another network, create the "
+                        + "prefix of this one in the global table")
+            } else if question.purpose == .bringIntoStep, !guest.isDestroyed {
                 if let range = view.details?.fullRange(around: key) {
                     conflict(
                         address, guest,
@@ -63,11 +65,27 @@ extension NetBoxComparison {
         }
     }
 
+    /// The name of a VRF in which people have an address that would be made in the global table: on
+    /// the guest's machine, or while the global table has no prefix for it.
+    func inOtherTable(_ key: NetBoxAddressKey, of guest: IPAMGuest) -> String? {
+        guard key.vrf == nil, let rows = index.addressesInVRFs[key.address] else { return nil }
+        let hasPrefix = view.context.prefixLength(around: key.address, vrf: nil) != nil
+        let row = rows.first { row in
+            let machine = row.parent.flatMap { index.interfaces[$0]?.parent }
+                .flatMap { index.machinesByNumber[$0] }
+            let isGuests =
+                machine.map { $0.mark == mark(of: guest.id) || takenMachines.contains($0.id) }
+                ?? false
+            return row.mark == nil && (isGuests || !hasPrefix)
+        }
+        return row?.vrf.map { view.context.vrfNames[$0] ?? "\($0)" }
+    }
+
     /// Adds a conflict for an address whose routing domain has no VRF, or several. What is ours in
     /// one of several stays there until the name is clear.
     private mutating func reportVRFs(for address: IPAMGuest.Address, _ guest: IPAMGuest) {
         let domain = address.scoped.routingDomain
-        let found = view.context.vrfs[domain.name] ?? []
+        let found = view.context.vrfs(of: domain)
         for vrf in found {
             let key = NetBoxAddressKey(vrf: vrf, address: address.scoped.address)
             keptAddresses.formUnion((index.addresses[key] ?? []).filter(isOurs).map(\.id))
@@ -176,7 +194,7 @@ extension NetBoxComparison {
         operation.body["status"] = .string("active")
         if let vrf = key.vrf { operation.body["vrf"] = .integer(vrf) }
         operation.assign(to: place)
-        operation.mark(mark(of: guest.id), merge.written)
+        operation.mark(mark(of: guest.id), merge.written.of(.created))
         plan.steps.append(
             Plan.Step(
                 IPAMStep(
@@ -194,18 +212,20 @@ extension NetBoxComparison {
         note(merge.kept, of: "\(guest.label) \(address.scoped)")
         // An interface that this plan creates has no id yet.
         let moves = merge.writes[.interface] != nil || isMadeNow(place) && isWhereWePut(row)
-        guard !merge.writes.isEmpty || moves || merge.written != row.written || row.mark != mark
+        guard
+            !merge.writes.isEmpty || moves || merge.written != row.written || row.mark != mark
+                || row.needsMark
         else {
             plan.settled += 1
             return
         }
         var operations: [NetBoxOperation] = []
-        if moves, let release = release(key, row, to: place) { operations.append(release) }
+        if moves, let clearing = clearingPrimary(row, to: place) { operations.append(clearing) }
         var operation = NetBoxOperation(
             .address, .address, .change(.known(row.id)), lastUpdated: row.lastUpdated)
         operation.body = merge.writes.filter { $0.key != .interface }.body
         if moves { operation.assign(to: place) }
-        operation.mark(mark, merge.written)
+        operation.mark(mark, row.origin.map(merge.written.of) ?? merge.written)
         operations.append(operation)
         let isRenamed = merge.writes[.dnsName] != nil && row.fields[.dnsName] != ""
         var shown = shown(merge.writes, from: row.fields)
@@ -227,16 +247,16 @@ extension NetBoxComparison {
         return now.isEmpty || row.written[NetBoxField.interface.rawValue].map { $0 == now } ?? true
     }
 
-    /// Empties the former machine's primary address, which NetBox would not move to another one.
-    private func release(
-        _ key: NetBoxAddressKey, _ row: NetBoxRow, to place: NetBoxReference
-    ) -> NetBoxOperation? {
+    /// Empties the primary address of the machine that an address leaves; NetBox would not let it.
+    ///
+    /// - `place`: the interface that it goes to; `nil` for none.
+    func clearingPrimary(_ row: NetBoxRow, to place: NetBoxReference? = nil) -> NetBoxOperation? {
         guard let former = row.parent.flatMap({ index.interfaces[$0]?.parent }),
-            let machine = view.machines.first(where: { $0.id == former }),
-            !isPart(place, of: machine)
+            let machine = index.machinesByNumber[former], let address = row.host,
+            !(place.map { isPart($0, of: machine) } ?? false)
         else { return nil }
-        let field = key.address.bitWidth == 32 ? NetBoxField.primary4 : .primary6
-        guard machine.fields[field] == key.address.description else { return nil }
+        let field = address.bitWidth == 32 ? NetBoxField.primary4 : .primary6
+        guard machine.fields[field] == address.description else { return nil }
         var operation = NetBoxOperation(.release, .machine, .change(.known(former)))
         operation.body = [field.rawValue: .null]
         return operation

@@ -19,7 +19,7 @@ extension NetBoxComparison {
                 compareAddresses(of: interface, guest, .known(row.id))
             } else if let stranger = stranger(for: interface, of: guest, among: rows) {
                 takeOver(interface, of: guest, stranger)
-            } else if question.purpose == .bringIntoStep,
+            } else if question.purpose == .bringIntoStep, !guest.isDestroyed,
                 !lacksFields(.interface, object(interface, guest), of: guest)
             {
                 let place = NetBoxPlace.interface(mark, interface.key)
@@ -110,7 +110,7 @@ extension NetBoxComparison {
         if merge.writes[.vlan] != nil { operation.body["mode"] = .string("access") }
         operation.references["virtual_machine"] =
             machine.map { .known($0.id) } ?? .made(.machine(mark))
-        var written = merge.written
+        var written = merge.written.of(.created)
         written[NetBoxRow.keyName] = interface.key
         operation.mark(mark, written)
         var operations = [operation]
@@ -151,7 +151,7 @@ extension NetBoxComparison {
         let fields = wanted.interface(interface, vlan: vlan(of: interface))
         let merge = FieldMerge(current: row.fields, wanted: fields, written: row.written)
         note(merge.kept, of: "\(guest.label) \(interface.key)")
-        guard !merge.writes.isEmpty || merge.written != row.written else {
+        guard !merge.writes.isEmpty || merge.written != row.written || row.needsMark else {
             plan.settled += 1
             return
         }

@@ -10,16 +10,18 @@ extension NetBoxComparison {
     mutating func compare(_ guest: IPAMGuest) {
         let mark = mark(of: guest.id)
         if let machine = index.machines[mark]?.row {
+            let guest = withPrimaries(guest, in: machine)
             if question.purpose == .bringIntoStep { change(guest, machine) }
             compareInterfaces(of: guest, in: machine)
             return
         }
+        guard !guest.isDestroyed else { return }
         let strangers = strangers(for: guest)
         if let stranger = strangers.first {
             guard question.purpose == .adopt, strangers.count == 1 else {
                 return report(strangers, insteadOf: guest)
             }
-            takeOver(stranger, for: guest)
+            takeOver(stranger, for: withPrimaries(guest, in: stranger))
             compareInterfaces(of: guest, in: stranger)
         } else if question.purpose == .bringIntoStep,
             !lacksFields(.machine, object(guest), of: guest)
@@ -56,7 +58,9 @@ extension NetBoxComparison {
     private mutating func create(_ guest: IPAMGuest) {
         let mark = mark(of: guest.id)
         // Somebody else may have the address that would be the primary one.
-        let all = wanted.machine(guest, hasDisks: false).filter { field, value in
+        var fresh = wanted.machine(guest, hasDisks: false)
+        fresh.merge(device(of: guest, in: nil)) { $1 }
+        let all = fresh.filter { field, value in
             !field.isPrimary || reference(toPrimary: value, of: guest) != nil
         }
         let merge = FieldMerge(
@@ -66,7 +70,7 @@ extension NetBoxComparison {
         operation.body[NetBoxField.name.rawValue] = .string(wanted.name(of: guest))
         let tags = TagMerge(current: [], wanted: tags(for: guest), written: "")
         operation.body["tags"] = tags.result.json
-        var written = merge.written
+        var written = merge.written.of(.created).merging(primaryCards(of: guest)) { $1 }
         if !tags.written.isEmpty { written[TagMerge.name] = tags.written }
         if let cluster {
             operation.body["cluster"] = .integer(cluster.row.id)
@@ -115,20 +119,38 @@ extension NetBoxComparison {
         guard let scoped = guest.primary.first(where: { $0.address.description == text }),
             let key = view.context.key(of: scoped), holders[key] == guest.id
         else { return nil }
-        let rows = index.addresses[key]?.filter { !isGoing($0) } ?? []
+        let rows = index.addresses[key] ?? []
         if let ours = rows.first(where: isOurs) { return .known(ours.id) }
         let isTaken = rows.contains { !$0.mayBeDouble } && question.purpose != .adopt
-        return isTaken || view.details?.fullRange(around: key) != nil ? nil : .made(.address(key))
+        return isTaken || inOtherTable(key, of: guest) != nil
+            || view.details?.fullRange(around: key) != nil ? nil : .made(.address(key))
     }
 
     /// The fields that a machine should have, without a primary address that somebody else has.
     func fields(of guest: IPAMGuest, in row: NetBoxRow) -> FieldValues {
         var fields = wanted.machine(guest, hasDisks: row.attachments > 0)
         if let cluster { fields[.cluster] = "\(cluster.row.id)" }
+        fields.merge(device(of: guest, in: row)) { $1 }
+        if guest.isDestroyed || isNameHeld(fields[.name], against: row) { fields[.name] = nil }
         return fields.filter { field, value in
             !field.isPrimary || row.fields[field] == value
                 || reference(toPrimary: value, of: guest) != nil
         }
+    }
+
+    /// The device that has the name of the guest's host. Without one, the field is emptied only if
+    /// pipam had filled it.
+    private func device(of guest: IPAMGuest, in row: NetBoxRow?) -> FieldValues {
+        guard view.context.devices != nil, !guest.node.isEmpty else { return [:] }
+        let device = view.context.device(of: guest.node).map { "\($0)" }
+        guard device != nil || row?.written[NetBoxField.device.rawValue] != nil else { return [:] }
+        return wanted.chosen([.device: device ?? ""])
+    }
+
+    /// Another machine in the cluster has the name, and pipam will not rename that one.
+    private func isNameHeld(_ name: String?, against row: NetBoxRow) -> Bool {
+        guard let name, let holder = index.machine(named: name, beside: row) else { return false }
+        return shownGuest(of: holder)?.isDestroyed ?? true
     }
 
     /// Somebody cleared the machine's primary address, but left the address on its interface.
@@ -152,10 +174,10 @@ extension NetBoxComparison {
         note(merge.kept + cleared.keys.sorted { $0.rawValue < $1.rawValue }, of: guest.label)
         let before = row.written[TagMerge.name] ?? ""
         let tags = TagMerge(current: row.tags, wanted: self.tags(for: guest), written: before)
-        var written = merge.written
+        var written = merge.written.merging(primaryCards(of: guest)) { $1 }
         if !tags.written.isEmpty || !before.isEmpty { written[TagMerge.name] = tags.written }
         let changesTags = !tags.added.isEmpty || !tags.removed.isEmpty
-        guard !merge.writes.isEmpty || changesTags || written != row.written else {
+        guard !merge.writes.isEmpty || changesTags || written != row.written || row.needsMark else {
             plan.settled += 1
             return
         }
@@ -225,7 +247,7 @@ extension NetBoxComparison {
     func takenOver(
         _ row: NetBoxRow, _ fields: FieldValues, _ merge: FieldMerge<NetBoxField>
     ) -> [String: String] {
-        merge.takenOver(row.fields, wanted: fields, written: row.written)
+        merge.takenOver(row.fields, wanted: fields, written: row.written).of(.adopted)
     }
 
     /// The tag for the kind of guest, and those of Proxmox that NetBox has for machines.
@@ -253,8 +275,11 @@ extension NetBoxComparison {
             guard !value.isEmpty || !before.isEmpty, field != .interface, field != .cluster else {
                 return nil
             }
-            return IPAMStep.Field(
-                field.rawValue, from: Self.line(before), to: Self.line(value))
+            let text = { (value: String) in
+                let device = field == .device ? Int(value) : nil
+                return device.flatMap { view.context.devices?[$0] } ?? Self.line(value)
+            }
+            return IPAMStep.Field(field.rawValue, from: text(before), to: text(value))
         }
     }
 
@@ -274,6 +299,13 @@ extension FieldValues {
     /// The fields as the API takes them.
     var body: [String: JSONValue] {
         reduce(into: [:]) { $0[$1.key.rawValue] = $1.key.json($1.value) }
+    }
+}
+
+extension [String: String] {
+    /// What pipam wrote, with how the object came to have its mark.
+    func of(_ origin: NetBoxRow.Origin) -> Self {
+        merging([NetBoxRow.originName: origin.rawValue]) { $1 }
     }
 }
 

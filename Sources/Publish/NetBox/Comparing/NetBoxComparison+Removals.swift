@@ -3,55 +3,47 @@ import HTTPClient
 import Inventory
 import Planning
 
-// MARK: - Removals
+// MARK: - Removals and releases
 
 extension NetBoxComparison {
-    /// Our machines whose guests are gone, as far as the question includes them.
-    func leavingMachines() -> [NetBoxRow] {
-        guard question.purpose == .bringIntoStep else { return [] }
-        let wanted = Set(question.guests.keys.map { mark(of: $0) })
+    /// Removes or releases the objects with our mark that no guest has kept; see `ObjectEnd`.
+    mutating func endLeftovers() {
         let asked = question.only.map { Set($0.map { mark(of: $0) }) }
-        return index.machines.filter { mark, _ in
-            !wanted.contains(mark) && asked?.contains(mark) ?? true
-        }.map(\.value.row).sorted { $0.id < $1.id }
-    }
-
-    /// Notes machines that have to be deleted first, since new ones get their names.
-    mutating func findRoom(among leaving: [NetBoxRow]) {
-        let names = Set(
-            question.guests.values.filter { index.machines[mark(of: $0.id)] == nil }
-                .map { wanted.name(of: $0).lowercased() })
-        for row in leaving where names.contains((row.fields[.name] ?? "").lowercased()) {
-            if obstacle(toRemoving: row) == nil { makingRoom.insert(row.id) }
+        let isAsked = { [self] (row: NetBoxRow) in
+            isOurs(row) && row.mark.map { asked?.contains($0) ?? true } ?? false
         }
-    }
-
-    mutating func removeMachines(_ rows: [NetBoxRow]) {
-        for row in rows.sorted(by: { $0.id < $1.id }) {
-            let number = row.mark?.number ?? "?"
-            let object = IPAMObjectName(
-                kind: NetBoxModel.machine.word, name: "\(row.fields[.name] ?? "") (\(number))")
-            let guest = guest(of: row)
-            let ended = end(of: row)
-            if let obstacle = obstacle(toRemoving: row) {
-                plan.conflicts.append(IPAMConflict(object, of: guest, reason: obstacle))
-                if let ended {
-                    let status = IPAMStep.Field(
-                        "status", from: row.fields[.status] ?? "", to: "offline")
-                    plan.steps.append(
-                        Plan.Step(
-                            IPAMStep(.change, object, of: guest, fields: [status]), [ended]))
-                }
-                continue
+        var (deleted, released): (Set<Int>, Set<Int>) = ([], [])
+        let machines = index.machines.values.map(\.row).filter { row in
+            isAsked(row) && (question.purpose != .bringIntoStep || shownGuest(of: row) == nil)
+        }
+        for row in machines.sorted(by: { $0.id < $1.id }) {
+            switch endMachine(row) {
+            case .remove?: deleted.insert(row.id)
+            case .release?: released.insert(row.id)
+            default: break
             }
-            var operation = NetBoxOperation(
-                makingRoom.contains(row.id) ? .makeRoom : .removeMachine, .machine,
-                .remove(row.id), lastUpdated: row.lastUpdated)
-            operation.otherwise = ended?.body
-            plan.steps.append(
-                Plan.Step(
-                    IPAMStep(.remove, object, of: guest, isCounted: true), [operation]))
         }
+        let machine = { [index] (interface: Int?) in
+            interface.flatMap { index.interfaces[$0]?.parent } ?? 0
+        }
+        var leaving: Set<Int> = []
+        for row in view.addresses
+        where isAsked(row) && !keptAddresses.contains(row.id)
+            && !deleted.contains(machine(row.parent))
+        {
+            if endAddress(row, withMachine: released.contains(machine(row.parent))) {
+                leaving.insert(row.id)
+            }
+        }
+        for row in view.interfaces
+        where isAsked(row) && !keptInterfaces.contains(row.id) && !deleted.contains(machine(row.id))
+        {
+            endInterface(row, withMachine: released.contains(machine(row.id)), without: leaving)
+        }
+        reportCopies()
+    }
+
+    private mutating func reportCopies() {
         for copy in index.copies {
             plan.conflicts.append(
                 IPAMConflict(
@@ -62,144 +54,205 @@ extension NetBoxComparison {
         }
     }
 
-    /// Sets a machine that has to stay without its guest to offline; `nil` if it is.
-    private func end(of row: NetBoxRow) -> NetBoxOperation? {
-        guard question.purpose == .bringIntoStep, let mark = row.mark else { return nil }
-        let merge = FieldMerge(
-            current: row.fields, wanted: wanted.chosen([.status: "offline"]), written: row.written)
-        guard !merge.writes.isEmpty else { return nil }
-        var operation = NetBoxOperation(
-            .machineChange, .machine, .change(.known(row.id)), lastUpdated: row.lastUpdated)
-        operation.body = merge.writes.body
-        operation.mark(mark, merge.written)
-        return operation
+    /// Returns what is done to the machine; `nil` if nothing.
+    private mutating func endMachine(_ row: NetBoxRow) -> IPAMStep.Action? {
+        guard let end = question.end(of: guest(of: row)) else { return nil }
+        let object = IPAMObjectName(
+            kind: NetBoxModel.machine.word,
+            name: "\(row.fields[.name] ?? "") (\(row.mark?.number ?? "?"))")
+        // NetBox deletes everything below a machine with it.
+        let interfaces = index.interfacesByMachine[row.id] ?? []
+        let addresses = interfaces.flatMap { index.addressesByInterface[$0.id] ?? [] }
+        for interface in interfaces { ask(about: interface, .interface, end) }
+        for address in addresses { ask(about: address, .address, end) }
+        let below = view.inspection?.addition(below: interfaces, addresses, of: settings.cluster)
+        let offline = FieldMerge(
+            current: row.fields, wanted: end == .gone ? wanted.chosen([.status: "offline"]) : [:],
+            written: row.written)
+        if let reason = reasonToRelease(row, .machine, end, below: below) {
+            var operation = release(
+                row, .machine, at: .removeMachine, end, written: offline.written)
+            operation.body.merge(offline.writes.body) { $1 }
+            let fields = [.releasing(since: reason)] + shown(offline.writes, from: row.fields)
+            add(.release, object, row, fields, isCounted: end == .gone, [operation])
+            return .release
+        }
+        guard end != .disowned else { return nil }
+        var operation = removal(row, .machine, at: .removeMachine, end)
+        if !offline.writes.isEmpty, let mark = row.mark {
+            var change = NetBoxOperation(.machineChange, .machine, .change(.known(row.id)))
+            change.body = offline.writes.body
+            change.mark(mark, offline.written)
+            operation.otherwise = change.body
+        }
+        add(.remove, object, row, [], isCounted: true, [operation])
+        return .remove
     }
+
+    /// Returns whether the address leaves its interface.
+    ///
+    /// - `withMachine`: its machine is released.
+    private mutating func endAddress(_ row: NetBoxRow, withMachine: Bool) -> Bool {
+        let name = row.host.map { "\($0)" } ?? ""
+        // The address of a claim stays until the claim ends.
+        if !question.purpose.isCleaning, let claim = row.mark?.claim {
+            plan.claimed[claim] = IPAMObjectName(kind: NetBoxModel.address.word, name: name)
+            return false
+        }
+        guard let end = question.end(of: guest(of: row)), !isAwaited(row) else { return false }
+        let object = IPAMObjectName(
+            kind: NetBoxModel.address.word, name: "\(label(of: row)) \(name)")
+        let interface = row.parent.flatMap { index.interfaces[$0] }
+        let isElsewhere = row.fields[.interface] != "" && interface.map(isOurs) != true
+        let reason = reasonToRelease(
+            row, .address, end, withMachine: withMachine,
+            below: isElsewhere ? "somebody assigned it to something else" : nil)
+        let isCounted = end == .gone && !withMachine && !isSeen(row)
+        guard let reason else {
+            guard end != .disowned else { return false }
+            add(
+                .remove, object, row, [], isCounted: isCounted || withMachine,
+                [removal(row, .address, at: .removeAddress, end)])
+            return true
+        }
+        guard end == .gone, !isElsewhere, let interface else {
+            let operation = release(row, .address, at: .removeAddress, end, written: row.written)
+            add(.release, object, row, [.releasing(since: reason)], isCounted: false, [operation])
+            return false
+        }
+        var written = row.written
+        written[NetBoxField.interface.rawValue] = nil
+        var operation = release(row, .address, at: .removeAddress, end, written: written)
+        operation.body["assigned_object_type"] = .null
+        operation.body["assigned_object_id"] = .null
+        add(
+            .release, object, row,
+            [
+                .releasing(since: reason),
+                .init("assigned_object", from: interface.fields[.name] ?? ""),
+            ],
+            isCounted: isCounted || withMachine,
+            [clearingPrimary(row), operation].compactMap(\.self))
+        return true
+    }
+
+    /// - `leaving`: the addresses that leave their interfaces.
+    private mutating func endInterface(
+        _ row: NetBoxRow, withMachine: Bool, without leaving: Set<Int>
+    ) {
+        let addresses = index.addressesByInterface[row.id] ?? []
+        guard let end = question.end(of: guest(of: row)), !addresses.contains(where: isAwaited)
+        else { return }
+        let object = IPAMObjectName(
+            kind: NetBoxModel.interface.word, name: "\(label(of: row)) \(row.fields[.name] ?? "")")
+        let left = addresses.first { !leaving.contains($0.id) && !keptAddresses.contains($0.id) }
+        let reason = reasonToRelease(
+            row, .interface, end, withMachine: withMachine,
+            below: left.map { "it has the address \($0.fields[.address] ?? "")" })
+        if let reason {
+            let operation = release(
+                row, .interface, at: .removeInterface, end, written: row.written)
+            // The brake holds it together with its addresses.
+            add(
+                .release, object, row, [.releasing(since: reason)],
+                isCounted: end == .gone && !isSeen(row), [operation])
+        } else if end != .disowned {
+            add(
+                .remove, object, row, [], isCounted: !isSeen(row),
+                [removal(row, .interface, at: .removeInterface, end)])
+        }
+    }
+}
+
+// MARK: - Deciding
+
+extension NetBoxComparison {
+    /// Notes that the object has to be inspected before its end is decided.
+    private mutating func ask(about row: NetBoxRow, _ model: NetBoxModel, _ end: ObjectEnd) {
+        let matters = end == .gone || end == .cleaned || end == .disowned && row.origin == nil
+        if matters, isOurs(row), row.origin != .adopted {
+            ending.insert(NetBoxObject(model, row.id))
+        }
+    }
+
+    /// - `below`: what else speaks against deleting it.
+    private mutating func reasonToRelease(
+        _ row: NetBoxRow, _ model: NetBoxModel, _ end: ObjectEnd, withMachine: Bool = false,
+        below: String?
+    ) -> String? {
+        ask(about: row, model, end)
+        if end == .disowned, withMachine { return "its VM was adopted" }
+        let inspection = view.inspection ?? NetBoxInspection()
+        return end.reasonToRelease(
+            adoption: inspection.adoption(of: row, model),
+            addition: inspection.additions[NetBoxObject(model, row.id)] ?? below)
+    }
+
+    /// Its guest lost the address only a short while ago.
+    private func isAwaited(_ address: NetBoxRow) -> Bool {
+        guard question.purpose == .bringIntoStep, let host = address.host else { return false }
+        return shownGuest(of: address)?.missingAddresses.contains(host) ?? false
+    }
+
+    /// The guest runs, and was seen without the object.
+    private func isSeen(_ row: NetBoxRow) -> Bool { shownGuest(of: row)?.runState == .running }
 
     /// The guest that an object's mark names.
     private func guest(of row: NetBoxRow) -> GuestID? {
         row.mark.flatMap { question.guest(named: $0, in: settings.cluster) }
     }
 
-    /// NetBox deletes everything below a machine with it, also what others put there.
-    func obstacle(toRemoving machine: NetBoxRow) -> String? {
-        Self.obstacle(
-            toRemoving: machine, interfaces: index.interfacesByMachine[machine.id] ?? [],
-            addresses: { index.addressesByInterface[$0] ?? [] }, cluster: settings.cluster)
-    }
-
-    /// The same for rows that were read again.
-    static func obstacle(
-        toRemoving machine: NetBoxRow, interfaces: [NetBoxRow],
-        addresses: (Int) -> [NetBoxRow], cluster: ClusterID
-    ) -> String? {
-        let isForeign = { (row: NetBoxRow) in !(row.mark?.belongs(to: cluster) ?? false) }
-        var strangers: [String] = []
-        if machine.attachments > 0 { strangers.append("\(machine.attachments) disks") }
-        for interface in interfaces {
-            let name = interface.fields[.name] ?? ""
-            if isForeign(interface) { strangers.append("interface \(name)") }
-            if interface.attachments > 0 { strangers.append("further MACs of \(name)") }
-            strangers += addresses(interface.id).filter(isForeign).map {
-                "address \($0.fields[.address] ?? "")"
-            }
-        }
-        guard !strangers.isEmpty else { return nil }
-        let more = strangers.count > 3 ? " and \(strangers.count - 3) more" : ""
-        return "its guest is gone, and NetBox would delete what others put below it: "
-            + strangers.prefix(3).joined(separator: ", ") + more
-            + "; move or delete that there"
-    }
-
-    /// Removes interfaces and addresses with our mark that no guest has any more.
-    ///
-    /// - `machines`: machines that are removed with everything below them.
-    mutating func removeLeftovers(except machines: Set<Int>) {
-        let isClean = question.purpose == .clean
-        let asked = question.only.map { Set($0.map { mark(of: $0) }) }
-        var gone: Set<Int> = []
-        let leaving = isClean ? Set(index.machines.values.map(\.row.id)) : machines
-        let interfaces = view.interfaces.filter {
-            isAsked($0, asked) && !keptInterfaces.contains($0.id) && !isBelow($0, leaving)
-        }
-        for row in view.addresses
-        where isAsked(row, asked) && !keptAddresses.contains(row.id) {
-            // The address of a claim stays until the claim ends.
-            if !isClean, let claim = row.mark?.claim {
-                plan.claimed[claim] = IPAMObjectName(
-                    kind: NetBoxModel.address.word, name: row.host.map { "\($0)" } ?? "")
-                continue
-            }
-            let interface = row.parent.flatMap { index.interfaces[$0] }
-            if let interface, isBelow(interface, leaving) { continue }
-            gone.insert(row.id)
-            removeAddress(row, interface)
-        }
-        for row in interfaces { removeInterface(row, without: gone) }
-    }
-
-    /// The row is ours, and the question includes its guest.
-    private func isAsked(_ row: NetBoxRow, _ asked: Set<GuestMark>?) -> Bool {
-        isOurs(row) && row.mark.map { asked?.contains($0) ?? true } ?? false
-    }
-
-    /// The interface is deleted with its machine.
-    private func isBelow(_ interface: NetBoxRow, _ machines: Set<Int>) -> Bool {
-        interface.parent.map(machines.contains) ?? false
-    }
-
-    private mutating func removeAddress(_ row: NetBoxRow, _ interface: NetBoxRow?) {
-        let object = IPAMObjectName(
-            kind: NetBoxModel.address.word,
-            name: "\(label(of: row)) \(row.host.map { "\($0)" } ?? "")")
-        let isElsewhere = row.fields[.interface] != "" && interface.map(isOurs) != true
-        guard !isElsewhere else {
-            plan.conflicts.append(
-                IPAMConflict(
-                    object, of: guest(of: row),
-                    reason: "its guest does not have it any more, and somebody assigned it to "
-                        + "something else; empty its \(GuestMark.field)"))
-            return
-        }
-        let operation = NetBoxOperation(
-            .removeAddress, .address, .remove(row.id), lastUpdated: row.lastUpdated)
-        plan.steps.append(
-            Plan.Step(
-                IPAMStep(.remove, object, of: guest(of: row), isCounted: !isSeen(row)), [operation]
-            ))
-    }
-
-    private mutating func removeInterface(_ row: NetBoxRow, without gone: Set<Int>) {
-        let object = IPAMObjectName(
-            kind: NetBoxModel.interface.word,
-            name: "\(label(of: row)) \(row.fields[.name] ?? "")")
-        let left = (index.addressesByInterface[row.id] ?? []).filter {
-            !gone.contains($0.id) && !keptAddresses.contains($0.id)
-        }
-        guard left.isEmpty, row.attachments == 0 else {
-            plan.conflicts.append(
-                IPAMConflict(
-                    object, of: guest(of: row),
-                    reason: "its guest does not have it any more, and others put something on it; "
-                        + "move or delete that there",
-                    current: left.compactMap { $0.fields[.address] }))
-            return
-        }
-        let operation = NetBoxOperation(
-            .removeInterface, .interface, .remove(row.id), lastUpdated: row.lastUpdated)
-        plan.steps.append(
-            Plan.Step(
-                IPAMStep(.remove, object, of: guest(of: row), isCounted: !isSeen(row)), [operation]
-            ))
-    }
-
-    /// The guest runs, and was seen without the object.
-    private func isSeen(_ row: NetBoxRow) -> Bool {
-        guest(of: row).flatMap { question.guests[$0] }?.runState == .running
+    /// The same, if NetBox should show it.
+    func shownGuest(of row: NetBoxRow) -> IPAMGuest? {
+        guest(of: row).flatMap { question.guests[$0] }
     }
 
     private func label(of row: NetBoxRow) -> String {
-        if let guest = guest(of: row).flatMap({ question.guests[$0] }) { return guest.label }
+        if let guest = shownGuest(of: row) { return guest.label }
         let machine = row.mark.flatMap { index.machines[$0]?.row.fields[.name] }
         return "\(machine ?? "guest") (\(row.mark?.number ?? "?"))"
+    }
+}
+
+// MARK: - Steps
+
+extension NetBoxComparison {
+    private mutating func add(
+        _ action: IPAMStep.Action, _ object: IPAMObjectName, _ row: NetBoxRow,
+        _ fields: [IPAMStep.Field], isCounted: Bool, _ operations: [NetBoxOperation]
+    ) {
+        plan.steps.append(
+            Plan.Step(
+                IPAMStep(action, object, of: guest(of: row), fields: fields, isCounted: isCounted),
+                operations))
+    }
+
+    private func removal(
+        _ row: NetBoxRow, _ model: NetBoxModel, at stage: NetBoxOperation.Stage, _ end: ObjectEnd
+    ) -> NetBoxOperation {
+        var operation = NetBoxOperation(stage, model, .remove(row.id), lastUpdated: row.lastUpdated)
+        operation.isInspected = end != .purged
+        return operation
+    }
+
+    /// Takes the mark off. Unless a person asked for that, the object remembers it, so that its
+    /// guest can have it back.
+    private func release(
+        _ row: NetBoxRow, _ model: NetBoxModel, at stage: NetBoxOperation.Stage, _ end: ObjectEnd,
+        written: [String: String]
+    ) -> NetBoxOperation {
+        var written = written
+        written[NetBoxRow.releasedName] = row.mark?.text
+        if row.origin == nil, view.inspection?.created.contains(NetBoxObject(model, row.id)) == true
+        {
+            written[NetBoxRow.originName] = NetBoxRow.Origin.created.rawValue
+        }
+        var operation = NetBoxOperation(stage, model, .change(.known(row.id)))
+        operation.body["custom_fields"] = .object([
+            GuestMark.field: .null,
+            GuestMark.writtenField: end == .gone || end == .leftOut
+                ? .object(written.mapValues(JSONValue.string)) : .null,
+        ])
+        return operation
     }
 }

@@ -17,8 +17,8 @@ struct NetBoxComparison {
     let index: NetBoxIndex
     /// By address, the guest that has it; see `IPAMQuestion.holders`.
     let holders: [NetBoxAddressKey: GuestID]
-    /// Machines that are deleted before others are created, since those get their names.
-    var makingRoom: Set<Int> = []
+    /// Objects that the plan may delete, which depends on `view.inspection`.
+    var ending: Set<NetBoxObject> = []
     /// Addresses of ours that stay.
     var keptAddresses: Set<Int> = []
     var keptInterfaces: Set<Int> = []
@@ -37,6 +37,7 @@ struct NetBoxComparison {
     private(set) var cluster: NetBoxContext.Cluster?
 
     init(_ view: NetBoxView, _ question: IPAMQuestion, _ settings: NetBoxSettings) {
+        let view = view.inherited(for: question, settings)
         self.view = view
         self.question = question
         self.settings = settings
@@ -50,23 +51,16 @@ struct NetBoxComparison {
     /// Makes the plan. Throws if a person has to correct something first.
     mutating func compare() throws(ProviderError) -> Plan {
         plan.server = "NetBox \(view.version)"
-        if question.purpose == .clean {
-            let asked = question.only.map { Set($0.map { mark(of: $0) }) }
-            removeMachines(
-                index.machines.filter { asked?.contains($0.key) ?? true }.map(\.value.row))
-            removeLeftovers(except: [])
-            if asked == nil { releaseCluster() }
+        guard question.purpose == .bringIntoStep || question.purpose == .adopt else {
+            findCluster()
+            endLeftovers()
+            if question.purpose.isCleaning, question.only == nil { releaseCluster() }
             return finished()
         }
         try compareCluster()
-        let leaving = leavingMachines()
-        findRoom(among: leaving)
         compareTags()
         for guest in lookedAt { compare(guest) }
-        if question.purpose == .bringIntoStep {
-            removeLeftovers(except: Set(leaving.map(\.id)))
-            removeMachines(leaving)
-        }
+        if question.purpose == .bringIntoStep { endLeftovers() }
         return finished()
     }
 
@@ -105,7 +99,8 @@ extension NetBoxContext {
         guard address.routingDomain != .global else {
             return NetBoxAddressKey(vrf: nil, address: address.address)
         }
-        guard let found = vrfs[address.routingDomain.name], found.count == 1 else { return nil }
+        let found = vrfs(of: address.routingDomain)
+        guard found.count == 1 else { return nil }
         return NetBoxAddressKey(vrf: found[0], address: address.address)
     }
 }
@@ -113,14 +108,17 @@ extension NetBoxContext {
 // MARK: - What all guests share
 
 extension NetBoxComparison {
-    /// Finds the cluster with our mark, else the one that the settings name, else creates it.
+    /// Finds the cluster with our mark.
+    private mutating func findCluster() {
+        cluster = view.context.clusters.first { $0.row.mark == GuestMark(settings.cluster) }
+        if let cluster { plan.place = Plan.place(of: cluster.name) }
+    }
+
+    /// Takes the cluster with our mark, else the one that the settings name, else creates it.
     private mutating func compareCluster() throws(ProviderError) {
+        findCluster()
+        guard cluster == nil else { return }
         let mark = GuestMark(settings.cluster)
-        if let ours = view.context.clusters.first(where: { $0.row.mark == mark }) {
-            cluster = ours
-            plan.place = Plan.place(of: ours.name)
-            return
-        }
         let name = settings.clusterName
         let named = view.context.clusters.filter { $0.name == name }
         guard named.count <= 1 else {
@@ -175,15 +173,10 @@ extension NetBoxComparison {
     /// The cluster stays, without our mark, whoever made it: the agent needs the permission to
     /// delete clusters for nothing else.
     private mutating func releaseCluster() {
-        guard
-            let found = view.context.clusters.first(where: {
-                $0.row.mark == GuestMark(settings.cluster)
-            })
-        else { return }
+        guard let found = cluster else { return }
         var operation = NetBoxOperation(
             .removeCluster, .cluster, .change(.known(found.row.id)))
         operation.body = ["custom_fields": .object([GuestMark.field: .null])]
-        plan.place = Plan.place(of: found.name)
         plan.steps.append(
             Plan.Step(
                 IPAMStep(

@@ -17,7 +17,10 @@ struct NetBoxIndex {
     /// Machines without mark, by cluster and name in lower case: of several with one name, each has
     /// another tenant.
     private var strangers: [String: [NetBoxRow]] = [:]
-    /// The same by id.
+    /// All machines, by cluster and name in lower case.
+    private var named: [String: [Int]] = [:]
+    private(set) var machinesByNumber: [Int: NetBoxRow] = [:]
+    /// Machines without mark by id.
     private var strangersByNumber: [Int: NetBoxRow] = [:]
     /// The same by the hardware addresses of their interfaces.
     private var strangersByMAC: [String: [NetBoxRow]] = [:]
@@ -25,6 +28,8 @@ struct NetBoxIndex {
     private(set) var interfaces: [Int: NetBoxRow] = [:]
     private(set) var interfacesByMachine: [Int: [NetBoxRow]] = [:]
     private(set) var addresses: [NetBoxAddressKey: [NetBoxRow]] = [:]
+    /// Those outside the global table.
+    private(set) var addressesInVRFs: [IPAddress: [NetBoxRow]] = [:]
     private(set) var addressesByInterface: [Int: [NetBoxRow]] = [:]
 
     init(_ view: NetBoxView, cluster: ClusterID) {
@@ -35,12 +40,15 @@ struct NetBoxIndex {
         for row in view.addresses {
             if let host = row.host {
                 addresses[NetBoxAddressKey(vrf: row.vrf, address: host), default: []].append(row)
+                if row.vrf != nil { addressesInVRFs[host, default: []].append(row) }
             }
             if let interface = row.parent {
                 addressesByInterface[interface, default: []].append(row)
             }
         }
         for row in view.machines {
+            machinesByNumber[row.id] = row
+            named[Self.place(row.fields[.cluster], row.fields[.name]), default: []].append(row.id)
             guard let mark = row.mark else {
                 strangersByNumber[row.id] = row
                 strangers[Self.place(row.fields[.cluster], row.fields[.name]), default: []]
@@ -62,6 +70,12 @@ struct NetBoxIndex {
     /// Names are unique in a cluster without regard to case.
     private static func place(_ cluster: String?, _ name: String?) -> String {
         "\(cluster ?? "")/\((name ?? "").lowercased())"
+    }
+
+    /// A machine of that name in the cluster of another one.
+    func machine(named name: String, beside row: NetBoxRow) -> NetBoxRow? {
+        guard name.lowercased() != row.fields[.name]?.lowercased() else { return nil }
+        return named[Self.place(row.fields[.cluster], name)]?.first.flatMap { machinesByNumber[$0] }
     }
 
     /// Others' machines of that name in a cluster.

@@ -22,7 +22,9 @@ struct WantedFields: Sendable {
         self.choices = choices
         var taken: Set<String> = []
         var names: [GuestID: String] = [:]
-        for guest in guests.values.sorted(by: { $0.id < $1.id }) {
+        for guest in guests.values.sorted(by: {
+            ($0.isDestroyed ? 1 : 0, $0.id) < ($1.isDestroyed ? 1 : 0, $1.id)
+        }) {
             var name = Self.trimmed(guest.name)
             name = String(name.prefix(Self.maximumNameLength))
             if name.isEmpty || !taken.insert(name.lowercased()).inserted {

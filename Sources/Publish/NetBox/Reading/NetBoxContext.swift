@@ -6,7 +6,7 @@ import Inventory
 struct NetBoxContext: Sendable {
     /// A cluster.
     struct Cluster: Sendable {
-        let row: NetBoxRow
+        var row: NetBoxRow
         let name: String
         /// Its cluster group; `nil` if it has none.
         let group: Int?
@@ -63,8 +63,13 @@ struct NetBoxContext: Sendable {
     var clusters: [Cluster] = []
     /// The id of the cluster type for Proxmox; `nil` if there is none.
     var clusterType: Int?
-    /// Ids of VRFs by name. NetBox lets several have one name.
-    var vrfs: [String: [Int]] = [:]
+    /// The names of VRFs by id. NetBox lets several have one name.
+    private(set) var vrfNames: [Int: String] = [:]
+    private var vrfsByName: [String: [Int]] = [:]
+    /// Those whose names have other characters than a routing domain's.
+    private var vrfsBySpelling: [RoutingDomain: [Int]] = [:]
+    /// The names of the devices in our cluster by id; `nil` if the token may not view devices.
+    var devices: [Int: String]? = [:]
     /// Slugs of tags, by their names and slugs in lower case.
     private(set) var tags: [String: String] = [:]
     /// Names and slugs in lower case of tags that NetBox allows only for other kinds of objects.
@@ -82,6 +87,28 @@ struct NetBoxContext: Sendable {
         let mark = GuestMark(settings.cluster)
         return clusters.firstIndex { $0.row.mark == mark }
             ?? clusters.firstIndex { $0.name == settings.clusterName }
+    }
+
+    mutating func add(vrf value: JSONValue) {
+        guard let name = value["name"]?.text, let id = value["id"]?.integer else { return }
+        vrfNames[id] = name
+        vrfsByName[name, default: []].append(id)
+        if let domain = RoutingDomain(spelled: name) {
+            vrfsBySpelling[domain, default: []].append(id)
+        }
+    }
+
+    /// The ids of the VRFs that are named like a routing domain.
+    func vrfs(of domain: RoutingDomain) -> [Int] {
+        vrfsByName[domain.name] ?? vrfsBySpelling[domain] ?? []
+    }
+
+    /// The id of the one device that has a host's name, alone or before a domain.
+    func device(of node: String) -> Int? {
+        let named = (devices ?? [:]).filter { _, name in
+            name.lowercased().split(separator: ".").first == node.lowercased()[...]
+        }
+        return named.count == 1 ? named.first?.key : nil
     }
 
     mutating func add(tag value: JSONValue) {

@@ -6,6 +6,7 @@ package enum NetBoxField: String, CaseIterable, InventoryField {
     case name
     case status
     case cluster
+    case device
     case vcpus
     case memory
     case disk
@@ -22,7 +23,7 @@ package enum NetBoxField: String, CaseIterable, InventoryField {
 
     /// What the operator may leave to people, as `ipam.netbox.fields` lists it.
     package enum Choice: String, Hashable, Sendable, CaseIterable {
-        case name, status, vcpus, memory, disk, tags, comments
+        case name, status, device, vcpus, memory, disk, tags, comments
         case primaryIP = "primary_ip"
         case enabled, vlan
         case dnsName = "dns_name"
@@ -33,6 +34,7 @@ package enum NetBoxField: String, CaseIterable, InventoryField {
         switch self {
         case .name: .name
         case .status: .status
+        case .device: .device
         case .vcpus: .vcpus
         case .memory: .memory
         case .disk: .disk
@@ -52,7 +54,9 @@ package enum NetBoxField: String, CaseIterable, InventoryField {
     /// Only Proxmox knows the value.
     package var isFact: Bool {
         switch self {
-        case .status, .vcpus, .memory, .disk, .isEnabled, .mac, .address, .interface, .cluster: true
+        case .status, .vcpus, .memory, .disk, .isEnabled, .mac, .address, .interface, .cluster,
+            .device:
+            true
         case .name, .tags, .comments, .primary4, .primary6, .vlan, .dnsName: false
         }
     }
@@ -65,7 +69,7 @@ package enum NetBoxField: String, CaseIterable, InventoryField {
     /// A value as the API takes it.
     func json(_ text: String) -> JSONValue {
         switch self {
-        case .cluster, .vcpus, .memory, .disk, .vlan:
+        case .cluster, .device, .vcpus, .memory, .disk, .vlan:
             text.isEmpty ? .null : Int(text).map(JSONValue.integer) ?? .string(text)
         case .isEnabled: .bool(text == "true")
         case .name, .status, .comments, .mac, .address, .dnsName, .tags, .primary4, .primary6,

@@ -12,6 +12,8 @@ struct NetBoxView: Sendable {
     var addresses: [NetBoxRow] = []
     /// `nil` if the plan does not depend on them.
     var details: NetBoxDetails?
+    /// What speaks against deleting the objects that the plan ends; `nil` before it was read.
+    var inspection: NetBoxInspection?
 }
 
 /// Reads lists page by page.
@@ -34,16 +36,23 @@ struct NetBoxReader: Sendable {
                     scope: scope, site: scope?.kind == .site ? scope?.id : nil)
             }
         }
+        let mark = GuestMark(settings.cluster)
+        if let interim = settings.interim,
+            !context.clusters.contains(where: { $0.row.mark == mark }),
+            let place = context.clusters.firstIndex(where: { $0.row.mark == GuestMark(interim) })
+        {
+            context.clusters[place].row.assume(mark)
+        }
         let own = context.place(of: settings)
+        if let own, settings.fields.contains(.device) {
+            context.devices = try await devices(in: context.clusters[own].row.id)
+        }
         if own == nil {
             context.clusterType = try await client.list(.clusterType, fields: "id,slug").first {
                 $0["slug"]?.text == NetBoxContext.clusterTypeSlug
             }?["id"]?.integer
         }
-        for value in try await client.list(.vrf, fields: "id,name") {
-            guard let name = value["name"]?.text, let id = value["id"]?.integer else { continue }
-            context.vrfs[name, default: []].append(id)
-        }
+        for value in try await client.list(.vrf, fields: "id,name") { context.add(vrf: value) }
         for value in try await client.list(.tag, fields: "id,name,slug,object_types") {
             context.add(tag: value)
         }
@@ -52,6 +61,18 @@ struct NetBoxReader: Sendable {
         }
         if needsVLANs { try await readVLANs(&context, for: own) }
         return context
+    }
+
+    /// Names by id; `nil` if the token may not view devices.
+    private func devices(in cluster: Int) async throws(ProviderError) -> [Int: String]? {
+        try await client.listIfPermitted(
+            .device, fields: "id,name,cluster", where: [("cluster_id", "\(cluster)")]
+        )?.reduce(into: [:]) { devices, value in
+            guard value["cluster"]?["id"]?.integer == cluster, let id = value["id"]?.integer else {
+                return
+            }
+            devices[id] = value["name"]?.text
+        }
     }
 
     /// Checks that the custom fields for marks exist: in any cluster, or else in their list.
@@ -121,7 +142,8 @@ struct NetBoxReader: Sendable {
     }
 
     /// The machines of some guests with what is below them, and all rows of the addresses that the
-    /// guests should have. For a guest without a machine, also others' machines that it may be.
+    /// guests should have. For a guest without a machine, also other machines that it may be; for a
+    /// renamed one, the machine that has its new name.
     ///
     /// - `marks`: the marks of the guests, also of those that are gone.
     func part(
@@ -141,6 +163,15 @@ struct NetBoxReader: Sendable {
             machines += strangers.machines
             interfaces += strangers.interfaces.filter { !seen.contains($0.id) }
         }
+        let renamed = machines.compactMap { row -> String? in
+            guard let name = row.mark.flatMap({ guests[$0] })?.name, name != row.fields[.name],
+                row.written[NetBoxField.name.rawValue] == row.fields[.name]
+            else { return nil }
+            return name.lowercased()
+        }
+        machines += try await self.machines(named: Set(renamed))
+        machines = Dictionary(machines.map { ($0.id, $0) }) { first, _ in first }.values
+            .sorted { $0.id < $1.id }
         let wanted = Set(
             guests.values.flatMap(\.interfaces).flatMap(\.addresses).map(\.scoped.address))
         let missing = wanted.subtracting(ours.compactMap(\.host))
@@ -165,7 +196,7 @@ struct NetBoxReader: Sendable {
             addresses: addresses)
     }
 
-    /// Machines without mark that have the name or a hardware address of one of the guests, and the
+    /// Machines that have the name or a hardware address of one of the guests, and the
     /// interfaces with such a hardware address.
     private func strangers(
         like guests: [IPAMGuest]
@@ -181,12 +212,7 @@ struct NetBoxReader: Sendable {
             }
         }
         let names = Set(guests.flatMap { [$0.name.lowercased()] + $0.dnsNames })
-        var machines = try await client.list(
-            .machine, fields: NetBoxRow.machineFields,
-            where: names.sorted().map { ("name__ie", $0) }
-        ).compactMap(NetBoxRow.machine).filter {
-            names.contains($0.fields[.name]?.lowercased() ?? "")
-        }
+        var machines = try await machines(named: names)
         let others = Set(interfaces.compactMap(\.parent)).subtracting(machines.map(\.id))
         if !others.isEmpty {
             machines += try await client.list(
@@ -194,7 +220,18 @@ struct NetBoxReader: Sendable {
                 where: others.sorted().map { ("id", "\($0)") }
             ).compactMap(NetBoxRow.machine).filter { others.contains($0.id) }
         }
-        return (machines.filter { $0.mark == nil }, interfaces)
+        return (machines, interfaces)
+    }
+
+    /// - `names`: in lower case.
+    private func machines(named names: Set<String>) async throws(ProviderError) -> [NetBoxRow] {
+        guard !names.isEmpty else { return [] }
+        return try await client.list(
+            .machine, fields: NetBoxRow.machineFields,
+            where: names.sorted().map { ("name__ie", $0) }
+        ).compactMap(NetBoxRow.machine).filter {
+            names.contains($0.fields[.name]?.lowercased() ?? "")
+        }
     }
 
     /// The interfaces with these ids, and their machines that have no mark.

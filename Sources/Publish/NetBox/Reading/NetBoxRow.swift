@@ -7,7 +7,11 @@ struct NetBoxRow: Sendable {
     /// NetBox's id of the object.
     let id: Int
     /// The owner's mark; `nil` if there is none.
-    let mark: GuestMark?
+    private(set) var mark: GuestMark?
+    /// The server still has another mark than `mark`, or none.
+    private(set) var needsMark = false
+    /// The mark that it had when pipam released it.
+    let releasedMark: GuestMark?
     /// What pipam wrote there last, by field.
     let written: [String: String]
     /// When it was last written to, as the API has it.
@@ -37,9 +41,33 @@ struct NetBoxRow: Sendable {
         self.id = id
         let custom = value["custom_fields"]
         mark = custom?[GuestMark.field]?.text.flatMap { $0.isEmpty ? nil : GuestMark(text: $0) }
-        written = (custom?[GuestMark.writtenField]?.members ?? [:]).compactMapValues(\.text)
+        var written = (custom?[GuestMark.writtenField]?.members ?? [:]).compactMapValues(\.text)
+        let released = written.removeValue(forKey: Self.releasedName)
+        releasedMark = mark == nil ? released.map(GuestMark.init(text:)) : nil
+        self.written = written
         lastUpdated = value["last_updated"]?.text
     }
+
+    /// How an object came to have our mark.
+    enum Origin: String, Sendable {
+        case created, adopted
+    }
+
+    /// `nil` for a mark of version 0.2.0, which does not say.
+    var origin: Origin? {
+        mark?.isClaim == true ? .created : written[Self.originName].flatMap(Origin.init)
+    }
+
+    /// Counts the row as one with this mark, which the plan then writes.
+    mutating func assume(_ mark: GuestMark) {
+        guard mark != self.mark else { return }
+        (self.mark, needsMark) = (mark, true)
+    }
+
+    /// The name under which `pipam_written` has the origin.
+    static let originName = "origin"
+    /// The name under which `pipam_written` has the mark of a released object.
+    static let releasedName = "released"
 
     /// Which interface of its guest it is: `net0`.
     var key: String? { written[Self.keyName] }
@@ -49,7 +77,7 @@ struct NetBoxRow: Sendable {
 
 extension NetBoxRow {
     static let machineFields =
-        "id,name,status,cluster,vcpus,memory,disk,tags,comments,primary_ip4,primary_ip6,"
+        "id,name,status,cluster,device,vcpus,memory,disk,tags,comments,primary_ip4,primary_ip6,"
         + "virtual_disk_count,custom_fields,last_updated"
 
     static func machine(_ value: JSONValue) -> NetBoxRow? {
@@ -58,6 +86,7 @@ extension NetBoxRow {
             .name: value["name"]?.text ?? "",
             .status: value["status"]?["value"]?.text ?? "",
             .cluster: value["cluster"]?["id"]?.text ?? "",
+            .device: value["device"]?["id"]?.text ?? "",
             .vcpus: plainNumber(value["vcpus"]),
             .memory: value["memory"]?.text ?? "",
             .disk: value["disk"]?.text ?? "",

@@ -30,13 +30,12 @@ package struct NetBoxOperation: Sendable {
     /// When it is done: whatever an object refers to is created before it, and removals come last.
     enum Stage: Int, Comparable, Sendable, CaseIterable {
         case clusterType, cluster, tag
-        /// Removes machines whose names others get.
-        case makeRoom
         /// Frees names and primary addresses that other machines get.
         case release
         case machine, interface, macAddress, primaryMAC, address
         /// Changes of machines, since they name their primary addresses.
         case machineChange
+        /// Removals and releases.
         case removeAddress, removeInterface, removeMachine, removeCluster
 
         static func < (left: Self, right: Self) -> Bool { left.rawValue < right.rawValue }
@@ -63,6 +62,8 @@ package struct NetBoxOperation: Sendable {
 
     /// What is written to the object if it cannot be removed.
     var otherwise: [String: JSONValue]?
+    /// It is a removal that is left undone if somebody has added to the object by now.
+    var isInspected = false
 
     init(_ stage: Stage, _ model: NetBoxModel, _ action: Action, lastUpdated: String? = nil) {
         self.stage = stage

@@ -24,7 +24,7 @@ struct NetBoxWriter {
     }
 
     private let client: NetBoxClient
-    private let cluster: ClusterID
+    private let settings: NetBoxSettings
     private let version: NetBoxVersion
     private let portion: Int
     private let mayWrite: Licence
@@ -42,12 +42,12 @@ struct NetBoxWriter {
     private var outcome = IPAMOutcome()
 
     init(
-        _ steps: [Step], client: NetBoxClient, cluster: ClusterID, version: NetBoxVersion,
+        _ steps: [Step], client: NetBoxClient, settings: NetBoxSettings, version: NetBoxVersion,
         portion: Int = largestPortion, mayWrite: @escaping Licence
     ) {
         self.steps = steps
         self.client = client
-        self.cluster = cluster
+        self.settings = settings
         self.version = version
         self.portion = portion
         self.mayWrite = mayWrite
@@ -75,22 +75,22 @@ struct NetBoxWriter {
         _ stage: NetBoxOperation.Stage, _ operations: [(step: Int, operation: NetBoxOperation)]
     ) async {
         denied.formUnion(operations.filter { isDenied($0.operation) }.map(\.step))
-        // If something of a guest was refused, nothing of it is removed.
+        // If something of a guest was refused, nothing of it is removed or released.
         let troubled = Set(denied.union(outcome.refused.keys).compactMap { steps[$0].shown.guest })
         var items = operations.compactMap { step, operation -> Item? in
             guard outcome.refused[step] == nil else { return nil }
-            if operation.isRemoval, let guest = steps[step].shown.guest, troubled.contains(guest) {
+            if steps[step].shown.isEnd, let guest = steps[step].shown.guest,
+                troubled.contains(guest)
+            {
                 return nil
             }
             return item(step, operation)
         }
-        if stage == .makeRoom || stage == .removeMachine {
-            do throws(ProviderError) {
-                items = try await removable(items)
-            } catch {
-                outcome.failure = error
-                return
-            }
+        do throws(ProviderError) {
+            items = try await removable(items)
+        } catch {
+            outcome.failure = error
+            return
         }
         for items in Self.requests(for: items) {
             await write(items, inPortionsOf: portion(for: items))
@@ -183,13 +183,16 @@ struct NetBoxWriter {
         }
     }
 
-    /// Leaves out machines below which somebody put something since they were read.
+    /// Leaves out objects that somebody added to since the plan was made. The next plan releases
+    /// them. The items are of one stage.
     private mutating func removable(_ items: [Item]) async throws(ProviderError) -> [Item] {
-        let ids = items.compactMap(\.id)
-        let obstacles = try await NetBoxReader(client: client).obstacles(
-            toRemoving: ids, cluster: cluster)
+        let removals = items.filter(\.operation.isInspected)
+        guard let model = removals.first?.operation.model else { return items }
+        let obstacles = try await NetBoxInspector(client: client, settings: settings).obstacles(
+            toRemoving: removals.compactMap(\.id), model)
         return items.filter { item in
-            guard let obstacle = item.id.flatMap({ obstacles[$0] }) else { return true }
+            guard item.operation.isInspected, let obstacle = item.id.flatMap({ obstacles[$0] })
+            else { return true }
             outcome.refused[item.step] = obstacle
             return false
         }

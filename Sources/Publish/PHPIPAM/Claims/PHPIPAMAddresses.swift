@@ -34,7 +34,7 @@ package struct PHPIPAMAddresses: AddressServer {
         }
         return full.map(\.network.addresses)
             + rows.filter { row in
-                place.network.contains(row.address) && !row.isOurs(settings.cluster)
+                place.network.contains(row.address) && !row.isOurs(settings)
                     && networks.subnets[row.subnet].map { $0.vrf == vrf } ?? true
             }.map { $0.address...$0.address }
     }
@@ -47,7 +47,8 @@ package struct PHPIPAMAddresses: AddressServer {
         let subnet = try subnet(of: place, networks)
         let mark = GuestMark(claim: label.number, of: settings.cluster)
         var body: [String: JSONValue] = [
-            "description": .string(String("claimed for \(label.holder)".prefix(Self.longestText))),
+            "description": .string(
+                String("\(PHPIPAMRow.claimedFor)\(label.holder)".prefix(Self.longestText))),
             networks.markField ?? PHPIPAMField.owner.rawValue: .string("pipam/\(mark.text)#"),
         ]
         let answer: PHPIPAMAnswer
@@ -81,7 +82,7 @@ package struct PHPIPAMAddresses: AddressServer {
         }
     }
 
-    /// Deletes a claim's address. A gateway, or one on a device, stays, without our mark.
+    /// Deletes a claim's address. One that somebody added to is released.
     package func remove(_ number: UInt64) async throws(ProviderError) {
         let (networks, rows) = try await rows(made: number)
         for row in rows {
@@ -91,8 +92,8 @@ package struct PHPIPAMAddresses: AddressServer {
                 PHPIPAMField.tag.rawValue: .string(row.fields[.tag] ?? ""),
             ]
             let answer = try await client.send(
-                row.isForOther ? .patch : .delete, "addresses/\(row.id)/",
-                body: row.isForOther ? body : nil)
+                row.addition == nil ? .delete : .patch, "addresses/\(row.id)/",
+                body: row.addition == nil ? nil : body)
             guard answer.isSuccess || answer.isNothing else { throw ProviderError(refusal: answer) }
         }
     }

@@ -1,40 +1,73 @@
 import ForeignInventory
+import HTTPClient
 import Inventory
 import Planning
 
-// MARK: - Removals
+// MARK: - Removals and releases
 
 extension PHPIPAMComparison {
-    /// Removes addresses of ours that no guest has any more: those of a guest that is gone in one
-    /// step, since the brake counts guests, and others one by one.
-    mutating func removeLeftovers() {
+    /// Removes or releases addresses of ours that no guest has kept; see `ObjectEnd`. Those of a
+    /// guest that is gone are removed in one step, since the brake counts guests.
+    mutating func endLeftovers() {
         let asked = question.only.map { Set($0.map { mark(of: $0) }) }
-        let left = rows.values.joined().filter { row in
-            row.mark.map { mark in
-                mark.guest.belongs(to: settings.cluster) && asked?.contains(mark.guest) ?? true
-            } ?? false && !kept.contains(row.id)
-        }.sorted { $0.id < $1.id }
         var gone: [GuestMark: [PHPIPAMRow]] = [:]
-        for row in left {
+        for row in rows.values.joined().sorted(by: { $0.id < $1.id }) where !kept.contains(row.id) {
+            guard let mark = row.guestMark(settings), asked?.contains(mark) ?? true else {
+                continue
+            }
             // The address of a claim stays until the claim ends.
-            if question.purpose != .clean, let claim = row.mark?.guest.claim {
+            if !question.purpose.isCleaning, let claim = mark.claim {
                 plan.claimed[claim] = IPAMObjectName(kind: "address", name: "\(row.address)")
                 continue
             }
-            guard let mark = row.mark?.guest, row.isOurs(settings.cluster) else {
+            guard row.isOurs(settings) else {
                 reportCopy(row)
                 continue
             }
-            let guest = self.guest(of: mark).flatMap { question.guests[$0] }
-            if let guest, question.purpose != .clean {
-                if !mayBe(row, of: guest) { remove(row, of: guest) }
-            } else {
+            guard let end = question.end(of: guest(of: mark)) else { continue }
+            let guest = end == .gone ? guest(of: mark).flatMap { question.guests[$0] } : nil
+            if let guest, mayBe(row, of: guest) || guest.missingAddresses.contains(row.address) {
+                continue
+            }
+            let reason = end.reasonToRelease(
+                adoption: row.mark?.isCreated ?? false ? nil : "it may have been adopted",
+                addition: row.addition)
+            if let reason {
+                release(row, of: mark, end, since: reason)
+            } else if let guest {
+                remove(row, of: guest)
+            } else if end != .disowned {
                 gone[mark, default: []].append(row)
             }
         }
         for (mark, rows) in gone.sorted(by: { $0.key.text < $1.key.text }) {
             remove(rows, ofGone: mark)
         }
+    }
+
+    /// Takes the mark off. An address that its guest no longer has gets the tag Offline.
+    private mutating func release(
+        _ row: PHPIPAMRow, of mark: GuestMark, _ end: ObjectEnd, since reason: String
+    ) {
+        let isOffline = end == .gone && settings.fields.contains(.tag)
+        let merge = FieldMerge(
+            current: row.fields, wanted: isOffline ? [.tag: Self.offline] : [:],
+            written: row.mark?.written ?? [:])
+        var operation = PHPIPAMOperation(action: .change(row), body: merge.writes.body)
+        if let field = networks.markField { operation.body[field] = .string("") }
+        if networks.markField == nil || row.isMarkInOwner {
+            operation.body[PHPIPAMField.owner.rawValue] = .string("")
+        }
+        let shown = guest(of: mark).flatMap { question.guests[$0] }
+        let label = shown?.label ?? "\(row.fields[.hostname] ?? "") (\(mark.number))"
+        plan.steps.append(
+            Plan.Step(
+                IPAMStep(
+                    .release, IPAMObjectName(kind: "address", name: "\(label) \(row.address)"),
+                    of: guest(of: mark),
+                    fields: [.releasing(since: reason)]
+                        + self.shown(merge.writes, from: row.fields),
+                    isCounted: end == .gone && shown?.runState != .running), [operation]))
     }
 
     private func guest(of mark: GuestMark) -> GuestID? {

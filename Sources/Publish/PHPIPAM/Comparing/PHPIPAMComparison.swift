@@ -38,11 +38,11 @@ struct PHPIPAMComparison {
 
     mutating func compare() -> Plan {
         plan.server = "phpIPAM"
-        if question.purpose != .clean {
+        if question.purpose == .bringIntoStep || question.purpose == .adopt {
             let guests = question.guests.values.filter { question.only?.contains($0.id) ?? true }
             for guest in guests.sorted(by: { $0.id < $1.id }) { compare(guest) }
         }
-        if question.purpose != .adopt { removeLeftovers() }
+        if question.purpose != .adopt { endLeftovers() }
         plan.conflicts.sort { $0.object < $1.object }
         addNotes()
         return plan
@@ -91,6 +91,7 @@ extension PHPIPAMComparison {
         let scoped = address.scoped
         let found = rows[scoped.address] ?? []
         guard holders[scoped] == guest.id else {
+            if guest.isDestroyed { return }
             let holder = holders[scoped].map { "guest \($0)" } ?? "another guest"
             return conflict(
                 address, guest, "\(holder) has it too; give one of them another", found)
@@ -101,6 +102,7 @@ extension PHPIPAMComparison {
             if question.purpose == .bringIntoStep { change(address, of: guest, row, wanted) }
             return
         }
+        guard !guest.isDestroyed else { return }
         let subnet: PHPIPAMSubnet
         do throws(PHPIPAMNetworks.Obstacle) {
             subnet = try networks.subnet(around: scoped, in: settings.sections)
@@ -132,7 +134,7 @@ extension PHPIPAMComparison {
         let vrf = networks.vrf(of: address.routingDomain)
         let right = found.filter { row in
             let subnet = networks.subnets[row.subnet]
-            return row.isOurs(settings.cluster)
+            return row.isOurs(settings)
                 && (subnet == nil || vrf == nil || subnet?.vrf == vrf)
         }
         let length = { (row: PHPIPAMRow) in
@@ -175,7 +177,8 @@ extension PHPIPAMComparison {
             current: row.fields, wanted: wanted, written: [:], isTakenOver: true)
         let written = merge.takenOver(row.fields, wanted: wanted, written: [:])
         var operation = PHPIPAMOperation(action: .change(row))
-        let mark = AddressMark(mark(of: guest.id), of: row.address, written: written)
+        let mark = AddressMark(
+            mark(of: guest.id), of: row.address, written: written, isCreated: false)
         operation.mark(mark, networks)
         plan.steps.append(
             Plan.Step(IPAMStep(.adopt, object(address, guest), of: guest.id), [operation]))
@@ -221,7 +224,8 @@ extension PHPIPAMComparison {
             action: .create(address.scoped.address, subnet: subnet.id), body: merge.writes.body)
         operation.mark(
             AddressMark(
-                mark(of: guest.id), of: address.scoped.address, written: merge.written), networks)
+                mark(of: guest.id), of: address.scoped.address, written: merge.written,
+                isCreated: true), networks)
         plan.steps.append(
             Plan.Step(
                 IPAMStep(
@@ -236,7 +240,9 @@ extension PHPIPAMComparison {
         let former = row.mark?.written ?? [:]
         let merge = FieldMerge(current: row.fields, wanted: wanted, written: former)
         keptFields += merge.kept.map { "\($0.rawValue) of \(guest.label) \(address.scoped)" }
-        let mark = AddressMark(mark(of: guest.id), of: row.address, written: merge.written)
+        let mark = AddressMark(
+            mark(of: guest.id), of: row.address, written: merge.written,
+            isCreated: row.mark?.isCreated ?? false)
         guard !merge.writes.isEmpty || mark.text != row.mark?.text || row.isMarkInOwner else {
             plan.settled += 1
             return
@@ -264,7 +270,7 @@ typealias FieldValues = [PHPIPAMField: String]
 
 extension PHPIPAMComparison {
     /// phpIPAM's ids of the tags that every installation has.
-    private static let (offline, used) = ("1", "2")
+    static let (offline, used) = ("1", "2")
     /// The length of `owner` in databases from before version 1.5, in characters.
     private static let maximumOwner = 32
 
@@ -287,7 +293,7 @@ extension PHPIPAMComparison {
     }
 
     /// The changes as a plan shows them, in the order of `PHPIPAMField`.
-    private func shown(_ writes: FieldValues, from current: FieldValues) -> [IPAMStep.Field] {
+    func shown(_ writes: FieldValues, from current: FieldValues) -> [IPAMStep.Field] {
         PHPIPAMField.allCases.compactMap { field in
             writes[field].map {
                 IPAMStep.Field(
@@ -306,7 +312,7 @@ extension PHPIPAMField {
 }
 
 extension FieldValues {
-    fileprivate var body: [String: JSONValue] {
+    var body: [String: JSONValue] {
         reduce(into: [:]) { $0[$1.key.rawValue] = .string($1.value) }
     }
 }

@@ -6,6 +6,7 @@ import Inventory
 /// `owner`.
 ///
 /// The address is part of it, so that a copy that somebody makes of an object is told from ours.
+/// A `c` at the end says that pipam created the object.
 package struct AddressMark: Hashable, Sendable {
     /// The names that the custom field may have: phpIPAM puts `custom_` before them since 1.4.
     static let fieldNames: Set<String> = ["pipam", "custom_pipam"]
@@ -18,11 +19,14 @@ package struct AddressMark: Hashable, Sendable {
     package let guest: GuestMark
     /// What was written, by field, as digests.
     package let written: [String: String]
+    /// pipam created the object. Marks of version 0.2.0 do not say so.
+    package let isCreated: Bool
     /// The digest of the address that it was made for; `nil` if there was no room.
     private let address: String?
 
-    init(_ guest: GuestMark, of address: IPAddress, written: [String: String]) {
+    init(_ guest: GuestMark, of address: IPAddress, written: [String: String], isCreated: Bool) {
         self.guest = guest
+        self.isCreated = isCreated
         self.written = written
         self.address = PHPIPAMField.digest(address.description)
     }
@@ -40,6 +44,7 @@ package struct AddressMark: Hashable, Sendable {
             left = left.dropFirst(Self.digestLength)
         }
         address = digests["a"]
+        isCreated = digests["c"] != nil || guest.isClaim
         written = PHPIPAMField.allCases.reduce(into: [:]) { written, field in
             written[field.rawValue] = field.rawValue.first.flatMap { digests[$0] }
         }
@@ -57,7 +62,7 @@ package struct AddressMark: Hashable, Sendable {
             }
             text += letter + digest
         }
-        return text
+        return isCreated && text.utf8.count < Self.maximumLength ? text + "c" : text
     }
 
     /// It was made for this address.

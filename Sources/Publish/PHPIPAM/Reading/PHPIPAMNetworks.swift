@@ -82,7 +82,10 @@ package struct PHPIPAMNetworks: Sendable {
 
     /// The VRF of a routing domain: 0 for the global one, `nil` if phpIPAM has none of that name.
     func vrf(of domain: RoutingDomain) -> Int? {
-        domain == .global ? 0 : vrfs[domain.name]
+        guard domain != .global else { return 0 }
+        if let vrf = vrfs[domain.name] { return vrf }
+        let alike = vrfs.filter { RoutingDomain(spelled: $0.key) == domain }
+        return alike.count == 1 ? alike.first?.value : nil
     }
 
     /// The smallest subnet around an address. Throws if there is none, or more than one.

@@ -17,6 +17,18 @@ package struct PHPIPAMRow: Hashable, Sendable {
     let fields: [PHPIPAMField: String]
     /// It is a gateway, or belongs to a device: somebody made it for something else than a guest.
     let isForOther: Bool
+    /// The names of fields that pipam never writes and that have a value, sorted.
+    private let othersFields: [String]
+
+    /// What the description of a claim's address begins with.
+    static let claimedFor = "claimed for "
+    /// Fields that pipam or phpIPAM itself fill.
+    private static let filled = Set(
+        [
+            "id", "subnetId", "ip", "ip_addr", "state", "editDate", "lastSeen", "PTR", "links",
+            "custom_fields",
+        ]
+            + PHPIPAMField.allCases.map(\.rawValue))
 
     /// `nil` if `value` is no address.
     ///
@@ -42,10 +54,33 @@ package struct PHPIPAMRow: Hashable, Sendable {
             .tag: value["tag"]?.text ?? "",
         ]
         isForOther = value["is_gateway"]?.flag ?? false || value["deviceId"]?.integer ?? 0 > 0
+        let all = (value.members ?? [:]).merging(value["custom_fields"]?.members ?? [:]) { $1 }
+        othersFields = all.filter { name, value in
+            let text = value.text ?? ""
+            return !Self.filled.contains(name) && name != markField && !["", "0"].contains(text)
+                && !text.hasPrefix(Self.claimedFor)
+        }.keys.sorted()
+    }
+
+    /// What people added to the row; `nil` if nothing.
+    var addition: String? {
+        // phpIPAM gives every address a tag, and changes it after a ping.
+        let changed = [PHPIPAMField.hostname, .mac, .owner].filter { field in
+            guard let text = fields[field], !text.isEmpty else { return false }
+            return mark?.written[field.rawValue] != PHPIPAMField.digest(text)
+        }
+        let names = changed.map(\.rawValue) + othersFields
+        return names.isEmpty ? nil : "somebody set \(names.joined(separator: ", "))"
     }
 
     /// The mark is this cluster's, and was made for this address.
-    func isOurs(_ cluster: ClusterID) -> Bool {
-        mark.map { $0.guest.belongs(to: cluster) && $0.isFor(address) } ?? false
+    func isOurs(_ settings: PHPIPAMSettings) -> Bool {
+        guestMark(settings) != nil && mark?.isFor(address) ?? false
+    }
+
+    /// The mark as we write it; `nil` if it is not this cluster's.
+    func guestMark(_ settings: PHPIPAMSettings) -> GuestMark? {
+        let mark = mark?.guest.moved(from: settings.interim, to: settings.cluster)
+        return mark?.belongs(to: settings.cluster) ?? false ? mark : nil
     }
 }

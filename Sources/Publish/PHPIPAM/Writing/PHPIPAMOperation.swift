@@ -8,7 +8,7 @@ package struct PHPIPAMOperation: Sendable {
         case create(IPAddress, subnet: Int)
         /// Only if nobody changed the row since it was read.
         case change(PHPIPAMRow)
-        /// Only if the row still has the mark and address that were read.
+        /// Only if the row still has the mark and address that were read, and nothing was added.
         case remove(PHPIPAMRow)
     }
 

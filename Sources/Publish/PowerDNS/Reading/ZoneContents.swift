@@ -21,11 +21,13 @@ struct ZoneContents {
     private(set) var hasOwnComments = false
 
     private let cluster: ClusterID
+    private let interim: ClusterID?
     private let clusterText: String
     private let account: String
 
-    /// `cluster` is ours.
-    init(cluster: ClusterID) {
+    /// The marks of both clusters are ours.
+    init(cluster: ClusterID, interim: ClusterID? = nil) {
+        self.interim = interim
         self.cluster = cluster
         clusterText = "\(cluster)"
         account = Mark.account(of: cluster)
@@ -54,7 +56,9 @@ struct ZoneContents {
             if !entry.isForeign { return }
         }
         if !set.comments.isEmpty {
-            let others = set.comments.filter { $0.account != account }
+            let others = set.comments.filter {
+                $0.account != account && $0.account != interim.map(Mark.account)
+            }
             if !others.isEmpty { otherComments[set.key] = others }
             if others.count < set.comments.count { hasOwnComments = true }
         }
@@ -65,7 +69,7 @@ struct ZoneContents {
     func entries() -> [RecordSetKey: FoundEntry<RecordSet>] {
         var entries: [RecordSetKey: FoundEntry<RecordSet>] = [:]
         entries.reserveCapacity(sets.count)
-        var sealer = Sealer(cluster: cluster)
+        var sealer = Sealer(cluster: cluster, interim: interim)
         for set in sets {
             let ownership = Mark.ownership(marks(of: set), of: set.content, &sealer)
             entries[set.key] = FoundEntry(
@@ -86,7 +90,8 @@ struct ZoneContents {
 
     private func registryEntry(of set: FoundSet) -> (RecordSetKey, RegistryEntry)? {
         RegistryEntry.read(
-            set.key, text: set.registryText, ttlSeconds: set.ttlSeconds, cluster: cluster)
+            set.key, text: set.registryText, ttlSeconds: set.ttlSeconds, cluster: cluster,
+            interim: interim)
     }
 
     private func marks(of set: FoundSet) -> [Mark] {

@@ -77,6 +77,12 @@ struct SetSigner: Sendable {
         return true
     }
 
+    /// The same, and no signature is from a clock that was far ahead.
+    func isSignedRight(_ set: RecordSet, atSeconds seconds: UInt64) -> Bool {
+        let made = Self.madeSeconds(of: set, atSeconds: seconds) ?? 0
+        return isSignedRight(set) && made <= seconds + Self.leadSeconds / 2
+    }
+
     /// When the first signature of a set expires; `nil` if it has none.
     static func expirationSeconds(of set: RecordSet, atSeconds seconds: UInt64) -> UInt64? {
         var first: UInt64?
@@ -107,7 +113,7 @@ struct SetSigner: Sendable {
 
     /// The set has the right signatures, and none is due to be renewed.
     func isFine(_ set: RecordSet, atSeconds seconds: UInt64) -> Bool {
-        guard isSignedRight(set),
+        guard isSignedRight(set, atSeconds: seconds),
             let expiration = Self.expirationSeconds(of: set, atSeconds: seconds)
         else { return false }
         return !DueIndex.isDue(expiration, refreshSeconds: refreshSeconds, atSeconds: seconds)

@@ -7,7 +7,8 @@ import Records
 ///     "heritage=pipam,cluster=<cluster>,seal=<seal>/<ttl>,was=<seal>/<ttl>"
 ///
 /// Hosts may change a time to live, so the mark has the one that was asked for. A set and its mark
-/// cannot be changed together: in between, the mark describes the former set too.
+/// cannot be changed together: in between, the mark describes the former set too. If the host
+/// does not list a PTR record that it took, `sent=<target>` in place of `was` says what is there.
 struct WrittenMark: Hashable {
     /// The seal of a set, with the time to live that was asked for.
     struct Version: Hashable {
@@ -34,40 +35,50 @@ struct WrittenMark: Hashable {
         var text: String { "\(seal)/\(ttlSeconds)" }
     }
 
+    /// The cluster that it names.
+    let cluster: String
     /// The version that should be there.
     let present: Version
     /// The version before it; `nil` if there was none.
     let former: Version?
+    /// The target of a PTR record that the host took and does not list.
+    var sent: DomainName?
 
-    init(_ present: Version, after former: Version?) {
+    init(_ present: Version, after former: Version?, cluster: String) {
+        self.cluster = cluster
         self.present = present
         self.former = former == present ? nil : former
     }
 
-    /// `nil` if the text is no mark of this cluster.
-    init?(_ text: String, cluster: String) {
-        let head = "\"heritage=pipam,cluster=\(cluster),seal="
+    /// `nil` if the text is no mark.
+    init?(_ text: String) {
+        let head = "\"heritage=pipam,"
         guard text.hasPrefix(head), text.hasSuffix("\"") else { return nil }
-        let fields = text.dropFirst(head.count).dropLast().split(
-            separator: ",", omittingEmptySubsequences: false)
-        guard let present = fields.first.flatMap({ Version($0) }) else { return nil }
+        let fields = text.dropFirst(head.count).dropLast().split(separator: ",")
+        let field = { (name: String) in
+            fields.first { $0.hasPrefix("\(name)=") }?.dropFirst(name.count + 1)
+        }
+        guard let cluster = field("cluster"), let present = field("seal").flatMap({ Version($0) })
+        else { return nil }
+        self.cluster = String(cluster)
         self.present = present
-        let last = fields.count == 2 && fields[1].hasPrefix("was=") ? fields[1].dropFirst(4) : nil
-        former = last.flatMap { Version($0) }
+        former = field("was").flatMap { Version($0) }
+        sent = field("sent").flatMap { DomainName(String($0)) }
     }
 
     /// The text, between quotes.
-    func text(cluster: String) -> String {
-        let was = former.map { ",was=\($0.text)" } ?? ""
-        return "\"heritage=pipam,cluster=\(cluster),seal=\(present.text)\(was)\""
+    var text: String {
+        let rest = sent.map { ",sent=\($0)" } ?? former.map { ",was=\($0.text)" } ?? ""
+        return "\"heritage=pipam,cluster=\(cluster),seal=\(present.text)\(rest)\""
     }
 
     /// The set with the time to live that was asked for; `nil` if we did not write this data.
     func content(_ key: RecordSetKey, _ data: [[UInt8]], _ sealer: inout Sealer) -> RecordSet? {
+        guard sealer.owns(cluster) else { return nil }
         for version in [present, former].compactMap(\.self) {
             let set = RecordSet(
                 owner: key.owner, type: key.type, ttlSeconds: version.ttlSeconds, data: data)
-            if sealer.seal(set) == version.seal { return set }
+            if sealer.seal(set, in: cluster) == version.seal { return set }
         }
         return nil
     }

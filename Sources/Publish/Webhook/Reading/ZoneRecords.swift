@@ -11,6 +11,8 @@ struct ZoneRecords: Sendable {
     private(set) var endpoints: [RecordSetKey: [Endpoint]] = [:]
     /// Entries of the registry by the set that they mark.
     private(set) var registry: [RecordSetKey: RegistryEntry] = [:]
+    /// PTR sets among `endpoints` that the provider does not list; their marks tell what they are.
+    private(set) var unlisted: Set<RecordSetKey> = []
     /// Sets that external-dns wrote, with the owner that it names.
     private var controllers: [RecordSetKey: String] = [:]
     /// The names at which the zone ends.
@@ -18,7 +20,10 @@ struct ZoneRecords: Sendable {
 
     /// - `list`: everything that the provider has, of this zone and of others.
     /// - `inner`: zones within this one that are listed by themselves.
-    init(_ list: [Endpoint], apex: DomainName, inner: [DomainName] = [], cluster: ClusterID) {
+    init(
+        _ list: [Endpoint], apex: DomainName, inner: [DomainName] = [], cluster: ClusterID,
+        interim: ClusterID? = nil
+    ) {
         self.apex = apex
         cuts = Cuts(apex: apex, now: .now)
         for endpoint in list {
@@ -32,7 +37,8 @@ struct ZoneRecords: Sendable {
             let hosts = key.type == .ns ? found.flatMap { $0.data ?? [] } : []
             cuts.note(key, hosts: hosts.compactMap { DomainName(wire: $0) })
             let text = Self.onlyText(found)
-            let entry = RegistryEntry.read(key, text: text, ttlSeconds: 0, cluster: cluster)
+            let entry = RegistryEntry.read(
+                key, text: text, ttlSeconds: 0, cluster: cluster, interim: interim)
             if let (marked, entry) = entry, registry[marked]?.isForeign != true {
                 registry[marked] = entry
             }
@@ -43,6 +49,19 @@ struct ZoneRecords: Sendable {
             }
         }
         cuts.finishAll()
+        addUnlisted()
+    }
+
+    private mutating func addUnlisted() {
+        for key in registry.keys where key.type == .ptr && endpoints[key] == nil {
+            guard let mark = markText(of: key).flatMap(WrittenMark.init), let sent = mark.sent
+            else { continue }
+            let set = RecordSet(
+                owner: key.owner, type: .ptr, ttlSeconds: mark.present.ttlSeconds, data: [sent.wire]
+            )
+            endpoints[key] = [Endpoint(set)]
+            unlisted.insert(key)
+        }
     }
 
     private static func onlyText(_ endpoints: [Endpoint]) -> String? {
@@ -84,16 +103,17 @@ extension ZoneRecords {
     /// - `wanted`: sets that are to be written; their marks may be there already.
     /// - `ttls`: the times to live of sets for which the provider tells none.
     func entries(
-        cluster: ClusterID, kept: [RecordSetKey: String], wanted: Set<RecordSetKey>,
+        cluster: ClusterID, interim: ClusterID? = nil, kept: [RecordSetKey: String],
+        wanted: Set<RecordSetKey>,
         ttls: [RecordSetKey: UInt32]
     ) -> [RecordSetKey: FoundEntry<RecordSet>] {
-        var sealer = Sealer(cluster: cluster)
+        var sealer = Sealer(cluster: cluster, interim: interim)
         var entries: [RecordSetKey: FoundEntry<RecordSet>] = [:]
         for key in endpoints.keys where !isMark(key) {
             if case .another(let mark) = registry[key] {
                 entries[key] = FoundEntry(told(key, ttls), .another(mark.cluster))
             } else if let text = markText(of: key) ?? kept[key] {
-                let mark = WrittenMark(text, cluster: sealer.clusterText)
+                let mark = WrittenMark(text)
                 let content = data(of: key).flatMap { mark?.content(key, $0, &sealer) }
                 entries[key] = FoundEntry(
                     content ?? told(key, ttls), .ours(isIntact: content != nil))

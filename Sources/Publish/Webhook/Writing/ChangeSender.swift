@@ -16,6 +16,8 @@ struct ChangeSender {
     struct Outcome {
         var done: Set<Int> = []
         var refused: [Int: String] = [:]
+        /// Those of `refused` that the provider said are done.
+        var unlisted: Set<Int> = []
     }
 
     /// If so many groups fail alone and nothing succeeds, the provider itself has failed.
@@ -68,6 +70,7 @@ struct ChangeSender {
                     queue.append(missing)
                 } else {
                     for place in missing { outcome.refused[place] = Self.withoutEffect(settings) }
+                    outcome.unlisted.formUnion(missing)
                 }
                 continue
             }
@@ -78,8 +81,13 @@ struct ChangeSender {
                 }
                 alone += 1
                 let isEverything = alone >= Self.maximumAlone || isPatient && queue.isEmpty
-                if isEverything, outcome.done == hadNothing { throw failure }
-                continue
+                guard isEverything, outcome.done == hadNothing else { continue }
+                // A host whose zone is full refuses whatever is new, for as long as it is asked.
+                guard !isPatient, open.allSatisfy({ groups[$0].allSatisfy(\.old.isEmpty) }) else {
+                    throw failure
+                }
+                for place in open { outcome.refused[place] = failure.description }
+                return outcome
             }
             let half = missing.count / 2
             queue += [Array(missing.dropFirst(half)), Array(missing.prefix(half))]
@@ -89,10 +97,7 @@ struct ChangeSender {
 
     /// Sends changes once. Returns the provider's refusal; `nil` if it says that they are done.
     mutating func post(_ changes: [RecordChange]) async throws(ProviderError) -> ProviderError? {
-        let response = try await client.send(
-            .post, "/records", RecordChange.document(changes), deadline: end - .now)
-        let failure =
-            response.isSuccess ? nil : client.refusal(response, to: .post, "/records")
+        let failure = try await postUnchecked(changes)
         try await readRecords()
         // Some hosts show a change late.
         for pause in settings.patience where failure == nil {
@@ -107,9 +112,15 @@ struct ChangeSender {
         return failure
     }
 
+    /// The same without reading back.
+    func postUnchecked(_ changes: [RecordChange]) async throws(ProviderError) -> ProviderError? {
+        let response = try await client.send(
+            .post, "/records", RecordChange.document(changes), deadline: end - .now)
+        return response.isSuccess ? nil : client.refusal(response, to: .post, "/records")
+    }
+
     mutating func readRecords() async throws(ProviderError) {
-        records = try await client.records(
-            of: records.apex, cluster: settings.cluster, deadline: settings.readDeadline)
+        records = try await client.records(of: records.apex, settings)
     }
 
     func isDone(_ changes: [RecordChange]) -> Bool {

@@ -36,21 +36,29 @@ struct ChunkWriter {
     }
 
     mutating func write(_ groups: [Group]) async throws(ProviderError) {
-        let marked = try await mark(groups)
+        let isUnlisted = { [unlisted = sender.records.unlisted] (group: Group) in
+            group.steps.allSatisfy { unlisted.contains($0.key) }
+        }
+        try await writeUnlisted(groups.filter(isUnlisted).flatMap(\.steps))
+        let marked = try await mark(groups.filter { !isUnlisted($0) })
         if marked.isEmpty { return }
         let open = marked.filter { isAsPlanned($0) }
         let changes = open.map { group in group.steps.compactMap(change) }
         let sent = try await sender.send(changes)
         var gone: [RecordSetKey] = []
+        var taken: [RecordSet] = []
         for (place, group) in open.enumerated() {
             let keys = group.steps.map(\.key)
-            if let reason = sent.refused[place] {
+            if sent.unlisted.contains(place), let set = pointer(createdBy: group) {
+                taken.append(set)
+            } else if let reason = sent.refused[place] {
                 for key in keys { outcome.refused[key] = reason }
             } else if sent.done.contains(place) {
                 outcome.done += keys
                 gone += group.steps.compactMap(\.removedKey)
             }
         }
+        try await markAsSent(taken)
         try await unmark(gone)
     }
 
@@ -79,6 +87,58 @@ struct ChunkWriter {
         case .remove(let key, _):
             return key.type == .txt ? nil : RecordChange(key: key, old: old, new: nil)
         case .adopt: return nil
+        }
+    }
+}
+
+// MARK: - PTR records that the host does not list
+
+// The providers of Cloudflare and Route 53 write PTR records, and leave them out of their lists.
+
+extension ChunkWriter {
+    /// The PTR set that a group creates, if the host lists its mark and so has the zone.
+    private func pointer(createdBy group: Group) -> RecordSet? {
+        guard group.steps.count == 1, case .create(let key, let set) = group.steps[0],
+            key.type == .ptr, sender.records.markText(of: key) != nil
+        else { return nil }
+        return set
+    }
+
+    /// Changes or removes such records. The provider's word has to do.
+    private mutating func writeUnlisted(_ steps: [Step]) async throws(ProviderError) {
+        var (taken, gone): ([RecordSet], [RecordSetKey]) = ([], [])
+        // Half of the time is left for the marks.
+        let end = ContinuousClock.now + (sender.end - .now) / 2
+        for step in steps where end > .now {
+            guard let change = change(step) else { continue }
+            if let failure = try await sender.postUnchecked([change]) {
+                outcome.refused[step.key] =
+                    "\(failure); if somebody deleted the record there, delete its mark too"
+            } else if case .change(_, _, let set) = step {
+                taken.append(set)
+            } else {
+                gone.append(step.key)
+            }
+        }
+        try await markAsSent(taken)
+        guard !gone.isEmpty else { return }
+        try await unmark(gone)
+        outcome.done += gone
+    }
+
+    /// Writes into the marks of such records what was sent, so that it can be removed later.
+    private mutating func markAsSent(_ sets: [RecordSet]) async throws(ProviderError) {
+        var sealer = Sealer(cluster: cluster)
+        var changes: [ChangeSender.Group] = []
+        for set in sets {
+            var mark = WrittenMark(.init(of: set, &sealer), after: nil, cluster: sealer.clusterText)
+            mark.sent = set.data.first.flatMap { DomainName(wire: $0) }
+            changes.append([markChange(set.key, mark.text)].compactMap(\.self))
+        }
+        let sent = try await sender.send(changes)
+        outcome.done += sent.done.map { sets[$0].key }
+        for (place, reason) in sent.refused {
+            outcome.refused[sets[place].key] = "its mark cannot be written: \(reason)"
         }
     }
 }
@@ -164,18 +224,20 @@ extension ChunkWriter {
     /// The mark that has to be there before a step; `nil` if it is there, or none is needed.
     private func markText(for step: Step, _ sealer: inout Sealer) -> String? {
         let known = sender.records.markText(of: step.key) ?? kept[step.key]
-        let mark = known.flatMap { WrittenMark($0, cluster: sealer.clusterText) }
+        let mark = known.flatMap(WrittenMark.init)
         let wanted: WrittenMark
         switch step {
         case .remove: return nil
         case .create(_, let set), .adopt(_, let set):
-            wanted = WrittenMark(.init(of: set, &sealer), after: nil)
+            wanted = WrittenMark(.init(of: set, &sealer), after: nil, cluster: sealer.clusterText)
             if mark?.present == wanted.present { return nil }
         case .change(_, let old, let new):
-            wanted = WrittenMark(.init(of: new, &sealer), after: .init(of: old, &sealer))
+            wanted = WrittenMark(
+                .init(of: new, &sealer), after: .init(of: old, &sealer), cluster: sealer.clusterText
+            )
             if mark == wanted { return nil }
         }
-        return wanted.text(cluster: sealer.clusterText)
+        return wanted.text
     }
 
     private func markChange(_ key: RecordSetKey, _ text: String) -> RecordChange? {
@@ -193,7 +255,9 @@ extension ChunkWriter {
 
     /// Removes the marks of sets that are gone. If a mark remains, the next plan removes it.
     private mutating func unmark(_ keys: [RecordSetKey]) async throws(ProviderError) {
-        let gone = keys.filter { sender.records.endpoints[$0] == nil }
+        let gone = keys.filter {
+            sender.records.endpoints[$0] == nil || sender.records.unlisted.contains($0)
+        }
         let changes = gone.compactMap { key -> RecordChange? in
             guard sender.records.markText(of: key) != nil, let owner = MarkRecords.owner(of: key)
             else { return nil }

@@ -65,8 +65,11 @@ package struct AdoptRequest: Encodable, Hashable, Sendable {
     /// The zone, with the dot at the end.
     package let zone: String
     package let dryRun: Bool
+    /// Release what was adopted at an IPAM server; missing if not.
+    package let undo: Bool?
 
-    package init(zone: String, dryRun: Bool = false) {
+    package init(zone: String, dryRun: Bool = false, undo: Bool = false) {
+        self.undo = undo ? true : nil
         self.zone = zone
         self.dryRun = dryRun
     }
@@ -80,6 +83,8 @@ package struct AdoptAnswer: Codable, Hashable, Sendable {
     package let isDryRun: Bool
     /// Entries that have our mark now, or would have it.
     package let adopted: [EntryItem]
+    /// Objects that lost our mark, or would; missing unless an adoption is undone.
+    package var released: [EntryItem]?
     /// Entries that cannot be taken over, since their content differs from ours.
     package let conflicts: [Conflict]
     /// Providers that could not be asked, or not about everything; missing if there are none.
@@ -200,14 +205,18 @@ package struct CleanRequest: Encodable, Hashable, Sendable {
     package let provider: String?
     /// Remove nothing, and stop reporting a provider that is no longer in the settings.
     package let forget: Bool
+    /// Also delete what would be released at IPAM servers; missing if not.
+    package let purge: Bool?
 
     package init(
-        collect: Bool = false, dryRun: Bool = false, provider: String? = nil, forget: Bool = false
+        collect: Bool = false, dryRun: Bool = false, provider: String? = nil, forget: Bool = false,
+        purge: Bool = false
     ) {
         self.collect = collect
         self.dryRun = dryRun
         self.provider = provider
         self.forget = forget
+        self.purge = purge ? true : nil
     }
 }
 
@@ -219,6 +228,8 @@ package struct CleanAnswer: Codable, Hashable, Sendable {
     package let isPaused: Bool
     /// Entries that were removed, or would be.
     package let removed: [EntryItem]
+    /// Objects at IPAM servers that stay without our mark; missing if there are none.
+    package var released: [EntryItem]?
     /// What could not be removed.
     package let problems: [ReportedProblem]
 

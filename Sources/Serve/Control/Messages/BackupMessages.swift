@@ -47,6 +47,14 @@ package struct RestoreAnswer: Codable, Hashable, Sendable {
     package let settings: Int
     /// What a person has to do.
     package let problems: [ReportedProblem]
+    /// How many guests there are.
+    package var guests: Int?
+    /// How many record sets of Foreman's there are.
+    package var provisionedRecords: Int?
+    /// How many addresses Foreman has reserved.
+    package var reservations: Int?
+    /// The backup's settings in TOML; missing unless the file that counts has others.
+    package var settingsFile: String?
 
     package init(
         index: UInt64, isDryRun: Bool, cluster: String, time: UInt64, members: [String] = [],

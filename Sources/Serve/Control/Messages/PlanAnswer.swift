@@ -99,6 +99,8 @@ extension ZonePlan {
         case remove
         /// The entry keeps its content and gets our mark.
         case adopt
+        /// An object at an IPAM server stays, and loses our mark.
+        case release
     }
 }
 

@@ -170,14 +170,18 @@ package struct ZoneUndoRequest: Encodable, Hashable, Sendable {
     /// Take names from guests that have got them since.
     package let replace: Bool
     package let dryRun: Bool
+    /// Make again what was undone; missing if not.
+    package let redo: Bool?
 
     package init(
-        zone: String, version: UInt64? = nil, replace: Bool = false, dryRun: Bool = false
+        zone: String, version: UInt64? = nil, replace: Bool = false, dryRun: Bool = false,
+        redo: Bool = false
     ) {
         self.zone = zone
         self.version = version
         self.replace = replace
         self.dryRun = dryRun
+        self.redo = redo ? true : nil
     }
 }
 

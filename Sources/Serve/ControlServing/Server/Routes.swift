@@ -100,7 +100,9 @@ extension Route {
             guard let zone = try arguments.body.domainName("zone") else {
                 throw .invalid("zone is missing", remedy: "name the zone to adopt")
             }
-            let request = AdoptRequest(zone: zone, dryRun: try arguments.body.flag("dry_run"))
+            let request = AdoptRequest(
+                zone: zone, dryRun: try arguments.body.flag("dry_run"),
+                undo: try arguments.body.flag("undo"))
             try arguments.finish()
             return try json(await service.adopt(request))
         },
@@ -136,7 +138,7 @@ extension Route {
                 collect: try arguments.body.flag("collect"),
                 dryRun: try arguments.body.flag("dry_run"),
                 provider: try arguments.body.provider(),
-                forget: try arguments.body.flag("forget"))
+                forget: try arguments.body.flag("forget"), purge: try arguments.body.flag("purge"))
             try arguments.finish()
             return try json(await service.clean(request))
         },

@@ -51,7 +51,8 @@ extension Route {
                 zone: try arguments.body.requiredDomainName("zone"),
                 version: try arguments.body.integer("version", in: 0...UInt64(Int64.max)),
                 replace: try arguments.body.flag("replace"),
-                dryRun: try arguments.body.flag("dry_run"))
+                dryRun: try arguments.body.flag("dry_run"),
+                redo: try arguments.body.flag("redo"))
             try arguments.finish()
             return try json(await service.undoZone(request))
         },

@@ -2,8 +2,8 @@ package import Inventory
 package import Records
 import Zones
 
-/// The parts of a backup that no other command carries: what secondaries, providers and holders of
-/// addresses know of the lost cluster.
+/// What secondaries, providers and holders of addresses know of a zone's former server or of a lost
+/// cluster. This version proposes only serials; logs of version 0.2.0 have the rest too.
 package struct Restoration: Hashable, Sendable {
     /// The cluster whose marks at providers count as ours from now on; `nil` changes nothing.
     package let marks: ClusterID?
@@ -28,16 +28,13 @@ package struct Restoration: Hashable, Sendable {
 extension Command.Body {
     /// Marks of another cluster at providers may count as ours after this command.
     package var bringsMarks: Bool {
+        if case .restoreBackup = self { return true }
         guard case .restoreState(let restoration) = self else { return false }
         return restoration.marks != nil
     }
 }
 
 extension ReplicatedState {
-    /// Drops the latest changes of all zones, which incremental transfers (IXFR) are made from. A
-    /// backup does not need them.
-    package mutating func forgetJournals() { zones.forgetJournals() }
-
     /// Takes over what a backup has. An address that somebody holds by now stays with the holder.
     mutating func take(
         _ restoration: Restoration

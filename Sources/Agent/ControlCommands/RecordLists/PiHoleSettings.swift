@@ -1,0 +1,59 @@
+import Documents
+import Inventory
+import Nameserver
+import Records
+
+/// The names in pihole.toml.
+struct PiHoleSettings {
+    /// Its local DNS records and CNAME records.
+    let lines: [NamingLine]
+    /// One for each other entry that names a host.
+    let warnings: [ZoneText.Remark]
+
+    /// `nil` for any other file.
+    init?(_ file: [String]) {
+        guard file.contains(where: { $0.contains("cnameRecords") }),
+            let dns = Self.section("dns", of: file),
+            case .list(let aliases)? = dns["cnameRecords"]?.value,
+            case .list(let hosts)? = dns["hosts"]?.value
+        else { return nil }
+        lines =
+            hosts.map { NamingLine($0.text ?? "", number: $0.line) }
+            + aliases.map { NamingLine("cname=\($0.text ?? "")", number: $0.line) }
+        let others = [
+            ("dns.hostRecord", "host-record=", dns["hostRecord"]),
+            ("dhcp.hosts", "dhcp-host=", Self.section("dhcp", of: file)?["hosts"]),
+            ("misc.dnsmasq_lines", "", Self.section("misc", of: file)?["dnsmasq_lines"]),
+        ]
+        warnings = others.flatMap { key, option, node in
+            Self.items(of: node).compactMap { item in
+                let line = option + (item.text ?? "")
+                let name = NamingLine(line, number: item.line).records.first?.name
+                guard let name = name ?? (line.hasPrefix("dhcp-host=") ? item.text : nil) else {
+                    return nil
+                }
+                return ZoneText.Remark(
+                    line: item.line,
+                    reason: "\(name) in \(key) is left out; add it with pipamctl record add")
+            }
+        }
+    }
+
+    /// Each section is read by itself: some have fractions, which pipam's TOML reader refuses.
+    private static func section(_ name: String, of file: [String]) -> DocumentNode? {
+        var isWanted = false
+        let text = file.map { line in
+            let start = line.withoutBlanksAround
+            if start.hasPrefix("["), start.dropFirst().first?.isLetter == true {
+                isWanted = start.hasPrefix("[\(name)]")
+            }
+            return isWanted ? line : ""
+        }.joined(separator: "\n")
+        return (try? DocumentFormat.toml.read(Array(text.utf8)))?[name]
+    }
+
+    private static func items(of node: DocumentNode?) -> [DocumentNode] {
+        if case .list(let items)? = node?.value { return items }
+        return [node].compactMap(\.self).filter { $0.text?.isEmpty == false }
+    }
+}

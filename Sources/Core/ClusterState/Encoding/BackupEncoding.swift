@@ -1,0 +1,33 @@
+import ClusterMessages
+
+extension BackupPart {
+    init(_ message: MessageBackupPart) {
+        self.init(number: message.number, place: message.place, octets: Array(message.octets))
+    }
+
+    var message: MessageBackupPart {
+        var message = MessageBackupPart()
+        message.number = number
+        message.place = place
+        message.octets = FieldReading.bytes(octets)
+        return message
+    }
+}
+
+extension ReplicatedState {
+    /// The parts of a backup that is being restored, as records of a snapshot.
+    var backupPartRecords: [MessageSnapshotRecord] {
+        guard let stage = backupStage else { return [] }
+        return stage.parts.map { part in
+            var record = MessageSnapshotRecord()
+            record.backupPart = part.message
+            record.backupPart.sinceSeconds = stage.sinceSeconds
+            return record
+        }
+    }
+
+    mutating func restore(_ message: MessageBackupPart) {
+        if backupStage == nil { backupStage = BackupStage(sinceSeconds: message.sinceSeconds) }
+        backupStage?.parts.append(BackupPart(message))
+    }
+}

@@ -1,0 +1,75 @@
+import Inventory
+import Planning
+import Zones
+
+// The state's time follows the voters' clocks. If most of them were ahead once, it lies in the
+// future: nothing expires, and nothing can be signed, until it is turned back.
+
+extension ReplicatedState {
+    /// The state's time is well ahead of a time that most voters have just reported.
+    package func isAhead(ofAgreed now: UInt64) -> Bool {
+        guard rules.turnsClockBack, advancedSeconds > now.adding(Self.clockLeadSeconds) else {
+            return false
+        }
+        let agreeing = members.values.count { member in
+            member.isVoter && member.heardSeconds <= now.adding(Self.clockToleranceSeconds)
+                && now <= member.heardSeconds.adding(Self.leapSeconds)
+        }
+        return 2 * agreeing > voters.count
+    }
+
+    /// The state's time has leapt over this time. Otherwise the clocks may just as well be behind.
+    package func hasLeapt(over now: UInt64) -> Bool {
+        beforeLeapSeconds > 0 && beforeLeapSeconds <= now.adding(Self.leapSeconds)
+    }
+
+    /// Changes nothing unless most voters agree.
+    mutating func turnClockBack(to now: UInt64) -> [ZoneChange] {
+        guard isAhead(ofAgreed: now) else { return [] }
+        setClock(backTo: now)
+        return commitZones()
+    }
+
+    /// Whatever began later than `now` begins now.
+    mutating func setClock(backTo now: UInt64) {
+        (clockSeconds, advancedSeconds) = (now, now)
+        turnGuestsBack()
+        for claim in claimTable.claims.values where claim.grantedAtSeconds > now {
+            claimTable.put(claim.granted(atSeconds: now))
+        }
+        for (name, ledger) in providers {
+            for zone in ledger.zones.keys {
+                providers[name]?.zones[zone]?.recent.turnClockBack(to: now)
+            }
+        }
+        for name in guestLedgers.keys { guestLedgers[name]?.zone.recent.turnClockBack(to: now) }
+        // Their proposers start again.
+        pendingJoins = pendingJoins.filter { $0.value.heardSeconds <= now }
+        staticIndex.stages = staticIndex.stages.filter { $0.value.sinceSeconds <= now }
+        backupStage = nil
+        zones.turnClockBack(to: now)
+    }
+
+    private mutating func turnGuestsBack() {
+        let now = clockSeconds
+        for id in guests.keys.sorted() {
+            guard var entry = guests[id], entry.derivedAtSeconds > now else { continue }
+            entry.goneAtSeconds = entry.goneAtSeconds.map { min($0, now) }
+            entry.nameStamps = entry.nameStamps.mapValues { $0.notLater(than: now) }
+            entry.addressStamps = entry.addressStamps.mapValues { $0.notLater(than: now) }
+            entry.past.turnClockBack(to: now, graceSeconds: settings.graceSeconds)
+            derive(entry, atSeconds: now)
+        }
+    }
+}
+
+extension Claim {
+    /// The same claim, with the same life, granted at an earlier time.
+    fileprivate func granted(atSeconds seconds: UInt64) -> Claim {
+        Claim(
+            pool: pool, key: key, address: address, grantedAtIndex: grantedAtIndex,
+            grantedAtSeconds: seconds,
+            expiresAtSeconds: expiresAtSeconds.map { $0 - min($0, grantedAtSeconds - seconds) },
+            isOffer: isOffer)
+    }
+}

@@ -1,0 +1,84 @@
+import Inventory
+import Zones
+
+/// A part of the snapshot in a backup, as much as fits into one command.
+package struct BackupPart: Hashable, Sendable {
+    /// Tells one restore from another.
+    package let number: UInt64
+    /// How many parts come before it.
+    package let place: UInt32
+    package let octets: [UInt8]
+}
+
+/// The parts of a backup that have come so far. No more than one restore is under way.
+struct BackupStage: Sendable {
+    /// How long a restore may take after its first part.
+    static let lifeSeconds: UInt64 = 3_600
+    /// The most parts: 256 MiB.
+    static let partLimit = (256 << 20) / SnapshotWriter.chunkOctets
+
+    /// When the first part came, in seconds since 1970.
+    let sinceSeconds: UInt64
+    var parts: [BackupPart] = []
+
+    func has(_ count: UInt32, of number: UInt64) -> Bool {
+        parts.count == count && parts.first?.number == number
+    }
+}
+
+extension ReplicatedState {
+    /// The commands that make another cluster continue from this state. Nothing changes there
+    /// before the last one.
+    ///
+    /// - `number`: tells this restore from others.
+    package func restoringCommands(as number: UInt64) -> [Command.Body] {
+        var writer = snapshotChunks()
+        var commands: [Command.Body] = []
+        while let octets = writer.next() {
+            commands.append(
+                .stageBackup(
+                    BackupPart(number: number, place: UInt32(commands.count), octets: octets)))
+        }
+        return commands + [.restoreBackup(number, parts: UInt32(commands.count))]
+    }
+
+    mutating func stage(_ part: BackupPart) -> Outcome {
+        guard part.place < BackupStage.partLimit, part.octets.count <= SnapshotWriter.chunkOctets
+        else { return .refused(Refusal(.tooMany, "octets in the backup")) }
+        if part.place == 0 {
+            backupStage = BackupStage(sinceSeconds: clockSeconds)
+        } else if backupStage?.has(part.place, of: part.number) != true {
+            return .refused(Refusal(.backupLost))
+        }
+        backupStage?.parts.append(part)
+        return .done
+    }
+
+    /// Continues from the backup whose parts have come.
+    mutating func restoreBackup(
+        _ number: UInt64, parts: UInt32
+    ) -> (outcome: Outcome, changes: [ZoneChange]) {
+        guard let stage = backupStage, stage.has(parts, of: number) else {
+            return (.refused(Refusal(.backupLost)), [])
+        }
+        backupStage = nil
+        var reader = SnapshotReader(knownLevels: knownLevels.lowerBound...level)
+        let backup: ReplicatedState
+        do {
+            for part in stage.parts { try reader.take(part.octets) }
+            backup = try reader.finish()
+        } catch {
+            return (.refused(Refusal(.unusableBackup, "\(error)")), [])
+        }
+        if let refusal = objection(toRestoring: backup) { return (.refused(refusal), []) }
+        guard backup.cluster == cluster else {
+            return (.refused(Refusal(.unusableBackup, "it is meant for another cluster")), [])
+        }
+        return (.done, resume(from: backup))
+    }
+
+    mutating func expireBackupStage() {
+        guard let since = backupStage?.sinceSeconds else { return }
+        if since.adding(BackupStage.lifeSeconds) <= advancedSeconds { backupStage = nil }
+    }
+}

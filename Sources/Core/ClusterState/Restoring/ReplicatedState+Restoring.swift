@@ -1,0 +1,187 @@
+package import Inventory
+import Records
+package import Zones
+
+// A restore replaces the whole state by that of the backup, so that no part can be forgotten. This
+// file names only the exceptions: what belongs to the members and their log, and what the new
+// cluster has learnt or given out meanwhile.
+
+extension ReplicatedState {
+    /// Drops the latest changes of all zones, which incremental transfers (IXFR) are made from, and
+    /// a restore that is under way. A backup needs neither.
+    package mutating func trimForBackup() {
+        zones.forgetJournals()
+        backupStage = nil
+    }
+
+    /// Readies a backup's state for `restoringCommands`. It is of no use for anything else then.
+    ///
+    /// - `keys`: the keys of the signed zones, sealed with the new cluster's secret.
+    package mutating func handOver(to successor: ClusterID, keys: [DomainName: [ZoneKey]]) {
+        formerCluster = markingCluster == successor ? nil : markingCluster
+        cluster = successor
+        secrets = []
+        zones.signAnew(by: keys)
+    }
+
+    /// Why this cluster cannot continue from a backup: it has records, zones or keys that the
+    /// backup lacks. Those of the backup are accepted, so that a restore can be repeated.
+    package func objection(toRestoring backup: ReplicatedState) -> Refusal? {
+        let statics = backup.zones.statics
+        let strange = zones.statics.sets.filter { statics.sets[$0.key] != $0.value }
+        if let key = strange.keys.min() { return Refusal(.ownRecords, "\(key)") }
+        if let apex = zones.statics.zones.keys.filter({ statics.zones[$0] == nil }).min() {
+            return Refusal(.ownZone, "\(apex)")
+        }
+        let otherKeys = zones.signed.filter { apex, zone in
+            zone.keys.map(\.publicKey) != backup.zones.signed[apex]?.keys.map(\.publicKey)
+        }
+        return otherKeys.keys.min().map { Refusal(.otherKeys, "\($0)") }
+    }
+
+    /// The claims in a backup whose address or key this cluster has given out otherwise, sorted.
+    package func claimsDisplaced(in backup: ReplicatedState) -> [Claim] {
+        let rivals = claims.flatMap { claim in
+            [backup.claim(on: claim.scopedAddress), backup.claim(of: claim.key, in: claim.pool)]
+                .compactMap(\.self)
+                .filter { ($0.pool, $0.key, $0.address) != (claim.pool, claim.key, claim.address) }
+        }
+        return Set(rivals).sorted { $0.scopedAddress < $1.scopedAddress }
+    }
+
+    /// Becomes the backup's state.
+    mutating func resume(from backup: consuming ReplicatedState) -> [ZoneChange] {
+        let present = self
+        self = backup
+        orderOffset = order
+        keepMembership(of: present)
+        restamp()
+        if clockSeconds > present.clockSeconds { setClock(backTo: present.clockSeconds) }
+        (clockSeconds, advancedSeconds) = (present.clockSeconds, present.advancedSeconds)
+        // The zones are replaced as a whole, so single changes are of no interest.
+        _ = level < present.level ? raiseLevel(to: present.level) : []
+        keepGuests(of: present)
+        keepAddresses(of: present)
+        keepLedgers(of: present)
+        _ = rederive()
+        oweEverything(after: present)
+        return zones.succeed(present.zones, atSeconds: clockSeconds)
+    }
+
+    /// What belongs to the members and their log.
+    private mutating func keepMembership(of present: ReplicatedState) {
+        (index, leaderTerm, knownLevels) = (present.index, present.leaderTerm, present.knownLevels)
+        (members, voters, learners) = (present.members, present.voters, present.learners)
+        (pendingJoins, replaceable) = (present.pendingJoins, present.replaceable)
+        (formerMembers, ledgers) = (present.formerMembers, present.ledgers)
+        (secrets, beforeLeapSeconds) = (present.secrets, present.beforeLeapSeconds)
+        (backupStage, staticIndex.stages, pendingSettings) = (nil, [:], nil)
+        lastSettingsVersion = present.lastSettingsVersion + 1
+        settingsVersion = lastSettingsVersion
+        guard !present.hosts.isEmpty else { return }
+        (hosts, links) = (present.hosts, present.links)
+    }
+
+    /// Replaces the indexes of the former log, where they are compared with those of this one.
+    private mutating func restamp() {
+        staticIndex.version = index
+        for (place, note) in staticIndex.notes {
+            // An undo leaves alone what was edited after the change.
+            let apex = place.outer ?? zones.apex(of: place.key.owner)
+            let isLater = apex.flatMap(reversibleVersion).map { note.version > $0 } ?? true
+            let set = zones.statics[place]
+            staticIndex.put(
+                StaticNote(
+                    comment: note.comment, node: note.node, seconds: note.seconds,
+                    version: isLater ? index : index - 1), set, at: place, over: set)
+        }
+        for apex in staticIndex.zoneChanges.keys {
+            staticIndex.zoneChanges[apex]?.version = index - 1
+        }
+    }
+
+    /// What the new cluster has seen counts as reported after the backup.
+    private mutating func keepGuests(of present: ReplicatedState) {
+        for (id, entry) in present.guests.sorted(by: { $0.key < $1.key }) {
+            // A guest that was made anew from Proxmox's own backup may have another identity.
+            let hiding = entry.hiding ?? guest(numbered: id.vmid)?.hiding
+            let guest = entry.guest
+            let isSeen = guest.hasBeenObserved && guest.runState == .running
+            take(
+                GuestReport(
+                    guest: guest,
+                    addresses: isSeen
+                        ? .observed : .unknown(reason: guest.addressProblem ?? .stopped)))
+            guests[id]?.hiding = hiding
+            guests[id]?.goneAtSeconds = entry.goneAtSeconds
+        }
+    }
+
+    /// What the new cluster has given out stays with its holders.
+    private mutating func keepAddresses(of present: ReplicatedState) {
+        for rival in present.claimsDisplaced(in: self) {
+            claimTable.remove(ClaimTable.Slot(pool: rival.pool, key: rival.key))
+            endReservations(of: rival)
+        }
+        for claim in present.claims {
+            // An offer does not take back what was confirmed.
+            let known = self.claim(of: claim.key, in: claim.pool)
+            if known == nil || known?.expiresAtSeconds != nil { claimTable.put(claim) }
+        }
+        for reservation in present.reservations {
+            reservationTable.remove(reservation.slot)
+            reservationTable.put(reservation)
+        }
+        for allocation in present.allocations where allocationTable[allocation.number] == nil {
+            allocationTable.put(allocation)
+        }
+        for (key, note) in present.provisionNotes.sorted(by: { $0.key < $1.key }) {
+            provisionNotes[key] = note
+            zones.setProvisioned(present.zones.provisioned[key], at: key, isWish: true)
+        }
+    }
+
+    /// What was approved and marked meanwhile stays so.
+    private mutating func keepLedgers(of present: ReplicatedState) {
+        let all = present.formerProviders.merging(present.providers) { $1 }
+        for (name, ledger) in all where !ledger.zones.isEmpty || !ledger.marks.isEmpty {
+            if providers[name]?.address == ledger.address {
+                providers[name]?.keep(ledger)
+                continue
+            }
+            if formerProviders[name]?.address != ledger.address {
+                formerProviders[name] = ProviderLedger()
+                formerProviders[name]?.address = ledger.address
+            }
+            formerProviders[name]?.keep(ledger)
+        }
+        for (name, ledger) in present.guestLedgers where ledger.zone.approvedAtSeconds != nil {
+            if guestLedgers[name]?.address == ledger.address {
+                approve("", at: name)
+            } else {
+                formerGuestLedgers[name] = ledger
+                formerGuestLedgers[name]?.clearAll()
+            }
+        }
+    }
+
+    /// Nobody knows what the providers have: from the lost cluster, or from this one.
+    private mutating func oweEverything(after present: ReplicatedState) {
+        let keys = [zones, present.zones].flatMap {
+            $0.contents.map(\.key).filter($0.isForProviders)
+        }
+        for (name, ledger) in providers {
+            for key in ledger.owed.keys { providers[name]?.owe(key, since: index) }
+            owe(keys + (present.providers[name]?.owed ?? [:]).keys, to: name)
+        }
+        for (name, ledger) in guestLedgers { owe(Array(ledger.owed.keys), to: name) }
+        oweToIPAM(guests.keys)
+    }
+}
+
+extension ProviderLedger {
+    fileprivate mutating func keep(_ other: ProviderLedger) {
+        zones.merge(other.zones) { own, other in own.approvedAtSeconds == nil ? other : own }
+        marks.merge(other.marks) { $1 }
+    }
+}

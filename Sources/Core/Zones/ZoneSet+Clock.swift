@@ -1,0 +1,20 @@
+import Inventory
+import Planning
+
+extension ZoneSet {
+    /// Whatever began later than `now` begins now. The leader checks all signatures again.
+    package mutating func turnClockBack(to now: UInt64) {
+        for (apex, brake) in brakes {
+            brakes[apex]?.window.turnClockBack(to: now)
+            brakes[apex]?.sinceSeconds = min(brake.sinceSeconds, now)
+        }
+        for apex in signed.keys {
+            guard let policy = signed[apex]?.policy, var keys = signed[apex]?.keys else { continue }
+            for place in keys.indices {
+                keys[place].stageSinceSeconds = min(keys[place].stageSinceSeconds, now)
+                keys[place].parentSinceSeconds = min(keys[place].parentSinceSeconds, now)
+            }
+            sign(apex, policy, by: keys)
+        }
+    }
+}

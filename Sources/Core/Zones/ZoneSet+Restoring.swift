@@ -1,0 +1,48 @@
+package import Inventory
+import Records
+
+// Zones out of a backup take the place of those that a new cluster has served so far.
+
+extension ZoneSet {
+    /// Added to the serials in a backup, since secondaries may have later ones from changes after
+    /// it. It is enough for ten changes a second during a day.
+    private static let serialsOfADay: UInt32 = 864_000
+
+    /// Forgets all signatures, which may have ended, and uses the same keys in another seal.
+    package mutating func signAnew(by keys: [DomainName: [ZoneKey]]) {
+        for (apex, zone) in signed {
+            signed[apex] = SignedZone(policy: zone.policy, keys: keys[apex] ?? zone.keys)
+            openAll(of: apex)
+        }
+    }
+
+    /// Gives every zone a serial above all that secondaries may have of either set.
+    ///
+    /// Returns the changes for those who have `former`.
+    package mutating func succeed(_ former: ZoneSet, atSeconds seconds: UInt64) -> [ZoneChange] {
+        serials = serials.mapValues { serial in
+            SerialNumber(serial.next(atSeconds: seconds).number &+ Self.serialsOfADay)
+        }
+        serials.merge(former.serials) { own, other in other.isLater(than: own) ? other : own }
+        journals = [:]
+        return Set(former.zones.keys).union(zones.keys).sorted().map { apex in
+            guard zones[apex] != nil else { return .removed(apex: apex) }
+            // A repeated restore does not serve the zone unsigned for a moment.
+            if former.isServedSigned(apex), let serial = former.serials[apex] {
+                (signed[apex], journals[apex]) = (former.signed[apex], former.journals[apex])
+                setSerial(serial, of: apex)
+                openAll(of: apex)
+                return draft(apex, since: former.zones[apex])
+            }
+            // The leader tells by these two whether its signer is out of date.
+            if let begun = former.signed[apex] {
+                signed[apex]?.version = begun.version + 1
+                signed[apex]?.round = begun.round + 1
+            }
+            _ = advance(apex, atSeconds: seconds)
+            note(apex, since: nil)
+            openAll(of: apex)
+            return .replaced(apex: apex, sets: zones[apex]?.allSets ?? [])
+        }
+    }
+}

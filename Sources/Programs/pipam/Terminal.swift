@@ -1,0 +1,12 @@
+import Glibc
+import TerminalText
+
+/// The person who runs a command.
+enum Terminal {
+    /// Asks a question. Without a terminal the answer is no.
+    static func agrees(to question: String) -> Bool {
+        guard isatty(STDIN_FILENO) == 1 else { return false }
+        StandardStreams.complain("\(question) [y/N]")
+        return readLine()?.lowercased().hasPrefix("y") ?? false
+    }
+}

@@ -1,0 +1,57 @@
+package import Inventory
+package import Planning
+
+/// Why an object with our mark is no longer needed at an IPAM server.
+///
+/// pipam deletes only what it created and nobody has added to. Everything else is released: it
+/// stays, without the mark.
+package enum ObjectEnd: Sendable {
+    /// Its guest is gone, or no longer has it.
+    case gone
+    /// Its guest exists, and is not to be shown. It is never deleted.
+    case leftOut
+    /// A person takes pipam out of the server.
+    case cleaned
+    /// The same, and the person has agreed to delete what would be released.
+    case purged
+    /// A person undoes adoptions. It is never deleted, and stays ours if we created it.
+    case disowned
+}
+
+extension IPAMQuestion {
+    /// What ends the objects of a guest that no comparison has kept; `nil` if they have to wait.
+    ///
+    /// - `guest`: `nil` for a mark that names none.
+    package func end(of guest: GuestID?) -> ObjectEnd? {
+        switch purpose {
+        case .adopt: return nil
+        case .undoAdoption: return .disowned
+        case .clean: return .cleaned
+        case .purge: return .purged
+        case .bringIntoStep:
+            guard let guest, guests[guest] == nil else { return .gone }
+            if unsettled.contains(guest.vmid) { return nil }
+            return leftOut.contains(guest) ? .leftOut : .gone
+        }
+    }
+}
+
+extension ObjectEnd {
+    /// Why an object is released; `nil` if it is deleted, or with `disowned`, stays ours.
+    ///
+    /// - `adoption`: why it does not count as created by us; `nil` if it does.
+    /// - `addition`: what people added to it; `nil` if nothing.
+    package func reasonToRelease(adoption: String?, addition: String?) -> String? {
+        switch self {
+        case .gone, .cleaned: adoption ?? addition
+        case .leftOut: "its guest is left out"
+        case .purged: nil
+        case .disowned: adoption
+        }
+    }
+}
+
+extension IPAMStep.Field {
+    /// Tells in a plan why an object is released.
+    package static func releasing(since reason: String) -> Self { Self("kept:", to: reason) }
+}

@@ -1,0 +1,117 @@
+import ForeignInventory
+import Inventory
+import Planning
+
+// Objects that a guest gets although they do not have its mark yet.
+
+extension NetBoxView {
+    /// The view with the marks that its rows are to have:
+    ///
+    /// - A guest that was made anew gets the objects of the destroyed one with its name.
+    /// - A guest gets back what was released from it, and what pipam once created and released.
+    func inherited(for question: IPAMQuestion, _ settings: NetBoxSettings) -> NetBoxView {
+        var view = self
+        if settings.interim != nil {
+            view.machines = machines.map(settings.assumingOurs)
+            view.interfaces = interfaces.map(settings.assumingOurs)
+            view.addresses = addresses.map(settings.assumingOurs)
+        }
+        guard question.purpose == .bringIntoStep else { return view }
+        let asked =
+            question.only?.compactMap { question.guests[$0] } ?? Array(question.guests.values)
+        let living = asked.reduce(into: [GuestMark: IPAMGuest]()) { living, guest in
+            if !guest.isDestroyed { living[GuestMark(guest.id, of: settings.cluster)] = guest }
+        }
+        let heirs = view.heirs(among: living, question, settings)
+        view.passOn(to: heirs)
+        view.takeBack(for: living, heirs)
+        return view
+    }
+
+    /// By the present or last mark of a machine, that of the guest without one that gets it.
+    private func heirs(
+        among living: [GuestMark: IPAMGuest], _ question: IPAMQuestion, _ settings: NetBoxSettings
+    ) -> [GuestMark: GuestMark] {
+        let present = Set(machines.compactMap(\.mark))
+        var waiting = living.filter { !present.contains($0.key) }
+        guard !waiting.isEmpty else { return [:] }
+        let byName = Dictionary(
+            waiting.sorted { $0.value.id < $1.value.id }.map { ($1.name.lowercased(), $0) }
+        ) { first, _ in first }
+        var heirs: [GuestMark: GuestMark] = [:]
+        for mark in machines.compactMap(\.releasedMark) where waiting[mark] != nil {
+            (heirs[mark], waiting[mark]) = (mark, nil)
+        }
+        for row in machines.sorted(by: { ($0.mark == nil ? 1 : 0) < ($1.mark == nil ? 1 : 0) }) {
+            guard let mark = row.mark ?? (row.origin == .created ? row.releasedMark : nil),
+                heirs[mark] == nil, let id = question.guest(named: mark, in: settings.cluster),
+                question.guests[id]?.isDestroyed ?? !question.leftOut.contains(id)
+            else { continue }
+            // People often give a machine the name that its guest has in DNS.
+            let name = (row.fields[.name] ?? "").lowercased()
+            let names = [
+                question.guests[id]?.name.lowercased(), name, String(name.prefix { $0 != "." }),
+            ]
+            let candidates = names.compactMap { $0.flatMap { byName[$0] } }
+            guard let heir = candidates.first(where: { waiting[$0] != nil }) else { continue }
+            waiting[heir] = nil
+            heirs[mark] = heir
+        }
+        return heirs
+    }
+
+    private mutating func passOn(to heirs: [GuestMark: GuestMark]) {
+        guard !heirs.isEmpty else { return }
+        var passed: Set<GuestMark> = []
+        for place in machines.indices {
+            guard let mark = machines[place].mark ?? machines[place].releasedMark,
+                let heir = heirs[mark], passed.insert(mark).inserted
+            else { continue }
+            machines[place].assume(heir)
+        }
+        for rows in [\NetBoxView.interfaces, \.addresses] {
+            for (place, row) in self[keyPath: rows].enumerated() {
+                if let heir = row.mark.flatMap({ heirs[$0] }) {
+                    self[keyPath: rows][place].assume(heir)
+                }
+            }
+        }
+    }
+
+    /// Takes back released interfaces and addresses that guests have, unless somebody moved them.
+    private mutating func takeBack(
+        for living: [GuestMark: IPAMGuest], _ heirs: [GuestMark: GuestMark]
+    ) {
+        guard [interfaces, addresses].joined().contains(where: { $0.releasedMark != nil }) else {
+            return
+        }
+        let mayHave = { (mark: GuestMark, row: NetBoxRow) in
+            row.releasedMark.map { row.origin == .created || heirs[$0] ?? $0 == mark } ?? false
+        }
+        let owners = machines.reduce(into: [Int: GuestMark]()) { $0[$1.id] = $1.mark }
+        var cardOwners: [Int: GuestMark] = [:]
+        for (place, row) in interfaces.enumerated() {
+            guard let mark = row.parent.flatMap({ owners[$0] }), let guest = living[mark] else {
+                continue
+            }
+            cardOwners[row.id] = mark
+            if mayHave(mark, row), guest.interfaces.contains(where: { $0.key == row.key }) {
+                interfaces[place].assume(mark)
+            }
+        }
+        var users: [NetBoxAddressKey: GuestMark] = [:]
+        for (mark, guest) in living.sorted(by: { $0.value.id > $1.value.id }) {
+            for address in guest.interfaces.flatMap(\.addresses) {
+                if let key = context.key(of: address.scoped) { users[key] = mark }
+            }
+        }
+        for (place, row) in addresses.enumerated() {
+            guard let host = row.host,
+                let mark = users[NetBoxAddressKey(vrf: row.vrf, address: host)],
+                mayHave(mark, row),
+                row.fields[.interface] == "" || row.parent.flatMap({ cardOwners[$0] }) == mark
+            else { continue }
+            addresses[place].assume(mark)
+        }
+    }
+}

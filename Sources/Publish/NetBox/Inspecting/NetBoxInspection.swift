@@ -1,0 +1,48 @@
+import ForeignInventory
+import Inventory
+
+/// A machine, interface, address or MAC object at NetBox.
+struct NetBoxObject: Hashable, Sendable {
+    let model: NetBoxModel
+    let id: Int
+
+    init(_ model: NetBoxModel, _ id: Int) {
+        self.model = model
+        self.id = id
+    }
+}
+
+/// What speaks against deleting some objects.
+struct NetBoxInspection: Sendable {
+    /// What people added to an object, or that this cannot be checked.
+    var additions: [NetBoxObject: String] = [:]
+    /// Objects without an origin that the change log shows were created with our mark.
+    var created: Set<NetBoxObject> = []
+    /// Kinds of objects that the token's user may not view.
+    var hidden: Set<NetBoxModel> = []
+
+    /// Why an object does not count as created by pipam; `nil` if it does.
+    func adoption(of row: NetBoxRow, _ model: NetBoxModel) -> String? {
+        switch row.origin {
+        case .created: nil
+        case .adopted: "it was adopted"
+        case nil: created.contains(NetBoxObject(model, row.id)) ? nil : "it may have been adopted"
+        }
+    }
+
+    /// What NetBox would delete with a machine, and is not pipam's alone; `nil` if nothing.
+    ///
+    /// - `addresses`: those on the machine's interfaces.
+    func addition(
+        below interfaces: [NetBoxRow], _ addresses: [NetBoxRow], of cluster: ClusterID
+    ) -> String? {
+        let rows =
+            interfaces.map { (NetBoxModel.interface, $0) } + addresses.map { (.address, $0) }
+        return rows.lazy.compactMap { model, row -> String? in
+            let name = "\(model.word) \(row.fields[.name] ?? row.fields[.address] ?? "")"
+            guard row.mark?.belongs(to: cluster) == true else { return "somebody added \(name)" }
+            let reason = adoption(of: row, model) ?? additions[NetBoxObject(model, row.id)]
+            return reason.map { "\(name): \($0)" }
+        }.first
+    }
+}

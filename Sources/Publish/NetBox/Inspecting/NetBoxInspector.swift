@@ -1,0 +1,205 @@
+import ForeignInventory
+import HTTPClient
+import Inventory
+import Planning
+
+/// Finds out whether people have added anything to objects that pipam would delete: to their
+/// fields, or as other objects that NetBox would delete with them.
+struct NetBoxInspector: Sendable {
+    /// A kind of object that refers to others.
+    private struct Relation {
+        let model: NetBoxModel
+        let targets: Set<NetBoxModel>
+        /// The filter by the target's id.
+        let filter: String
+        let fields: String
+        /// The objects that one refers to.
+        let read: @Sendable (JSONValue) -> [NetBoxObject?]
+
+        /// One that names the kind and the id of its target, in `PREFIX_type` and `PREFIX_id`.
+        init(_ model: NetBoxModel, to targets: Set<NetBoxModel>, by prefix: String) {
+            self.init(
+                model, to: targets, filter: "\(prefix)_id", fields: "\(prefix)_type,\(prefix)_id"
+            ) {
+                [NetBoxObject($0, by: prefix)]
+            }
+        }
+
+        init(
+            _ model: NetBoxModel, to targets: Set<NetBoxModel>, filter: String, fields: String,
+            read: @escaping @Sendable (JSONValue) -> [NetBoxObject?]
+        ) {
+            (self.model, self.targets, self.filter) = (model, targets, filter)
+            (self.fields, self.read) = (fields, read)
+        }
+    }
+
+    /// Kinds of objects that pipam only looks at, and does without if it may not.
+    static let optionalModels: [NetBoxModel] = [
+        .device, .journalEntry, .image, .contactAssignment, .tunnelTermination, .objectChange,
+    ]
+
+    private static let relations = [
+        Relation(
+            .journalEntry, to: [.machine, .interface, .address, .macAddress],
+            by: "assigned_object"),
+        Relation(.contactAssignment, to: [.machine, .address], by: "object"),
+        Relation(.image, to: [.machine], by: "object"),
+        Relation(.tunnelTermination, to: [.interface], by: "termination"),
+        Relation(.tunnelTermination, to: [.address], filter: "outside_ip_id", fields: "outside_ip")
+        {
+            [$0["outside_ip"]?["id"]?.integer.map { NetBoxObject(.address, $0) }]
+        },
+        Relation(.service, to: [.address], filter: "ip_address_id", fields: "ipaddresses") {
+            ($0["ipaddresses"]?.elements ?? []).map {
+                $0["id"]?.integer.map { NetBoxObject(.address, $0) }
+            }
+        },
+    ]
+
+    let client: NetBoxClient
+    let settings: NetBoxSettings
+
+    /// Objects that are gone meanwhile have no additions.
+    func inspect(_ objects: Set<NetBoxObject>) async throws(ProviderError) -> NetBoxInspection {
+        var inspection = NetBoxInspection()
+        guard !objects.isEmpty else { return inspection }
+        var details = NetBoxDetails(settings.defaults)
+        for value in try await NetBoxReader(client: client).newFields(settings.defaults) {
+            details.add(customField: value)
+        }
+        var found = try await read(objects, details)
+        // An interface takes the object of its hardware address with it.
+        let holders = found.reduce(into: [NetBoxObject: NetBoxObject]()) { holders, entry in
+            guard let mac = entry.value.row.macObject else { return }
+            holders[NetBoxObject(.macAddress, mac)] = entry.key
+        }
+        found.merge(try await read(Set(holders.keys), details)) { first, _ in first }
+        inspection.additions = found.compactMapValues(\.addition)
+        for relation in Self.relations + [services] {
+            try await follow(relation, to: found.keys, &inspection)
+        }
+        for (mac, interface) in holders {
+            inspection.additions[interface] =
+                inspection.additions[interface] ?? inspection.additions[mac]
+        }
+        let unknown = found.filter { $0.key.model != .macAddress && $0.value.row.origin == nil }
+        try await readOrigins(of: Set(unknown.keys), &inspection)
+        return inspection
+    }
+
+    /// Why objects cannot be deleted now, by id. For the moment before they are.
+    func obstacles(
+        toRemoving ids: [Int], _ model: NetBoxModel
+    ) async throws(ProviderError) -> [Int: String] {
+        var (interfaces, addresses): ([NetBoxRow], [NetBoxRow]) = ([], [])
+        if model != .address {
+            // NetBox refuses a filter by an object that somebody deleted meanwhile.
+            let present = try await client.list(
+                model, fields: "id", where: ids.map { ("id", "\($0)") }
+            ).compactMap { $0["id"]?.integer }.filter(Set(ids).contains)
+            if model == .machine {
+                (interfaces, addresses) = try await NetBoxReader(client: client).below(present)
+            } else if !present.isEmpty {
+                addresses = try await client.list(
+                    .address, fields: NetBoxRow.addressFields,
+                    where: present.map { ("vminterface_id", "\($0)") }, read: NetBoxRow.address)
+            }
+        }
+        let below =
+            interfaces.map { NetBoxObject(.interface, $0.id) }
+            + addresses.map { NetBoxObject(.address, $0.id) }
+        let inspection = try await inspect(Set(ids.map { NetBoxObject(model, $0) } + below))
+        let cards = Dictionary(grouping: interfaces.map(settings.assumingOurs)) { $0.parent }
+        let assigned = Dictionary(grouping: addresses.map(settings.assumingOurs)) { $0.parent }
+        return ids.reduce(into: [:]) { obstacles, id in
+            let own = cards[id] ?? []
+            let holders = model == .machine ? own.map(\.id) : [id]
+            obstacles[id] =
+                inspection.additions[NetBoxObject(model, id)]
+                ?? inspection.addition(
+                    below: own, holders.flatMap { assigned[$0] ?? [] }, of: settings.cluster)
+        }
+    }
+
+    private var services: Relation {
+        let filter = "virtual_machine_id"
+        guard client.version.map({ $0 < NetBoxVersion(major: 4, minor: 3) }) ?? false else {
+            return Relation(
+                .service, to: [.machine], filter: filter,
+                fields: "parent_object_type,parent_object_id"
+            ) { [NetBoxObject($0, by: "parent_object")] }
+        }
+        return Relation(.service, to: [.machine], filter: filter, fields: "virtual_machine") {
+            [$0["virtual_machine"]?["id"]?.integer.map { NetBoxObject(.machine, $0) }]
+        }
+    }
+
+    private func read(
+        _ objects: Set<NetBoxObject>, _ details: NetBoxDetails
+    ) async throws(ProviderError) -> [NetBoxObject: WholeObject] {
+        var found: [NetBoxObject: WholeObject] = [:]
+        for (model, asked) in Dictionary(grouping: objects, by: \.model) {
+            let wholes = try await client.list(
+                model, fields: "", where: asked.map(\.id).sorted().map { ("id", "\($0)") }
+            ) { WholeObject($0, model, settings.defaults, given: details.newFields[model] ?? [:]) }
+            for whole in wholes where objects.contains(NetBoxObject(model, whole.row.id)) {
+                found[NetBoxObject(model, whole.row.id)] = whole
+            }
+        }
+        return found
+    }
+
+    private func follow(
+        _ relation: Relation, to objects: some Collection<NetBoxObject>,
+        _ inspection: inout NetBoxInspection
+    ) async throws(ProviderError) {
+        let targets = Set(objects.filter { relation.targets.contains($0.model) })
+        guard !targets.isEmpty else { return }
+        let rows = try await client.listIfPermitted(
+            relation.model, fields: "id,\(relation.fields)",
+            where: Set(targets.map(\.id)).sorted().map { (relation.filter, "\($0)") })
+        if rows == nil { inspection.hidden.insert(relation.model) }
+        let reason =
+            rows == nil
+            ? "pipam lacks \(relation.model.permission(to: "view"))"
+            : "somebody added \(relation.model == .image ? "an" : "a") \(relation.model.word)"
+        let concerned = rows.map {
+            targets.intersection($0.flatMap(relation.read).compactMap(\.self))
+        }
+        for object in concerned ?? targets where inspection.additions[object] == nil {
+            inspection.additions[object] = reason
+        }
+    }
+
+    /// NetBox keeps its change log for 90 days, unless it is told otherwise.
+    private func readOrigins(
+        of objects: Set<NetBoxObject>, _ inspection: inout NetBoxInspection
+    ) async throws(ProviderError) {
+        guard !objects.isEmpty else { return }
+        let changes = try await client.listIfPermitted(
+            .objectChange,
+            fields: "id,action,changed_object_type,changed_object_id,postchange_data",
+            where: Set(objects.map(\.id)).sorted().map { ("changed_object_id", "\($0)") },
+            and: "&action=create")
+        if changes == nil { inspection.hidden.insert(.objectChange) }
+        for change in changes ?? [] where change["action"]?["value"]?.text == "create" {
+            guard let object = NetBoxObject(change, by: "changed_object"),
+                let text = change["postchange_data"]?["custom_fields"]?[GuestMark.field]?.text,
+                GuestMark(text: text).moved(from: settings.interim, to: settings.cluster)
+                    .belongs(to: settings.cluster)
+            else { continue }
+            inspection.created.insert(object)
+        }
+    }
+}
+
+extension NetBoxObject {
+    /// The object that `PREFIX_type` and `PREFIX_id` name.
+    fileprivate init?(_ value: JSONValue, by prefix: String) {
+        guard let model = value["\(prefix)_type"]?.text.flatMap(NetBoxModel.init),
+            let id = value["\(prefix)_id"]?.integer
+        else { return nil }
+        self.init(model, id)
+    }
+}

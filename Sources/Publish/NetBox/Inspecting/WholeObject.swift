@@ -1,0 +1,82 @@
+import ForeignInventory
+import HTTPClient
+
+/// An object with all its fields, read to see whether a person has filled or changed one.
+struct WholeObject: Sendable {
+    /// Fields that NetBox fills, or that say where the object is. A field that pipam does not know
+    /// counts as a person's if it has a value.
+    private static let computed: Set<String> = [
+        "id", "url", "display", "display_url", "created", "last_updated", "config_context",
+        "family", "primary_ip", "interface_count", "count_ipaddresses", "virtual_machine",
+        "assigned_object", "assigned_object_type", "assigned_object_id", "primary_mac_address",
+        "mac_addresses", "is_primary", "custom_fields", "tags", "site",
+    ]
+
+    let row: NetBoxRow
+    /// What a person added; `nil` if nothing.
+    let addition: String?
+
+    /// - `given`: the custom fields that pipam gives new objects.
+    init?(
+        _ value: JSONValue, _ model: NetBoxModel, _ defaults: NetBoxDefaults,
+        given: [String: JSONValue]
+    ) {
+        let parsed =
+            switch model {
+            case .machine: NetBoxRow.machine(value)
+            case .interface: NetBoxRow.interface(value)
+            case .address: NetBoxRow.address(value)
+            default: NetBoxRow(value)
+            }
+        guard let row = parsed else { return nil }
+        self.row = row
+        let own = (value.members ?? [:]).filter { name, value in
+            !Self.isPipams(name, value, of: row, model)
+                && !defaults.gives(value, to: name, of: model)
+        }
+        let custom = (value["custom_fields"]?.members ?? [:]).filter { name, value in
+            ![GuestMark.field, GuestMark.writtenField].contains(name) && !value.isBlank
+                && value.plain != given[name]?.plain
+        }
+        let ours = row.written[TagMerge.name]?.split(separator: " ").map(String.init) ?? []
+        let tags = (value["tags"]?.elements ?? []).compactMap { $0["slug"]?.text }
+        var names = Array(own.keys) + custom.keys
+        if !Set(tags).isSubset(of: ours) { names.append(TagMerge.name) }
+        if row.attachments > 0, model == .interface { names.append("mac_addresses") }
+        addition = names.isEmpty ? nil : "somebody set \(names.sorted().joined(separator: ", "))"
+    }
+
+    /// The field is empty, or has what NetBox or pipam put there.
+    private static func isPipams(
+        _ name: String, _ value: JSONValue, of row: NetBoxRow, _ model: NetBoxModel
+    ) -> Bool {
+        if computed.contains(name) || value.isBlank { return true }
+        switch (model, name) {
+        case (.machine, "start_on_boot"): return value.plain == "off"
+        case (.interface, "mode"): return value.plain == "access"
+        case (.address, "status"): return value.plain == "active"
+        case (.address, "description"): return value.plain.hasPrefix(NetBoxAddresses.claimedFor)
+        case (.address, "address"), (.address, "vrf"), (.macAddress, "mac_address"): return true
+        default: break
+        }
+        guard let field = NetBoxField(rawValue: name), let present = row.fields[field] else {
+            return false
+        }
+        // These say only what Proxmox said, whoever wrote them, or that nothing was chosen.
+        if field.isFact && field != .device || field.isPrimary { return true }
+        return row.written[name].map { $0 == NetBoxField.digest(present) } ?? (field == .name)
+    }
+}
+
+extension JSONValue {
+    /// It says nothing: null, "", 0, or a list or table without anything.
+    fileprivate var isBlank: Bool {
+        self == .null || elements?.isEmpty ?? members?.isEmpty ?? ["", "0"].contains(text)
+    }
+
+    /// The value as a text, without the label of a choice or the details of another object.
+    var plain: String {
+        elements?.map(\.plain).joined(separator: ",") ?? self["value"]?.plain ?? self["id"]?.plain
+            ?? text ?? flag.map(String.init) ?? ""
+    }
+}

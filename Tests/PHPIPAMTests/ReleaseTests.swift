@@ -1,0 +1,63 @@
+import HTTPClient
+import Inventory
+import Planning
+import Testing
+
+@testable import PHPIPAM
+
+/// pipam deletes only what it created and nobody has added to.
+@Suite(.serialized) struct ReleaseTests {
+    /// pipam creates the addresses 101 and 102, somebody describes 102, and 103 is Proxmox SDN's.
+    private func rig() async throws -> Rig {
+        var rig = try await Rig()
+        try await rig.makeAddress(
+            103, ["hostname": .string("web103"), "description": .string("vmid:103")])
+        for vmid in 101...103 { try rig.add(vmid) }
+        try await rig.run(.adopt)
+        try await rig.run()
+        try await rig.edit(102, ["description": .string("rule 17")])
+        return rig
+    }
+
+    private func present(_ rig: Rig) async throws -> [Int] {
+        var hosts: [Int] = []
+        for host in 101...103 where try await rig.row(host) != nil { hosts.append(host) }
+        return hosts
+    }
+
+    @Test func whatPeopleMadeOutlivesTheGuests() async throws {
+        var rig = try await rig()
+        rig.guests = [:]
+        #expect(try await rig.run().map(\.action) == [.release, .release, .remove])
+        #expect(try await rig.isInStep())
+        #expect(try await present(rig) == [102, 103])
+        #expect(try await rig.row(102)?["tag"]?.text == PHPIPAMComparison.offline)
+        #expect(try await rig.row(103)?["description"]?.text == "vmid:103")
+    }
+
+    @Test(arguments: [
+        (IPAMQuestion.Purpose.clean, [102, 103]), (.purge, []), (.undoAdoption, [101, 102, 103]),
+    ])
+    func aPersonTakesPipamOut(purpose: IPAMQuestion.Purpose, staying: [Int]) async throws {
+        let rig = try await rig()
+        #expect(try await rig.run(purpose).count == (purpose == .undoAdoption ? 1 : 3))
+        #expect(try await present(rig) == staying)
+    }
+
+    @Test func aGuestThatIsLeftOutKeepsItsAddress() async throws {
+        let rig = try await rig()
+        var question = IPAMQuestion(.bringIntoStep, guests: [:])
+        question.leftOut = Set(rig.guests.keys)
+        let steps = try await rig.provider.plan(question).steps
+        #expect(steps.map(\.shown.action) == [.release, .release, .release])
+    }
+
+    @Test func aMissingAddressWaits() async throws {
+        var rig = try await rig()
+        try rig.change(101) { guest, rig in
+            guest.interfaces = []
+            guest.missingAddresses = [try #require(IPAddress(rig.address(101)))]
+        }
+        #expect(try await rig.isInStep())
+    }
+}
