@@ -108,6 +108,17 @@ import Zones
         #expect(Set(state.claims.map(\.key)) == [.token("new"), .token("second")])
     }
 
+    @Test func settingsThatWaitDoSoAfterARepeatedRestore() throws {
+        var lost = try StateUnderTest()
+        try lost.add(1..<9)
+        var state = try newCluster(atSeconds: lost.time)
+        try restore(lost.state, into: &state)
+        _ = try state.apply(Command(.configure(ClusterSettings()), atSeconds: lost.time))
+        try restore(lost.state, into: &state)
+        #expect(
+            state.settings == lost.settings && state.pendingSettings?.settings == ClusterSettings())
+    }
+
     @Test func aRestoreThatBrokeOffHasChangedNothing() throws {
         var lost = try StateUnderTest()
         try lost.add(1..<9)

@@ -64,6 +64,10 @@ extension ReplicatedState {
         keepAddresses(of: present)
         keepLedgers(of: present)
         _ = rederive()
+        // What waiting settings would remove has to be found out anew.
+        if let pending = present.pendingSettings {
+            _ = configure(pending.settings, ConfigureTerms())
+        }
         oweEverything(after: present)
         return zones.succeed(present.zones, atSeconds: clockSeconds)
     }
