@@ -87,9 +87,12 @@ extension PublishingTests {
             try await eventually("the address followed") {
                 try await row("10.0.7.101")?["owner"]?.text == "vm101 (101)"
             }
-            try await eventually("the old one went") { try await row("10.0.0.101") == nil }
+            // The old one waits as long as a guest that is gone.
+            #expect(try agent.outcome(["reconcile"]).status == 0)
+            #expect(try await row("10.0.0.101") != nil)
 
             #expect(try agent.outcome(["clean"]).status == 0)
+            #expect(try await row("10.0.0.101") == nil)
             #expect(try await row("10.0.0.102") == nil)
         }
     }

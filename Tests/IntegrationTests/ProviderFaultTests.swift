@@ -21,8 +21,8 @@ extension PublishingTests {
             return (lab, watch)
         }
 
-        /// New guests and new addresses, in three chunks: what is new in the reverse zone, what is
-        /// removed there, and what is new or changed in the forward zone.
+        /// New guests and new addresses, in four chunks: what is new in the reverse zone, what is
+        /// removed there, what is new in the forward zone, and what is changed there.
         private func change(_ lab: PublishingLab) async throws {
             for vmid in 201...203 { try await lab.cluster.command(SampleGuest(vmid).addition) }
             for vmid in 101...102 {
@@ -58,8 +58,8 @@ extension PublishingTests {
             try await lab.powerDNS.fault(#""kind": "refuse_some""#)
             try await change(lab)
             try await expectAll(lab, watch)
-            // Three requests succeed, and one is refused before each.
-            #expect(try await lab.powerDNS.counts().requests["PATCH"] == 6)
+            // Four requests succeed, and one is refused before each.
+            #expect(try await lab.powerDNS.counts().requests["PATCH"] == 8)
         }
 
         @Test func theConnectionBreaksBeforeAPatch() async throws {
@@ -67,7 +67,7 @@ extension PublishingTests {
             try await lab.powerDNS.fault(#""kind": "drop_before", "count": 1"#)
             try await change(lab)
             try await expectAll(lab, watch)
-            #expect(try await lab.powerDNS.counts().requests["PATCH"] == 4)
+            #expect(try await lab.powerDNS.counts().requests["PATCH"] == 5)
         }
 
         @Test func theConnectionBreaksAfterAPatch() async throws {
@@ -76,7 +76,7 @@ extension PublishingTests {
             try await change(lab)
             try await expectAll(lab, watch)
             // A write that was carried out is not sent again.
-            #expect(try await lab.powerDNS.counts().requests["PATCH"] == 3)
+            #expect(try await lab.powerDNS.counts().requests["PATCH"] == 4)
         }
 
         @Test func theAnswerComesAfterTheDeadline() async throws {
@@ -86,7 +86,7 @@ extension PublishingTests {
             try await expectProblem(lab, "PowerDNS does not answer")
             try await lab.powerDNS.fault(#""kind": "pass""#)
             try await expectAll(lab, watch)
-            #expect(try await lab.powerDNS.counts().requests["PATCH"] == 3)
+            #expect(try await lab.powerDNS.counts().requests["PATCH"] == 4)
         }
 
         @Test(arguments: [0, 1, 2]) func theServerDiesInTheMiddle(afterChunks: Int) async throws {
@@ -115,7 +115,7 @@ extension PublishingTests {
             _ = try await lab.powerDNS.counts()
             try await lab.agent.start()
             try await expectAll(lab, watch)
-            #expect(try await lab.powerDNS.counts().requests["PATCH"] == 2)
+            #expect(try await lab.powerDNS.counts().requests["PATCH"] == 3)
         }
 
         @Test func theKeyIsWrongUntilTheConfigurationIsReadAgain() async throws {
@@ -190,9 +190,9 @@ extension PublishingTests {
                         && $0.contains("pipamctl conflicts")
                 }
             }
-            // The server names the refused sets, so one more request is enough. Nothing is removed
-            // in a zone in which something was refused.
-            #expect(try await lab.powerDNS.counts().requests["PATCH"] == 4)
+            // The server names the refused sets, so one more request is enough; and another one
+            // after the removal, which may have made room.
+            #expect((5...6).contains(try await lab.powerDNS.counts().requests["PATCH"] ?? 0))
             try await lab.powerDNS.fault(#""kind": "pass""#)
             #expect(try lab.agent.outcome(["reconcile"]).status == 0)
             try await lab.inStep()
