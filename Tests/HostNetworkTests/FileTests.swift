@@ -184,6 +184,10 @@ import Testing
         #expect(
             guests.own[100]?.assigned.mapValues { $0.map(\.description) }
                 == ["net0": ["10.1.0.5/24", "fd01::5/64"]])
+        // Proxmox writes the guest's file anew, with the same content.
+        try list(version: 3, [("100", "pve1", "qemu", 3), ("200", "pve2", "lxc", 1)])
+        #expect(guests.look(at: files).guests.isEmpty)
+        #expect(guests.own[100]?.assigned.count == 1)
         try write("etc/pve/\(file)", #"{"zones": {}}"#)
         try write(
             "etc/pve/.version", #"{"starttime": 5, "clinfo": 2, "vmlist": 2, "\#(file)": 2}"#)

@@ -28,9 +28,11 @@ from recorded_host import RecordedHost  # noqa: E402
 
 RECORDINGS = pathlib.Path(__file__).resolve().parents[1] / 'Recordings'
 DOMAIN = 'homelab.internal'
-# Lines so close together are of one sample. With less, vm-hotplug-unplug would show a new version
-# of a guest in the list before its file has changed, which pmxcfs never does.
-SAMPLE_SECONDS = 0.08
+# Lines so close together are of one sample.
+SAMPLE_SECONDS = 0.05
+# The recorder read a guest's file up to so much later than the list that shows its new version.
+# pmxcfs changes both at once, so no sample may end between them.
+READING_SECONDS = 0.1
 SHORT_PAUSE_SECONDS = 0.15
 # The list of guests may show a change so much later than the guest's file.
 LAG_SECONDS = 1.2
@@ -78,11 +80,19 @@ def expected_answers(recording):
     return answers
 
 
+def is_file_due(sample, coming):
+    """Whether the sample ends with a list whose host has a changed configuration just after it."""
+    lists = {line['host']: line['t'] for line in sample if line.get('path', '').endswith('.vmlist')}
+    return any(CONFIGURATION_PATH.fullmatch(line.get('path', '')) and line['host'] in lists
+               and line['t'] <= lists[line['host']] + READING_SECONDS for line in coming[:20])
+
+
 def samples(lines):
     """Groups lines by sample; in each, a configuration comes before the lists that tell of it."""
     groups = []
-    for line in lines:
-        if not groups or line['t'] > groups[-1][0]['t'] + SAMPLE_SECONDS:
+    for place, line in enumerate(lines):
+        if not groups or (line['t'] > groups[-1][0]['t'] + SAMPLE_SECONDS
+                          and not is_file_due(groups[-1], lines[place:])):
             groups.append([])
         groups[-1].append(line)
     return [sorted(group, key=lambda line: ('/.v' in line.get('path', ''),

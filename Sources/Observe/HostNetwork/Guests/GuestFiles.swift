@@ -161,7 +161,9 @@ struct GuestFiles {
             }
             // An editor empties the file before it writes it anew, which changes the version again.
             guard !text.isEmpty else { continue }
-            let read = Own(entry: entry, settings: GuestConfigurationFile.values(in: text))
+            let read = Own(
+                entry: entry, settings: GuestConfigurationFile.values(in: text),
+                assigned: known?.assigned ?? [:])
             own[vmid] = read
             if known?.settings != read.settings || known?.entry.kind != entry.kind {
                 changed.insert(vmid)
