@@ -78,6 +78,18 @@ struct ClusterFaultTests {
         #expect(outcome.status == 0, "\(outcome)")
     }
 
+    /// Hosts are shut down, and started in every order: Tests/Servers/cluster_night.py.
+    @Test func theLastHostGoesOnAtNight() async throws {
+        let outcome = try await Scenario.run("cluster_night.py", seconds: 900)
+        #expect(outcome.status == 0, "\(outcome)")
+    }
+
+    /// A new certificate, `pvecm add`, a full disk and more: Tests/Servers/host_months.py.
+    @Test func aHostFollowsItsAdministrator() async throws {
+        let outcome = try await Scenario.run("host_months.py", seconds: 600)
+        #expect(outcome.status == 0, "\(outcome)")
+    }
+
     /// The only host is lost: Tests/Servers/cluster_backup.py.
     @Test func aBackupBringsALoneHostBack() async throws {
         let outcome = try await Scenario.run("cluster_backup.py", seconds: 600, ["--hosts", "1"])

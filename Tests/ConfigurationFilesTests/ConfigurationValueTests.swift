@@ -51,7 +51,7 @@ import Testing
         "nameserver.transfer.notify_delay = 0", "full_reconcile_interval = 3600",
         "drift_check_interval = 60", "history_days = 30", "brake.count = 50", "brake.percent = 20",
         "control.socket = \"/tmp/pipam.sock\"", "control.group = \"adm\"",
-        "metrics.enabled = false", "metrics.listen = \"[::1]:9553\"",
+        "hand_over_vote = true", "metrics.enabled = false", "metrics.listen = \"[::1]:9553\"",
     ]
 
     @Test(arguments: samples) func theKeyMakesADifference(line: String) throws {

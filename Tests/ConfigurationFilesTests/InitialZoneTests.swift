@@ -28,15 +28,14 @@ import Testing
     }
 
     @Test func everyExampleInThePackagedConfigurationIsRight() throws {
-        try directory.write(Array("secret".utf8), to: "proxmox-token", mode: 0o600)
         let text = try packaged().split(separator: "\n", omittingEmptySubsequences: false)
             .map { $0.hasPrefix("#") && !$0.hasPrefix("# ") ? $0.dropFirst() : $0 }
             .joined(separator: "\n")
-            .replacing("/etc/pipam/proxmox-token", with: "\(directory.path)/proxmox-token")
         try directory.write(Array(text.utf8), to: "config.toml")
         let loaded = try ConfigurationFile.load(
-            path: "\(directory.path)/config.toml", environment: [:])
-        #expect(loaded.configuration.mappings.count == 1)
+            path: "\(directory.path)/config.toml", environment: [:],
+            proxmoxRoot: try ProxmoxStandIn(in: directory.path).root)
+        #expect(loaded.configuration.nameserver.listen?.count == 1)
     }
 
     @Test func whatThePackageBringsStandsInNobodysWay() throws {

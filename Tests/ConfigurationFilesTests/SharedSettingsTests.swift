@@ -71,7 +71,13 @@ import Testing
                 == ["cluster.toml:1: dns.powerdns.\(key)"])
     }
 
+    @Test(arguments: ["ipam.netbox.token", "ipam.phpipam.password", "nameserver.keys.a.secret"])
+    func noOtherSecretMayStandThere(key: String) throws {
+        #expect(try problems(shared: "\(key) = \"secret\"") == ["cluster.toml:1: \(key)"])
+    }
+
     @Test(arguments: [
+        ("nameserver.listen = [\"10.0.0.1\"]", "belongs to each host's own file"),
         ("skip_tag = [\"a\"]", "did you mean skip_tags?"),
         ("Skip_Tags = [\"a\"]", "did you mean skip_tags?"),
         ("proxmox.timeout = 5", "belongs to each host's own file"),

@@ -19,8 +19,45 @@ import Testing
             node: "pve2", endpoints: ["10.0.0.2:53", "[fd00::2]:53"], isAnswering: true),
     ]
 
-    private func recipe(_ kind: ResolverKind) throws -> String {
-        kind.recipe(try ForwardingPlan(.init(index: 1, zones: zones, servers: servers)))
+    private func recipe(
+        _ kind: ResolverKind, guestsOnly: [AddressBlock] = AddressBlock.all,
+        adding more: [ForwardedZone] = []
+    ) throws -> String {
+        let answer = ForwardingAnswer(index: 1, zones: zones + more, servers: servers)
+        return kind.recipe(try ForwardingPlan(answer, guestsOnly: guestsOnly))
+    }
+
+    private func settings(_ text: String) -> [Substring] {
+        text.split(separator: "\n").filter { !$0.hasPrefix("#") && !$0.hasPrefix("//") }
+    }
+
+    @Test(arguments: ResolverKind.allCases)
+    func phonesKeepTheirReverseNamesByDefault(kind: ResolverKind) throws {
+        let text = try recipe(kind, guestsOnly: [])
+        #expect(!settings(text).contains { $0.contains(".arpa") })
+        #expect(text.contains("usually the router") && text.contains("--guests-only NETWORK"))
+    }
+
+    @Test(
+        arguments: [
+            ([10, 0, 0, 0], 8, ["0.10.in-addr.arpa"]), ([10, 0, 5, 0], 24, []),
+            ([192, 0, 2, 64], 26, ["64/26.2.0.192.in-addr.arpa"]), ([192, 0, 2, 0], 26, []),
+            ([0xFC] + Array(repeating: 0, count: 15), 7, ["d.f.ip6.arpa"]),
+        ] as [([UInt8], Int, [String])])
+    func aReverseZoneHasToLieInANetworkOfGuests(octets: [UInt8], length: Int, wanted: [String])
+        throws
+    {
+        let plan = try ForwardingPlan(
+            .init(index: 1, zones: zones, servers: servers),
+            guestsOnly: [AddressBlock(octets: octets, prefixLength: length)])
+        #expect(plan.zones.filter(\.isReverse).map(\.name) == wanted)
+    }
+
+    @Test func piHoleIsToldToForwardItsOwnDomains() throws {
+        #expect(!(try recipe(.piHole)).contains("revServers"))
+        let text = try recipe(
+            .piHole, adding: [ForwardedZone(name: "home.arpa.", isReverse: false)])
+        #expect(text.contains(#""[$kept"'"true,10.0.0.2/32,10.0.0.2#53,home.arpa"]'"#))
     }
 
     @Test(arguments: ResolverKind.allCases)
@@ -30,8 +67,8 @@ import Testing
             #expect(text.contains(word), "\(word)")
         }
         #expect(text.contains("pve1 did not answer"))
-        // Windows forwards to port 53 only.
-        #expect(text.contains("5300") == (kind != .windows))
+        // These forward to port 53 only.
+        #expect(text.contains("5300") == ![.mikroTik, .uniFi, .windows].contains(kind))
         #expect(text.hasSuffix("\n") && !text.hasSuffix("\n\n"))
     }
 
@@ -69,7 +106,7 @@ import Testing
 
     /// In the files of these resolvers a slash ends the name.
     @Test func namesThatAResolverCannotWriteAreLeftOut() throws {
-        for kind in [ResolverKind.dnsmasq, .piHole, .adGuardHome] {
+        for kind in [ResolverKind.dnsmasq, .openWrt, .piHole, .adGuardHome] {
             let lines = try recipe(kind).split(separator: "\n").filter { !$0.hasPrefix("#") }
             #expect(!lines.contains { $0.contains("64/26") })
         }
@@ -78,9 +115,8 @@ import Testing
     /// Names are pasted into files that root's programs read.
     @Test func namesWithOtherCharactersAreLeftOut() throws {
         let odd = ForwardedZone(name: #"x"; }.example."#, isReverse: false)
-        let plan = try ForwardingPlan(.init(index: 1, zones: zones + [odd], servers: servers))
         for kind in ResolverKind.allCases {
-            let lines = kind.recipe(plan).split(separator: "\n")
+            let lines = try recipe(kind, adding: [odd]).split(separator: "\n")
             let mark = kind == .bind ? "//" : "#"
             #expect(lines.filter { $0.contains(#"x";"#) }.allSatisfy { $0.hasPrefix(mark) })
         }
@@ -88,10 +124,10 @@ import Testing
 
     @Test func withoutZonesOrAgentsThereIsNoRecipe() {
         #expect(throws: ControlError.self) {
-            try ForwardingPlan(.init(index: 1, zones: [], servers: servers))
+            try ForwardingPlan(.init(index: 1, zones: [], servers: servers), guestsOnly: [])
         }
         #expect(throws: ControlError.self) {
-            try ForwardingPlan(.init(index: 1, zones: zones, servers: []))
+            try ForwardingPlan(.init(index: 1, zones: zones, servers: []), guestsOnly: [])
         }
     }
 

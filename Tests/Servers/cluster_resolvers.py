@@ -52,17 +52,17 @@ def pipamctl(agent, *words):
     return done.returncode, done.stdout + done.stderr
 
 
-def recipe(agent, kind):
+def recipe(agent, kind, options=('--guests-only', '10.0.0.0/16')):
     """What pipamctl prints for a resolver."""
-    status, text = pipamctl(agent, kind)
+    status, text = pipamctl(agent, kind, *options)
     if status != 0 or 'did not answer' in text:
         raise RuntimeError('{0}: {1}'.format(kind, text))
     return text
 
 
-def states(agent, address):
+def states(agent, address, *options):
     """What `pipamctl resolver check` finds: its exit status, and a state for name and address."""
-    status, text = pipamctl(agent, 'check', '--json', '--server', address, 'app100')
+    status, text = pipamctl(agent, 'check', '--json', '--server', address, *options, 'app100')
     steps = [step for step in json.loads(text)['steps'] if step['role'] == 'resolver']
     return [status] + [step['state'] for step in steps]
 
@@ -167,6 +167,25 @@ def find_faults(agent, directory, anchor):
             server.stop()
 
 
+def find_lost_names(agent, directory, anchor):
+    """Checks that a phone keeps its reverse name by default, and that a loss of it is found."""
+    router = resolvers.Dnsmasq(directory, anchor, 'host-record=phone.lan,10.0.1.77\n', 31)
+    asking = 'rev-server=10.0.0.0/8,{0}\n'.format(router.address)
+    keeping = resolvers.Dnsmasq(directory, anchor, asking + recipe(agent, 'dnsmasq', ()), 32)
+    losing = resolvers.Dnsmasq(directory, anchor, asking + recipe(agent, 'dnsmasq'), 33)
+    try:
+        wait('the phone has its name', lambda: data(
+            keeping.address, '-x', '10.0.1.77') == 'phone.lan.', 20)
+        wait('the other one answers', lambda: data(losing.address, 'app100.' + ZONE), 20)
+        expect('by default', states(agent, keeping.address, '--router', router.address),
+               [0, 'answers', 'left_to_others'])
+        expect('with the reverse zone', states(agent, losing.address, '--router', router.address),
+               [2, 'answers', 'answers', 'hides_others'])
+    finally:
+        for server in (router, keeping, losing):
+            server.stop()
+
+
 def carry_out(cluster):
     """Runs the scenario; returns its figures."""
     # BIND listens only at addresses that an interface has by name, not at all of 127.0.0.0/8.
@@ -186,6 +205,7 @@ def carry_out(cluster):
             expect(server.name, states(cluster.agents[0], server.address),
                    [0, 'answers', 'answers'])
         find_faults(cluster.agents[0], directory, root.anchor)
+        find_lost_names(cluster.agents[0], directory, root.anchor)
         seconds = change(cluster, servers)
         return {'resolvers': [server.name for server in servers],
                 'change_seconds': round(seconds, 1),

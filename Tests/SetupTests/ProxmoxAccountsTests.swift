@@ -72,6 +72,34 @@ import Testing
             ])
     }
 
+    /// A host with 8 grants what one with 9 needs, so that nothing has to be written there.
+    @Test func bothVersionsAreSetUpOnTheOlderOne() {
+        let names = ["pipam@pve", "pipam@pve!cluster"]
+        func withAuditor(_ accounts: ProxmoxAccounts, privileges: String, isGranted: Bool)
+            -> ProxmoxAccounts
+        {
+            let grants = accounts.grants.map {
+                ProxmoxAccounts.Grant(
+                    path: "/", type: $0.type, ugid: $0.ugid, roleid: "PVEAuditor", propagate: nil)
+            }
+            return ProxmoxAccounts(
+                roles: accounts.roles + [.init(roleid: "PVEAuditor", privs: privileges)],
+                users: accounts.users, grants: accounts.grants + (isGranted ? grants : []))
+        }
+        let eight = withAuditor(
+            accounts(8, role: "\(Self.reading),VM.Monitor", user: user(), grants: names),
+            privileges: Self.reading, isGranted: false)
+        #expect(
+            eight.missing(.init(hasSecret: true)).map(\.description) == [
+                "pveum acl modify / --users pipam@pve --roles Pipam,PVEAuditor",
+                "pveum acl modify / --tokens 'pipam@pve!cluster' --roles Pipam,PVEAuditor",
+            ])
+        let nine = withAuditor(
+            accounts(9, role: Self.reading, user: user(), grants: names),
+            privileges: "\(Self.reading),VM.GuestAgent.Audit", isGranted: true)
+        #expect(nine.missing(.init(hasSecret: true)).isEmpty)
+    }
+
     @Test func aTokenThatIsOfNoUseIsReplaced() {
         let role = "\(Self.reading),VM.GuestAgent.Audit"
         let grants = ["pipam@pve", "pipam@pve!cluster"]

@@ -8,7 +8,7 @@ package import OpenSSL
 ///
 /// The agent's user can read neither the token nor the certificates in Proxmox's file system. Root
 /// copies them into the data directory whenever `pipam enroll` runs. `pipam-files.service` copies
-/// the token in between; its copy goes first.
+/// the token and this host's certificates in between; its copies go first.
 package struct ClusterAccess: Equatable {
     /// The file with `user@realm!name=secret`, in the cluster's and in the data directory.
     package static let tokenName = "proxmox-token"
@@ -19,8 +19,8 @@ package struct ClusterAccess: Equatable {
 
     /// The longest size of each of the three files.
     package static let maximumOctets = 1 << 20
-    /// Where `pipam-files.service` keeps its copies; only the agent can read the token's.
-    private static let copies = "/run/pipam-files"
+    /// The certificates in `/etc/pve/local`, in the order in which pveproxy prefers them.
+    package static let hostCertificateNames = ["pveproxy-ssl.pem", "pve-ssl.pem"]
     /// The host itself, also by its name for an API that listens at one address only.
     private static let urls = ["https://localhost:8006", "https://\(LocalHost.name()):8006"]
 
@@ -28,8 +28,9 @@ package struct ClusterAccess: Equatable {
     package let tokenFile: String
     /// An absolute path; `nil`: the system's authorities are trusted.
     package let authorityFile: String?
-    /// That of the certificate of this host's API; `nil` if it could not be read.
-    package let fingerprint: CertificateFingerprint?
+    /// Those of the certificates that this host's API may show, the latest first: pveproxy keeps
+    /// the former one until it is restarted.
+    package let fingerprints: [CertificateFingerprint]
 
     /// Reads what root put into the data directory; `nil` if there is no token.
     package init?(in dataDirectory: String) {
@@ -38,23 +39,31 @@ package struct ClusterAccess: Equatable {
         self.tokenFile = tokenFile
         let hasAuthority = FileContent.presence(of: path(Self.authorityName)) == .there
         authorityFile = hasAuthority ? path(Self.authorityName) : nil
-        let shown = try? FileContent(
-            path: path(Self.certificateName), maximumOctets: Self.maximumOctets)
-        fingerprint = shown.flatMap {
-            try? Certificate(pem: String(decoding: $0.octets, as: UTF8.self)).fingerprint
+        fingerprints = Self.certificateFiles(dataDirectory).compactMap { path in
+            guard let file = try? FileContent(path: path, maximumOctets: Self.maximumOctets)
+            else { return nil }
+            return try? Certificate(pem: String(decoding: file.octets, as: UTF8.self)).fingerprint
         }
+    }
+
+    /// Where this host's certificates may be, the latest first.
+    package static func certificateFiles(_ dataDirectory: String) -> [String] {
+        hostCertificateNames.map { "\(FileCopies.directory)/\($0)" }
+            + ["\(dataDirectory)/\(certificateName)"]
     }
 
     /// The latest token that can be read.
     package static func tokenFile(_ dataDirectory: String) -> String? {
-        [copies, dataDirectory].map { "\($0)/\(tokenName)" }.first { access($0, R_OK) == 0 }
+        [FileCopies.directory, dataDirectory].map { "\($0)/\(tokenName)" }.first {
+            access($0, R_OK) == 0
+        }
     }
 
     /// The same settings as keys of `[proxmox]`.
     package var entries: [DocumentEntry] {
         let texts = [
             ("token_uuid_file", tokenFile), ("ca_file", authorityFile),
-            ("fingerprint", fingerprint?.description),
+            ("fingerprint", fingerprints.first?.description),
         ]
         let urls = Self.urls.map { DocumentNode(.string($0), line: 0) }
         return [DocumentEntry(key: "url", line: 0, node: DocumentNode(.list(urls), line: 0))]
@@ -74,20 +83,24 @@ extension ConfigurationDecoder {
     }
 
     /// `[proxmox]` with the cluster's access in it, unless the file or the environment says how
-    /// guests are read.
-    func withClusterAccess(_ section: ConfigurationSection) -> ConfigurationSection {
+    /// guests are read; and this host's certificates, unless the file says whom to trust.
+    func withClusterAccess(
+        _ section: ConfigurationSection
+    ) -> (section: ConfigurationSection, followed: [CertificateFingerprint]) {
         let own = ["url", "user", "realm", "token_id", "token_uuid", "token_uuid_file"]
         guard !surroundings.isForEnrolment, configuration.cluster.role == .full,
             surroundings.mode != nil, !own.contains(where: section.has),
             surroundings.environment[SecretKey.proxmoxToken.variable] == nil,
             let access = ClusterAccess(in: configuration.dataDirectory)
-        else { return section }
+        else { return (section, []) }
         let isTrustGiven = ["ca_file", "fingerprint", "insecure"].contains(where: section.has)
         let entries = access.entries.filter { entry in
             !isTrustGiven || !["ca_file", "fingerprint"].contains(entry.key)
         }
-        return ConfigurationSection(
-            DocumentNode(.table(section.entries + entries), line: section.line ?? 0),
-            path: section.path)
+        let table = DocumentNode(.table(section.entries + entries), line: section.line ?? 0)
+        return (
+            ConfigurationSection(table, path: section.path),
+            isTrustGiven ? [] : access.fingerprints
+        )
     }
 }

@@ -43,6 +43,9 @@ package struct Configuration: Equatable, Sendable {
     package var driftCheckInterval = Duration.seconds(3_600)
     /// How many days the history is kept.
     package var historyDays = 365
+    /// Whether this host gives up its vote when it is shut down and that would end the majority;
+    /// `nil`: in a cluster of two.
+    package var handsOverVote: Bool?
     /// Where the agent keeps its state: an absolute path.
     package var dataDirectory = "/var/lib/pipam"
     /// The socket of `pipam-observer`, an absolute path; `nil`: that of the package, on a Proxmox
@@ -107,6 +110,8 @@ extension Configuration {
         package var certificateAuthorityFile: String?
         /// SHA-256 of the server's certificate, 32 octets: the only one that is accepted.
         package var fingerprint: [UInt8]?
+        /// The same of all certificates that this host's API may show, where pipam follows them.
+        package var hostFingerprints: [[UInt8]] = []
         /// The server's certificate is not checked at all.
         package var isInsecure = false
         /// The time limit for one request.

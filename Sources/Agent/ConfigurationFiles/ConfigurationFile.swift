@@ -1,3 +1,4 @@
+import ConfigurationKeys
 package import Documents
 import GuardedFiles
 import OpenSSL
@@ -27,6 +28,8 @@ package enum ConfigurationFile {
         package internal(set) var shared: SharedSettingsReading?
         /// The checked values of both files.
         package let configuration: Configuration
+        /// What both files say of providers.
+        package let providers: ProviderDigests
         /// Things that work but should be known; log each.
         package internal(set) var warnings: [ConfigurationWarning]
 
@@ -250,7 +253,7 @@ package enum ConfigurationFile {
         }
         return Loaded(
             path: surroundings.path, sharedPath: sharedPath, configuration: configuration,
-            warnings: others.map(place))
+            providers: ProviderDigests(document.asMeant()), warnings: others.map(place))
     }
 }
 

@@ -10,7 +10,7 @@ import Threads
 /// the agent needs, and keeps the copies while the file system is not mounted.
 package enum FileCopies {
     /// The directory of the copies.
-    static let directory = "/run/pipam-files"
+    package static let directory = "/run/pipam-files"
 
     /// Copies are made every two seconds. For so long after a change, the former copy counts.
     private static let patienceSeconds: Int64 = 15

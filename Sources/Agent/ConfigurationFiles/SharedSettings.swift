@@ -2,7 +2,7 @@ import ConfigurationKeys
 import Documents
 import Inventory
 
-/// The file with the settings for names and zones that all hosts share. On Proxmox it is in a
+/// The file with the settings for names, zones and providers. On Proxmox it is in a
 /// folder that is the same on all of them, so that a change applies everywhere. Its settings go
 /// before those in the host's own file.
 enum SharedSettings {
@@ -11,11 +11,16 @@ enum SharedSettings {
     /// The keys that it may have; all others belong to each host.
     private static let keys: Set<String> = [
         "mapping", "dns", "skip_cidrs", "only_tags", "only_pools", "skip_tags", "skip_pools",
-        "ip_map", "stopped", "brake",
+        "ip_map", "stopped", "brake", "ipam", "full_reconcile_interval", "drift_check_interval",
+        "hand_over_vote",
     ]
+    /// Of `[nameserver]` it may have this table only: the keys that sign dynamic updates.
+    private static let keyTable = (section: "nameserver", name: "keys")
     /// Keys that are refused, since every member of the Proxmox web server's group can read the
-    /// file.
-    private static let secrets: Set<String> = ["api_key", "api_key_file"]
+    /// file; and the sections that they are in.
+    private static let secrets = [
+        "api_key": "dns.", "token": "ipam.", "password": "ipam.", "secret": "nameserver.",
+    ]
 
     /// The host's own document with the shared values in place of its own.
     ///
@@ -32,7 +37,7 @@ enum SharedSettings {
                 ]))
         }
         var problems: [ConfigurationProblem] = []
-        for entry in entries where !keys.contains(entry.key) {
+        for entry in entries where !keys.contains(entry.key) && !hasOnlyKeys(entry) {
             problems.append(
                 ConfigurationProblem(
                     path: path, line: entry.line, key: entry.key,
@@ -41,6 +46,13 @@ enum SharedSettings {
         findSecrets(in: entries, below: "", path, &problems)
         guard problems.isEmpty else { return .failure(.invalid(problems: problems)) }
         return .success(overlay(moved(shared), on: own))
+    }
+
+    private static func hasOnlyKeys(_ entry: DocumentEntry) -> Bool {
+        guard entry.key == keyTable.section, case .table(let inner) = entry.node.value else {
+            return false
+        }
+        return inner.allSatisfy { $0.key == keyTable.name }
     }
 
     /// What to do about a key that the file must not have; it may only be misspelt.
@@ -119,12 +131,14 @@ enum SharedSettings {
         _ problems: inout [ConfigurationProblem]
     ) {
         for entry in entries {
-            if secrets.contains(entry.key.lowercased()) {
+            let section = secrets[entry.key.lowercased()]
+            if let section, prefix.lowercased().hasPrefix(section), !entry.node.isTable {
                 problems.append(
                     ConfigurationProblem(
                         path: path, line: entry.line, key: prefix + entry.key,
-                        message: "the file that hosts share must hold no secret; put it into each "
-                            + "host's own"))
+                        message:
+                            "the file that hosts share must hold no secret; put it into a file "
+                            + "in \(ClusterSecrets.folder), or into each host's own file"))
             }
             if case .table(let inner) = entry.node.value {
                 findSecrets(in: inner, below: "\(prefix)\(entry.key).", path, &problems)

@@ -166,6 +166,10 @@ extension ConfigurationKey {
             "brake.percent", .integer(1...100), default: "10",
             "Hold them back when more than this share of a zone's guests would change."),
         ConfigurationKey(
+            "hand_over_vote", .boolean, default: "(true with two members)",
+            "A host whose shutdown would end the majority first gives up its vote, until it is "
+                + "back. The others then wait for the host that was shut down last."),
+        ConfigurationKey(
             "history_days", .integer(1...3_650), default: "365",
             "For how many days this host keeps the history of changes."),
         ConfigurationKey(

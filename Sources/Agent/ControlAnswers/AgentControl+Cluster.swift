@@ -167,6 +167,8 @@ package struct ClusterFacts: Sendable {
     package let list: [Member]
     /// The members by node id.
     package let members: [NodeID: Member]
+    /// The names of Proxmox's hosts.
+    let hosts: Set<String>
     let pendingJoins: [PendingJoin]
     let heldSettings: PendingSettings?
 
@@ -176,6 +178,7 @@ package struct ClusterFacts: Sendable {
         level = state.level
         list = state.memberList
         members = state.members
+        hosts = Set(state.hosts.map(\.name))
         pendingJoins = state.pendingJoins.values.sorted { $0.request.node < $1.request.node }
         heldSettings = state.pendingSettings
     }

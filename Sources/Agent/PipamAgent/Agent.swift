@@ -109,6 +109,9 @@ package struct Agent: Sendable {
             control.services(configuration, logger: logger) + [
                 ClusterService(cluster: cluster, handlers: clusterHandlers),
                 LateEnrolment(cluster: cluster, logger: logger),
+                ClusterChangeWatch(cluster: cluster),
+                FormerRecords(
+                    dataDirectory: configuration.dataDirectory, parts: parts, logger: logger),
                 ReloadService(
                     path: loaded.path, parts: parts, manager: manager, logger: logger,
                     reload: readAgain),
@@ -221,6 +224,12 @@ package struct Agent: Sendable {
         }
         handlers.listRead = { requests.take($0) }
         handlers.answerForwarded = { [control] in await control.answerForwarded($0) }
+        handlers.handsOverVote = { files.loaded.configuration.handsOverVote }
+        handlers.providers = { files.loaded.providers }
+        handlers.installation = {
+            guard let id = cluster.current?.cluster else { return nil }
+            return await files.loaded.installation(cluster: id)
+        }
         return handlers
     }
 
@@ -348,6 +357,7 @@ package struct Agent: Sendable {
 
     /// Puts a new configuration into force. Throws, and keeps the old one, if it cannot be used.
     private func take(_ new: ConfigurationFile.Loaded) async throws {
+        try ClusterChangeWatch(cluster: cluster).check()
         _ = try ClusterSettings(new.configuration).resolvedZones()
         Self.log(new, to: logger)
         let waiting = new.configuration.changesNeedingRestart(since: loaded.configuration)

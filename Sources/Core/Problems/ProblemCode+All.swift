@@ -5,19 +5,20 @@ extension ProblemCode {
     package static let all: [ProblemCode] = [
         agentStopped, nameServerDown, clockOff, memberCertificateEnded, zonesNotServed, noCluster,
         hostRemoved, logNotWritable, memberPortClosed, joinRefused, noQuorum, voterDead,
-        statesDiffer, sharedSettingsUnusable, memberCertificateEnding, settingsWaiting,
-        joinWaiting, zoneWithheld, zoneDisputed, zoneDiffersElsewhere, configurationUnusable,
-        apiNotConfigured, apiFailing, apiNotReadYet, tokenLacksPrivilege, apiCallFailed,
-        proxmoxNoQuorum, proxmoxHostOffline, guestNotListed, guestTooLarge, noDomain,
-        observerDown, nameServersUnreachable, tlsCertificateUnusable, tlsCertificateDates,
-        metricsDown, smartProxyDown, smartProxyFiles, secondaryBehind, controlSocketDown,
-        providerFailing, providerZoneBlocked, providerZoneUnapproved, providerBrake,
-        providerZoneWarning, providerConflict, providerDrift, providerZoneLeft, providerAbandoned,
-        leaderProblem, zoneBrake, zoneNotSigned, keyWaitsForParent, signaturesEnding,
-        keysOnTooFewHosts, keysNotReadable, networkNotApplied, networkDrift, addressInUseTwice,
-        tokenMissing, publishingPaused, guestsNotRecorded, guestNoAgent, guestAgentNotRunning,
-        guestLocked, guestNoAddress, guestNoUsableName, guestNameTaken, guestNameWithheld,
-        memberSilent, leaderSilent, versionsDiffer, apiCaution, providerLacksPermission,
+        statesDiffer, sharedSettingsUnusable, providersDiffer, memberCertificateEnding,
+        settingsWaiting, joinWaiting, zoneWithheld, zoneDisputed, zoneDiffersElsewhere,
+        configurationUnusable, apiNotConfigured, apiFailing, apiNotReadYet, tokenLacksPrivilege,
+        apiCallFailed, proxmoxNoQuorum, proxmoxHostOffline, guestNotListed, guestTooLarge, noDomain,
+        observerDown, nameServersUnreachable, sdnGatewayTaken, tlsCertificateUnusable,
+        tlsCertificateDates, metricsDown, smartProxyDown, smartProxyFiles, secondaryBehind,
+        controlSocketDown, providerFailing, providerZoneBlocked, providerZoneUnapproved,
+        providerBrake, providerZoneWarning, providerConflict, providerDrift, providerZoneLeft,
+        providerAbandoned, leaderProblem, zoneBrake, zoneNotSigned, keyWaitsForParent,
+        signaturesEnding, keysOnTooFewHosts, keysNotReadable, networkNotApplied, networkDrift,
+        addressInUseTwice, tokenMissing, publishingPaused, guestsNotRecorded, guestNoAgent,
+        guestAgentNotRunning, guestLocked, guestNoAddress, guestNoUsableName, guestNameTaken,
+        guestNameWithheld, memberSilent, leaderSilent, versionsDiffer, twoHosts, recordsLeftBehind,
+        apiCaution, providerLacksPermission,
     ]
 }
 
@@ -81,6 +82,11 @@ extension ProblemCode {
         "The settings that hosts share cannot be read, or have a mistake.",
         remedy: "run pipam check-config; if /etc/pve is away, systemctl status pve-cluster",
         see: "The shared settings cannot be seen")
+    package static let providersDiffer = Self(
+        "providers_differ", .error, .settings,
+        "A host has other settings of providers than the leader, and would use them if it led.",
+        remedy: "write them once into /etc/pve/pipam/cluster.toml, or the same into each host's "
+            + "file")
     package static let memberCertificateEnding = Self(
         "member_certificate_ending", .error, .cluster,
         "This host's member certificate ends within 14 days.", remedy: "run pipam enroll as root",
@@ -164,6 +170,11 @@ extension ProblemCode {
         "name_servers_unreachable", .error, .nameServers,
         "The NS records of the zones lead to an address where nothing answers.",
         remedy: "name the servers and their addresses in dns.name_servers")
+    package static let sdnGatewayTaken = Self(
+        "sdn_gateway_taken", .error, .nameServers,
+        "The name server listens where SDN's dnsmasq has to, which then gives out no addresses.",
+        remedy: "take that address out of nameserver.listen, restart pipam, and apply the SDN "
+            + "configuration again")
     package static let tlsCertificateUnusable = Self(
         "tls_certificate_unusable", .error, .dnsOverTLS,
         "The files of the certificate for DNS over TLS cannot be used.",
@@ -328,6 +339,14 @@ extension ProblemCode {
     package static let versionsDiffer = Self(
         "versions_differ", .notice, .cluster, "The members run versions of different levels.",
         remedy: "upgrade the rest of them")
+    package static let twoHosts = Self(
+        "two_hosts", .notice, .cluster,
+        "The cluster has two members, so nothing can be changed while one has crashed.",
+        remedy: "add a witness on any third machine, see docs/CLUSTER.md; a QDevice is none")
+    package static let recordsLeftBehind = Self(
+        "records_left_behind", .notice, .cluster,
+        "This host had records of your own before it joined its Proxmox cluster.",
+        remedy: "add those that you need again, then remove the list of them")
     package static let apiCaution = Self(
         "api_caution", .notice, .proxmox,
         "Something about Proxmox's API works, and may not be what you want.",

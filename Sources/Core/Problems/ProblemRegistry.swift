@@ -18,6 +18,10 @@ package struct ProblemRegistry: Sendable {
         case probe
         /// Compares the members' states for `pipamctl cluster status`.
         case digests
+        /// On the leader: compares the members' settings of providers.
+        case providerSettings
+        /// Looks at what is left of the cluster that this host had before.
+        case formerCluster
     }
 
     /// The problems that began and ended with one call.

@@ -26,6 +26,8 @@ package struct PrivilegeCheck: Hashable, Sendable {
     package let gaps: [Gap]
     /// What works but should be known.
     var notes: [Problem] = []
+    /// `pipamctl setup` made the token, and grants what it lacks.
+    var isTokenOfSetup = false
 
     /// Nothing that is needed is missing.
     package var isComplete: Bool { gaps.isEmpty }
@@ -33,24 +35,26 @@ package struct PrivilegeCheck: Hashable, Sendable {
     /// The gaps that have to be closed; first those that hide guests altogether.
     package var problems: [Problem] {
         let gaps = gaps.filter { $0.objection == nil }
-        return gaps.filter(\.hidesGuests).map(\.problem).sorted()
-            + gaps.filter { !$0.hidesGuests }.map(\.problem).sorted()
+        return gaps.filter(\.hidesGuests).map(problem).sorted()
+            + gaps.filter { !$0.hidesGuests }.map(problem).sorted()
     }
 
     /// What an operator should know once, and may have chosen on purpose.
     package var cautions: [Problem] {
-        (gaps.filter { $0.objection != nil }.map(\.problem) + notes).sorted()
+        (gaps.filter { $0.objection != nil }.map(problem) + notes).sorted()
     }
-}
 
-extension PrivilegeCheck.Gap {
-    fileprivate var problem: Problem {
-        let wanted = privileges.joined(separator: " or ")
+    private func problem(_ gap: Gap) -> Problem {
+        let wanted = gap.privileges.joined(separator: " or ")
+        let command = gap.objection == nil ? "pipamctl setup" : "pipamctl setup --guest-agents"
+        let grant =
+            "grant \(gap.privileges[0]) on \(gap.path) to the token and to its user, with "
+            + "propagation"
         return Problem(
-            objection == nil ? .tokenLacksPrivilege : .apiCaution, .api,
-            "the token lacks \(wanted) on \(path): \(unseen)",
-            remedy: "grant \(privileges[0]) on \(path) to the token and to its user, with "
-                + "propagation" + (objection.map { "; \($0)" } ?? ""))
+            gap.objection == nil ? .tokenLacksPrivilege : .apiCaution, .api,
+            "the token lacks \(wanted) on \(gap.path): \(gap.unseen)",
+            remedy: (isTokenOfSetup ? "run \(command), or " : "") + grant
+                + (gap.objection.map { "; \($0)" } ?? ""))
     }
 }
 

@@ -69,7 +69,7 @@ extension ProxmoxError: CustomStringConvertible {
     }
 
     /// The token that `pipamctl setup` makes for the whole cluster.
-    private static let tokenOfSetup = "pipam@pve!cluster"
+    static let tokenOfSetup = "pipam@pve!cluster"
 
     /// What an operator can do about it; empty if only waiting helps.
     package var remedy: String {

@@ -10,6 +10,8 @@ package struct ProxmoxSettings: Sendable {
     package var token: APIToken
     /// Which certificates of nodes are accepted.
     package var trust = HTTPTrust()
+    /// `trust` follows this host's certificate by itself, so that a pin by hand would only harm.
+    package var isCertificateFollowed = false
 
     /// How often changes of the whole cluster are requested, with one call each time. Default 2 s.
     package var quickPoll: Duration = .seconds(2)

@@ -51,7 +51,16 @@ package actor ProxmoxSource {
             version: version.bounded(to: Bounds.text), clusterName: status?.name,
             nodes: status?.nodes.keys.sorted() ?? [],
             gaps: RequiredPrivileges.gaps(permissions, version: version, pools: settings.pools),
-            notes: await notes(permissions))
+            notes: await notes(permissions),
+            isTokenOfSetup: settings.token.id == ProxmoxError.tokenOfSetup)
+    }
+
+    /// The hosts of the cluster, each with the address of its name; empty if the token may not see
+    /// them. Throws if the API cannot be reached.
+    package func hosts() async throws(ProxmoxError) -> [Host] {
+        try await visibleStatus()?.nodes.map { name, node in
+            Host(name: name, addresses: [node.address].compactMap(\.self))
+        } ?? []
     }
 
     /// `nil` if the token may not see it; the gaps name the missing privilege.

@@ -197,6 +197,24 @@ extension GuardedDirectory {
         try synchronise()
     }
 
+    /// Moves a file or directory into another directory of the same file system.
+    package func move(_ name: String, into other: GuardedDirectory) throws(OperationError) {
+        try manner.step("moving \(path)/\(name)")
+        guard renameat(descriptor, name, other.descriptor, name) == 0 else {
+            throw OperationError("moving", "\(path)/\(name)")
+        }
+        try other.synchronise()
+        try synchronise()
+    }
+
+    /// Whether a process holds the file of this name with flock(2).
+    package func isLocked(_ name: String) -> Bool {
+        let file = openat(descriptor, name, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOFOLLOW)
+        guard file >= 0 else { return false }
+        defer { close(file) }
+        return flock(file, LOCK_SH | LOCK_NB) != 0
+    }
+
     /// Removes a file if it is there.
     package func remove(_ name: String) throws(OperationError) {
         try manner.step("removing \(path)/\(name)")

@@ -54,3 +54,28 @@ extension OperationError: CustomStringConvertible {
         }
     }
 }
+
+extension OperationError {
+    /// The disk is full.
+    package var isAboutRoom: Bool { isAbout([ENOSPC, EDQUOT]) }
+
+    /// The disk fails, went away or was made read-only.
+    package var isAboutDisk: Bool {
+        isAbout([EIO, EROFS, ENODEV, ENXIO, ESTALE, EUCLEAN, EREMOTEIO, ETIMEDOUT, ESHUTDOWN])
+    }
+
+    /// The system's reason, without the remedy; `nil` if no system call failed.
+    package var systemReason: String? {
+        switch self {
+        case .failed(_, _, let reason), .unwritable(_, let reason): reason
+        case .locked, .damaged, .refused: nil
+        }
+    }
+
+    private func isAbout(_ codes: [Int32]) -> Bool {
+        guard let systemReason else { return false }
+        return codes.contains { code in
+            strerror(code).map { systemReason.hasSuffix(String(cString: $0)) } ?? false
+        }
+    }
+}

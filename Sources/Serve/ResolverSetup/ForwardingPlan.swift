@@ -16,6 +16,8 @@ package struct ForwardingPlan: Hashable, Sendable {
 
     /// Forward zones first.
     let zones: [Zone]
+    /// Reverse zones that are left out, since others than guests may have names in them.
+    let sharedZones: [String]
     /// Zones whose names cannot safely be pasted into a configuration.
     let oddZones: [String]
     /// The addresses of all agents in the recipe.
@@ -27,20 +29,33 @@ package struct ForwardingPlan: Hashable, Sendable {
 
     /// Selects the zones and agents for a recipe. Throws `unavailable` if there are no zones or no
     /// agents.
-    package init(_ answer: ForwardingAnswer) throws(ControlError) {
+    ///
+    /// - `guestsOnly`: networks in which nobody but guests has a name. A resolver that forwards
+    ///   another reverse zone would lose the names that the router has for phones and laptops.
+    package init(_ answer: ForwardingAnswer, guestsOnly: [AddressBlock]) throws(ControlError) {
         let named = answer.zones.map { zone in
             Zone(
                 name: String(zone.name.hasSuffix(".") ? zone.name.dropLast() : zone.name[...]),
                 isReverse: zone.isReverse, isSecure: zone.isSecure)
         }
         let usable = named.filter { Self.isPlain($0.name) }
-        zones = usable.filter { !$0.isReverse } + usable.filter(\.isReverse)
+        let isOurs = { (zone: Zone) in
+            AddressBlock(reverseZone: zone.name).map { block in
+                guestsOnly.contains { $0.contains(block) }
+            } ?? false
+        }
+        let reverse = usable.filter(\.isReverse)
+        zones = usable.filter { !$0.isReverse } + reverse.filter(isOurs)
+        sharedZones = reverse.filter { !isOurs($0) }.map(\.name)
         oddZones = named.filter { !Self.isPlain($0.name) }.map(\.name)
         let reachable = answer.servers.filter { !$0.endpoints.isEmpty }
         let ordered = reachable.filter(\.isAnswering) + reachable.filter { !$0.isAnswering }
         servers = Array(ordered.prefix(Self.maximumServers))
         furtherServers = ordered.count - servers.count
         endpoints = servers.flatMap(\.endpoints).compactMap { NameServerEndpoint($0) }
+        guard !zones.isEmpty || sharedZones.isEmpty else {
+            throw .unavailable("there are only reverse zones", remedy: "add --guests-only NETWORK")
+        }
         guard !zones.isEmpty else {
             throw .unavailable("there are no zones yet", remedy: "pipamctl status says why")
         }

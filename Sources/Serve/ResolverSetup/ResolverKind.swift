@@ -6,13 +6,17 @@ package enum ResolverKind: String, Codable, Hashable, Sendable, CaseIterable {
     case adGuardHome = "adguard-home"
     case bind
     case dnsmasq
+    case mikroTik = "mikrotik"
+    case openWrt = "openwrt"
     case opnSense = "opnsense"
+    case pfSense = "pfsense"
     case piHole = "pi-hole"
     case powerDNS = "powerdns"
     case powerDNS4 = "powerdns-4"
     case systemdResolved = "systemd-resolved"
     case technitium
     case unbound
+    case uniFi = "unifi"
     case windows
 
     /// The name that its makers use.
@@ -21,13 +25,17 @@ package enum ResolverKind: String, Codable, Hashable, Sendable, CaseIterable {
         case .adGuardHome: "AdGuard Home"
         case .bind: "BIND 9"
         case .dnsmasq: "dnsmasq"
+        case .mikroTik: "MikroTik RouterOS 7.17 and later"
+        case .openWrt: "OpenWrt"
         case .opnSense: "OPNsense"
+        case .pfSense: "pfSense"
         case .piHole: "Pi-hole 6"
         case .powerDNS: "PowerDNS Recursor 5.1 and later"
         case .powerDNS4: "PowerDNS Recursor 4 and 5.0"
         case .systemdResolved: "systemd-resolved"
         case .technitium: "Technitium DNS Server"
         case .unbound: "Unbound"
+        case .uniFi: "UniFi Network"
         case .windows: "Windows"
         }
     }
@@ -42,13 +50,17 @@ package enum ResolverKind: String, Codable, Hashable, Sendable, CaseIterable {
         case .adGuardHome: plan.adGuardHome
         case .bind: plan.bind
         case .dnsmasq: plan.dnsmasq
+        case .mikroTik: plan.mikroTik
+        case .openWrt: plan.openWrt
         case .opnSense: plan.opnSense
+        case .pfSense: plan.pfSense
         case .piHole: plan.piHole
         case .powerDNS: plan.powerDNS
         case .powerDNS4: plan.powerDNS4
         case .systemdResolved: plan.systemdResolved
         case .technitium: plan.technitium
         case .unbound: plan.unbound
+        case .uniFi: plan.uniFi
         case .windows: plan.windows
         }
     }
@@ -67,8 +79,18 @@ extension ForwardingPlan {
         var lines = [
             "\(kind.title): \(names.joined(separator: ", ")) from "
                 + "\(servers.map(\.node).joined(separator: ", ")).",
-            "When zones or hosts are added: pipamctl resolver \(kind.rawValue)",
+            "When zones or hosts are added: pipamctl resolver \(kind.rawValue)"
+                + (reverse > 0 ? ", with the same --guests-only" : ""),
         ]
+        if let first = sharedZones.first {
+            let rest = sharedZones.count > 1 ? " and \(sharedZones.count - 1) more" : ""
+            lines += [
+                "Left out: the reverse zone \(first)\(rest). Whoever answers the names of these",
+                "addresses now goes on to do so, usually the router. It knows phones and laptops,",
+                "and pipam knows only guests. For a network that only guests are in, add",
+                "--guests-only NETWORK to the command, or --guests-only all.",
+            ]
+        }
         if !silent.isEmpty {
             lines.append(
                 "\(silent.joined(separator: ", ")) did not answer, so its address may be wrong.")

@@ -164,10 +164,11 @@ extension SimulatedCluster {
             guard let learner = life.configuration.learners.first else { return }
             addVoter(learner, by: leader)
         default:
-            // At least two voters stay, and none is removed while another one is lost for good.
-            guard goneVoters.isEmpty, voters.count > 2, !watch.isChanging else { return }
+            // None is removed while another one is lost for good. The last but one only hands over
+            // its vote, as a host does that is shut down.
+            guard goneVoters.isEmpty, voters.count > 1, !watch.isChanging else { return }
             let voter = nemesis.random.pick(voters)
-            if nemesis.random.oneIn(2) {
+            if nemesis.random.oneIn(2), voters.count > 2 {
                 remove(voter, by: leader)
             } else {
                 demote(voter, by: leader)

@@ -29,6 +29,16 @@ struct JoinHandler: Sendable {
             if member.addresses != request.addresses { await move(member, as: request) }
             return JoinReply(state: .member, reason: "", contacts: await contacts())
         }
+        let hosts = await stateStore.read { $0.guests.isEmpty ? [] : $0.hosts }
+        if let stranger = wish.installation?.stranger(among: hosts) {
+            return JoinReply(
+                state: .refused,
+                reason: "its Proxmox host \(stranger.prefix(63)) is of another installation than "
+                    + "this cluster's, and guests with one number would be taken for one; give "
+                    + "each installation its own pipam cluster and domain: stop this agent, empty "
+                    + "its data_dir, and remove cluster.directory from its configuration",
+                contacts: [])
+        }
         do {
             return try await admit(request, wish)
         } catch {

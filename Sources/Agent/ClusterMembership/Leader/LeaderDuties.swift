@@ -22,6 +22,8 @@ struct LeaderDuties: Sendable {
     let patience: Duration
     /// How many members should vote; `nil` lets the number of members decide.
     let voters: Int?
+    /// The members that are being shut down, by their numbers in the log.
+    var leaving: @Sendable () -> Set<UInt64> = { [] }
     /// Called with the silent members and how long each has been silent.
     let report: @Sendable ([NodeID: Duration]) -> Void
     let logger: Logger
@@ -104,7 +106,7 @@ struct LeaderDuties: Sendable {
         let step = keeping.step(memberStates, leader: status.id.number, at: now)
         report(silent(members, keeping, at: now))
         if handOver(members, status) { return }
-        if let gone = leaving(members, strangers, status) {
+        if let gone = departed(members, strangers, status) {
             await change(.remove(gone), "a member goes")
         } else if case .promote(let number) = step, let id = ReplicaID(number) {
             await change(.addVoter(id), "a member becomes a voter")
@@ -118,10 +120,11 @@ struct LeaderDuties: Sendable {
     {
         let progress = ReplicaID(member.replica).flatMap { status.progress[$0] }
         let isSelf = member.replica == status.id.number
+        let isHeard = progress?.isRecentlyActive == true && !leaving().contains(member.replica)
         let lag = status.last - min(status.last, progress?.match ?? 0)
         return VoterSelection.MemberState(
             replica: member.replica, isVoter: member.isVoter,
-            isActive: isSelf || progress?.isRecentlyActive ?? false,
+            isActive: isSelf || isHeard,
             isCaughtUp: isSelf || (lag <= Self.tolerableLag && holdsTheLog(progress, status)),
             joinedAtSeconds: member.joinedAtSeconds)
     }
@@ -161,7 +164,7 @@ struct LeaderDuties: Sendable {
 
     /// The next replica to remove: one without a member, or a member that was replaced and whose
     /// successor has caught up. So the cluster never has fewer usable voters than before.
-    private func leaving(
+    private func departed(
         _ members: [Member], _ strangers: [UInt64], _ status: ReplicaStatus
     ) -> ReplicaID? {
         if let stranger = strangers.first { return ReplicaID(stranger) }

@@ -22,6 +22,10 @@ final class ClusterPeers: PeerHandler {
         let introduced: @Sendable ([JoinReply.Contact], String) async -> Void
         /// Called when the leader has read the list of guests.
         let listed: @Sendable (ListNotice) -> Void
+        /// Called when a member leaves or is back; `false` if it should ask again.
+        let presence: @Sendable (Presence, ReplicaID) async -> Bool
+        /// What this host's configuration says of providers.
+        let providers: @Sendable () -> ProviderDigests
     }
 
     private let enrolment: EnrolmentHandler
@@ -95,15 +99,15 @@ final class ClusterPeers: PeerHandler {
         case (.list(let notice), .member):
             parts.withLock { $0 }?.listed(notice)
             return [1]
+        case (.presence(let presence), .member(let replica, _)):
+            return await parts.withLock { $0 }?.presence(presence, replica) == true ? [1] : [0]
+        case (.providers, .member):
+            return parts.withLock { $0 }.map { PeerJSON.encode($0.providers()) } ?? []
         case (.introduction(let contacts), .certified(let identity)):
             await parts.withLock { $0 }?.introduced(contacts, identity)
             return [1]
         case (.introduction, .member): return [1]
-        case (.join, .anonymous), (.introduction, .anonymous), (.control, .anonymous),
-            (.control, .certified), (.stateDigest, .anonymous), (.stateDigest, .certified),
-            (.digests, .anonymous), (.digests, .certified), (.list, .anonymous),
-            (.list, .certified):
-            return []
+        case (_, .anonymous), (_, .certified): return []
         }
     }
 

@@ -23,6 +23,10 @@ package enum PeerQuestion: Hashable, Sendable {
     /// The leader has read the list of guests. A member of an earlier version, which does not know
     /// this question, keeps reading the list itself.
     case list(ListNotice)
+    /// A member tells the leader that it leaves or is back. The answer is 0 if it should ask again.
+    case presence(Presence)
+    /// Asks for the `ProviderDigests` of a member's configuration.
+    case providers
 
     package var octets: [UInt8] {
         switch self {
@@ -33,6 +37,8 @@ package enum PeerQuestion: Hashable, Sendable {
         case .introduction(let contacts): [5] + PeerJSON.encode(contacts)
         case .digests(let questions): [6] + PeerJSON.encode(questions)
         case .list(let notice): [7] + PeerJSON.encode(notice)
+        case .presence(let presence): [8] + PeerJSON.encode(presence)
+        case .providers: [9]
         }
     }
 
@@ -58,6 +64,10 @@ package enum PeerQuestion: Hashable, Sendable {
         case 7:
             guard let notice = PeerJSON.decode(ListNotice.self, rest) else { return nil }
             self = .list(notice)
+        case 8:
+            guard let presence = PeerJSON.decode(Presence.self, rest) else { return nil }
+            self = .presence(presence)
+        case 9 where rest.isEmpty: self = .providers
         default: return nil
         }
     }
@@ -81,6 +91,8 @@ package struct JoinCandidate: Codable, Hashable, Sendable {
     var level: UInt32
     /// The user who let it join by a token.
     var author: ControlAuthor?
+    /// Whose guests it would report, if it joins by a token.
+    var installation: ProxmoxInstallation?
 
     /// The request as the state takes it; `nil` if a field is invalid.
     var request: ClusterState.JoinRequest? {

@@ -1,3 +1,4 @@
+package import ConfigurationFiles
 package import StateStorage
 
 /// What a running cluster calls in the rest of the agent. Each does nothing unless it is set.
@@ -10,6 +11,12 @@ package struct ClusterHandlers: Sendable {
     package var listRead: @Sendable (ListNotice) -> Void = { _ in }
     /// Answers a request of the control API that another node forwards to this one as the leader.
     package var answerForwarded: @Sendable ([UInt8]) async -> [UInt8] = { _ in [] }
+    /// The setting `hand_over_vote`, as it is now.
+    package var handsOverVote: @Sendable () -> Bool? = { nil }
+    /// What this host's configuration says of providers now.
+    package var providers: @Sendable () -> ProviderDigests = { ProviderDigests() }
+    /// Asks which Proxmox hosts this node reads the guests of; `nil` if that is not known.
+    package var installation: @Sendable () async -> ProxmoxInstallation? = { nil }
 
     package init() {}
 }

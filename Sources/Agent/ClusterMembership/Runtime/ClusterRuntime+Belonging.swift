@@ -1,4 +1,5 @@
 import ClusterState
+import ConfigurationFiles
 import Consensus
 import Control
 import Inventory
@@ -13,12 +14,19 @@ import Threads
 /// Joining a cluster, and reporting changes of this node to the others.
 extension ClusterRuntime {
     /// Founds the cluster, or asks to join it. Then reports changes of this node until it ends.
-    func belong(_ view: ClusterView, _ decision: StartDecision) async throws {
+    func belong(_ view: ClusterView, _ decision: StartDecision, _ handlers: ClusterHandlers)
+        async throws
+    {
         // With a log, the node starts with the state that it has, even if no other member answers.
         if decision == .resume { ready.yield() }
         if view.bootstrapNode == identity.node { await found(view) }
+        // Hosts that share a directory are of one installation.
+        let isByToken =
+            configuration.cluster.directory == .none && configuration.cluster.role == .full
+        var installation: ProxmoxInstallation?
         while !Task.isCancelled, await !isMember() {
-            await askToJoin(view)
+            if isByToken, installation == nil { installation = await handlers.installation() }
+            await askToJoin(view, reading: installation)
             if joinReply?.state == .refused { markRemoved() }
             await Task.pause(for: .seconds(2))
         }
@@ -57,8 +65,8 @@ extension ClusterRuntime {
         }
     }
 
-    func askToJoin(_ view: ClusterView) async {
-        guard let network = current?.network, let wish = try? wish() else { return }
+    func askToJoin(_ view: ClusterView, reading installation: ProxmoxInstallation? = nil) async {
+        guard let network = current?.network, let wish = try? wish(installation) else { return }
         let own = (try? start.member(configuration).addresses) ?? []
         for peer in await candidates(view) {
             // This host may have been another member before its data_dir was emptied.
@@ -118,14 +126,14 @@ extension ClusterRuntime {
         }
     }
 
-    func wish() throws -> [UInt8] {
+    func wish(_ installation: ProxmoxInstallation?) throws -> [UInt8] {
         let member = try start.member(configuration)
         return PeerQuestion.join(
             JoinCandidate(
                 node: "\(member.node)", replica: member.replica, name: member.name,
                 isWitness: member.kind == .witness, addresses: member.addresses,
                 version: member.version, level: member.level,
-                author: joinAuthor.withLock { $0 })
+                author: joinAuthor.withLock { $0 }, installation: installation)
         ).octets
     }
 

@@ -36,7 +36,8 @@ extension ClusterRuntime {
                 control: handlers.answerForwarded,
                 ask: { [self] in try? await ask($0, $1, within: .seconds(5)) },
                 introduced: { [self] in await take($0, from: $1) },
-                listed: handlers.listRead))
+                listed: handlers.listRead, presence: { [self] in await follow($0, of: $1) },
+                providers: handlers.providers))
         return Membership(cluster: view.cluster, name: view.name, network: network, host: host)
     }
 
@@ -124,7 +125,7 @@ extension ClusterRuntime {
     func duties() -> LeaderDuties {
         LeaderDuties(
             stateStore: stateStore, replica: handle, patience: VoterSelection.patience,
-            voters: configuration.cluster.voters,
+            voters: configuration.cluster.voters, leaving: { [self] in leavingMembers },
             report: { [self] in
                 let now = $0
                 silent.withLock { $0 = now }

@@ -58,6 +58,8 @@ package final class ClusterRuntime: Sendable {
     /// Why other members cannot reach this one; `nil` if they can.
     package let listeningProblem = Mutex<Problem?>(nil)
     let silent = Mutex<[NodeID: Duration]>([:])
+    /// When members said that their hosts are being shut down, by their numbers in the log.
+    let departures = Mutex<[UInt64: ContinuousClock.Instant]>([:])
     let introductions = Mutex(PeerIntroductions())
     /// Since when there has been no leader; `nil` while there is one.
     let leaderless = Mutex<ContinuousClock.Instant?>(.now)
@@ -226,9 +228,14 @@ package final class ClusterRuntime: Sendable {
             group.addTask { [self] in await duties().run() }
             if let duty = secretDuty() { group.addTask { await duty.run() } }
             group.addTask { [self] in await keepCredentials(membership.network) }
-            group.addTask { [self] in try await belong(view, decision) }
+            group.addTask { [self] in
+                // Cancelled when this scope is left.
+                async let _ = announceReturn()
+                try await belong(view, decision, handlers)
+            }
             group.addTask { [self] in
                 for await _ in endings {
+                    await announceShutdown(of: membership.host, handsOver: handlers.handsOverVote())
                     _ = await membership.host.handOver(within: Self.handOverPatience)
                     await membership.host.saveForRestart(within: Self.savePatience)
                     return

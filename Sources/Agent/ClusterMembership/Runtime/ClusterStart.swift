@@ -2,7 +2,6 @@ import ClusterState
 package import ConfigurationFiles
 import Consensus
 import Control
-import Glibc
 import GuardedFiles
 import Inventory
 package import NodeEnrolment
@@ -95,30 +94,5 @@ package struct ClusterStart: Sendable {
             kind: configuration.cluster.role == .witness ? .witness : .full,
             addresses: try configuration.cluster.memberAddresses().map(\.text),
             version: PipamVersion.text, level: DerivationRules.latest.level)
-    }
-}
-
-extension OperationError {
-    /// The disk is full.
-    var isAboutRoom: Bool { isAbout([ENOSPC, EDQUOT]) }
-
-    /// The disk fails, went away or was made read-only.
-    var isAboutDisk: Bool {
-        isAbout([EIO, EROFS, ENODEV, ENXIO, ESTALE, EUCLEAN, EREMOTEIO, ETIMEDOUT, ESHUTDOWN])
-    }
-
-    /// The system's reason, without the remedy; `nil` if no system call failed.
-    var systemReason: String? {
-        switch self {
-        case .failed(_, _, let reason), .unwritable(_, let reason): reason
-        case .locked, .damaged, .refused: nil
-        }
-    }
-
-    private func isAbout(_ codes: [Int32]) -> Bool {
-        guard let systemReason else { return false }
-        return codes.contains { code in
-            strerror(code).map { systemReason.hasSuffix(String(cString: $0)) } ?? false
-        }
     }
 }

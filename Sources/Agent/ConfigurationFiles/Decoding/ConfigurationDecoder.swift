@@ -93,6 +93,7 @@ struct ConfigurationDecoder {
         configuration.driftCheckInterval =
             root.seconds("drift_check_interval") ?? configuration.driftCheckInterval
         configuration.historyDays = root.integer("history_days") ?? configuration.historyDays
+        configuration.handsOverVote = root.boolean("hand_over_vote")
         configuration.skippedNetworks = networks(root, "skip_cidrs") ?? []
         configuration.guestFilter = guestFilter(root)
         configuration.addressTranslations = translations(root)

@@ -1,11 +1,12 @@
 import Documents
 import Inventory
+import OpenSSL
 
 extension ConfigurationDecoder {
     /// `[proxmox]`. A witness does not need it, nor does a host whose own file has no settings, or
     /// one with an observer.
     mutating func decodeProxmox(_ own: ConfigurationSection) -> Configuration.Proxmox {
-        let section = withClusterAccess(own)
+        let (section, followed) = withClusterAccess(own)
         var proxmox = Configuration.Proxmox()
         let isOptional =
             configuration.cluster.role == .witness || saysNothing || sharesSettings
@@ -23,6 +24,7 @@ extension ConfigurationDecoder {
         proxmox.tokenSecret = found?.secret
         proxmox.tokenID = tokenID(section, besideSecret: found?.owner) ?? ""
         proxmox.fingerprint = fingerprint(section, shownBy: "pvenode cert info")
+        proxmox.hostFingerprints = followed.map(\.octets)
         if !section.has("url") {
             reportMissing(section, "url", "give the API's base URL, such as https://pve1:8006")
         }

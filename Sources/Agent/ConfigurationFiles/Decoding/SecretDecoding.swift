@@ -43,7 +43,7 @@ extension ConfigurationDecoder {
     private static let maximumFileOctets = 65_536
 
     /// The secret from the environment, else from the named file, else from systemd's credential,
-    /// else from the configuration itself.
+    /// else from the configuration itself, else from the cluster's file of the credential's name.
     package mutating func secret(_ key: SecretKey, in section: ConfigurationSection) -> Secret? {
         foundSecret(key, in: section)?.secret
     }
@@ -62,6 +62,7 @@ extension ConfigurationDecoder {
         if let text = surroundings.environment[key.variable], !text.isEmpty {
             return checked(text, key, owner, section, key.key, "in the variable \(key.variable)")
         }
+        let dataDirectory = configuration.dataDirectory
         if let path = section.text(key.key + "_file") {
             // Without a slash it may be the secret itself under the wrong key: do not quote it.
             guard path.contains("/") || FileContent.exists(absolutePath(path)) else {
@@ -72,7 +73,8 @@ extension ConfigurationDecoder {
                         + key.key)
                 return nil
             }
-            return secret(inFile: absolutePath(path), key, owner, section, key.key + "_file")
+            let file = ClusterSecrets.readable(absolutePath(path), dataDirectory: dataDirectory)
+            return secret(inFile: file, key, owner, section, key.key + "_file")
         }
         if let directory = surroundings.environment["CREDENTIALS_DIRECTORY"],
             directory.hasPrefix("/"), FileContent.exists("\(directory)/\(key.credential)")
@@ -80,8 +82,11 @@ extension ConfigurationDecoder {
             return secret(
                 inFile: "\(directory)/\(key.credential)", key, owner, section, key.key)
         }
-        guard let inline else { return nil }
-        return checked(inline, key, owner, section, key.key, "here")
+        if let inline { return checked(inline, key, owner, section, key.key, "here") }
+        guard surroundings.isProxmoxHost,
+            let file = ClusterSecrets.file(key.credential, dataDirectory: dataDirectory)
+        else { return nil }
+        return secret(inFile: file, key, owner, section, key.key)
     }
 
     /// Replaces every secret where none is needed: base64 of 33 octets.

@@ -25,7 +25,7 @@ extension AgentControl {
                 )
             }
         }
-        return [await obstacle(), certificateProblem(nowSeconds), settings].compactMap(\.self)
+        return [await obstacle(facts), certificateProblem(nowSeconds), settings].compactMap(\.self)
             + facts.problems
     }
 
@@ -36,18 +36,22 @@ extension AgentControl {
             guard let silence = silent[member.node], silence >= Self.notedSilence else {
                 return nil
             }
+            let name = member.name
+            let isDeleted =
+                member.kind == .full && !facts.hosts.isEmpty && !facts.hosts.contains(name)
             var problem = Problem(
-                member.isVoter ? .voterDead : .memberSilent, .host(member.name),
-                "\(member.name), a \(member.isVoter ? "voter" : "member"), does not answer",
-                remedy: "bring \(member.name) back; if it is gone for good, pipamctl cluster "
-                    + "remove \(member.name)")
+                member.isVoter ? .voterDead : .memberSilent, .host(name),
+                "\(name), a \(member.isVoter ? "voter" : "member"), does not answer"
+                    + (isDeleted ? ", and is no host of Proxmox's cluster" : ""),
+                remedy: "bring \(name) back; if it is gone for good, pipamctl cluster "
+                    + "remove \(name)")
             problem.sinceSeconds = nowSeconds - min(nowSeconds, UInt64(silence.components.seconds))
             return problem
         }
     }
 
     /// The first reason why the cluster cannot make changes, or this host cannot publish zones.
-    private func obstacle() async -> Problem? {
+    private func obstacle(_ facts: ClusterFacts) async -> Problem? {
         if let reason = await stateStore.publishingProblem {
             return Problem(.zonesNotServed, .agent, "the name server answers old zones: \(reason)")
         }
@@ -56,6 +60,11 @@ extension AgentControl {
             return Problem(.noCluster, .agent, "this host belongs to no cluster yet")
         }
         if cluster.wasRemoved {
+            if facts.list.isEmpty, let reply = cluster.joinReply, reply.state == .refused {
+                return Problem(
+                    .hostRemoved, .agent, "the cluster does not let this host in: \(reply.reason)",
+                    remedy: "see docs/CLUSTER.md")
+            }
             return Problem(.hostRemoved, .agent, "this host was removed from the cluster")
         }
         if let reason = cluster.diskProblem {
@@ -70,7 +79,14 @@ extension AgentControl {
                 .joinRefused, .agent, "the members do not let this host in: \(reason)",
                 remedy: cluster.obstacleRemedy)
         }
-        return Problem(.noQuorum, .agent, "no quorum: changes are not possible, DNS still answers")
+        let message = "no quorum: changes are not possible, DNS still answers"
+        let others = facts.list.filter { $0.isVoter && $0.node != cluster.identity.node }
+        guard !others.isEmpty else { return Problem(.noQuorum, .agent, message) }
+        let names = others.map(\.name).joined(separator: ", ")
+        return Problem(
+            .noQuorum, .agent, message,
+            remedy: "start the other voters: \(names); pipamctl cluster members --stale lists "
+                + "all. If they are lost for good, see pipamctl cluster recover")
     }
 
     private func certificateProblem(_ nowSeconds: UInt64) -> Problem? {
@@ -112,6 +128,13 @@ extension ClusterFacts {
                     + Wording.count(held.count, "published name"))
             problem.sinceSeconds = held.sinceSeconds
             problems.append(problem)
+        }
+        if list.count(where: { $0.successor == nil }) == 2 {
+            problems.append(
+                Problem(
+                    .twoHosts, .agent,
+                    "two hosts: if one crashes, the other answers DNS, but new guests get no "
+                        + "names until both run again"))
         }
         if Set(list.map(\.level)).count > 1 {
             problems.append(

@@ -68,8 +68,10 @@ extension AgentControl {
         _ = await overview(thrift: 200)
     }
 
-    /// Asks again about the problems that were found on request, to see whether they are over.
-    package func repeatFailedProbes() async {
+    /// Looks for the problems that take questions to others: compares the hosts' providers, and
+    /// sees whether those are over that were found on request.
+    package func repeatProbes() async {
+        await compareProviderSettings()
         let registry = parts.current.problems
         if !registry.problems(of: .probe).isEmpty { await probeProviders() }
         if !registry.problems(of: .digests).isEmpty {
@@ -105,6 +107,7 @@ extension AgentControl {
         problems.append(
             parts.certificate?.dates?.problem(of: "its certificate", atSeconds: Int64(nowSeconds)))
         guard !isWitness else { return problems.compactMap(\.self) }
+        problems.append(SDNGatewayCheck.problem(listeningAt: parts.nameserver?.endpoints ?? []))
         let source = parts.source
         if !source.isOff, source.lastSuccessSeconds == nil, source.failure == nil {
             problems.append(Problem(.apiNotReadYet, .agent, "not read yet"))
@@ -163,6 +166,7 @@ extension AgentControl {
     ) async -> [StatusAnswer.Provider] {
         guard await isLeading else {
             parts.set([], of: .leader)
+            parts.set([], of: .providerSettings)
             return await askLeader(facts)
         }
         let unsigned = signing.results.current.sorted { $0.key < $1.key }.compactMap {

@@ -24,6 +24,7 @@ extension ProxmoxSettings {
         }
         self.init(baseURLs: proxmox.urls, token: token)
         trust = Self.trust(proxmox)
+        isCertificateFollowed = !proxmox.hostFingerprints.isEmpty
         quickPoll = configuration.quickInterval
         collectInterval = configuration.collectInterval
         agentInterval = configuration.agentInterval
@@ -40,7 +41,7 @@ extension ProxmoxSettings {
         if let fingerprint = proxmox.fingerprint {
             return HTTPTrust(
                 authorityFile: file, includesSystemRoots: false,
-                fingerprints: [fingerprint.hexadecimal])
+                fingerprints: ([fingerprint] + proxmox.hostFingerprints).map(\.hexadecimal))
         }
         if let file { return HTTPTrust(authorityFile: file, includesSystemRoots: false) }
         let authority = FileCopies.readable(clusterAuthority)

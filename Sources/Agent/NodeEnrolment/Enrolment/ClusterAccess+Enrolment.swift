@@ -2,25 +2,29 @@ import ConfigurationFiles
 import GuardedFiles
 
 extension ClusterAccess {
-    /// Copies the token and certificates from the cluster's directory and Proxmox's file system
-    /// into the data directory if they have changed, and removes the token if the cluster has none
-    /// any more. Returns what was done in one line; `nil` if there was nothing to do.
+    /// Copies the token, certificates and secrets from Proxmox's file system into the data
+    /// directory if they have changed, and removes those that the cluster has no longer. Returns
+    /// what was done in one line; `nil` if there was nothing to do.
     static func hand(
         from place: ClusterDirectory, to dataDirectory: String
     ) throws(OperationError) -> String? {
         guard let proxmoxRoot = place.proxmoxRoot, let shared = try place.open() else { return nil }
         let token = try shared.read(tokenName, maximumOctets: maximumOctets)?.octets
-        // The file system may have been unmounted in between; then a missing token means nothing.
+        var secrets: [String: [UInt8]] = [:]
+        for name in try shared.names(maximum: maximumFiles) where ClusterSecrets.isName(name) {
+            secrets[name] = try shared.read(name, maximumOctets: maximumOctets)?.octets
+        }
+        // The file system may have been unmounted in between; then a missing file means nothing.
         _ = try place.open()
         let data = try DataDirectory.open(dataDirectory)
         let authority = "\(proxmoxRoot)/pve-root-ca.pem"
-        let certificates = ["pveproxy-ssl.pem", "pve-ssl.pem"].map { "\(proxmoxRoot)/local/\($0)" }
+        let certificates = hostCertificateNames.map { "\(proxmoxRoot)/local/\($0)" }
         // The token comes last, since the agent begins to read guests once it is there.
         let copies = [
             (authorityName, content([authority])), (certificateName, content(certificates)),
             (tokenName, token),
         ]
-        var done: [String] = []
+        var done = try keep(secrets, in: data)
         for case (let name, let octets?) in copies {
             let present = try data.read(name, maximumOctets: maximumOctets)?.octets
             guard present != octets else { continue }
@@ -32,6 +36,29 @@ extension ClusterAccess {
             return "removed the agent's Proxmox token, since the cluster has none"
         }
         return done.isEmpty ? nil : "gave the agent \(done.joined(separator: ", "))"
+    }
+
+    /// Far more than a cluster's directory has.
+    private static let maximumFiles = 1_024
+
+    /// Makes these the secrets in the data directory. Returns the names of those that are new.
+    private static func keep(
+        _ secrets: [String: [UInt8]], in data: GuardedDirectory
+    ) throws(OperationError) -> [String] {
+        if secrets.isEmpty, try data.subdirectory(ClusterSecrets.keptFolder) == nil { return [] }
+        let folder = try data.makeSubdirectory(ClusterSecrets.keptFolder)
+        for name in try folder.names(maximum: maximumFiles) where secrets[name] == nil {
+            try folder.remove(name)
+        }
+        var written: [String] = []
+        for (name, octets) in secrets.sorted(by: { $0.key < $1.key }) {
+            guard try folder.read(name, maximumOctets: maximumOctets)?.octets != octets else {
+                continue
+            }
+            try folder.replace(name, with: octets)
+            written.append(name)
+        }
+        return written
     }
 
     /// The first of these files that can be read.

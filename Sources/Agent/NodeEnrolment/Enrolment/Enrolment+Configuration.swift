@@ -57,7 +57,11 @@ extension Enrolment {
             return try Enrolment(request.with(options)).putOff(error)
         }
         let request = try request(configuration, place, members, nowSeconds: nowSeconds)
-        let report = try await Enrolment(request.with(options)).run()
+            .with(options)
+        let aside = try FormerCluster.putAside(request)
+        if let aside, options.isDryRun { return EnrolmentReport(done: [aside]) }
+        var report = try await Enrolment(request).run()
+        if let aside { report.done.insert(aside, at: 0) }
         return options.isDryRun
             ? report : report.handingAccess(from: place, to: configuration.dataDirectory)
     }

@@ -32,7 +32,8 @@ package struct Enrolment: Sendable {
     /// The report if the agent can run although `error` prevented what is due. Throws the error if
     /// the agent cannot run, or if the operator asked for something that cannot wait.
     func putOff(_ error: OperationError) throws(OperationError) -> EnrolmentReport {
-        guard error.isTransient, !request.isDryRun, request.forgotten == nil,
+        guard error.isTransient || error.isAboutRoom || error.isAboutDisk, !request.isDryRun,
+            request.forgotten == nil,
             !request.rotatesAuthority, var report = usableReport()
         else { throw error }
         report.warnings.append("\(error), trying again later: this node runs with what it has")

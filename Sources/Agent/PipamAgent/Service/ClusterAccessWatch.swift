@@ -4,11 +4,11 @@ import Logging
 import ServiceLifecycle
 import Threads
 
-/// Reads the configuration again when root has written a new Proxmox token or new certificates, so
+/// Reads the configuration again when root has written new secrets or certificates, so
 /// that no host needs a reload by hand.
 struct ClusterAccessWatch: Service {
-    /// The time between two checks of three small files.
-    private static let interval = Duration.seconds(5)
+    /// The time between two checks of a few small files.
+    private static let interval = Duration.seconds(2)
 
     let dataDirectory: String
     let logger: Logger
@@ -36,8 +36,10 @@ struct ClusterAccessWatch: Service {
 
     /// The contents of the files; `nil` for one that cannot be read.
     static func readFiles(_ dataDirectory: String) -> [[UInt8]?] {
-        let names = [ClusterAccess.authorityName, ClusterAccess.certificateName]
-        let paths = names.map { "\(dataDirectory)/\($0)" }
+        let paths =
+            ["\(dataDirectory)/\(ClusterAccess.authorityName)"]
+            + ClusterAccess.certificateFiles(dataDirectory)
+            + ClusterSecrets.files(dataDirectory: dataDirectory)
         return (paths + [ClusterAccess.tokenFile(dataDirectory)].compactMap(\.self)).map { path in
             try? FileContent(path: path, maximumOctets: 1 << 20).octets
         }

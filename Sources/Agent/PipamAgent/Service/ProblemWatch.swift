@@ -20,7 +20,7 @@ struct ProblemWatch: Service {
                 await changed.wait(until: nextRound)
                 guard !Task.isCancelled else { return }
                 if .now >= nextRound {
-                    await control.repeatFailedProbes()
+                    await control.repeatProbes()
                     nextRound = .now + Self.interval
                 }
                 let woken = ContinuousClock.now

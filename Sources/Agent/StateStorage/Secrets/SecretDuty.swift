@@ -66,6 +66,12 @@ package struct SecretDuty: Sendable {
 
     // MARK: Copies for this node
 
+    /// Opens this node's copies, and proposes nothing.
+    package func openCopies() async {
+        var duty = self
+        if let view = await currentView() { duty.learn(from: view) }
+    }
+
     private struct View: Sendable {
         let cluster: ClusterID
         let secrets: [KeptSecret]

@@ -24,6 +24,7 @@ package struct RecordFinding: Hashable, Sendable {
         case targetMissing(String)
         case targetWithoutAddress(String)
         case targetIsAlias(String)
+        case targetElsewhere(String)
         case glueMissing(String)
         case belowDelegation
         case hostName
@@ -44,7 +45,7 @@ package struct RecordFinding: Hashable, Sendable {
     /// The records are refused; with a warning they are accepted.
     package var isError: Bool {
         switch kind {
-        case .targetMissing, .targetWithoutAddress, .targetIsAlias, .glueMissing,
+        case .targetMissing, .targetWithoutAddress, .targetIsAlias, .targetElsewhere, .glueMissing,
             .belowDelegation, .hostName, .circularAlias, .noHostName, .askedByMulticast,
             .publicTopLevel:
             false
@@ -87,6 +88,8 @@ extension RecordFinding: CustomStringConvertible {
         case .targetMissing(let name): "\(name) does not exist"
         case .targetWithoutAddress(let name): "\(name) has no address"
         case .targetIsAlias(let name): "\(name) is an alias, which RFC 2181 section 10.3 forbids"
+        case .targetElsewhere(let name):
+            "\(name) lies outside pipam's zones, so clients of dnsmasq or Pi-hole get no address"
         case .glueMissing(let name): "\(name) lies below the delegation and has no address here"
         case .hostName: "takes the place of what a host or name server has here"
         case .circularAlias: "the alias leads back to itself, so that nobody gets an answer"

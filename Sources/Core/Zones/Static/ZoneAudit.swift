@@ -223,9 +223,17 @@ extension ZoneAudit {
     }
 
     private func remark(on data: [UInt8], of key: RecordSetKey) -> RecordFinding.Kind? {
-        guard let target = key.type.target(of: data), target != .root,
-            let apex = apex(of: target)
-        else { return nil }
+        guard let target = key.type.target(of: data), target != .root else { return nil }
+        guard let apex = apex(of: target) else {
+            // Nobody asks for the address of a reverse name, or of one such as _acme-challenge.
+            let isHostAlias =
+                key.type == .cname
+                && !key.owner.labels.contains { label in
+                    label.first == UInt8(ascii: "_") || label.elementsEqual("in-addr".utf8)
+                        || label.elementsEqual("ip6".utf8)
+                }
+            return isHostAlias ? .targetElsewhere(target.description) : nil
+        }
         if key.type == .cname, isCircular(key.owner, to: target) { return .circularAlias }
         // Only its own servers know what a delegated zone holds.
         let isDelegated = division(above: target, of: .ns) != nil || isDelegation(target)

@@ -108,6 +108,11 @@ final class ProxmoxAPI: Sendable {
         // A slow node is slow through every host. If the host itself hangs, try the next.
         case .timedOut(_, let deadline):
             call.node == nil ? nil : .timedOut(call: call.path, after: deadline)
+        case .untrusted(_, let reason, _) where settings.isCertificateFollowed:
+            .unreachable(
+                reason: "its certificate is refused: \(reason)",
+                remedy: "pipam follows this host's certificate within seconds; if this stays, run "
+                    + "systemctl restart pveproxy pipam-files")
         case .untrusted(_, let reason, let fingerprint):
             .untrusted(
                 reason: reason + (hosts.portHint(for: index).map { " (\($0))" } ?? ""),

@@ -21,12 +21,36 @@ struct Recipe<Kind: RecipeKind>: AsyncParsableCommand {
 
     @OptionGroup var common: CommonOptions
 
+    @Option(
+        parsing: .singleValue,
+        help: ArgumentHelp(
+            "Also forward the reverse names of this network, in which only guests are; can be "
+                + "given several times, or as all.", valueName: "network"))
+    var guestsOnly: [GuestsOnly] = []
+
     func run() async throws {
         try await common.withClient { client in
             let call = ControlCall<ForwardingAnswer>.forwarding
             let octets = try await client.octets(of: call)
-            let plan = try ForwardingPlan(try call.answer(from: octets))
+            let plan = try ForwardingPlan(
+                try call.answer(from: octets),
+                guestsOnly: common.json ? AddressBlock.all : guestsOnly.flatMap(\.blocks))
             try StandardStreams.emit(common.json ? octets : Array(Kind.kind.recipe(plan).utf8))
+        }
+    }
+}
+
+/// A value of `--guests-only`.
+struct GuestsOnly: ExpressibleByArgument {
+    let blocks: [AddressBlock]
+
+    init?(argument: String) {
+        if let network = Network(argument) {
+            blocks = [.init(octets: network.address.octets, prefixLength: network.prefixLength)]
+        } else if argument == "all" {
+            blocks = AddressBlock.all
+        } else {
+            return nil
         }
     }
 }
@@ -36,12 +60,16 @@ enum Recipes {
     enum AdGuardHome: RecipeKind { static let kind = ResolverKind.adGuardHome }
     enum BIND: RecipeKind { static let kind = ResolverKind.bind }
     enum Dnsmasq: RecipeKind { static let kind = ResolverKind.dnsmasq }
+    enum MikroTik: RecipeKind { static let kind = ResolverKind.mikroTik }
+    enum OpenWrt: RecipeKind { static let kind = ResolverKind.openWrt }
     enum OPNsense: RecipeKind { static let kind = ResolverKind.opnSense }
+    enum PfSense: RecipeKind { static let kind = ResolverKind.pfSense }
     enum PiHole: RecipeKind { static let kind = ResolverKind.piHole }
     enum PowerDNS: RecipeKind { static let kind = ResolverKind.powerDNS }
     enum PowerDNS4: RecipeKind { static let kind = ResolverKind.powerDNS4 }
     enum SystemdResolved: RecipeKind { static let kind = ResolverKind.systemdResolved }
     enum Technitium: RecipeKind { static let kind = ResolverKind.technitium }
     enum Unbound: RecipeKind { static let kind = ResolverKind.unbound }
+    enum UniFi: RecipeKind { static let kind = ResolverKind.uniFi }
     enum Windows: RecipeKind { static let kind = ResolverKind.windows }
 }

@@ -15,9 +15,11 @@ struct Resolver: AsyncParsableCommand {
 
     private static let recipes: [any ParsableCommand.Type] = [
         Recipe<Recipes.AdGuardHome>.self, Recipe<Recipes.BIND>.self, Recipe<Recipes.Dnsmasq>.self,
-        Recipe<Recipes.OPNsense>.self, Recipe<Recipes.PiHole>.self, Recipe<Recipes.PowerDNS>.self,
+        Recipe<Recipes.MikroTik>.self, Recipe<Recipes.OpenWrt>.self, Recipe<Recipes.OPNsense>.self,
+        Recipe<Recipes.PfSense>.self, Recipe<Recipes.PiHole>.self, Recipe<Recipes.PowerDNS>.self,
         Recipe<Recipes.PowerDNS4>.self, Recipe<Recipes.SystemdResolved>.self,
-        Recipe<Recipes.Technitium>.self, Recipe<Recipes.Unbound>.self, Recipe<Recipes.Windows>.self,
+        Recipe<Recipes.Technitium>.self, Recipe<Recipes.Unbound>.self, Recipe<Recipes.UniFi>.self,
+        Recipe<Recipes.Windows>.self,
     ]
 
     /// `pipamctl resolver list`
@@ -48,6 +50,12 @@ struct Resolver: AsyncParsableCommand {
                     + "of those in /etc/resolv.conf.", valueName: "address"))
         var server: NameServerEndpoint?
 
+        @Option(
+            help: ArgumentHelp(
+                "Who has the reverse names of phones and laptops (default: the default gateway).",
+                valueName: "address"))
+        var router: NameServerEndpoint?
+
         @Argument(
             help: "The guest's number, name or address (default: the first published guest).",
             completion: AgentCompletion.guests)
@@ -60,7 +68,8 @@ struct Resolver: AsyncParsableCommand {
                 let check = try ResolverCheck(
                     try await client.answer(to: .guest(number)), forwarding)
                 let answer = await check.run(
-                    try server.map { [$0] } ?? ResolverConfiguration.servers())
+                    try server.map { [$0] } ?? ResolverConfiguration.servers(),
+                    router: router ?? LostReverseNames.router())
                 let layout = TableLayout(width: TableLayout.terminalWidth)
                 try StandardStreams.emit(
                     common.json

@@ -9,6 +9,9 @@ struct ProxmoxAccounts {
     static let tokenName = "cluster"
     static let token = "\(user)!\(tokenName)"
     static let role = "Pipam"
+    /// Proxmox VE 8 and 9 each drop the other's privilege for guest agents from a role of ours.
+    /// This role of Proxmox's own only reads, and has the privilege on each host that runs 9.
+    private static let auditor = "PVEAuditor"
 
     /// `pveum role list`
     struct Role: Decodable {
@@ -83,7 +86,12 @@ struct ProxmoxAccounts {
         } else if user?.enable?.value == 0 {
             commands.append(AccountCommand("user", "modify", Self.user, "--enable", "1"))
         }
-        if !isGranted(to: Self.user, "user") { commands.append(grant("--users", Self.user)) }
+        let roles =
+            needsMonitor && !privileges(of: Self.auditor).isEmpty
+            ? [Self.role, Self.auditor] : [Self.role]
+        if !roles.allSatisfy({ isGranted($0, to: Self.user, "user") }) {
+            commands.append(grant(roles, "--users", Self.user))
+        }
         let token = user?.tokens?.first { $0.tokenid == Self.tokenName }
         let expiry = token?.expire?.value ?? 0
         let isGood = token != nil && wish.hasSecret && (expiry == 0 || expiry > wish.nowSeconds)
@@ -94,8 +102,8 @@ struct ProxmoxAccounts {
             }
             commands.append(.newToken)
         }
-        if !isGood || !isGranted(to: Self.token, "token") {
-            commands.append(grant("--tokens", Self.token))
+        if !isGood || !roles.allSatisfy({ isGranted($0, to: Self.token, "token") }) {
+            commands.append(grant(roles, "--tokens", Self.token))
         }
         return commands
     }
@@ -107,7 +115,11 @@ struct ProxmoxAccounts {
         wanted.formIntersection(known)
         let present = privileges(of: Self.role)
         let isThere = roles.contains { $0.roleid == Self.role }
-        guard !isThere || present != wanted else { return [] }
+        let isAuditor =
+            wish.hasSecret && isGranted(Self.auditor, to: Self.user, "user")
+            && isGranted(Self.auditor, to: Self.token, "token")
+        let held = present.union(isAuditor ? privileges(of: Self.auditor).intersection(wanted) : [])
+        guard !isThere || held != wanted else { return [] }
         return [
             AccountCommand(
                 "role", isThere ? "modify" : "add", Self.role, "--privs",
@@ -115,14 +127,39 @@ struct ProxmoxAccounts {
         ]
     }
 
-    private func grant(_ whom: String, _ name: String) -> AccountCommand {
-        AccountCommand("acl", "modify", "/", whom, name, "--roles", Self.role)
+    private func grant(_ roles: [String], _ whom: String, _ name: String) -> AccountCommand {
+        AccountCommand("acl", "modify", "/", whom, name, "--roles", roles.joined(separator: ","))
     }
 
-    private func isGranted(to name: String, _ type: String) -> Bool {
+    private func isGranted(_ role: String, to name: String, _ type: String) -> Bool {
         grants.contains {
-            $0.path == "/" && $0.type == type && $0.ugid == name && $0.roleid == Self.role
+            $0.path == "/" && $0.type == type && $0.ugid == name && $0.roleid == role
                 && $0.propagate?.value != 0
+        }
+    }
+}
+
+extension SetupHost {
+    /// The other hosts that read guest agents with `VM.Monitor`, or do not say their version.
+    /// Proxmox VE 9 does not show that privilege, and drops it whenever it writes `user.cfg`.
+    func nodesThatNeedMonitor() -> [String] {
+        struct Version: Decodable {
+            let version: String
+        }
+        let isGranted = words(in: "/etc/pve/user.cfg").contains { line in
+            line[0].hasPrefix("role:\(ProxmoxAccounts.role):")
+                && line[0].split { ":,".contains($0) }.contains("VM.Monitor")
+        }
+        guard isGranted else { return [] }
+        let program = ChildProgram(named: "pvesh")
+        return otherNodes.filter { node in
+            let result = try? program?.run([
+                "get", "/nodes/\(node)/version", "--output-format", "json",
+            ])
+            let told = result.flatMap {
+                try? JSONDecoder().decode(Version.self, from: Data($0.output))
+            }
+            return told?.version.hasPrefix("8.") ?? true
         }
     }
 }

@@ -45,7 +45,11 @@ struct ResolverRecipes {
     }
 
     /// Prints the configuration for a resolver. Returns the exit status.
-    static func show(_ name: String, socket: String?) throws(ControlError) -> Int32 {
-        try program.runInPlace(["resolver", name] + (socket.map { ["--socket", $0] } ?? []))
+    static func show(
+        _ name: String, guestsOnly: [Network], socket: String?
+    ) throws(ControlError) -> Int32 {
+        let networks = guestsOnly.flatMap { ["--guests-only", "\($0)"] }
+        return try program.runInPlace(
+            ["resolver", name] + networks + (socket.map { ["--socket", $0] } ?? []))
     }
 }

@@ -43,6 +43,8 @@ struct DomainChange: Hashable {
 struct SettingsApproval {
     let client: ControlClient
     let change: DomainChange?
+    /// The name that this host has until a domain is chosen; `nil` once one is.
+    private let initialName: String?
     /// The latest version before, in force or waiting; `nil` if the files do not change.
     private let earlier: UInt64?
 
@@ -52,9 +54,11 @@ struct SettingsApproval {
     private static let patience = Duration.seconds(30)
 
     /// Reads the present version. This has to happen before any file is written.
-    init(_ client: ControlClient, _ settings: SetupSettings) async {
+    init(_ client: ControlClient, _ settings: SetupSettings, on host: SetupHost) async {
         self.client = client
         change = settings.domainChange
+        let isFirst = (try? SetupSettings(host))?.domains.isEmpty ?? false
+        initialName = isFirst ? "\(host.name.lowercased()).\(host.initialDomain)." : nil
         let answer = try? await client.answer(to: .configDifference)
         earlier = settings.changed.isEmpty ? nil : answer.map { $0.held?.version ?? $0.version }
     }
@@ -78,7 +82,8 @@ struct SettingsApproval {
             return true
         }
         let isExpected = held.first.allSatisfy { name in
-            change.map { name.name.hasSuffix(".\($0.former).") } ?? false
+            name.name == initialName
+                || change.map { name.name.hasSuffix(".\($0.former).") } == true
         }
         guard try isExpected || agrees(text(held)) else {
             StandardStreams.complain(

@@ -93,7 +93,7 @@ struct Setup: AsyncParsableCommand {
             guard try isWanted(plan) else { throw ExitCode.failure }
             if dryRun { return }
             let client = ControlClient(socketPath: CommonOptions.socketPath(socket))
-            let approval = await SettingsApproval(client, plan.settings)
+            let approval = await SettingsApproval(client, plan.settings, on: host)
             try plan.carryOut(with: program)
             try takeUp(plan, service)
             if try client.isAgentRunning() {
@@ -160,13 +160,6 @@ struct Setup: AsyncParsableCommand {
         return AccountProgram(program: program)
     }
 
-    private static func warnOfMulticast(_ domain: String) {
-        guard ".\(domain)".hasSuffix(".local") else { return }
-        StandardStreams.complain(
-            "Most machines look up names in .local by multicast, and not in DNS; choose another "
-                + "domain, such as internal or lan.")
-    }
-
     private func prepare(
         _ host: SetupHost, _ program: AccountProgram?
     ) throws -> (SetupPlan, SetupQuestions.Answers) {
@@ -179,10 +172,17 @@ struct Setup: AsyncParsableCommand {
                     .printableLines)
         }
         let domain = try questions.domain(settings, host)
-        Self.warnOfMulticast(domain)
+        if !settings.domains.contains(domain),
+            let warning = SetupWarnings.about(domain: domain, on: host)
+        {
+            StandardStreams.complain(warning)
+        }
         let found = interfaces.candidates + GuestNetwork.configured(on: host)
         let networks = try questions.networks(of: domain, settings, found: found)
         let listen = try questions.listen(settings, host, interfaces)
+        if let warning = SetupWarnings.about(listen: listen ?? settings.listen, on: host) {
+            StandardStreams.complain(warning)
+        }
         try settings.map(networks, to: domain)
         if let listen { try settings.answer(at: listen) }
         var commands: [AccountCommand] = []
@@ -196,8 +196,10 @@ struct Setup: AsyncParsableCommand {
                 token = access.token
             }
         }
+        let resolver = try questions.resolver(.known())
         let answers = SetupQuestions.Answers(
-            domain: domain, resolver: try questions.resolver(.known()))
+            domain: domain, resolver: resolver,
+            guestsOnly: resolver == nil ? [] : try questions.guestsOnly(among: networks))
         return (
             SetupPlan(host: host, accounts: commands, settings: settings, token: token), answers
         )
@@ -211,7 +213,14 @@ struct Setup: AsyncParsableCommand {
         wish.readsAgents = try questions.readsAgents(accounts)
         wish.hasSecret = try !newToken && SettingsFile.read(host.tokenFile) != nil
         wish.nowSeconds = Int64(time(nil))
-        return accounts.missing(wish)
+        let commands = accounts.missing(wish)
+        let older = commands.isEmpty || accounts.needsMonitor ? [] : host.nodesThatNeedMonitor()
+        guard !older.isEmpty else { return commands }
+        throw ControlError.conflict(
+            "\(older.joined(separator: ", ")) may still run Proxmox VE 8, and any change of "
+                + "permissions on this host would take the privilege VM.Monitor from pipam there",
+            remedy: "run pipamctl setup on a host with Proxmox VE 8, which sets up both versions; "
+                + "if none is left, run " + commands.map(\.description).joined(separator: "; "))
     }
 
     /// Shows the plan, and asks for confirmation if that is possible.
@@ -285,7 +294,8 @@ struct Setup: AsyncParsableCommand {
         }
         if let resolver = answers.resolver {
             try StandardStreams.emit("\n")
-            let status = try ResolverRecipes.show(resolver, socket: socket)
+            let status = try ResolverRecipes.show(
+                resolver, guestsOnly: answers.guestsOnly, socket: socket)
             guard status == 0 else { throw CommonOptions.attention }
         }
         if case .obstructed = outcome { throw CommonOptions.attention }

@@ -12,6 +12,9 @@ struct SetupHost {
         }
         let nodename: String
         let cluster: Cluster?
+        let nodelist: [String: Node]?
+
+        struct Node: Decodable {}
     }
 
     /// A prefix for every path; empty except when the files of another system are prepared.
@@ -22,6 +25,8 @@ struct SetupHost {
     let clusterName: String
     /// Whether this is a Proxmox host, on which all hosts share some files.
     let isProxmox: Bool
+    /// The other hosts of the Proxmox cluster, sorted.
+    private(set) var otherNodes: [String] = []
 
     /// Throws if Proxmox's file system is not mounted or cannot be written to.
     init(root: String) throws(ControlError) {
@@ -50,6 +55,7 @@ struct SetupHost {
         }
         self.name = members.nodename
         (clusterName, isProxmox) = (members.cluster?.name ?? members.nodename, true)
+        otherNodes = (members.nodelist ?? [:]).keys.filter { $0 != members.nodename }.sorted()
     }
 
     /// The settings that all hosts share.
@@ -68,6 +74,29 @@ struct SetupHost {
         }
         let words = String(label).split(separator: "-").joined(separator: "-")
         return "\(words.isEmpty ? "guests" : String(words.prefix(63))).internal"
+    }
+
+    /// The domain that setup proposes: the cluster's name, but no host's.
+    var proposedDomain: String { clusterName == name ? "vm.internal" : initialDomain }
+
+    /// The domains of this host's search list, which are usually the router's.
+    var searchedDomains: [String] {
+        words(in: "/etc/resolv.conf").filter { $0[0] == "search" || $0[0] == "domain" }
+            .flatMap { $0.dropFirst() }.map { $0.lowercased() }
+    }
+
+    /// The gateways of Proxmox's SDN, at which its dnsmasq may need port 53.
+    var sdnGateways: Set<HostAddress> {
+        Set(
+            words(in: "/etc/pve/sdn/subnets.cfg").filter { $0.count == 2 && $0[0] == "gateway" }
+                .compactMap { HostAddress($0[1]) })
+    }
+
+    /// The words of each line that has any; none if the file cannot be read.
+    func words(in path: String) -> [[Substring]] {
+        let octets = (try? SettingsFile.read(root + path)) ?? []
+        return String(decoding: octets, as: UTF8.self).split(whereSeparator: \.isNewline)
+            .map { $0.split(whereSeparator: \.isWhitespace) }.filter { !$0.isEmpty }
     }
 
     /// The addresses that this host's own name stands for. The agent answers DNS there by default.

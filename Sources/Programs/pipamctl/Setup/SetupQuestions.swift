@@ -9,6 +9,8 @@ struct SetupQuestions {
         let domain: String
         /// A name that `pipamctl resolver` accepts; `nil`: none.
         let resolver: String?
+        /// The networks whose reverse names that resolver is to forward too.
+        let guestsOnly: [Network]
     }
 
     /// Values from the command line.
@@ -34,7 +36,7 @@ struct SetupQuestions {
 
     /// - `host`: its cluster's name gives the default if no domain is set.
     func domain(_ settings: SetupSettings, _ host: SetupHost) throws -> String {
-        let known = settings.domains.first ?? host.initialDomain
+        let known = settings.domains.first ?? host.proposedDomain
         guard given.domain == nil, isAsked else { return given.domain ?? known }
         return try ask("Domain of the guests' names", known) { answer throws(ControlError) in
             try Self.domain(answer)
@@ -80,7 +82,9 @@ struct SetupQuestions {
             guard !present.isEmpty else { throw Self.noAddress(host) }
             return nil
         }
-        let addresses = interfaces.addresses.map(\.description).joined(separator: ", ")
+        let gateways = host.sdnGateways
+        let addresses = interfaces.addresses.filter { !gateways.contains($0) }.map(\.description)
+            .joined(separator: ", ")
         try StandardStreams.emit("\nAddresses of this host: \(addresses)\n")
         let places = try ask("Answer DNS at", Self.words(present)) {
             answer throws(ControlError) in
@@ -117,6 +121,23 @@ struct SetupQuestions {
         )
         return try ask("Your resolver", "none") { answer throws(ControlError) in
             answer == "none" ? nil : try recipes.name(answer)
+        }
+    }
+
+    /// Those of the networks in which nobody but guests has a name, as far as a person says so.
+    func guestsOnly(among networks: [Network]) throws -> [Network] {
+        guard isAsked else { return [] }
+        try StandardStreams.emit(
+            """
+
+            The resolver can ask pipam for the names of a network's addresses too. Phones and
+            laptops in that network then lose theirs, since only the router knows them.
+
+            """)
+        return try networks.filter { network in
+            try ask("Are only guests in \(network)", "no") { answer throws(ControlError) in
+                try Self.isYes(answer)
+            }
         }
     }
 

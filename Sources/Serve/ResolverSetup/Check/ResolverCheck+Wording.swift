@@ -33,11 +33,14 @@ extension ResolverCheckAnswer.Step {
     }
 
     /// The result of a query to a resolver, with its cause.
-    init(_ server: NameServerEndpoint, _ findings: ResolverFindings) {
+    ///
+    /// - `knowsName`: the resolver has the guest's name, and is asked for its reverse name now.
+    init(_ server: NameServerEndpoint, _ findings: ResolverFindings, knowsName: Bool = false) {
         let version = findings.version?.reply?.answers.first?.data
         let kind = ResolverKind(version: version, server: server)
         let isWithoutServer = findings.state == .refused && kind?.refusesForLackOfServers == true
-        let state = isWithoutServer ? .notForwarded : findings.state
+        let found = isWithoutServer ? .notForwarded : findings.state
+        let state = knowsName && found == .notForwarded ? .leftToOthers : found
         let recipe =
             kind.map { "pipamctl resolver \($0.rawValue) prints its configuration" }
             ?? "pipamctl resolver lists configurations for resolvers"
@@ -57,7 +60,7 @@ extension ResolverCheckAnswer.Step {
         _ state: ResolverCheckAnswer.State, _ findings: ResolverFindings
     ) -> String? {
         switch state {
-        case .answers: return nil
+        case .answers, .leftToOthers, .hidesOthers: return nil
         case .silent: return "no answer"
         case .portClosed: return "nobody listens there"
         case .unreachable:
@@ -86,7 +89,7 @@ extension ResolverCheckAnswer.Step {
         _ state: ResolverCheckAnswer.State, _ server: NameServerEndpoint, _ recipe: String
     ) -> String? {
         switch state {
-        case .answers: nil
+        case .answers, .leftToOthers, .hidesOthers: nil
         case .silent:
             "see that it runs, and that a firewall lets port \(server.port) through"
         case .portClosed: "start it, or use another one in /etc/resolv.conf"
@@ -107,8 +110,9 @@ extension ResolverKind {
     /// Whether it refuses a query because it has no server to ask. Others refuse a client so.
     var refusesForLackOfServers: Bool {
         switch self {
-        case .dnsmasq, .piHole, .systemdResolved: true
-        case .adGuardHome, .bind, .opnSense, .powerDNS, .powerDNS4, .technitium, .unbound, .windows:
+        case .dnsmasq, .openWrt, .piHole, .systemdResolved, .uniFi: true
+        case .adGuardHome, .bind, .mikroTik, .opnSense, .pfSense, .powerDNS, .powerDNS4,
+            .technitium, .unbound, .windows:
             false
         }
     }
@@ -150,5 +154,7 @@ extension ResolverCheckAnswer {
     }
 
     /// Whether a server did not give the expected answer.
-    package var needsAttention: Bool { steps.contains { $0.state != .answers } }
+    package var needsAttention: Bool {
+        steps.contains { ![.answers, .leftToOthers].contains($0.state) }
+    }
 }

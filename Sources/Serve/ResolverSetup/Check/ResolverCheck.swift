@@ -24,21 +24,38 @@ package struct ResolverCheck: Sendable {
 
     /// Queries all servers at the same time. Those that do not answer as expected get further
     /// queries, to find the cause.
-    package func run(_ resolvers: [NameServerEndpoint]) async -> ResolverCheckAnswer {
+    ///
+    /// - `router`: who may have reverse names of others than guests; `nil` to look for none.
+    package func run(
+        _ resolvers: [NameServerEndpoint], router: NameServerEndpoint? = nil
+    ) async -> ResolverCheckAnswer {
         async let agentSteps = askAgents()
         let primaries = await primaries()
         let asked = wanted.flatMap { record in resolvers.map { (record, $0) } }
-        let steps = await withTaskGroup(of: (Int, Step).self) { group in
+        let found = await withTaskGroup(of: (Int, ResolverFindings).self) { group in
             for (place, (record, resolver)) in asked.enumerated() {
                 group.addTask {
                     (place, await Self.ask(resolver, for: record, primaries[record.zone]))
                 }
             }
-            return await group.reduce(into: [Int: Step]()) { $0[$1.0] = $1.1 }
+            return await group.reduce(into: [Int: ResolverFindings]()) { $0[$1.0] = $1.1 }
         }
-        return ResolverCheckAnswer(
-            guest: guest.name ?? "\(guest.vmid)",
-            steps: await agentSteps + asked.indices.compactMap { steps[$0] })
+        var steps = await agentSteps
+        var knowing: Set<NameServerEndpoint> = []
+        // The name comes before the reverse name.
+        for (place, (record, resolver)) in asked.enumerated() {
+            guard let findings = found[place] else { continue }
+            steps.append(Step(resolver, findings, knowsName: knowing.contains(resolver)))
+            guard findings.state == .answers else { continue }
+            knowing.insert(resolver)
+            if let router,
+                let loss = await LostReverseNames.step(
+                    around: record, resolver: resolver, router: router)
+            {
+                steps.append(loss)
+            }
+        }
+        return ResolverCheckAnswer(guest: guest.name ?? "\(guest.vmid)", steps: steps)
     }
 
     private func askAgents() async -> [Step] {
@@ -61,7 +78,7 @@ package struct ResolverCheck: Sendable {
 
     private static func ask(
         _ resolver: NameServerEndpoint, for record: WantedRecord, _ primary: String?
-    ) async -> Step {
+    ) async -> ResolverFindings {
         let first = await DNSExchange.ask([(resolver, record.question), (resolver, .version)])
         var findings = ResolverFindings(wanted: record, outcome: first[0])
         findings.version = first[1]
@@ -74,6 +91,6 @@ package struct ResolverCheck: Sendable {
             findings.unchecked = further[0]
             findings.authority = further[1]
         }
-        return Step(resolver, findings)
+        return findings
     }
 }

@@ -47,6 +47,11 @@ extension ResolverCheckAnswer {
         case notValidated = "not_validated"
         /// The resolver asks the agents and gets no answer.
         case agentsUnreachable = "agents_unreachable"
+        /// The resolver knows the guest's name, and leaves reverse names to others. That is right
+        /// where others than guests are in the network.
+        case leftToOthers = "left_to_others"
+        /// The resolver asks the agents for the name of an address that only the router knows.
+        case hidesOthers = "hides_others"
     }
 
     /// One query to one server.

@@ -18,6 +18,14 @@ extension ForwardingPlan {
         """ + unboundClauses
     }
 
+    /// The DNS Resolver of pfSense is Unbound.
+    var pfSense: String {
+        """
+        # Services > DNS Resolver > Display Custom Options: add this, then Save and Apply Changes.
+
+        """ + unboundClauses
+    }
+
     private var unboundClauses: String {
         var lines = ["server:"]
         lines += Self.remarked(

@@ -1,15 +1,9 @@
 extension ForwardingPlan {
     /// Both methods of Windows query port 53 only.
-    var windows: String {
-        let usual = endpoints.filter { $0.port == NameServerEndpoint.usualPort }
-        guard !usual.isEmpty else {
-            return Self.lines([
-                "# Windows asks port 53 only, and the agents answer at "
-                    + endpoints.map(\.description).joined(separator: ", ") + ".",
-                "# Have them listen at port 53 (nameserver.listen in /etc/pipam/config.toml).",
-            ])
-        }
-        let servers = usual.map { "\"\($0.address)\"" }.joined(separator: ", ")
+    var windows: String { atUsualPort("Windows", windowsCommands) }
+
+    private func windowsCommands(_ addresses: [String]) -> String {
+        let servers = addresses.map { "\"\($0)\"" }.joined(separator: ", ")
         let names = zones.map { "\"\($0.name)\"" }.joined(separator: ", ")
         return """
             $zones = \(names)

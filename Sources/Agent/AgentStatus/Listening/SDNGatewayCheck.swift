@@ -1,0 +1,41 @@
+import ClusterState
+import ConfigurationFiles
+import GuardedFiles
+import Inventory
+package import Problems
+
+/// Finds a name server that is in the way of the dnsmasq with which Proxmox's SDN gives out
+/// addresses. That one needs port 53 at each gateway of its zone, and does not start without it.
+package enum SDNGatewayCheck {
+    /// The problem, if there is one.
+    ///
+    /// - `endpoints`: where the name server listens.
+    /// - `root`: has a folder for each zone with DHCP, and in it a file for each vnet.
+    package static func problem(
+        listeningAt endpoints: [String], root: String = "/etc/dnsmasq.d"
+    ) -> Problem? {
+        let taken = endpoints.compactMap { MemberAddress($0) }.filter { $0.port == 53 }.map(\.host)
+        guard !taken.isEmpty else { return nil }
+        for zone in FolderListing.names(in: root) ?? [] {
+            for gateway in gateways(in: "\(root)/\(zone)")
+            where taken.contains(gateway) || taken.contains("0.0.0.0") {
+                return Problem(
+                    .sdnGatewayTaken, .agent,
+                    "the name server listens at \(gateway), a gateway of the SDN zone \(zone), so "
+                        + "dnsmasq@\(zone) cannot start")
+            }
+        }
+        return nil
+    }
+
+    /// From lines such as `dhcp-option=tag:lab-10.0.0.0-24,option:router,10.0.0.1`.
+    private static func gateways(in folder: String) -> [String] {
+        (FolderListing.names(in: folder) ?? []).filter { $0.hasPrefix("10-") }
+            .compactMap { try? FileContent(path: "\(folder)/\($0)", maximumOctets: 1 << 20) }
+            .flatMap { String(decoding: $0.octets, as: UTF8.self).split(separator: "\n") }
+            .compactMap { line in
+                let fields = line.split(separator: ",")
+                return fields.count == 3 && fields[1] == "option:router" ? String(fields[2]) : nil
+            }
+    }
+}

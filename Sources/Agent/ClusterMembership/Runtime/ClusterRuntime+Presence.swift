@@ -1,0 +1,120 @@
+import ClusterState
+import ConfigurationFiles
+import Consensus
+import Glibc
+import GuardedFiles
+import Logging
+import NodeEnrolment
+import PeerConnections
+import StateStorage
+import Synchronization
+import Threads
+
+/// A host that is shut down hands over its vote, and gets it back when it returns.
+extension ClusterRuntime {
+    /// How long a shutdown waits for the others.
+    private static let shutdownPatience = Duration.seconds(8)
+    /// By then a member that said that it leaves has stopped, and is known to be silent.
+    private static let absence = Duration.seconds(120)
+    /// A voter that has been silent for so long does not count as staying.
+    private static let doubt = Duration.seconds(3)
+
+    /// The unit and the package's removal make this folder before they stop the agent for longer
+    /// than a restart. It lies beside the control socket.
+    private var shutdownMark: String {
+        let folder = configuration.control.socket.split(separator: "/").dropLast()
+        return "/" + (folder + ["going-away"]).joined(separator: "/")
+    }
+
+    // MARK: The member that leaves
+
+    /// Call it before a stop. Does nothing at a mere restart of the agent.
+    ///
+    /// - `handsOver`: the setting `hand_over_vote`.
+    func announceShutdown(of host: ReplicaHost, handsOver: Bool?) async {
+        guard FileContent.exists(shutdownMark) else { return }
+        rmdir(shutdownMark)
+        let node = identity.node
+        let count = await stateStore.read { $0.members.values.count { $0.successor == nil } }
+        guard count > 1 else { return }
+        departures.withLock { $0[identity.replica.number] = .now }
+        let presence: Presence = handsOver ?? (count == 2) ? .leavingWithoutVote : .leaving
+        let isHeard = await firstOf(within: Self.shutdownPatience) { [self] in
+            guard await host.handOver(within: .seconds(2)) else { return false }
+            return await tellLeader(presence, attempts: 10)
+        }
+        guard isHeard == true else { return }
+        // So that this host knows at its next start whom it has to wait for.
+        _ = await firstOf(within: .seconds(1)) { [self] in try? await stateStore.catchUp() }
+        if await stateStore.read({ $0.members[node]?.isVoter == false }) {
+            logger.notice("this host has no vote until it is back")
+        }
+    }
+
+    /// Tells the first leader that this node meets that it may vote again.
+    func announceReturn() async {
+        while !Task.isCancelled, await !stateStore.lead.isOurs {
+            if await tellLeader(.back, attempts: 1) { return }
+        }
+    }
+
+    /// Returns whether a leader has answered. One of an earlier version answers, and does nothing.
+    private func tellLeader(_ presence: Presence, attempts: Int) async -> Bool {
+        let question = PeerQuestion.presence(presence).octets
+        for _ in 0..<attempts where !Task.isCancelled {
+            let lead = await stateStore.lead
+            if let leader = lead.leader, !lead.isOurs,
+                let answer = try? await ask(leader, question, within: Self.shutdownPatience),
+                answer != [0]
+            {
+                return true
+            }
+            await Task.pause(for: .milliseconds(300))
+        }
+        return false
+    }
+
+    // MARK: The leader
+
+    /// The members that are being shut down, by their numbers in the log.
+    var leavingMembers: Set<UInt64> {
+        departures.withLock { Set($0.filter { .now - $0.value < Self.absence }.keys) }
+    }
+
+    /// Does what a member's word calls for. `false` if it should ask again.
+    func follow(_ presence: Presence, of replica: ReplicaID) async -> Bool {
+        departures.withLock { $0[replica.number] = presence == .back ? nil : .now }
+        guard await stateStore.lead.isOurs else { return false }
+        guard presence == .leavingWithoutVote else { return true }
+        let deadline = ContinuousClock.now + Self.shutdownPatience
+        while .now < deadline, !Task.isCancelled {
+            // A promotion may be under way.
+            guard (try? await stateStore.catchUp()) != nil, let status = try? await handle.status(),
+                status.role == .leader
+            else { return false }
+            let next = VoteHandover.next(
+                voters: status.configuration.voters.map(\.number), staying: await stayingMembers(),
+                leaving: replica.number)
+            guard let voter = next.flatMap({ ReplicaID($0) }), voter != status.id else {
+                return true
+            }
+            let context = MembershipContext(timeSeconds: WallClock.nowSeconds())
+            if await handle.propose(.addLearner(voter), context: context.encoded()) == .accepted {
+                logger.notice(
+                    "a host that is shut down gives up its vote", metadata: ["replica": "\(voter)"])
+            }
+            await Task.pause(for: .milliseconds(100))
+        }
+        return false
+    }
+
+    private func stayingMembers() async -> Set<UInt64> {
+        let silent = silentMembers.filter { $0.value >= Self.doubt }.keys
+        let doubtful = await stateStore.read { state in
+            silent.compactMap { state.members[$0]?.replica }
+        }
+        let connected = await current?.network.reachable().map(\.number) ?? []
+        return Set(connected + [identity.replica.number]).subtracting(doubtful)
+            .subtracting(leavingMembers)
+    }
+}

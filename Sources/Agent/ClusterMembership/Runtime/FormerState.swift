@@ -1,0 +1,60 @@
+package import ClusterState
+import ConfigurationFiles
+import Consensus
+import GuardedFiles
+import Inventory
+package import Logging
+import NodeEnrolment
+import OpenSSL
+package import StateStorage
+
+/// The state that `pipam enroll` has put aside, see `FormerCluster`.
+package struct FormerState: Sendable {
+    /// As this node last knew it.
+    package let state: ReplicatedState
+    /// The secrets that this node could open.
+    package let secrets: [ClusterSecret]
+
+    /// Applies the log in a folder, without speaking to anybody; `nil` if there is no log.
+    package static func read(in folder: String, logger: Logger) async throws -> FormerState? {
+        let data = try DataDirectory.open(folder)
+        let directory = "\(folder)/\(ClusterStart.logFolder)"
+        guard let identity = try NodeIdentity.read(in: data), let cluster = identity.cluster,
+            let id = ReplicaID(identity.replica.number), WriteAheadLog.exists(in: directory)
+        else { return nil }
+        let store = StateStore(
+            node: identity.node, incarnation: identity.incarnation, publish: { _ in })
+        let (restorations, restoration) = AsyncStream.makeStream(of: Void.self)
+        var settings = HostSettings(replica: id, cluster: "\(cluster)", directory: directory)
+        settings.restored = { restoration.finish() }
+        let host = try ReplicaHost(
+            settings: settings, machine: store, transport: NoPeers(), logger: logger)
+        try await withThrowingTaskGroup(of: Void.self) { group in
+            group.addTask { try await host.run() }
+            group.addTask {
+                for await _ in restorations {}
+                host.stop()
+            }
+            try await group.next()
+            group.cancelAll()
+        }
+        try Task.checkCancellation()
+        let secrets = SecretStore()
+        let duty = SecretDuty(
+            stateStore: store, node: identity.node, key: try SealingKey.take(in: data),
+            secretStore: secrets, logger: logger)
+        await duty.openCopies()
+        return FormerState(state: await store.state, secrets: secrets.all)
+    }
+}
+
+/// Reaches nobody.
+private struct NoPeers: PeerTransport {
+    func send(_ messages: [OutgoingMessage]) {}
+
+    func sendSnapshot(
+        to replica: ReplicaID, message: [UInt8], descriptor: SnapshotDescriptor, path: String
+    ) async -> Bool { false }
+
+    func update(peers: [Peer]) {}
+}

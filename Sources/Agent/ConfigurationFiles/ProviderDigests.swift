@@ -1,0 +1,53 @@
+import Documents
+import OpenSSL
+
+/// What a configuration says of providers, in a form in which hosts can compare it: any of them
+/// may become the leader, which writes to providers by its own configuration.
+package struct ProviderDigests: Codable, Equatable, Sendable {
+    /// A digest of each value, by the path of its key.
+    private var digests: [String: String] = [:]
+
+    private static let sections = [
+        ["dns", "powerdns"], ["dns", "rfc2136"], ["dns", "webhook"], ["ipam"],
+    ]
+    /// Secrets, and how a host reaches them or the server, may be each host's own.
+    private static let ownKeys: Set = ["api_key", "token", "password", "timeout", "fingerprint"]
+
+    /// Those of a configuration without providers.
+    package init() {}
+
+    init(_ document: DocumentNode) {
+        for path in Self.sections {
+            let node = path.reduce(Optional(document)) { $0?[$1] }
+            if let node { add(node, at: path) }
+        }
+    }
+
+    private mutating func add(_ node: DocumentNode, at path: [String]) {
+        guard case .table(let entries) = node.value else {
+            if node.value != .null { digests[KeyText.text(of: path)] = Self.digest(node) }
+            return
+        }
+        for entry in entries
+        where !Self.ownKeys.contains(entry.key) && !entry.key.hasSuffix("_file") {
+            add(entry.node, at: path + [entry.key])
+        }
+    }
+
+    private static func digest(_ node: DocumentNode) -> String {
+        let text =
+            switch node.value {
+            case .string(let text): text
+            case .list(let nodes): nodes.map(digest).sorted().joined()
+            case .table(let entries): entries.map { $0.key + digest($0.node) }.sorted().joined()
+            case .integer, .boolean, .null, .unsupported: node.summary
+            }
+        return Array(SHA256Digest.of(Array(text.utf8)).prefix(8)).hexadecimal
+    }
+
+    /// The keys that only one of the two has, or that have other values; sorted.
+    package func differences(from other: ProviderDigests) -> [String] {
+        Set(digests.keys).union(other.digests.keys).filter { digests[$0] != other.digests[$0] }
+            .sorted()
+    }
+}

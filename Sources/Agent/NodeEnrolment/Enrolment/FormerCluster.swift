@@ -1,0 +1,67 @@
+package import ConfigurationFiles
+import GuardedFiles
+package import Inventory
+
+/// The cluster that a host had before it joined a Proxmox cluster. `pvecm add` replaces all of
+/// Proxmox's file system, and with it the cluster's directory.
+///
+/// The agent ends when it sees that, and `pipam enroll`, which runs before each start, puts the old
+/// state aside in the data directory. Nothing of it is removed.
+package enum FormerCluster {
+    /// The folder of the data directory that has a folder for each former cluster.
+    package static let folder = "former"
+    private static let lockName = "lock"
+    /// Far more than a data directory has.
+    private static let maximumFiles = 1_024
+
+    /// The cluster that the hosts of this host's Proxmox cluster belong to. `nil` on a host that
+    /// stands alone, without a quorum, and if files are missing.
+    static func named(in place: ClusterDirectory) -> ClusterID? {
+        guard let root = place.proxmoxRoot,
+            let members = try? ProxmoxFileSystem(root: root).members(), members.cluster != nil,
+            members.isQuorate
+        else { return nil }
+        return cluster(inFolder: place.path)
+    }
+
+    /// The same for the agent, whose user has only the copy that is made under these conditions.
+    package static func named(for configuration: Configuration) -> ClusterID? {
+        guard configuration.cluster.directory == .automatic,
+            let place = ClusterDirectory.configured(.automatic)
+        else { return nil }
+        return named(in: place) ?? cluster(inFolder: FileCopies.directory)
+    }
+
+    private static func cluster(inFolder folder: String) -> ClusterID? {
+        let path = "\(folder)/\(ClusterDocument.fileName)"
+        guard let file = try? FileContent(path: path, maximumOctets: ClusterDocument.maximumOctets)
+        else { return nil }
+        return try? ClusterDocument(octets: file.octets, path: path, remedy: "").cluster
+    }
+
+    /// Empties the data directory into a folder of its own, if it is of another cluster than the
+    /// one named now. Returns what was done in one line; `nil` if nothing was due. After a crash
+    /// the next call goes on, since the node's identity is moved last.
+    static func putAside(_ request: EnrolmentRequest) throws(OperationError) -> String? {
+        guard let named = named(in: request.place),
+            let present = try GuardedDirectory(path: request.dataDirectory),
+            let identity = try NodeIdentity.read(in: present), let own = identity.cluster,
+            own != named
+        else { return nil }
+        let path = "\(request.dataDirectory)/\(folder)/\(identity.node)"
+        let line = "put the state of the former cluster \(own) aside in \(path)"
+        guard !request.isDryRun else { return line }
+        let data = try DataDirectory.open(request.dataDirectory, step: request.step)
+        guard !data.isLocked(lockName) else {
+            throw .locked(
+                path: request.dataDirectory, holder: "the agent of the former cluster",
+                waitedSeconds: 0)
+        }
+        let aside = try data.makeSubdirectory(folder).makeSubdirectory("\(identity.node)")
+        let names = try data.names(maximum: maximumFiles).filter {
+            ![folder, lockName, NodeIdentity.fileName, "lost+found"].contains($0)
+        }
+        for name in names + [NodeIdentity.fileName] { try data.move(name, into: aside) }
+        return line
+    }
+}

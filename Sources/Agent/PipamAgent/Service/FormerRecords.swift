@@ -1,0 +1,90 @@
+import AgentStatus
+import ClusterMembership
+import ClusterState
+import ConfigurationFiles
+import Control
+import GuardedFiles
+import Inventory
+import Logging
+import NodeEnrolment
+import Problems
+import Records
+import ServiceLifecycle
+import StateStorage
+import TerminalText
+import Threads
+import Zones
+
+/// Makes a backup of each state that was put aside when this host joined a Proxmox cluster, and
+/// lists the records that people had added there. A notice names the list until it is removed.
+struct FormerRecords: Service {
+    private static let backupName = "pipam.backup"
+    private static let listName = "records.txt"
+    /// The time between two looks whether the lists are still there.
+    private static let interval = Duration.seconds(5)
+
+    let dataDirectory: String
+    let parts: PartStatus
+    let logger: Logger
+
+    func run() async throws {
+        await cancelWhenGracefulShutdown {
+            let root = "\(dataDirectory)/\(FormerCluster.folder)"
+            let folders = (FolderListing.names(in: root) ?? []).map { "\(root)/\($0)" }
+            for folder in folders where !FileContent.exists("\(folder)/\(Self.backupName)") {
+                do {
+                    try await save(folder)
+                } catch {
+                    logger.warning("cannot make a backup of the former cluster: \(error)")
+                }
+            }
+            var notices = folders.compactMap(Self.notice)
+            parts.set(notices.map(\.problem), of: .formerCluster)
+            while !Task.isCancelled, !notices.isEmpty {
+                await Task.pause(for: Self.interval)
+                notices.removeAll { !FileContent.exists($0.path) }
+                parts.set(notices.map(\.problem), of: .formerCluster)
+            }
+        }
+        // A service that ends before the agent would end the agent.
+        try? await gracefulShutdown()
+    }
+
+    /// The backup is written last, and shows that all is done.
+    private func save(_ folder: String) async throws {
+        let quiet = Logger(label: "former") { _ in SwiftLogNoOpLogHandler() }
+        guard let former = try await FormerState.read(in: folder, logger: quiet) else { return }
+        let directory = try DataDirectory.open(folder)
+        let lines = former.state.zones.statics.sets.sorted { $0.key < $1.key }.flatMap { key, set in
+            set.presentations.map { "\(key.owner) \(set.ttlSeconds) IN \(key.type) \($0)\n" }
+        }
+        if !lines.isEmpty {
+            try directory.replace(Self.listName, with: Array(lines.joined().utf8))
+        }
+        let text = try BackupFile.text(
+            try BackupContent.encode(former.state, secrets: former.secrets),
+            lines: [
+                "Cluster": former.state.cluster?.description ?? "",
+                "Made": "\(Wording.time(WallClock.nowSeconds())) by pipam \(PipamVersion.text), "
+                    + "of the state before this host joined a Proxmox cluster",
+            ], reader: nil, holdsKeys: !former.state.zones.signed.isEmpty)
+        try directory.replace(Self.backupName, with: Array(text.utf8))
+        logger.notice("made a backup of the former cluster", metadata: ["folder": "\(folder)"])
+    }
+
+    private static func notice(_ folder: String) -> (path: String, problem: Problem)? {
+        let path = "\(folder)/\(listName)"
+        guard let file = try? FileContent(path: path, maximumOctets: 1 << 28) else { return nil }
+        let lines = file.octets.split(separator: UInt8(ascii: "\n"))
+        let names = lines.prefix(3).map {
+            String(decoding: $0.prefix { $0 != UInt8(ascii: " ") }, as: UTF8.self)
+        }
+        let problem = Problem(
+            .recordsLeftBehind, .file(path),
+            "before it joined this cluster, this host had \(Wording.count(lines.count, "record")) "
+                + "of your own, such as \(names.joined(separator: ", "))",
+            remedy: "bring those along that you need, with pipamctl record add or pipamctl zone "
+                + "import; then remove \(path), which lists them")
+        return (path, problem)
+    }
+}

@@ -1,0 +1,24 @@
+import ClusterMembership
+import ConfigurationFiles
+import GuardedFiles
+import GuestObservation
+import Inventory
+import Proxmox
+import Threads
+
+extension ConfigurationFile.Loaded {
+    /// A host whose API is down joins all the same.
+    private static let installationPatience = Duration.seconds(4)
+
+    /// The Proxmox hosts that this configuration reads; `nil` if that cannot be found out now.
+    func installation(cluster: ClusterID) async -> ProxmoxInstallation? {
+        guard !configuration.proxmox.urls.isEmpty else {
+            return FolderListing.names(in: "\(Configuration.Cluster.proxmoxRoot)/nodes")
+                .map(ProxmoxInstallation.init(folders:))
+        }
+        let hosts = await firstOf(within: Self.installationPatience) {
+            (try? await makeSource(cluster: cluster).hosts()) ?? []
+        }
+        return hosts.flatMap { $0.isEmpty ? nil : ProxmoxInstallation($0) }
+    }
+}

@@ -1,0 +1,29 @@
+/// Answers that setup accepts, although they will probably not work as expected.
+enum SetupWarnings {
+    /// The domains that common routers keep for the clients of their DHCP server.
+    private static let routerDomains: Set = [
+        "lan", "home", "localdomain", "fritz.box", "speedport.ip", "home.arpa",
+    ]
+
+    /// The warning about a new domain, if there is one.
+    static func about(domain: String, on host: SetupHost) -> String? {
+        if ".\(domain)".hasSuffix(".local") {
+            return "Most machines look up names in .local by multicast, and not in DNS; choose "
+                + "another domain, such as \(host.proposedDomain)."
+        }
+        let isSearched = host.searchedDomains.contains(domain)
+        guard isSearched || routerDomains.contains(domain) else { return nil }
+        let use = isSearched ? "is in this host's search list" : "is the domain of many routers"
+        return "\(domain) \(use). A resolver that forwards it to pipam loses the other names in "
+            + "it; a domain below it, such as vm.\(domain), takes nothing away."
+    }
+
+    /// The warning about addresses to answer DNS at, if there is one.
+    static func about(listen: [ListenPlace], on host: SetupHost) -> String? {
+        let gateways = host.sdnGateways
+        return listen.first { $0.port == 53 && gateways.contains($0.address) }.map {
+            "\($0.address) is a gateway of Proxmox's SDN. If its zone gives out addresses, dnsmasq "
+                + "needs port 53 there, and does not start beside pipam."
+        }
+    }
+}
