@@ -428,8 +428,8 @@ let tests: [Target] = [
     suite("ConsensusTests", "Consensus", "log-child", log),
     suite("OpenSSLTests", "OpenSSL"),
     suite(
-        "PeerConnectionsTests", "Inventory", "Consensus", "PeerConnections", "OpenSSL", log,
-        nioCore, nioPosix),
+        "PeerConnectionsTests", "Inventory", "Consensus", "PeerConnections", "OpenSSL",
+        "TestServers", log, nioCore, nioPosix),
     suite(
         "SigningTests", "Inventory", "Records", "Zones", "Signing", "OpenSSL", "TestServers",
         "TestSupport"),

@@ -1,21 +1,11 @@
 import HTTPClient
 import Inventory
 import Nameserver
-import Synchronization
 import TestServers
 import Testing
 
 /// A server that listens at all addresses of a host.
 @Suite(.serialized) struct WildcardAddressTests {
-    /// Ports for UDP with TCP, and for TLS, that were free just now.
-    private static func freePorts() async throws -> (plain: UInt16, secure: UInt16) {
-        let ports = Mutex<(UInt16, UInt16)>((0, 0))
-        try await SecureServer.run(try longTextZones(), certificate: nil) { running in
-            ports.withLock { $0 = (running.plain.port, running.secure.port) }
-        }
-        return ports.withLock { $0 }
-    }
-
     private static func wildcards(_ port: UInt16) throws -> [Endpoint] {
         try ["::", "0.0.0.0"].map {
             Endpoint(address: try #require(IPAddress($0)), port: port)
@@ -23,7 +13,7 @@ import Testing
     }
 
     @Test func bothFamiliesShareAPortAndAClientOfIPv4IsKnownAsSuch() async throws {
-        let ports = try await Self.freePorts()
+        let ports = (plain: UInt16(try FreePort.choose()), secure: UInt16(try FreePort.choose()))
         let (plain, secure) = (
             try Self.wildcards(ports.plain), try Self.wildcards(ports.secure)
         )

@@ -2,6 +2,7 @@ import Glibc
 import NIOCore
 import NIOPosix
 import OpenSSL
+import TestServers
 import Testing
 
 @testable import Consensus
@@ -143,8 +144,7 @@ import Testing
 
     @Test func allAddressesOfBothFamiliesShareAPort() async throws {
         let authority = try TestAuthority()
-        let free = try await withNode(1, authority.credentials(1)) { $0.address }
-        let port = try #require(free.split(separator: ":").last)
+        let port = try FreePort.choose()
         let addresses = ["[::]:\(port)", "0.0.0.0:\(port)"]
         let bound = try await withNode(
             1, authority.credentials(1), listen: addresses[0], also: [addresses[1]]
