@@ -188,9 +188,11 @@ import Testing
         try list(version: 3, [("100", "pve1", "qemu", 3), ("200", "pve2", "lxc", 1)])
         #expect(guests.look(at: files).guests.isEmpty)
         #expect(guests.own[100]?.assigned.count == 1)
+        // A guest that leaves the list keeps its addresses until it is back or gone.
         try write("etc/pve/\(file)", #"{"zones": {}}"#)
-        try write(
-            "etc/pve/.version", #"{"starttime": 5, "clinfo": 2, "vmlist": 2, "\#(file)": 2}"#)
+        try list(version: 4, [("200", "pve2", "lxc", 1)])
+        #expect(guests.look(at: files).guests.isEmpty)
+        try list(version: 5, [("100", "pve1", "qemu", 3), ("200", "pve2", "lxc", 1)])
         #expect(guests.look(at: files).guests == [100])
         #expect(guests.own[100]?.assigned == [:])
     }

@@ -78,6 +78,7 @@ struct GuestFiles {
         node = members.node
         // A host that belongs to a cluster and sees none has not reached the others yet.
         let isCertain = members.isQuorate ?? !files.belongsToCluster
+        let wereDoubtful = doubtful
         var changes = Changes()
         changes.changesPlaces = takePlaces(of: list, isCertain: isCertain)
         // Counters that began anew cannot be compared with the former ones.
@@ -90,7 +91,9 @@ struct GuestFiles {
         let hasNewAddresses = changes.changesZones || assigned != self.assigned
         self.groups = groups
         self.assigned = assigned
-        changes.guests.formUnion(takeAssigned(of: hasNewAddresses ? Set(own.keys) : changes.guests))
+        // Proxmox's IPAM lets go of a guest that is being destroyed; it stays as it was until then.
+        let concerned = hasNewAddresses ? Set(own.keys) : changes.guests.union(wereDoubtful)
+        changes.guests.formUnion(takeAssigned(of: concerned.subtracting(doubtful)))
         versions = new
         isListBehind = list.isBehind(new)
         return changes
