@@ -77,7 +77,10 @@ extension PublishingTests {
             #expect(
                 try lab.agent.outcome(["clean", "--provider", "webhook.outside"]).status == 0)
             #expect(try await lab.outside.command("{}").elements?.isEmpty == true)
-            #expect(try lab.agent.answer("status")["problems"]?.elements?.isEmpty == true)
+            // The first reading of the guests since the restart may not have ended yet.
+            try await eventually("nothing is the matter") {
+                try lab.agent.answer("status")["problems"]?.elements?.isEmpty == true
+            }
         }
     }
 }

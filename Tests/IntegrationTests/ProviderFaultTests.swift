@@ -40,7 +40,7 @@ extension PublishingTests {
                     && ours.contains("vm101.example.com. 60 IN A 10.0.7.101")
             }
             try await lab.inStep()
-            #expect(try lab.problems().isEmpty)
+            try await eventually("nothing is the matter") { try lab.problems().isEmpty }
             #expect(await watch.stop().isEmpty)
         }
 

@@ -41,7 +41,7 @@ extension PublishingTests {
                 ])
             #expect(try await contents(lab, "10.in-addr.arpa.").isEmpty)
             #expect(try lab.agent.addresses("vm101.example.com") == ["10.0.0.101"])
-            #expect(try lab.problems().isEmpty)
+            try await eventually("nothing is the matter") { try lab.problems().isEmpty }
 
             // One translation is removed, and with it the records that followed from it.
             lab.agent.settings.powerDNS = lab.agent.settings.powerDNS.replacing(
@@ -70,7 +70,7 @@ extension PublishingTests {
             try await lab.start()
             #expect(
                 try await contents(lab, "example.com.") == ["vm101.example.com. A 203.0.113.1"])
-            #expect(try lab.problems().isEmpty)
+            try await eventually("nothing is the matter") { try lab.problems().isEmpty }
 
             // Once the zone exists, it gets the name.
             try await lab.powerDNS.makeZone(Self.reverse)
