@@ -74,7 +74,14 @@ final class Secondary: Sendable {
     }
 
     /// Every record that it has, in any order; empty if it sends none.
-    func records() throws -> Set<String> { try Zone.records(at: "127.0.0.1", port) }
+    func records() throws -> Set<String> {
+        // NSD replaces its processes after a change, which cuts a transfer off before it begins.
+        for _ in 0..<3 {
+            let records = try Zone.records(at: "127.0.0.1", port)
+            if !records.isEmpty { return records }
+        }
+        return []
+    }
 
     /// The zone in the format of zone files.
     func text() throws -> String { try Zone.text(at: "127.0.0.1", port) }
