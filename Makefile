@@ -14,6 +14,7 @@ RELEASE := swift build -c release --static-swift-stdlib --disable-local-rpath -X
     -Xlinker -z -Xlinker now -Xcc -ffile-prefix-map=$(CURDIR)=. \
     $(addprefix -Xswiftc ,-file-prefix-map $(CURDIR)=.) $(foreach library,$(UNLINKED),\
     $(addprefix -Xswiftc ,-Xfrontend -disable-autolink-library -Xfrontend $(library)))
+LINTERS := eslint node-typescript python3-venv shellcheck
 SECONDS ?= 600
 # What tests are made of. Built by name: `--build-tests` would build the programs and tests of every
 # package that Package.swift names, more than a thousand files of C++ among them.
@@ -74,6 +75,8 @@ shipped: deb ## Unpack the programs of the package into .build/shipped, where te
 	@rm -rf $(SHIPPED) && mkdir $(SHIPPED)
 	@dpkg-deb --fsys-tarfile .build/packages/pipam_*.deb | \
 	    tar -x -C $(SHIPPED) --strip-components=3 --wildcards './usr/*bin/pipam*'
+	@dpkg-deb --fsys-tarfile .build/packages/pipam_*.deb | \
+	    tar -x -C $(SHIPPED) --strip-components=4 ./usr/share/pipam/page
 
 .PHONY: downloads
 downloads: BUILD_PACKAGES += apt-utils gnupg
@@ -113,6 +116,11 @@ demo: ## Show the main job on a made-up cluster (DEMO=keep stays up)
 	@$(MAKE) --no-print-directory build
 	@.build/servers/bin/python Tests/Demo/demo.py
 
+.PHONY: pictures
+pictures: servers build ## Save pictures of the demo's page in .build/pictures, and the README's in docs/
+	@DEMO=pictures .build/servers/bin/python Tests/Demo/demo.py > /dev/null
+	cp .build/pictures/page.png docs/page.png
+
 include Tests/rules.mk
 
 .PHONY: mixed-test
@@ -141,8 +149,9 @@ bench: servers engine ## Measure against others (ONLY=name for one of them, ARGS
 	@# The one of NetBox has no agent.
 	$(if $(filter netbox,$(ONLY)),,$(RELEASE) --product pipam)
 	$(if $(filter netbox,$(ONLY)),,$(RELEASE) --product pipam-observer)
+	$(if $(filter netbox,$(ONLY)),,$(RELEASE) --product pipamctl)
 	@# These run the agent alone.
-	@for product in $(if $(filter footprint scale host smartproxy,$(ONLY)),,$(BENCHED)); do \
+	@for product in $(if $(filter footprint scale host page smartproxy,$(ONLY)),,$(BENCHED)); do \
 	    PIPAM_BENCHMARKS=1 $(RELEASE) --product $$product || exit 1; \
 	done
 	@[ -z "$(ONLY)" ] || [ -x "Benchmarks/$(ONLY)/run" ] || \
@@ -170,7 +179,7 @@ mutants: engine ## Plant faults and demand that the simulation finds each (ONLY=
 include Tests/Fuzz/rules.mk
 
 .PHONY: lint
-lint: BUILD_PACKAGES += shellcheck python3-venv
+lint: BUILD_PACKAGES += $(LINTERS)
 lint: dependencies ## Check Swift's format and the scripts; TidyTests checks the walls between modules
 	swift format lint --strict --recursive --parallel Sources Tests Package.swift
 	@Tests/Lint/run

@@ -34,6 +34,13 @@ let httpTypes = Target.Dependency.product(name: "HTTPTypes", package: "swift-htt
 let argumentParser = Target.Dependency.product(
     name: "ArgumentParser", package: "swift-argument-parser")
 
+/// A small target in its folder below Sources: "Serve/Control".
+func part(_ folder: String, _ dependencies: Target.Dependency...) -> Target {
+    .target(
+        name: String(folder.drop { $0 != "/" }.dropFirst()), dependencies: dependencies,
+        path: "Sources/\(folder)", swiftSettings: small)
+}
+
 let core: [Target] = [
     .target(name: "Problems", path: "Sources/Core/Problems", swiftSettings: pure),
     .target(name: "Inventory", path: "Sources/Core/Inventory", swiftSettings: pure),
@@ -65,10 +72,8 @@ let edges: [Target] = [
     .target(
         name: "Proxmox", dependencies: ["Problems", "ProxmoxGuests", "Inventory", "HTTPClient"],
         path: "Sources/Observe/Proxmox", swiftSettings: strict),
-    .target(
-        name: "HostNetwork",
-        dependencies: ["ProxmoxGuests", "Inventory", "Threads", "CNetlink", "CSystemCalls"],
-        path: "Sources/Observe/HostNetwork", swiftSettings: small),
+    part(
+        "Observe/HostNetwork", "ProxmoxGuests", "Inventory", "Threads", "CNetlink", "CSystemCalls"),
     .target(
         name: "Nameserver",
         dependencies: [
@@ -76,23 +81,12 @@ let edges: [Target] = [
             "DnstapMessages", "Threads", "CLDNS", "CSystemCalls", nioCore, nioPosix, protobuf,
         ],
         path: "Sources/Publish/Nameserver", swiftSettings: strict),
-    .target(
-        name: "Signing",
-        dependencies: ["Inventory", "Records", "Zones", "OpenSSL", "Threads", "CSystemCalls"],
-        path: "Sources/Publish/Signing", swiftSettings: small),
+    part("Publish/Signing", "Inventory", "Records", "Zones", "OpenSSL", "Threads", "CSystemCalls"),
     // Control, ControlText and ResolverSetup are everything that pipamctl links: no server, no TLS,
     // and no library that is slow to load.
-    .target(
-        name: "Control", dependencies: ["TerminalText", "Threads", "CSystemCalls"],
-        path: "Sources/Serve/Control",
-        swiftSettings: small),
-    .target(
-        name: "ControlText", dependencies: ["Control", "TerminalText"],
-        path: "Sources/Serve/ControlText", swiftSettings: small),
-    .target(
-        name: "ResolverSetup",
-        dependencies: ["Control", "TerminalText", "Threads", "CSystemCalls"],
-        path: "Sources/Serve/ResolverSetup", swiftSettings: small),
+    part("Serve/Control", "TerminalText", "Threads", "CSystemCalls"),
+    part("Serve/ControlText", "Control", "TerminalText"),
+    part("Serve/ResolverSetup", "Control", "TerminalText", "Threads", "CSystemCalls"),
     .target(
         name: "ControlServing",
         dependencies: [
@@ -100,50 +94,36 @@ let edges: [Target] = [
             "CSystemCalls", log, lifecycle,
         ],
         path: "Sources/Serve/ControlServing", exclude: ["openapi.yaml"], swiftSettings: small),
+    part("Serve/SmartProxy", "Inventory", "HTTPServer", "TerminalText", log, lifecycle),
     .target(
-        name: "SmartProxy",
-        dependencies: ["Inventory", "HTTPServer", "TerminalText", log, lifecycle],
-        path: "Sources/Serve/SmartProxy", swiftSettings: small),
+        name: "WebServing",
+        dependencies: [
+            "Control", "HTTPClient", "HTTPServer", "OpenSSL", "GuardedFiles", "Threads", log,
+            lifecycle,
+        ],
+        path: "Sources/Serve/WebServing", exclude: ["page"], swiftSettings: small),
     // What providers of DNS have in common.
-    .target(
-        name: "ForeignZones", dependencies: ["Inventory", "Planning", "Records", "OpenSSL"],
-        path: "Sources/Publish/ForeignZones", swiftSettings: small),
+    part("Publish/ForeignZones", "Inventory", "Planning", "Records", "OpenSSL"),
     // What providers have in common that speak HTTP.
-    .target(
-        name: "ProviderHTTP", dependencies: ["Planning", "HTTPClient"],
-        path: "Sources/Publish/ProviderHTTP", swiftSettings: small),
-    .target(
-        name: "PowerDNS",
-        dependencies: [
-            "ForeignZones", "ProviderHTTP", "Inventory", "Planning", "Records", "HTTPClient",
-        ],
-        path: "Sources/Publish/PowerDNS", swiftSettings: small),
-    .target(
-        name: "DynamicUpdate",
-        dependencies: [
-            "ForeignZones", "Inventory", "Planning", "Records", "DNSWire", nioCore, nioPosix,
-        ],
-        path: "Sources/Publish/DynamicUpdate", swiftSettings: small),
-    .target(
-        name: "Webhook",
-        dependencies: [
-            "ForeignZones", "ProviderHTTP", "Inventory", "Planning", "Records", "HTTPClient",
-        ],
-        path: "Sources/Publish/Webhook", swiftSettings: small),
+    part("Publish/ProviderHTTP", "Planning", "HTTPClient"),
+    part(
+        "Publish/PowerDNS", "ForeignZones", "ProviderHTTP", "Inventory", "Planning", "Records",
+        "HTTPClient"),
+    part(
+        "Publish/DynamicUpdate", "ForeignZones", "Inventory", "Planning", "Records", "DNSWire",
+        nioCore, nioPosix),
+    part(
+        "Publish/Webhook", "ForeignZones", "ProviderHTTP", "Inventory", "Planning", "Records",
+        "HTTPClient"),
     // What providers of IPAM have in common, as ForeignZones is for DNS.
-    .target(
-        name: "ForeignInventory", dependencies: ["Inventory", "Planning"],
-        path: "Sources/Publish/ForeignInventory", swiftSettings: small),
-    .target(
-        name: "NetBox",
-        dependencies: ["ForeignInventory", "ProviderHTTP", "Inventory", "Planning", "HTTPClient"],
-        path: "Sources/Publish/NetBox", swiftSettings: small),
-    .target(
-        name: "PHPIPAM",
-        dependencies: [
-            "ForeignInventory", "ProviderHTTP", "Inventory", "Planning", "Records", "HTTPClient",
-        ],
-        path: "Sources/Publish/PHPIPAM", swiftSettings: small),
+    part("Publish/ForeignInventory", "Inventory", "Planning"),
+    part(
+        "Publish/NetBox", "ForeignInventory", "ProviderHTTP", "Inventory", "Planning",
+        "HTTPClient"
+    ),
+    part(
+        "Publish/PHPIPAM", "ForeignInventory", "ProviderHTTP", "Inventory", "Planning", "Records",
+        "HTTPClient"),
     .target(
         name: "Consensus",
         dependencies: ["GuardedFiles", "OpenSSL", "Threads", "CEtcdRaft", "CSystemCalls", log],
@@ -162,12 +142,8 @@ let platform: [Target] = [
     .target(
         name: "OpenSSL", dependencies: ["COpenSSL", nioCore], path: "Sources/Platform/OpenSSL",
         swiftSettings: strict),
-    .target(
-        name: "GuardedFiles", dependencies: ["CSystemCalls"], path: "Sources/Platform/GuardedFiles",
-        swiftSettings: small),
-    .target(
-        name: "InternationalNames", dependencies: ["CIDN2"],
-        path: "Sources/Platform/InternationalNames", swiftSettings: small),
+    part("Platform/GuardedFiles", "CSystemCalls"),
+    part("Platform/InternationalNames", "CIDN2"),
     .target(
         name: "DNSWire", dependencies: ["OpenSSL"], path: "Sources/Platform/DNSWire",
         swiftSettings: strict),
@@ -176,16 +152,10 @@ let platform: [Target] = [
         name: "DnstapMessages", dependencies: [protobuf],
         path: "Sources/Platform/DnstapMessages", exclude: ["dnstap.proto"],
         swiftSettings: [compact]),
-    .target(
-        name: "HTTPClient", dependencies: ["OpenSSL", "Threads", "CCurl", "CJansson"],
-        path: "Sources/Platform/HTTPClient", swiftSettings: small),
-    .target(
-        name: "HTTPServer",
-        dependencies: [
-            "OpenSSL", "CSystemCalls", hummingbird, hummingbirdCore, httpTypes, nioCore, nioPosix,
-            log,
-        ],
-        path: "Sources/Platform/HTTPServer", swiftSettings: small),
+    part("Platform/HTTPClient", "OpenSSL", "Threads", "CCurl", "CJansson"),
+    part(
+        "Platform/HTTPServer", "OpenSSL", "CSystemCalls", hummingbird, hummingbirdCore, httpTypes,
+        nioCore, nioPosix, log),
 ]
 
 let system: [Target] = [
@@ -214,115 +184,64 @@ let system: [Target] = [
 ]
 
 let agent: [Target] = [
-    .target(
-        name: "Documents", dependencies: ["Inventory", "CYAML", "TOMLKit"],
-        path: "Sources/Agent/Documents", swiftSettings: small),
-    .target(
-        name: "ConfigurationKeys", dependencies: ["Documents", "Inventory"],
-        path: "Sources/Agent/ConfigurationKeys", swiftSettings: small),
-    .target(
-        name: "ConfigurationFiles",
-        dependencies: [
-            "Documents", "ConfigurationKeys", "GuardedFiles", "Inventory", "Records", "Zones",
-            "InternationalNames", "OpenSSL", "DNSWire", "Threads", "CSystemCalls",
-        ],
-        path: "Sources/Agent/ConfigurationFiles", swiftSettings: small),
-    .target(
-        name: "NodeEnrolment",
-        dependencies: [
-            "ConfigurationFiles", "GuardedFiles", "ClusterState", "Inventory", "Control", "OpenSSL",
-            "Threads", "CSystemCalls",
-        ],
-        path: "Sources/Agent/NodeEnrolment", swiftSettings: small),
-    .target(
-        name: "StateStorage",
-        dependencies: [
-            "NodeEnrolment", "GuardedFiles", "Inventory", "Planning", "Records", "Zones",
-            "ClusterState", "Consensus", "Control", "ControlServing", "HTTPClient", "OpenSSL",
-            "TerminalText", "Threads", "CSystemCalls", log,
-        ],
-        path: "Sources/Agent/StateStorage", swiftSettings: small),
-    .target(
-        name: "AddressAllocation",
-        dependencies: [
-            "StateStorage", "Inventory", "Planning", "ClusterState", "Threads", log, lifecycle,
-        ],
-        path: "Sources/Agent/AddressAllocation", swiftSettings: small),
-    .target(
-        name: "AgentStatus",
-        dependencies: [
-            "Problems", "ConfigurationFiles", "GuardedFiles", "Inventory", "Planning", "Records",
-            "Zones", "ClusterState", "Proxmox", "PeerConnections", "Nameserver", "Control",
-            "OpenSSL", "TerminalText", "Threads", log, lifecycle,
-        ],
-        path: "Sources/Agent/AgentStatus", swiftSettings: small),
-    .target(
-        name: "ClusterMembership",
-        dependencies: [
-            "Problems", "ConfigurationFiles", "NodeEnrolment", "StateStorage", "AgentStatus",
-            "GuardedFiles", "Inventory", "Planning", "Records", "Zones", "ClusterState", "Proxmox",
-            "Consensus", "PeerConnections", "Nameserver", "DynamicUpdate", "NetBox", "PHPIPAM",
-            "Control", "ControlServing", "OpenSSL", "TerminalText", "Threads", "CSystemCalls", log,
-            lifecycle,
-        ],
-        path: "Sources/Agent/ClusterMembership", swiftSettings: small),
-    .target(
-        name: "ZonePublishing",
-        dependencies: [
-            "Problems", "ConfigurationFiles", "StateStorage", "AgentStatus", "ClusterMembership",
-            "Inventory", "Planning", "Records", "Zones", "ClusterState", "Nameserver", "Signing",
-            "PowerDNS", "DynamicUpdate", "Webhook", "NetBox", "PHPIPAM", "Control", "HTTPClient",
-            "OpenSSL", "DNSWire", "TerminalText", "Threads", log, lifecycle,
-        ],
-        path: "Sources/Agent/ZonePublishing", swiftSettings: small),
-    .target(
-        name: "GuestObservation",
-        dependencies: [
-            "Problems", "Documents", "ConfigurationFiles", "StateStorage", "AgentStatus",
-            "ClusterMembership", "ProxmoxGuests", "GuardedFiles", "Inventory", "ClusterState",
-            "Proxmox", "HostNetwork", "HTTPClient", "Threads", "CSystemCalls", log,
-        ],
-        path: "Sources/Agent/GuestObservation", swiftSettings: small),
-    .target(
-        name: "Provisioning",
-        dependencies: [
-            "ConfigurationFiles", "StateStorage", "AddressAllocation", "AgentStatus",
-            "GuardedFiles", "Inventory", "Records", "Zones", "ClusterState", "SmartProxy",
-            "HTTPServer", "OpenSSL", "Threads", log, lifecycle,
-        ],
-        path: "Sources/Agent/Provisioning", swiftSettings: small),
-    .target(
-        name: "ControlAnswers",
-        dependencies: [
-            "Problems", "ConfigurationFiles", "NodeEnrolment", "StateStorage", "AddressAllocation",
-            "AgentStatus", "ClusterMembership", "ZonePublishing", "GuardedFiles", "Inventory",
-            "Planning", "Records", "Zones", "ClusterState", "Proxmox", "Consensus", "Nameserver",
-            "Signing", "Control", "ControlServing", "SmartProxy", "DNSWire", "OpenSSL",
-            "TerminalText", "Threads", log,
-        ],
-        path: "Sources/Agent/ControlAnswers", swiftSettings: small),
-    .target(
-        name: "ControlCommands",
-        dependencies: [
-            "Problems", "Documents", "ConfigurationFiles", "NodeEnrolment", "StateStorage",
-            "AddressAllocation", "AgentStatus", "ClusterMembership", "ZonePublishing",
-            "ControlAnswers", "GuardedFiles", "Inventory", "Planning", "Records", "Zones",
-            "ClusterState", "Proxmox", "Consensus", "PeerConnections", "Nameserver", "Signing",
-            "Webhook", "Control", "ControlServing", "InternationalNames", "OpenSSL", "TerminalText",
-            "Threads",
-        ],
-        path: "Sources/Agent/ControlCommands", swiftSettings: small),
-    .target(
-        name: "PipamAgent",
-        dependencies: [
-            "Problems", "ConfigurationFiles", "NodeEnrolment", "StateStorage", "AddressAllocation",
-            "AgentStatus", "ClusterMembership", "ZonePublishing", "GuestObservation",
-            "Provisioning", "ControlAnswers", "ControlCommands", "GuardedFiles", "Inventory",
-            "Records", "Zones", "ClusterState", "Proxmox", "Consensus", "Nameserver", "NetBox",
-            "PHPIPAM", "Control", "ControlServing", "SmartProxy", "HTTPServer", "DNSWire",
-            "TerminalText", "Threads", log, lifecycle, unixSignals,
-        ],
-        path: "Sources/Agent/PipamAgent", swiftSettings: small),
+    part("Agent/Documents", "Inventory", "CYAML", "TOMLKit"),
+    part("Agent/ConfigurationKeys", "Documents", "Inventory"),
+    part(
+        "Agent/ConfigurationFiles", "Documents", "ConfigurationKeys", "GuardedFiles", "Inventory",
+        "Records", "Zones", "InternationalNames", "OpenSSL", "DNSWire", "Threads", "CSystemCalls"),
+    part(
+        "Agent/NodeEnrolment", "ConfigurationFiles", "GuardedFiles", "ClusterState", "Inventory",
+        "Control", "OpenSSL", "Threads", "CSystemCalls"),
+    part(
+        "Agent/StateStorage", "NodeEnrolment", "GuardedFiles", "Inventory", "Planning", "Records",
+        "Zones", "ClusterState", "Consensus", "Control", "ControlServing", "HTTPClient", "OpenSSL",
+        "TerminalText", "Threads", "CSystemCalls", log),
+    part(
+        "Agent/AddressAllocation", "StateStorage", "Inventory", "Planning", "ClusterState",
+        "Threads", log, lifecycle),
+    part(
+        "Agent/AgentStatus", "Problems", "ConfigurationFiles", "GuardedFiles", "Inventory",
+        "Planning", "Records", "Zones", "ClusterState", "Proxmox", "PeerConnections", "Nameserver",
+        "Control", "OpenSSL", "TerminalText", "Threads", log, lifecycle),
+    part(
+        "Agent/ClusterMembership", "Problems", "ConfigurationFiles", "NodeEnrolment",
+        "StateStorage", "AgentStatus", "GuardedFiles", "Inventory", "Planning", "Records", "Zones",
+        "ClusterState", "Proxmox", "Consensus", "PeerConnections", "Nameserver", "DynamicUpdate",
+        "NetBox", "PHPIPAM", "Control", "ControlServing", "OpenSSL", "TerminalText", "Threads",
+        "CSystemCalls", log, lifecycle),
+    part(
+        "Agent/ZonePublishing", "Problems", "ConfigurationFiles", "StateStorage", "AgentStatus",
+        "ClusterMembership", "Inventory", "Planning", "Records", "Zones", "ClusterState",
+        "Nameserver", "Signing", "PowerDNS", "DynamicUpdate", "Webhook", "NetBox", "PHPIPAM",
+        "Control", "HTTPClient", "OpenSSL", "DNSWire", "TerminalText", "Threads", log, lifecycle),
+    part(
+        "Agent/GuestObservation", "Problems", "Documents", "ConfigurationFiles", "StateStorage",
+        "AgentStatus", "ClusterMembership", "ProxmoxGuests", "GuardedFiles", "Inventory",
+        "ClusterState", "Proxmox", "HostNetwork", "HTTPClient", "Threads", "CSystemCalls", log),
+    part(
+        "Agent/Provisioning", "ConfigurationFiles", "StateStorage", "AddressAllocation",
+        "AgentStatus", "GuardedFiles", "Inventory", "Records", "Zones", "ClusterState",
+        "SmartProxy", "HTTPServer", "OpenSSL", "Threads", log, lifecycle),
+    part(
+        "Agent/ControlAnswers", "Problems", "ConfigurationFiles", "NodeEnrolment", "StateStorage",
+        "AddressAllocation", "AgentStatus", "ClusterMembership", "ZonePublishing", "GuardedFiles",
+        "Inventory", "Planning", "Records", "Zones", "ClusterState", "Proxmox", "Consensus",
+        "Nameserver", "Signing", "Control", "ControlServing", "SmartProxy", "DNSWire", "OpenSSL",
+        "TerminalText", "Threads", log),
+    part(
+        "Agent/ControlCommands", "Problems", "Documents", "ConfigurationFiles", "NodeEnrolment",
+        "StateStorage", "AddressAllocation", "AgentStatus", "ClusterMembership", "ZonePublishing",
+        "ControlAnswers", "GuardedFiles", "Inventory", "Planning", "Records", "Zones",
+        "ClusterState", "Proxmox", "Consensus", "PeerConnections", "Nameserver", "Signing",
+        "Webhook", "Control", "ControlServing", "InternationalNames", "OpenSSL", "TerminalText",
+        "Threads"),
+    part(
+        "Agent/PipamAgent", "Problems", "ConfigurationFiles", "NodeEnrolment", "StateStorage",
+        "AddressAllocation", "AgentStatus", "ClusterMembership", "ZonePublishing",
+        "GuestObservation", "Provisioning", "ControlAnswers", "ControlCommands", "GuardedFiles",
+        "Inventory", "Records", "Zones", "ClusterState", "Proxmox", "Consensus", "Nameserver",
+        "NetBox", "PHPIPAM", "Control", "ControlServing", "SmartProxy", "HTTPServer", "DNSWire",
+        "WebServing", "OpenSSL", "TerminalText", "Threads", log, lifecycle, unixSignals),
 ]
 
 let programs: [Target] = [
@@ -362,6 +281,8 @@ let tests: [Target] = [
     suite("ProblemsTests", "Problems"),
     suite("InventoryTests", "Inventory", "TestSupport"),
     suite("PlanningTests", "Inventory", "Planning", "Records", "ClusterState", "TestSupport"),
+    suite("WebServingTests", "WebServing", "Control"),
+    suite("PageTests", "TestServers"),
     suite("RecordsTests", "Inventory", "Records"),
     suite("ZonesTests", "Inventory", "Planning", "Records", "Zones", "TestSupport"),
     suite(
@@ -466,6 +387,7 @@ let tests: [Target] = [
         exclude: ["Fixtures"]),
     suite(
         "HostNetworkTests", "ProxmoxGuests", "Inventory", "HostNetwork", "CNetlink", "TestServers",
+        "TestSupport",
         exclude: ["Dumps"]),
     suite(
         "PowerDNSTests", "ForeignZones", "Inventory", "Planning", "Records", "PowerDNS",

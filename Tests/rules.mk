@@ -6,7 +6,7 @@ SUITES := $(notdir $(wildcard Tests/*Tests))
 QUICK := AddressAllocationTests ClusterMembershipTests ClusterStateTests ConfigurationFilesTests \
     ControlAnswersTests DNSWireTests ForeignZonesTests InternationalNamesTests InventoryTests \
     OpenSSLTests PlanningTests ProblemsTests ProvisioningTests RecordsTests ResolverSetupTests \
-    SimulationTests TidyTests ZonesTests
+    SimulationTests TidyTests WebServingTests ZonesTests
 # Suites that take minutes. They start first, so that the others run beside them.
 SLOW := ClusterTests IntegrationTests
 LONG := SimulationTests.LongSimulationTests
@@ -26,7 +26,7 @@ tests: dependencies engine
 	@for product in $(TESTED); do swift build --product $$product || exit 1; done
 
 .PHONY: check
-check: BUILD_PACKAGES += shellcheck python3-venv
+check: BUILD_PACKAGES += $(LINTERS)
 check: tests lint ## The quick part of make test: lint, and the suites without servers or sleeps
 	@Tests/again --filter '$(call filter_of,$(QUICK))' --skip '$(call filter_of,$(LONG))'
 
@@ -43,7 +43,7 @@ replay-test:
 	.build/servers/bin/python Tests/Servers/host_replay.py $(ARGS)
 
 .PHONY: test
-test: BUILD_PACKAGES += debhelper mmdebstrap shellcheck python3-venv
+test: BUILD_PACKAGES += debhelper mmdebstrap $(LINTERS)
 test: dependencies ## Everything that a change must pass, with the programs of the package (root)
 	@$(submake) --jobs=2 servers engine
 	@rm -f $(REPEATED)

@@ -213,9 +213,9 @@ import Testing
         #expect(try claim(.token("a"), excluded: many).refusal?.reason == .unusableClaim)
         #expect(try AddressRange(first: address("10.0.0.2"), last: address("10.0.0.1")) == nil)
         cluster.settings.restrictsClaims = true
-        cluster.settings.subnets = [
-            ClaimSubnet(pool: pool, excluded: [try range("10.0.5.1", "10.0.5.4")])
-        ]
+        var network = Network(pool.subnet)
+        network.reservedRanges = [try range("10.0.5.1", "10.0.5.4")]
+        cluster.settings.networks = [network]
         try cluster.apply(.configure(cluster.settings), by: 1)
         try cluster.restart()
         #expect(try text(claim(.token("a"))) == "10.0.5.5")

@@ -204,7 +204,12 @@ import Zones
         let request = ClaimRequest(pool: pool, key: try mac(1), strategy: .sequential)
         #expect(try outcome(.claim(request)) == nil)
         #expect(try reserve(try mac(2), "10.0.5.1") == .held)
-        // A note in an IPAM module does not say whose address it is.
+        // A note in an IPAM module does not say whose address it is, and takes only an offer.
+        #expect(try reserve(.token("ipam 10.0.5.1"), "10.0.5.1", takesOffer: true) == .held)
+        let release = ClaimSettlement(.release, pool: pool, key: try mac(1))
+        #expect(try outcome(.settleClaim(release)) == nil)
+        let offer = ClaimRequest(pool: pool, key: try mac(1), strategy: .sequential, isOffer: true)
+        #expect(try outcome(.claim(offer)) == nil)
         #expect(try reserve(.token("ipam 10.0.5.1"), "10.0.5.1", takesOffer: true) == nil)
         #expect(
             try reserve(.token("ipam 10.0.5.1"), "10.0.5.1", takesOffer: true) == .recordsExist)
@@ -251,7 +256,8 @@ import Zones
         #expect(try reserve(.mac(first), "10.0.5.1", related: [second]) == nil)
         #expect(try reserve(.mac(second), "10.0.5.1", related: [first]) == nil)
         let other = try address("10.0.5.9")
-        let request = ClaimRequest(pool: pool, key: .mac(second), strategy: .exactly(other))
+        let request = ClaimRequest(
+            pool: pool, key: .mac(second), strategy: .exactly(other), isOffer: true)
         #expect(try outcome(.claim(request)) == nil)
         #expect(try reserve(.token("ipam 10.0.5.9"), "10.0.5.9", takesOffer: true) == nil)
         #expect(try outcome(.freeAddress(ReservationEnd(.key(.mac(first)), in: pool))) == nil)

@@ -52,6 +52,7 @@ import Testing
         "drift_check_interval = 60", "history_days = 30", "brake.count = 50", "brake.percent = 20",
         "control.socket = \"/tmp/pipam.sock\"", "control.group = \"adm\"",
         "hand_over_vote = true", "metrics.enabled = false", "metrics.listen = \"[::1]:9553\"",
+        "listening.enabled = true", "web.enabled = true",
     ]
 
     @Test(arguments: samples) func theKeyMakesADifference(line: String) throws {
@@ -112,6 +113,8 @@ import Testing
             "smart_proxy.networks.<network>.name_servers",
             "smart_proxy.networks.<network>.domain", "smart_proxy.networks.<network>.group",
             "smart_proxy.networks.<network>.description",
+            // NetworkDecodingTests
+            "web.listen", "web.names", "web.certificate_file", "web.key_file", "web.socket",
             // TransferConfigurationTests
             "nameserver.transfer.keys", "nameserver.secondaries.<name>.address",
             "nameserver.secondaries.<name>.key", "nameserver.keys.<name>.algorithm",
@@ -121,7 +124,7 @@ import Testing
             let prefix = key.name.replacing("<domain>", with: "\"example.com\"")
                 .replacing("<name>", with: "")
             let isSampled =
-                Self.samples.contains { $0.hasPrefix(prefix) }
+                Self.samples.contains { $0.hasPrefix(prefix) } || key.name.hasPrefix("network.")
                 || ["dns.powerdns.", "dns.rfc2136."].contains { section in
                     elsewhere.contains(key.name.replacing(section, with: "dns.webhook.<name>."))
                 }

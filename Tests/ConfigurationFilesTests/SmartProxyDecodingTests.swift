@@ -68,11 +68,11 @@ import Testing
         #expect(proxy.optionsDirectory == "/var/lib/options")
         #expect(proxy.leaseFiles == ["/var/lib/leases"])
         let network = try #require(proxy.networks.first)
-        #expect(network.range?.lowerBound == IPAddress("10.0.5.50"))
-        #expect(network.routers == [IPAddress("10.0.5.1")])
+        #expect(network.ranges.first?.first == IPAddress("10.0.5.50"))
+        #expect(network.gateways == [IPAddress("10.0.5.1")])
         #expect(network.nameServers == [IPAddress("10.0.0.53")])
         #expect(network.domain == "lab.example.com" && network.group == "Lab")
-        #expect(network.description == "machines")
+        #expect(network.summary == "machines")
     }
 
     @Test(arguments: [

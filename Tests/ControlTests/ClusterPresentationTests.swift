@@ -279,13 +279,15 @@ import control_fixture
         let list = try await service.addresses(.init()).text
         #expect(
             list == """
-                ADDRESS    SUBNET       ROUTING DOMAIN  KEY                STATE      FENCE  EXPIRES
-                10.0.0.10  10.0.0.0/24  global          bc:24:11:00:00:01  confirmed  17     -
+                ADDRESS    SUBNET       ROUTING DOMAIN  KEY                STATE      FENCE  \
+                EXPIRES    KIND   HOLDER
+                10.0.0.10  10.0.0.0/24  global          bc:24:11:00:00:01  confirmed  17     \
+                -          claim  -
                 10.0.0.11  10.0.0.0/24  global          order-4711         held       41     \
-                in 29 min
+                in 29 min  claim  -
 
                 """, "\(list)")
-        #expect(AddressListAnswer(index: 1, time: 0).text == "No addresses are claimed.\n")
+        #expect(AddressListAnswer(index: 1, time: 0).text == "No address is known to be in use.\n")
         let claimed = try await service.claimAddress(
             .init(subnet: place.subnet, key: "\u{1B}[2J", ttlSeconds: 60)
         ).text

@@ -194,7 +194,11 @@ import control_fixture
             for route in Route.all where route.operation.reading != nil {
                 let path = route.operation.path.replacing("{vmid}", with: "101")
                     .replacing("{zone}", with: "example.com")
-                guard !path.hasSuffix("/file") else { continue }
+                    .replacing("networks/addresses", with: "networks/addresses?network=10.0.0.0/24")
+                // These have the formats of other programs.
+                guard !["/file", "/inventory", "/targets"].contains(where: path.hasSuffix) else {
+                    continue
+                }
                 let (_, json, _) = try await server.send(.get, path)
                 let index = json["index"] ?? json["applied_index"] ?? json["state_index"]
                 #expect(index?.integer == 42, "\(path)")

@@ -93,6 +93,10 @@ import Testing
             #expect(own.contains("parameters/StaleUnlessTold") == (operation.reading == .stale))
             #expect(own.contains("parameters/StaleIfTold") == (operation.reading == .linearizable))
             #expect(own.contains("description: Only for root") == (operation.access == .root))
+            let isRemote = ![.nobody, .server].contains(operation.remote)
+            #expect(
+                own.contains("x-remote: \(operation.remote)\n") == isRemote, "\(operation.path)")
+            #expect(own.contains("x-remote") == isRemote)
             let body = own[..<(own.range(of: "      responses:")?.lowerBound ?? own.endIndex)]
             #expect(body.contains("text/plain:") == (operation.textLimit != nil))
         }
@@ -110,7 +114,7 @@ import Testing
         let text = OpenAPIDocument.text
         for bound in [
             "maxLength: \(RequestFields.maximumNodeOctets)",
-            "maxLength: \(RequestFields.maximumSubnetOctets)",
+            "maxLength: \(RequestFields.maximumNetworkOctets)",
             "maxLength: \(RequestFields.maximumAddressOctets)",
             "maxLength: \(RequestFields.maximumRoutingDomainOctets)",
             "maxLength: \(AddressClaimRequest.maximumKeyOctets)",

@@ -17,7 +17,8 @@ import control_fixture
             "/v1/cluster", "/v1/cluster?stale=false", "/v1/cluster/members",
             "/v1/cluster/members?stale=true", "/v1/config/difference", "/v1/addresses",
             "/v1/addresses?subnet=10.0.0.0/24&routing_domain=global&stale=true",
-            "/v1/provisioned",
+            "/v1/provisioned", "/v1/networks", "/v1/networks/addresses?network=10.0.0.0/24",
+            "/v1/search?text=web", "/v1/hosts", "/v1/inventory", "/v1/targets?port=9100",
             "/v1/plan?", "/v1/zones/example.com/file", "/v1/openapi.yaml", "/v1/events",
             "/v1/signing", "/v1/signing?zone=example.com&stale=true", "/v1/forwarding",
             "/v1/history", "/v1/history?about=10.0.0.1&since=7&after=8&limit=9&own=true&wait=true",
@@ -60,6 +61,7 @@ import control_fixture
             ("/v1/backup", nil), ("/v1/backup", #"{"recipient": "MCowBQYDK2VuAyEA"}"#),
             ("/v1/restore?dry_run=true", "pipam backup 1\n"),
             ("/v1/guests/101/hide", #"{"comment": "a test"}"#), ("/v1/guests/101/unhide", nil),
+            ("/v1/web/link", nil),
         ]
         try await RunningServer.with { server in
             for (path, body) in bodies {
@@ -70,8 +72,8 @@ import control_fixture
     }
 
     @Test func theRoutesOfThisTestAreAllThereAre() {
-        #expect(Route.all.filter { $0.operation.kind == .question }.count == 21)
-        #expect(Route.all.filter { $0.operation.kind == .action }.count == 33)
+        #expect(Route.all.filter { $0.operation.kind == .question }.count == 27)
+        #expect(Route.all.filter { $0.operation.kind == .action }.count == 35)
     }
 
     @Test func badQuestionsAreRefused() async throws {

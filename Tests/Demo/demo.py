@@ -2,7 +2,8 @@
 """Shows the main job: a Proxmox cluster of three nodes with an agent on each, a PowerDNS server
 and dig; then the leader's agent is killed.
 
-Run by `make demo`. Everything listens on loopback; DEMO=keep leaves it running until Ctrl-C.
+Run by `make demo`. Everything listens on loopback; DEMO=keep leaves it running until Ctrl-C, and
+prints a link to the page. DEMO=pictures saves pictures of that page in .build/pictures.
 """
 
 import json
@@ -21,7 +22,9 @@ import urllib.request
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 sys.path.append(str(ROOT / 'Tests/Servers'))
 
+import household  # noqa: E402
 from children import free_port  # noqa: E402
+from page_lab import is_listening, page_folder  # noqa: E402
 
 HERE = pathlib.Path(__file__).resolve().parent
 PIPAM = pathlib.Path(os.environ.get('PIPAM', ROOT / '.build/debug/pipam'))
@@ -59,12 +62,25 @@ ca_file = "{authority}"
 listen = ["127.0.0.1:{port}"]
 
 [mapping."lab.example"]
-networks = [{{ cidr = "10.0.5.0/24" }}, {{ cidr = "2001:db8:5::/64" }}]
+networks = ["10.0.1.0/24", "10.0.5.0/24", "2001:db8:5::/64"]
 services = ["www"]
 trusted_tags = ["web"]
 
 [mapping."infra.lab.example"]
 networks = [{{ cidr = "10.0.7.0/24" }}, {{ cidr = "192.0.2.0/24" }}]
+
+[network.home]
+prefix = "10.0.1.0/24"
+gateway = "10.0.1.1"
+bridge = "vmbr0"
+ranges = "10.0.1.60-10.0.1.127"
+dhcp = "10.0.1.192-10.0.1.254"
+description = "The house"
+
+[web]
+enabled = true
+listen = "127.0.0.1:{web_port}"
+socket = "{directory}/{node}-web.sock"
 
 [dns]
 zones = ["lab.example."]
@@ -179,7 +195,11 @@ class Processes:
         """Starts one of Tests/Servers; returns the JSON that it prints about itself."""
         server = self.start(PYTHON, ROOT / 'Tests/Servers' / script, *words,
                             stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
-        return json.loads(server.stdout.readline())
+
+        def tell(**command):
+            print(json.dumps(command), file=server.stdin, flush=True)
+            server.stdout.readline()
+        return dict(json.loads(server.stdout.readline()), tell=tell)
 
     def stop(self):
         for process in reversed(self.running):
@@ -200,6 +220,7 @@ class Node:
         self.directory = directory
         self.processes = processes
         self.port = free_port()
+        self.web_port = free_port()
         self.configuration = directory / (name + '.toml')
         self.log = directory / (name + '.log')
         self.agent = None
@@ -210,7 +231,7 @@ class Node:
             directory=self.directory, node=self.name, url=cluster['url'],
             authority=cluster['authority'], port=self.port, peer_port=free_port(),
             powerdns=powerdns.url, heartbeat=HEARTBEAT_MILLISECONDS,
-            election=ELECTION_MILLISECONDS))
+            election=ELECTION_MILLISECONDS, web_port=self.web_port))
 
     def run(self, verb):
         """Runs a verb of pipam that ends by itself."""
@@ -222,6 +243,16 @@ class Node:
         with open(self.log, 'a', encoding='utf-8') as log:
             self.agent = self.processes.start(
                 PIPAM, 'run', '--config', self.configuration, stderr=log)
+
+    def serve_page(self):
+        """Starts the page's server; returns a link to it."""
+        place = ['--directory', self.directory / 'web']
+        subprocess.run([PIPAM, 'web', 'prepare', '--config', self.configuration, *place],
+                       check=True, timeout=60)
+        self.processes.start(PIPAM, 'web', 'serve', *place, '--page', page_folder(PIPAM.parent),
+                             stderr=subprocess.DEVNULL)
+        wait_until('the page', lambda: is_listening(self.web_port))
+        return self.call('web').stdout.strip()
 
     def kill(self):
         self.agent.kill()
@@ -399,6 +430,17 @@ def bring_back(lost, nodes):
     lost.control('cluster', 'members')
 
 
+def fill_the_house(node, cluster):
+    print('More guests move in ...')
+    household.move_in(cluster['tell'], node.call)
+    node.call('collect')
+    wait_until('the last of them', lambda: all(
+        node.ask('guest', 'show', name) for name, _, _ in household.CONTAINERS[-3:]))
+    wait_until('PowerDNS', lambda: node.call('status').returncode == 0)
+    node.control('network', 'list')
+    node.control('search', 'jelly')
+
+
 def run(directory, processes):
     cluster = processes.start_server('fakepve_cluster.py', HERE / 'guests.json', '--nodes',
                                      len(NODES))
@@ -420,12 +462,16 @@ def run(directory, processes):
     lost = lose_the_leader(nodes, api, powerdns)
     bring_back(lost, nodes)
     lost.control('status')
+    fill_the_house(nodes[0], cluster)
 
+    if os.environ.get('DEMO') == 'pictures':
+        household.save_pictures(nodes[0].serve_page(), ROOT / '.build/pictures')
     if os.environ.get('DEMO') == 'keep':
         for node in nodes:
             print('{0}: dig @127.0.0.1 -p {1}; pipamctl --socket {2}/{0}.sock'.format(
                 node.name, node.port, directory))
-        print('Running; Ctrl-C ends it.', flush=True)
+        print('Running; Ctrl-C ends it. The page, whose certificate your browser does not know:')
+        print(nodes[0].serve_page(), flush=True)
         try:
             nodes[0].agent.wait()
         except KeyboardInterrupt:

@@ -1,6 +1,6 @@
 // libFuzzer's entry for what the observer reads as root (the kernel's lists, guests'
-// configurations, Proxmox's lists) and for what the agent reads from the observer. It is compiled
-// together with the sources that it tests, as one module.
+// configurations and frames, Proxmox's lists) and for what the agent reads from the observer. It is
+// compiled together with the sources that it tests, as one module.
 
 import Glibc
 import Inventory
@@ -15,12 +15,13 @@ package func fuzzHost(_ start: UnsafePointer<UInt8>?, _ count: Int) -> CInt {
     let octets = Array(UnsafeBufferPointer(start: start, count: count))
     guard let kind = octets.first else { return 0 }
     let rest = Array(octets.dropFirst())
-    switch part ?? kind % 5 {
+    switch part ?? kind % 6 {
     case 0: readLinks(rest)
     case 1: readConfiguration(rest)
     case 2: readLists(rest)
     case 3: readFrames(rest)
-    default: readSwitch(rest)
+    case 4: readSwitch(rest)
+    default: hear(rest)
     }
     return 0
 }
@@ -92,5 +93,24 @@ private func readFrames(_ octets: [UInt8]) {
         let repeated = try? again.next()
         precondition(repeated == frame)
         number += 1
+    }
+}
+
+/// Hears frames on a port, each after its length in two octets and its direction in one.
+private func hear(_ octets: [UInt8]) {
+    guard let mac = MACAddress(bits: 0xBC24_1100_0064) else { return }
+    var now = ContinuousClock.now
+    var memory = PortMemory(of: mac, isStart: true, at: now)
+    var rest = octets[...]
+    while let high = rest.popFirst(), let low = rest.popFirst(), let manner = rest.popFirst() {
+        let frame = rest.prefix(Int(high) << 8 | Int(low))
+        rest = rest.dropFirst(frame.count)
+        now += .seconds(manner >> 1)
+        memory.advance(to: now)
+        guard let read = PortFrame(frame, isOutgoing: manner & 1 == 1, of: mac) else { continue }
+        memory.record(read, at: now, seconds: 1)
+        let heard = memory.heard.addresses.map(\.address)
+        precondition(heard.count <= HeardAddress.limit)
+        precondition(heard.allSatisfy { AddressClass.rejection(of: $0) == nil })
     }
 }

@@ -138,7 +138,8 @@ FUZZ_HOST := $(addprefix Sources/Observe/HostNetwork/,HostNetworkError.swift Net
     OpenVSwitch/OpenVSwitch.swift OpenVSwitch/SwitchedLinks.swift Topology/HostLinkList.swift \
     Topology/FramePath.swift Topology/ContainerNamespace.swift Files/JSONText.swift Files/ProxmoxLists.swift \
     Guests/HostGuest.swift Stream/HostFrame.swift Stream/FrameCoding.swift \
-    Stream/LinkCoding.swift)
+    Stream/LinkCoding.swift Stream/HeardCoding.swift Listening/PortFrame.swift \
+    Listening/PortMemory.swift)
 
 .PHONY: fuzz-host
 fuzz-host: fuzz-core

@@ -26,6 +26,7 @@ struct HostSourceTests {
         #expect(outcome.status == 0, "\(outcome)")
         #expect(outcome.output.contains("event_to_commit_p99_ms="))
         #expect(outcome.output.contains("stop_to_commit_max_ms="))
+        #expect(outcome.output.contains("frame_listened_ratio="))
     }
 
     /// Guests move between hosts while clients ask: no name vanishes or leads elsewhere.
@@ -34,6 +35,17 @@ struct HostSourceTests {
             "Tests/Servers/host_moves.py", ["--rounds", "8", "--agents", "\(agents)"])
         #expect(outcome.status == 0, "\(outcome)")
         #expect(outcome.output.contains("wrong_answers=0\n"))
+    }
+
+    @Test func machinesAreNamedByTheirFrames() async throws {
+        let outcome = try await run("Tests/Servers/host_listening.py")
+        #expect(outcome.status == 0, "\(outcome)")
+    }
+
+    @Test(.enabled(if: Programs.hasInstalled("kernel/vmlinuz"), "emulates amd64"))
+    func realMachinesAreNamedAndMigrate() async throws {
+        let outcome = try await run("Tests/Servers/host_machines.py")
+        #expect(outcome.status == 0, "\(outcome)")
     }
 
     @Test func whatBefallsAHostAndItsGuestsIsSurvived() async throws {

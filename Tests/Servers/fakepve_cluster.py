@@ -22,6 +22,9 @@ of the certificate. Commands on standard input:
     {"do": "add", "guest": {}}
     {"do": "offline", "node": "pve2"}         as a node that lost power
     {"do": "quorum", "quorate": false}
+    {"do": "login", "user": "ann@pve", "grants": {"/": ["Sys.Audit"]}, "seconds": 7200}
+                                              a ticket that lasts so long
+    {"do": "token", "name": "ci@pve!a", "grants": {}}   its secret; without grants it is deleted
     {"do": "requests"}                        {"count", "paths"} since the last such command
     {"do": "cpu"}                             seconds of processor time used so far
 """
@@ -32,6 +35,7 @@ import email.utils
 import json
 import logging
 import time
+import uuid
 
 from aiohttp import web
 
@@ -100,7 +104,7 @@ def add_guest(pve, guest):
     if guest.get('type', 'qemu') == 'lxc':
         pve.add_ct(guest['vmid'], guest.get('name'), node=node, status=status,
                    config=guest.get('config', {}), template=guest.get('template', False),
-                   lock=guest.get('lock'))
+                   lock=guest.get('lock'), pool=guest.get('pool'))
         return
     config = dict(guest.get('config', {}))
     vm = pve.add_vm(guest['vmid'], guest.get('name') or 'VM {0}'.format(guest['vmid']), node=node,
@@ -212,6 +216,22 @@ class Driver:
 
     async def do_network(self, node, interfaces):
         self.pve.networks[node] = interfaces
+
+    def grant(self, user, grants):
+        for path, privileges in grants.items():
+            self.pve.grant(user, path, *privileges)
+
+    async def do_login(self, user, grants, seconds=7200):
+        self.grant(user, grants)
+        ticket, _ = self.pve.issue_ticket(user)
+        self.pve.tickets[ticket]['expires'] = time.time() + seconds
+        return ticket
+
+    async def do_token(self, name, grants=None):
+        if grants is None:
+            return self.pve.apitokens.pop(name)
+        self.grant(name, grants)
+        return self.pve.apitokens.setdefault(name, str(uuid.uuid4()))
 
     async def do_requests(self):
         paths, self.pve.paths = self.pve.paths, []

@@ -22,6 +22,7 @@ from cluster_network import run
 from cluster_scenario import wait
 
 PORT = 8443
+BOOT_FILE = 'boot\\x64\\ipxe.efi?a=1,2'
 NETWORK = '10.88.0.0'
 REFUSING, SILENT, DEAF = '10.88.0.20', '10.88.0.21', '10.88.0.22'
 DROP = 'table inet faults { chain input { type filter hook input priority 0; policy drop; }; }'
@@ -34,7 +35,7 @@ lease_files = ["{directory}/leases"]
 '''
 # udhcpc calls this script with the settings that it received.
 SCRIPT = '''#!/bin/sh
-[ "$1" = bound ] && echo "$ip ${boot_file:-$bootfile} ${siaddr:-$serverid}" > "$OUTCOME"
+[ "$1" = bound ] && printf %s "$ip ${boot_file:-$bootfile} ${siaddr:-$serverid}" > "$OUTCOME"
 exit 0
 '''
 
@@ -127,13 +128,13 @@ def reserve(proxy, name, mac, address):
     """Reserves an address as Foreman does."""
     proxy.expect(200, 'POST', '/dhcp/' + NETWORK, {
         'hostname': name + '.example.com', 'mac': mac, 'ip': address, 'nextServer': '10.88.0.9',
-        'filename': 'pxelinux.0'})
+        'filename': BOOT_FILE})
 
 
 def check_boot(directory, name, wanted):
     """Checks that a host receives just that address, and its boot file."""
     told = boot(directory, name)
-    if not told or told[0] != wanted or 'pxelinux.0' not in told:
+    if not told or told[0] != wanted or BOOT_FILE not in told:
         raise RuntimeError('{0} was told {1}, wanted {2}'.format(name, told, wanted))
 
 

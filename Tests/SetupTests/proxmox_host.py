@@ -186,11 +186,14 @@ class Checks:
     def a_person_answers_and_a_name_resolves(self):
         status, text = on_terminal(self.setup, [
             ("names [lab-1.internal]: ", ''), ('networks [1 2]: ', '1'), ('[10.0.5.2]: ', ''),
+            ('Listen to them [yes]: ', ''), ('Serve it [yes]: ', ''),
             ('Do this? [Y/n] ', 'yse'), ('Do this? [Y/n] ', '')])
         assert status == 0, text
         assert 'at 10.0.5.2:53 answers: web1.lab-1.internal is 10.0.5.11.' in text, text
         answer = run('dig', '+short', '@10.0.5.2', 'web1.lab-1.internal', 'A')
         assert answer == '10.0.5.11\n', answer
+        assert '[listening]\nenabled = true' in pathlib.Path('/etc/pve/pipam/cluster.toml').read_text()
+        assert 'https://' in run(self.programs + '/pipamctl', 'web')
 
     def nobody_sees_the_secret(self):
         secret, = self.secrets().values()

@@ -20,6 +20,11 @@ package enum Programs {
     /// The link itself: the Python that it leads to lacks the packages of Tests/Servers/install.
     package static let python = root.appendingPathComponent(".build/servers/bin/python")
 
+    /// Whether Tests/Servers/install has put this file beside Python's environment.
+    package static func hasInstalled(_ path: String) -> Bool {
+        FileManager.default.fileExists(atPath: root.path + "/.build/servers/" + path)
+    }
+
     /// A program that is built for tests alone, such as `simulate`.
     package static func helper(_ name: String) -> URL {
         root.appendingPathComponent(".build/debug/\(name)")

@@ -67,6 +67,12 @@ enum ImportRules {
         Target(
             .serve, "SmartProxy",
             ["Inventory", "HTTPServer", "TerminalText", "Logging", "ServiceLifecycle"]),
+        Target(
+            .serve, "WebServing",
+            [
+                "Control", "HTTPClient", "HTTPServer", "OpenSSL", "GuardedFiles", "Threads",
+                "Logging", "ServiceLifecycle",
+            ]),
         Target(.publish, "ForeignZones", ["Inventory", "Planning", "Records", "OpenSSL"]),
         Target(
             .publish, "PowerDNS",
@@ -214,7 +220,8 @@ enum ImportRules {
                 "Provisioning", "ControlAnswers", "ControlCommands", "GuardedFiles", "Inventory",
                 "Records", "Zones", "ClusterState", "Proxmox", "Consensus", "Nameserver", "NetBox",
                 "PHPIPAM", "Control", "ControlServing", "SmartProxy", "HTTPServer", "DNSWire",
-                "TerminalText", "Threads", "Logging", "ServiceLifecycle", "UnixSignals",
+                "WebServing", "OpenSSL", "TerminalText", "Threads", "Logging", "ServiceLifecycle",
+                "UnixSignals",
             ]),
         Target(
             .programs, "pipam",

@@ -34,7 +34,13 @@ package struct AddressClaims: Sendable {
         }
         try await checkPause()
         var request = request
-        if request.takesNext, let receipt = try await takeNext(request, giver) { return receipt }
+        // The server knows nothing of declared ranges.
+        let hasRanges = await stateStore.read { [request] state in
+            state.settings.networks.contains { $0.pool == request.pool && !$0.ranges.isEmpty }
+        }
+        if request.takesNext, !hasRanges, let receipt = try await takeNext(request, giver) {
+            return receipt
+        }
         for _ in 0..<Self.attempts {
             let (receipt, isNew) = try await choose(request, entries)
             guard case .claimed(let claim) = receipt.outcomes.first else { return receipt }
@@ -91,7 +97,7 @@ package struct AddressClaims: Sendable {
             case .claimed(let claim): return (last, claim.grantedAtIndex == last.index)
             case .refused(let refusal) where refusal.reason == .excluded:
                 let isOthers = held.contains { range in
-                    IPAddress(refusal.detail).map(range.contains) ?? false
+                    IPAddress(refusal.detail.prefix { $0 != "," }).map(range.contains) ?? false
                 }
                 return (isOthers ? Self.refused(.held, Self.others) : last, false)
             case .refused(let refusal)
@@ -173,7 +179,7 @@ package struct AddressClaims: Sendable {
         if isThere { return true }
         let request = ClaimRequest(
             pool: claim.pool, key: claim.key, strategy: .outside([claim.address]),
-            isOffer: claim.isOffer)
+            isOffer: claim.isOffer, followsGuest: claim.followsGuest)
         switch try await make(claim.address, for: request, giver) {
         case .kept: return true
         case .refused(let receipt):
@@ -258,9 +264,9 @@ package struct AddressClaims: Sendable {
         return entries
     }
 
-    private func submit(_ body: Command.Body) async throws(ClaimFailure) -> Receipt {
+    func submit(_ bodies: Command.Body...) async throws(ClaimFailure) -> Receipt {
         do throws(StateStoreError) {
-            return try await stateStore.submit([body], atSeconds: WallClock.nowSeconds())
+            return try await stateStore.submit(bodies, atSeconds: WallClock.nowSeconds())
         } catch {
             throw .cluster(error)
         }
@@ -288,7 +294,7 @@ package struct AddressClaims: Sendable {
     /// The detail of a refusal where others hold the address at an IPAM server.
     private static let others = "others at an IPAM server"
 
-    private static func refused(_ reason: Refusal.Reason, _ detail: String) -> Receipt {
+    static func refused(_ reason: Refusal.Reason, _ detail: String) -> Receipt {
         Receipt(index: 0, outcomes: [.refused(Refusal(reason, detail))])
     }
 }

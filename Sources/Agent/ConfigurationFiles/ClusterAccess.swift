@@ -22,7 +22,7 @@ package struct ClusterAccess: Equatable {
     /// The certificates in `/etc/pve/local`, in the order in which pveproxy prefers them.
     package static let hostCertificateNames = ["pveproxy-ssl.pem", "pve-ssl.pem"]
     /// The host itself, also by its name for an API that listens at one address only.
-    private static let urls = ["https://localhost:8006", "https://\(LocalHost.name()):8006"]
+    package static let urls = ["https://localhost:8006", "https://\(LocalHost.name()):8006"]
 
     /// The absolute path of the token.
     package let tokenFile: String

@@ -13,24 +13,6 @@ extension Configuration {
             package var authorities: String
         }
 
-        /// A network whose addresses are offered to Foreman.
-        package struct Network: Equatable, Sendable {
-            /// Its address and prefix length.
-            package var network: CIDR
-            /// The first and the last address that are offered; `nil` for all.
-            package var range: ClosedRange<IPAddress>?
-            /// The default gateways of its hosts.
-            package var routers: [IPAddress] = []
-            /// The resolvers of its hosts.
-            package var nameServers: [IPAddress] = []
-            /// The domain of its hosts.
-            package var domain: String?
-            /// The group that it belongs to in Foreman's External IPAM.
-            package var group: String?
-            /// Shown to people in Foreman.
-            package var description = ""
-        }
-
         /// Where it listens with TLS; `nil`: at the node's management address.
         package var listen: [Endpoint]?
         /// Where it listens without TLS.
@@ -53,7 +35,7 @@ extension Configuration {
         package var optionsDirectory: String?
         /// The files that dnsmasq keeps leases in, absolute paths.
         package var leaseFiles: [String] = []
-        /// Sorted. Empty: the networks of the mappings.
+        /// Networks that only this host knows, sorted. With any, those of mappings are not offered.
         package var networks: [Network] = []
 
         /// The names that `modules` may have.

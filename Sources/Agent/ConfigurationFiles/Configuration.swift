@@ -53,6 +53,10 @@ package struct Configuration: Equatable, Sendable {
     package var observerSocket: String?
     /// Addresses from hosts' neighbour tables are used for guests without a guest agent.
     package var takesNeighbours = false
+    /// Hosts listen on the ports of virtual machines; `nil` if nobody has decided, which means no.
+    package var listensToGuests: Bool?
+    /// The declared networks, sorted.
+    package var networks: [Network] = []
     /// Addresses in these networks are never published.
     package var skippedNetworks: [CIDR] = []
     /// Which guests are published at all.
@@ -89,6 +93,8 @@ package struct Configuration: Equatable, Sendable {
     package var netBox: NetBox?
     /// The phpIPAM in which guests' addresses are entered; `nil` if there is none.
     package var phpIPAM: PHPIPAM?
+    /// The page; `nil` if it is off.
+    package var web: Web?
     /// The Smart Proxy for Foreman; `nil` if it is off.
     package var smartProxy: SmartProxy?
 

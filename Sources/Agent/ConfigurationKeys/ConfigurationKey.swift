@@ -103,11 +103,12 @@ extension ConfigurationKey {
 
     /// The keys of each table in the documentation.
     package static let groups: [[ConfigurationKey]] = [
-        general, proxmox, mapping, dns,
+        general, proxmox, listening, mapping, network, dns,
         powerDNS + view(of: "dns.powerdns", zones: "(all)", hasPrivateAddresses: true),
         dynamicUpdate + view(of: "dns.rfc2136", zones: "(all)", hasPrivateAddresses: true),
         webhook, ipam.filter { $0.path[1] == "netbox" }, ipam.filter { $0.path[1] != "netbox" },
-        [nameserver, dnstap, tls, transfers].flatMap(\.self), control, smartProxy, cluster, later,
+        [nameserver, dnstap, tls, transfers].flatMap(\.self), control, web, smartProxy, cluster,
+        later,
     ]
 
     private static let general = [

@@ -15,13 +15,8 @@ extension AgentControl {
         let guests = name.map { state.guests(named: $0) } ?? Array(state.guests.keys)
         return GuestListAnswer(
             index: state.index,
-            guests: guests.sorted().compactMap { id in
-                guard let entry = state.guests[id], let status = state.publicationStatus(of: id)
-                else {
-                    return nil
-                }
-                return GuestListAnswer.GuestSummary(entry, status, state.namelessness(of: id))
-            })
+            guests: guests.sorted().compactMap { state.guests[$0].flatMap { .init($0, in: state) } }
+        )
     }
 
     package func guest(_ vmid: UInt32) async throws(ControlError) -> GuestAnswer {
@@ -36,8 +31,10 @@ extension AgentControl {
         }
         let view = GuestView(
             entry: entry, status: status, state: state, providers: recordView(of: state),
-            nowSeconds: WallClock.nowSeconds())
-        return view.answer
+            nowSeconds: WallClock.nowSeconds(), listening: listening)
+        var answer = view.answer
+        answer.isHidden = entry.hiding == nil ? nil : true
+        return answer
     }
 }
 
@@ -53,10 +50,10 @@ extension ReplicatedState {
 }
 
 extension GuestListAnswer.GuestSummary {
-    fileprivate init(
-        _ entry: GuestEntry, _ status: ReplicatedState.PublicationStatus, _ nameless: Namelessness?
-    ) {
+    init?(_ entry: GuestEntry, in state: ReplicatedState) {
         let guest = entry.guest
+        guard let status = state.publicationStatus(of: guest.id) else { return nil }
+        let nameless = state.namelessness(of: guest.id)
         let findings = status.findings.filter { $0.reason != .notRoutable }
         self.init(
             vmid: guest.id.vmid, type: guest.kind.rawValue, node: guest.node,
@@ -67,6 +64,12 @@ extension GuestListAnswer.GuestSummary {
             unpublished: findings.count,
             reason: nameless?.words ?? findings.first.map { "\($0.subject): \($0.reason)" },
             code: guest.runState == .running ? nameless?.cause.code?.name : nil)
+        (tags, pool) = (guest.tags, guest.pool)
+        macs = guest.interfaces.compactMap { $0.mac?.description }
+        let published = Set(status.published.compactMap(\.address))
+        unpublishedAddresses = entry.usedAddresses.sorted().filter {
+            !$0.address.isLinkLocal && !published.contains(state.published($0))
+        }.map(\.address.description)
     }
 }
 
@@ -77,6 +80,7 @@ private struct GuestView {
     let state: ReplicatedState
     let providers: RecordView
     let nowSeconds: UInt64
+    let listening: ListeningChoice
 
     private var guest: Guest { entry.guest }
 
@@ -90,16 +94,25 @@ private struct GuestView {
             diskBytes: guest.diskBytes,
             interfaces: interfaces, names: names, addresses: addresses,
             duplicates: duplicates.isEmpty ? nil : duplicates,
-            problem: state.namelessness(of: guest.id)?.notice(about: guest).map {
-                ReportedProblem($0)
-            })
+            problem: state.namelessness(of: guest.id)?.notice(about: guest, listening: listening)
+                .map {
+                    ReportedProblem($0)
+                })
     }
 
     private var interfaces: [GuestAnswer.Interface] {
         let drifts = guest.networkDrift(on: state.links[guest.node])
+        var judge = HearingJudge(state)
         return guest.interfaces.map { interface in
-            GuestAnswer.Interface(
+            var shown = GuestAnswer.Interface(
                 interface, drift: drifts.first { $0.interface == interface.key }?.drift)
+            let heard = interface.heard.map { heard in
+                GuestAnswer.Heard(
+                    heard, on: interface,
+                    doubt: judge.doubt(about: heard, on: interface, of: guest.id))
+            }
+            shown.heard = heard.isEmpty ? nil : heard
+            return shown
         }
     }
 
@@ -250,13 +263,14 @@ private struct GuestView {
 
 extension GuestAddress.Origin {
     /// How the address became known, as a phrase.
-    fileprivate var sentence: String {
+    var sentence: String {
         switch self {
         case .cloudInit: "the cloud-init settings in Proxmox"
         case .configured: "the guest's configuration or the IPAM in Proxmox"
         case .agent: "the guest agent"
         case .host: "the host that runs it"
         case .neighbour: "the neighbour table of its host"
+        case .heard: "what its host heard on its port"
         }
     }
 }
@@ -272,5 +286,26 @@ extension GuestAnswer.Interface {
             routingDomain: interface.routingDomain.name, path: attachment?.path,
             uplinks: uplinks.isEmpty ? nil : uplinks, trunks: trunks.isEmpty ? nil : trunks,
             drift: drift?.description)
+    }
+}
+
+extension GuestAnswer.Heard {
+    fileprivate init(_ heard: HeardAddress, on interface: GuestInterface, doubt: HearingDoubt?) {
+        let evidence =
+            switch heard.evidence {
+            case .lease: "a DHCP lease"
+            case .request: heard.address.bitWidth == 32 ? "ARP requests" : "neighbour discovery"
+            case .traffic: "the source of its packets"
+            case .announcement: "gratuitous ARP"
+            case .reply: "ARP replies"
+            }
+        let family = interface.addresses.filter {
+            $0.address.address.bitWidth == heard.address.bitWidth && !$0.address.address.isLinkLocal
+        }
+        let other = family.first.map { "\($0.address.address) is known from \($0.origin.sentence)" }
+        let counts = family.contains { $0.address.address == heard.address }
+        self.init(
+            address: "\(heard.address)", evidence: evidence, since: heard.sinceSeconds,
+            reason: counts ? nil : doubt?.description ?? other ?? "another address goes first")
     }
 }

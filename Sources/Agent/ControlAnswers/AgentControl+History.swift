@@ -25,10 +25,25 @@ extension AgentControl {
             let answer = try await ownHistory(query, log)
             let mayWait = query.waits && !ControlForwarding.isUnderWay && !Task.isCancelled
             guard answer.items.isEmpty, mayWait, ContinuousClock.now < ends else {
-                return query.isOwn || ControlForwarding.isUnderWay
-                    ? answer : await completed(answer, query)
+                guard !query.isOwn, !ControlForwarding.isUnderWay else { return answer }
+                var whole = await completed(answer, query)
+                if let address = query.about.flatMap({ IPAddress($0) }) {
+                    whole.holders = await holders(of: address)
+                }
+                return whole
             }
             await log.wait(until: ends, beyond: answer.index)
+        }
+    }
+
+    /// Who has an address now. Not every use began with a change, such as that of a gateway.
+    private func holders(of address: IPAddress) async -> [AddressRow] {
+        await stateStore.read { state in
+            let state = copy state
+            let used = state.usedAddresses { $0.address == address }
+            return (used.isEmpty ? [ScopedAddress(address)] : used).map {
+                AddressRow(state.entry(of: $0), in: state)
+            }
         }
     }
 

@@ -48,6 +48,14 @@ package struct AgentControl: Sendable {
     var proxyLog = RequestLog()
     /// The IPAM servers, which know addresses that others hold.
     package var addressServers = AddressServers()
+    /// The networks that only this host's `[smart_proxy]` declares.
+    package var ownNetworks: [Network] = []
+    /// `nil` unless the Smart Proxy probes addresses.
+    package var probe: DeviceProbe?
+    /// `nil` if this host serves no page.
+    package var webLinks: WebLinks?
+    /// The SDN zone of a vnet, as this host's files have it.
+    package var zoneOfVNet: @Sendable (String) -> String? = { _ in nil }
     /// This host's name.
     package let host: String
 

@@ -215,6 +215,7 @@ extension GuestAddress.Origin {
         case .agent: "agent"
         case .host: "host"
         case .neighbour: "neighbour"
+        case .heard: "heard"
         }
     }
 }

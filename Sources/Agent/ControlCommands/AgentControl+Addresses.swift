@@ -2,6 +2,7 @@ import AddressAllocation
 import ClusterState
 package import Control
 package import ControlAnswers
+import ControlServing
 import Inventory
 import Planning
 import StateStorage
@@ -12,25 +13,51 @@ extension AgentControl {
     package func claimAddress(
         _ request: AddressClaimRequest
     ) async throws(ControlError) -> AddressAnswer {
-        let pool = try Self.pool(request.subnet, request.routingDomain)
-        let strategy = try Self.strategy(request)
-        let advice = await AddressAdvice(pool, strategy, knowing: routers(), stateStore)
-        let claim = ClaimRequest(
-            pool: pool, key: try Self.key(request.key), range: try Self.range(request.range),
-            excluded: advice.spared.map { AddressRange($0) }, strategy: strategy,
-            lifeSeconds: request.ttlSeconds)
-        let claims = AddressClaims(stateStore: stateStore, servers: addressServers)
+        let pool = try await pool(request.subnet, request.routingDomain)
+        let (strategy, range) = (try Self.strategy(request), try Self.range(request.range))
+        let key = try await key(request.key, of: nil)
+        let follows = request.followGuest ?? (key.user != nil)
+        if key.user != nil { try await admitToken(to: pool, wanting: range, strategy) }
+        if follows { try await requireAddressTable(for: "a claim that follows its guest") }
+        let isChosenHere = request.strategy == .sequential || request.strategy == .random
+        let advice = await advice(in: pool)
         let receipt: Receipt
-        do throws(ClaimFailure) { receipt = try await claims.claim(claim) } catch {
+        do throws(ClaimFailure) {
+            receipt = try await AddressClaims(stateStore: stateStore, servers: addressServers)
+                .claim(probing: isChosenHere ? probe : nil) {
+                    ClaimRequest(
+                        pool: pool, key: key, range: range ?? (isChosenHere ? advice.range : nil),
+                        excluded: isChosenHere ? advice.spared : [], strategy: strategy,
+                        lifeSeconds: request.ttlSeconds, followsGuest: follows)
+                }
+        } catch {
             throw ControlError(error)
         }
-        return try Self.answer(receipt, advice)
+        return try Self.answer(receipt, advice) { claim in
+            isChosenHere ? advice.warning(of: claim, hasRange: range != nil) : nil
+        }
+    }
+
+    private func advice(in pool: ClaimPool) async -> AddressAdvice {
+        await stateStore.read { [routers = routers(), ownNetworks] state in
+            AddressAdvice(pool, knowing: routers, own: ownNetworks, in: state)
+        }
+    }
+
+    /// Members of an earlier version stop at a field that they do not know.
+    func requireAddressTable(for wish: String) async throws(ControlError) {
+        guard await !stateStore.read(\.rules.sharesAddressTable) else { return }
+        throw .unavailable(
+            "\(wish) needs level 3, and a member runs an earlier version",
+            remedy: "upgrade all hosts; pipamctl cluster members shows their versions")
     }
 
     package func confirmAddress(
         _ request: AddressSettleRequest
     ) async throws(ControlError) -> AddressAnswer {
-        try Self.answer(try await submit(.settleClaim(try await settlement(.confirm, request))))
+        let settlement = try await settlement(.confirm, request)
+        let receipt = try await submit(.settleClaim(settlement))
+        return try Self.answer(receipt, await advice(in: settlement.pool)) { _ in nil }
     }
 
     package func releaseAddress(
@@ -47,27 +74,37 @@ extension AgentControl {
         default: throw .broken("the address was not released", remedy: "")
         }
         return AddressReleaseAnswer(
-            index: receipt.index, subnet: request.subnet,
+            index: receipt.index, subnet: "\(settlement.pool.subnet)",
             routingDomain: "\(settlement.pool.routingDomain)", key: request.key,
             address: released?.address.description)
     }
 
     package func addresses(_ query: AddressQuery) async throws(ControlError) -> AddressListAnswer {
-        let subnet = try query.subnet.map(Self.subnet)
-        let domain = try query.routingDomain.map(Self.routingDomain)
-        let (index, claims) = await stateStore.read { state in
-            (
-                state.index,
-                state.claims.filter { claim in
-                    (subnet == nil || claim.pool.subnet == subnet)
-                        && (domain == nil || claim.pool.routingDomain == domain)
-                }
-            )
+        var pool: ClaimPool?
+        if let text = query.subnet { pool = try await self.pool(text, query.routingDomain) }
+        let subnet = pool?.subnet
+        let isNamed = query.subnet.map { CIDR($0) == nil } ?? false
+        let domain = try isNamed ? pool?.routingDomain : query.routingDomain.map(Self.routingDomain)
+        // A token that may not look sees its user's claims, and nothing else.
+        let owner = RemoteCaller.current.flatMap { $0.user.right == .nothing ? $0.user.name : nil }
+        return await stateStore.read { state in
+            let state = copy state
+            let claims = state.claims.filter { claim in
+                (owner == nil || claim.key.user == owner)
+                    && (subnet == nil || claim.pool.subnet == subnet)
+                    && (domain == nil || claim.pool.routingDomain == domain)
+            }
+            var answer = AddressListAnswer(
+                index: state.index, time: WallClock.nowSeconds(),
+                claims: claims.sorted { ($0.pool, $0.address) < ($1.pool, $1.address) }
+                    .map(AddressClaim.init))
+            guard owner == nil else { return answer }
+            answer.addresses = state.usedAddresses { address in
+                subnet?.contains(address.address) ?? true
+                    && address.routingDomain == domain ?? address.routingDomain
+            }.map { AddressRow(state.entry(of: $0), in: state) }
+            return answer
         }
-        return AddressListAnswer(
-            index: index, time: WallClock.nowSeconds(),
-            claims: claims.sorted { ($0.pool, $0.address) < ($1.pool, $1.address) }
-                .map(AddressClaim.init))
     }
 
     // MARK: Commands
@@ -83,13 +120,15 @@ extension AgentControl {
     }
 
     private static func answer(
-        _ receipt: Receipt, _ advice: AddressAdvice? = nil
+        _ receipt: Receipt, _ advice: AddressAdvice, warning: (Claim) -> String?
     ) throws(ControlError) -> AddressAnswer {
         switch receipt.outcomes.first {
         case .claimed(let claim):
-            return AddressAnswer(
+            var answer = AddressAnswer(
                 index: receipt.index, time: WallClock.nowSeconds(), claim: AddressClaim(claim),
-                warning: advice?.warning(of: claim))
+                warning: warning(claim))
+            answer.guest = advice.settings(for: claim)
+            return answer
         case .refused(let refusal): throw error(refusal)
         default: throw .broken("the address was not claimed", remedy: "")
         }
@@ -98,8 +137,8 @@ extension AgentControl {
     private func settlement(
         _ action: ClaimSettlement.Action, _ request: AddressSettleRequest
     ) async throws(ControlError) -> ClaimSettlement {
-        let pool = try Self.pool(request.subnet, request.routingDomain)
-        let key = try Self.key(request.key)
+        let pool = try await pool(request.subnet, request.routingDomain)
+        let key = try await key(request.key, of: request.user)
         var fence = request.fence
         if let text = request.address {
             guard let address = IPAddress(text) else { throw Self.invalid("address", text) }
@@ -122,30 +161,15 @@ extension AgentControl {
         .invalid("\(field): \"\(text)\" is none", remedy: "pipamctl address claim --help")
     }
 
-    private static func subnet(_ text: String) throws(ControlError) -> CIDR {
-        guard let subnet = CIDR(text) else { throw invalid("subnet", text) }
-        return subnet
-    }
-
-    private static func routingDomain(_ text: String) throws(ControlError) -> RoutingDomain {
-        guard let domain = RoutingDomain(spelled: text) else {
-            throw invalid("routing_domain", text)
-        }
-        return domain
-    }
-
-    private static func pool(
-        _ subnet: String, _ domain: String?
-    ) throws(ControlError) -> ClaimPool {
-        ClaimPool(try self.subnet(subnet), in: try domain.map(routingDomain) ?? .global)
-    }
-
-    private static func key(_ text: String) throws(ControlError) -> ClaimKey {
-        if let mac = MACAddress(text) { return .mac(mac) }
+    /// - `user`: the user whose key the request names, if any.
+    private func key(_ text: String, of user: String?) async throws(ControlError) -> ClaimKey {
         guard (1...ClaimKey.tokenLimitOctets).contains(text.utf8.count) else {
-            throw invalid("key", text)
+            throw Self.invalid("key", text)
         }
-        return .token(text)
+        guard let owner = try await owner(named: user) else {
+            return MACAddress(text).map(ClaimKey.mac) ?? .token(text)
+        }
+        return .owned(text, by: owner)
     }
 
     private static func range(
@@ -189,6 +213,17 @@ extension AgentControl {
             return .notFound("\(refusal)", remedy: "name the subnet in the settings")
         default: return .invalid("\(refusal)", remedy: "pipamctl address claim --help")
         }
+        if RemoteCaller.current?.user.right == .nothing, [.held, .inUse, .excluded].contains(kind) {
+            return .addressConflict(
+                "the address is taken, or the key has another one", remedy: "ask for any address",
+                AddressConflict(kind))
+        }
+        if kind == .subnetFull {
+            return .addressConflict(
+                "\(refusal)",
+                remedy: "release some, or widen its ranges; see pipamctl network show",
+                AddressConflict(kind))
+        }
         let holder = kind == .held || kind == .inUse ? refusal.detail : nil
         return .addressConflict(
             "\(refusal)", remedy: "pipamctl address list", AddressConflict(kind, holder: holder))
@@ -209,9 +244,11 @@ extension AddressClaim {
     init(_ claim: Claim) {
         self.init(
             address: claim.address.description, subnet: claim.pool.subnet.description,
-            routingDomain: claim.pool.routingDomain.description, key: claim.key.description,
+            routingDomain: claim.pool.routingDomain.description, key: claim.key.shownText ?? "",
             state: claim.expiresAtSeconds == nil ? .confirmed : .held,
             fence: claim.grantedAtIndex, grantedAt: claim.grantedAtSeconds,
             expiresAt: claim.expiresAtSeconds)
+        followsGuest = claim.followsGuest ? true : nil
+        user = claim.key.user
     }
 }

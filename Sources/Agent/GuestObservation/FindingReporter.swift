@@ -47,7 +47,8 @@ extension Withholding {
     /// Whether a guest stays without a name or address that it should have unless somebody acts.
     fileprivate var isAlarming: Bool {
         switch self {
-        case .seenOnSeveralGuests, .addressHeld, .illegalName, .tooLong, .outsideZones, .notTrusted,
+        case .seenOnSeveralGuests, .addressHeld, .reverseNameKept, .illegalName, .tooLong,
+            .outsideZones, .notTrusted,
             .reserved, .staticName, .delegated, .staticZone, .nameHeld, .nameFull,
             .aliasWithoutTarget, .braked, .badSettings, .privateInPublicZone, .noName,
             .tooManyAddresses:

@@ -23,7 +23,7 @@ package struct MemberHosts: Sendable {
     package func run() async {
         while !Task.isCancelled {
             if await stateStore.lead.isOurs { await report() }
-            await Task.pause(for: Self.interval)
+            await Task.pause(untilBeat: Self.interval)
         }
     }
 

@@ -144,7 +144,7 @@ package struct Agent: Sendable {
     }
 
     private var control: AgentControl {
-        AgentControl(
+        var control = AgentControl(
             events: feed.events, stateStore: stateStore, cluster: cluster, files: files,
             parts: parts,
             collectNow: { [requests, files] in
@@ -159,6 +159,10 @@ package struct Agent: Sendable {
             dnstap: { [statistics] in statistics.dnstap }, signing: signing,
             comparison: comparison, proxyLog: proxyLog, addressServers: addressServers,
             host: LocalHost.name())
+        control.ownNetworks = loaded.configuration.smartProxy?.networks ?? []
+        control.probe = loaded.configuration.smartProxy?.probe
+        control.zoneOfVNet = { [host] in host.zone(of: $0) }
+        return control
     }
 
     /// Much longer than the longest `cluster.heartbeat_interval`.
@@ -399,7 +403,7 @@ extension Configuration {
         [
             ("[cluster]", cluster == old.cluster), ("[nameserver]", nameserver == old.nameserver),
             ("[control]", control == old.control), ("[metrics]", metrics == old.metrics),
-            ("[smart_proxy]", smartProxy == old.smartProxy),
+            ("[smart_proxy]", smartProxy == old.smartProxy), ("[web]", web == old.web),
             ("data_dir", dataDirectory == old.dataDirectory),
             ("history_days", historyDays == old.historyDays),
             ("observer_socket", observerSocket == old.observerSocket),

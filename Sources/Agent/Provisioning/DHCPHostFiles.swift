@@ -44,17 +44,21 @@ package struct DHCPHostFiles: Service {
     package func run() async throws {
         await cancelWhenGracefulShutdown {
             var schedule: DHCPHostSchedule?
+            var servers = BootServers()
             while !Task.isCancelled {
                 let hasOptions = optionsDirectory != nil
-                let lines = await stateStore.read { state in
-                    state.reservations.compactMap { DHCPHostLines($0, hasOptions: hasOptions) }
+                let reservations = await stateStore.read { Array($0.reservations) }
+                if hasOptions { await servers.resolve(for: reservations, in: stateStore) }
+                let lines = reservations.compactMap {
+                    DHCPHostLines($0, hasOptions: hasOptions, servers: servers.addresses)
                 }
                 var pause = Self.retryInterval
                 do throws(OperationError) {
                     if let optionsDirectory { try writeOptions(lines, in: optionsDirectory) }
                     let due = try writeHosts(lines, &schedule)
                     pause = due.map { .seconds($0) } ?? Self.restInterval
-                    report(nil)
+                    pause = min(pause, servers.nextLook ?? pause)
+                    report(servers.problem)
                 } catch {
                     // The files may have changed partly, so they are read again.
                     schedule = nil
@@ -130,53 +134,5 @@ package struct DHCPHostFiles: Service {
         let file = Self.prefix + name
         try directory.replace("." + file, with: Array(text.utf8), mode: 0o644)
         try directory.rename("." + file, to: file)
-    }
-}
-
-/// The lines for dnsmasq about one host.
-struct DHCPHostLines: Equatable, Sendable {
-    /// The hardware address without colons, which is part of the file's name and of the tag.
-    let name: String
-    /// A line as after `dhcp-host=`.
-    let host: String
-    /// Lines as after `dhcp-option=`; empty if the host boots from its own disk.
-    let options: String
-
-    /// `nil` for a reservation without a hardware address or with an IPv6 address.
-    ///
-    /// - `hasOptions`: there is a directory for options. Only a host that has some gets a tag:
-    ///   dnsmasq 2.90 exits when it is reloaded while a host with a tag has a lease.
-    init?(_ reservation: Reservation, hasOptions: Bool) {
-        guard let mac = reservation.key.mac, reservation.address.bitWidth == 32 else { return nil }
-        name = "\(mac)".filter { $0 != ":" }
-        let tag = "pipam-\(name)"
-        let label = reservation.option("hostname")?.split(separator: ".").first
-            .flatMap { HostLabel(String($0)) }
-        // dnsmasq reads some words as keywords, and a number as a lease time.
-        let host = label.flatMap { Self.isName($0.text) ? "," + $0.text : nil } ?? ""
-        var options = ""
-        if let file = reservation.option("filename"), Self.isPlain(file) {
-            options += "tag:\(tag),option:bootfile-name,\(file)\n"
-        }
-        if let server = reservation.option("nextServer"), Self.isPlain(server) {
-            let option = IPv4Address(server) == nil ? "tftp-server" : "server-ip-address"
-            options += "tag:\(tag),option:\(option),\(server)\n"
-        }
-        self.options = hasOptions ? options : ""
-        let set = self.options.isEmpty ? "" : "set:\(tag),"
-        self.host = "\(mac),\(set)\(reservation.address)\(host)\n"
-    }
-
-    private static func isName(_ text: String) -> Bool {
-        guard let first = text.utf8.first else { return false }
-        return !first.isDigit && text != "ignore" && text != "infinite"
-    }
-
-    /// A comma or line feed would end the value.
-    private static func isPlain(_ text: String) -> Bool {
-        (1...255).contains(text.utf8.count)
-            && text.utf8.allSatisfy { octet in
-                octet.isLetterOrDigit || "-._/+:@~=".utf8.contains(octet)
-            }
     }
 }

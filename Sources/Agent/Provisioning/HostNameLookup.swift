@@ -1,4 +1,5 @@
 import Glibc
+import Inventory
 import SmartProxy
 import Threads
 
@@ -15,6 +16,12 @@ enum HostNameLookup {
                 "untrusted client has no matching forward DNS lookup - \(name) (\(address))")
         }
         return name
+    }
+
+    /// The lowest IPv4 address of a name; `nil` if it has none.
+    static func ipv4Address(of name: String) async -> IPAddress? {
+        let texts = await onThread { SocketAddresses(name)?.texts } ?? []
+        return texts.compactMap { IPv4Address($0) }.min().map(IPAddress.v4)
     }
 
     private static func name(of address: String) -> String? {

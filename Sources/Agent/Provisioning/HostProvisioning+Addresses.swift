@@ -3,27 +3,29 @@ import ClusterState
 package import Inventory
 package import SmartProxy
 import StateStorage
+import Threads
 import Zones
 
 // Addresses are claims in the replicated state: no other host gets a claimed address, whichever
 // agent is asked and whichever host fails.
 
 extension HostProvisioning {
-    /// Networks of mappings with a shorter prefix are ranges, and no single networks.
-    private static let shortestPrefix = 16
-    /// How long an unconfirmed offer is held.
+    /// How long an unconfirmed offer is held, and how long Foreman may take to make a host.
     private static let offerSeconds: UInt64 = 1_800
-    /// After so many addresses in use without a claim, a person should look at the network.
-    private static let maximumProbes = 16
 
+    /// The declared networks and this host's own; without own ones also those of mappings.
     package func networks() async -> [HostNetwork] {
-        guard configured.isEmpty else { return configured }
-        let mapped = await stateStore.read { state in
-            state.settings.naming.mappings.filter { $0.routingDomain == .global }
-                .flatMap(\.networks)
+        let configured = configured
+        return await stateStore.read { state in
+            let mapped = state.mappedPools.filter { $0.subnet.prefixLength >= 16 }
+            var networks: [ClaimPool: Network] = [:]
+            for pool in configured.isEmpty ? mapped : [] {
+                networks[pool] = Network(pool.subnet, in: pool.routingDomain)
+            }
+            for network in configured + state.settings.networks { networks[network.pool] = network }
+            return networks.values.filter { $0.routingDomain == .global }.map { HostNetwork($0) }
+                .sorted { $0.network < $1.network }
         }
-        return Set(mapped).sorted().filter { $0.prefixLength >= Self.shortestPrefix }
-            .map { HostNetwork($0) }
     }
 
     // MARK: Offers
@@ -31,30 +33,30 @@ extension HostProvisioning {
     package func offer(_ wish: AddressRequest) async throws(ProvisioningError) -> IPAddress? {
         let key: ClaimKey =
             wish.mac.map { .mac($0) } ?? .token("offer \(UInt64.random(in: .min ... .max))")
+        let pool = wish.network.pool
+        let hasRanges = await stateStore.read { state in
+            state.settings.networks.contains { $0.pool == pool && !$0.ranges.isEmpty }
+        }
         guard let range = wish.range else { return nil }
         let excluded = await excluded(for: wish)
-        for _ in 0..<Self.maximumProbes {
-            let request = ClaimRequest(
-                pool: wish.network.pool, key: key, range: range, excluded: excluded,
-                strategy: wish.isLowest
-                    ? .sequential : .random(seed: .random(in: .min ... .max)),
-                lifeSeconds: Self.offerSeconds, isOffer: true)
-            let receipt = try await claim(request)
-            guard case .claimed(let claim) = receipt.outcomes.first else {
-                return try noOffer(receipt.outcomes.first?.refusal)
+        let receipt: Receipt
+        do throws(ClaimFailure) {
+            receipt = try await claims.claim(probing: probe) {
+                ClaimRequest(
+                    pool: pool, key: key,
+                    range: hasRanges && wish.from == nil && wish.to == nil ? nil : range,
+                    excluded: excluded,
+                    strategy: wish.isLowest
+                        ? .sequential : .random(seed: .random(in: .min ... .max)),
+                    lifeSeconds: Self.offerSeconds, isOffer: true)
             }
-            // An older claim is not checked, since its holder may be what answers.
-            let isNew = claim.grantedAtIndex == receipt.index
-            guard isNew, await isAnswering(claim) else { return claim.address }
-            try await giveUp(claim)
-        }
-        return nil
-    }
-
-    private func claim(_ request: ClaimRequest) async throws(ProvisioningError) -> Receipt {
-        do throws(ClaimFailure) { return try await claims.claim(request) } catch {
+        } catch {
             throw ProvisioningError(error)
         }
+        guard case .claimed(let claim) = receipt.outcomes.first else {
+            return try noOffer(receipt.outcomes.first?.refusal)
+        }
+        return claim.address
     }
 
     /// Throws if others hold the address at an IPAM server.
@@ -78,30 +80,9 @@ extension HostProvisioning {
         }
     }
 
-    /// Whether an unknown device answers at the address.
-    private func isAnswering(_ claim: Claim) async -> Bool {
-        guard let probe else { return false }
-        // An address of a guest is only offered to that guest.
-        let isGuests = await stateStore.read { !$0.guests(using: claim.scopedAddress).isEmpty }
-        return isGuests ? false : await probe(claim.address)
-    }
-
-    /// Transfers the claim to the device that answers, so that nobody else gets the address.
-    private func giveUp(_ claim: Claim) async throws(ProvisioningError) {
-        let holder = ClaimRequest(
-            pool: claim.pool, key: Self.stranger(at: claim.address),
-            strategy: .exactly(claim.address), lifeSeconds: Self.offerSeconds)
-        _ = try await submit([
-            .settleClaim(
-                ClaimSettlement(
-                    .release, pool: claim.pool, key: claim.key,
-                    grantedAtIndex: claim.grantedAtIndex)), .claim(holder),
-        ])
-    }
-
-    /// The key under which an address in use by an unknown device is claimed.
-    private static func stranger(at address: IPAddress) -> ClaimKey {
-        .token("answers at \(address)")
+    /// The network or this host names the address as a router's.
+    private func isRouter(_ address: IPAddress, in network: HostNetwork) -> Bool {
+        network.routers.contains(address) || routers.current().contains(address)
     }
 
     /// Addresses that must not be offered although nobody has claimed them: routers and leases.
@@ -133,24 +114,33 @@ extension HostProvisioning {
     package func guests(at address: IPAddress) async -> [HostReservation] {
         let scoped = ScopedAddress(address)
         return await stateStore.read { state in
-            state.guests(using: scoped).compactMap { id in
-                guard let guest = state.guests[id]?.guest,
-                    let mac = guest.interfaces.first(where: { interface in
-                        interface.routingDomain == scoped.routingDomain
-                            && interface.addresses.contains { $0.address.address == address }
-                    })?.mac
-                else { return nil }
-                let claim = state.zones.hostClaims(of: id).first { $0.address == address }
-                let name = claim.map { String("\($0.name)".dropLast()) } ?? guest.name ?? "\(id)"
-                return HostReservation(
+            // The guest that took an offer is the host that Foreman is making.
+            guard !state.isOffered(scoped),
+                case .guest(let id, _, let mac?, _)? = state.occupant(of: scoped)?.user
+            else { return [] }
+            let claim = state.zones.hostClaims(of: id).first { $0.address == address }
+            let name =
+                claim.map { String("\($0.name)".dropLast()) } ?? state.guests[id]?.guest.name
+                ?? "\(id)"
+            return [
+                HostReservation(
                     mac: mac, address: address, options: ["name": name, "hostname": name])
-            }
+            ]
         }
     }
 
     package func reserve(
         _ reservation: HostReservation, in network: HostNetwork, for requester: String
     ) async throws(ProvisioningError) {
+        if let file = reservation.options["filename"], DHCPHostLines.quoted(file) == nil {
+            throw .unusable("filename has to be 1 to 255 printable ASCII characters")
+        }
+        let scoped = ScopedAddress(reservation.address)
+        if isRouter(reservation.address, in: network),
+            await stateStore.read({ $0.guests(using: scoped).isEmpty })
+        {
+            throw .taken("\(reservation.address), a router")
+        }
         try await admit(reservation.address, for: .mac(reservation.mac), in: network)
         let options = reservation.options.map { Reservation.Option($0.key, $0.value) }
         let outcome = try await submit(
@@ -179,7 +169,8 @@ extension HostProvisioning {
     package func isTaken(
         _ address: IPAddress, in network: HostNetwork
     ) async throws(ProvisioningError) -> Bool {
-        if leases.current().contains(where: { $0.address == address }) { return true }
+        if isRouter(address, in: network) { return true }
+        let lease = leases.current().first { $0.address == address }
         let isHeld: Bool
         do throws(ClaimFailure) {
             isHeld = try await claims.isHeld(address, in: network.pool)
@@ -187,13 +178,9 @@ extension HostProvisioning {
             throw ProvisioningError(error)
         }
         if isHeld { return true }
+        let since = WallClock.nowSeconds() - Self.offerSeconds
         return try await read { state in
-            let scoped = ScopedAddress(address)
-            let claim = state.claim(on: scoped)
-            // An offered address is free for the host that it was offered to.
-            return claim.map { $0.expiresAtSeconds == nil } ?? false
-                || !state.guests(using: scoped).isEmpty
-                || !state.reservations(of: scoped).isEmpty
+            state.isTaken(ScopedAddress(address), leasedTo: lease?.mac, fromHostSince: since)
         }
     }
 
@@ -201,7 +188,9 @@ extension HostProvisioning {
         _ address: IPAddress, in network: HostNetwork, for requester: String
     ) async throws(ProvisioningError) {
         let holder = await stateStore.read { $0.claim(on: ScopedAddress(address))?.key }
-        guard holder != Self.stranger(at: address) else { throw .taken("\(address)") }
+        guard holder != .stranger(at: address), !isRouter(address, in: network) else {
+            throw .taken("\(address)")
+        }
         try await admit(address, for: Self.note(of: address), in: network)
         let outcome = try await submit(
             .reserveAddress(
@@ -226,6 +215,37 @@ extension HostProvisioning {
     }
 }
 
+extension ReplicatedState {
+    fileprivate func isOffered(_ address: ScopedAddress) -> Bool {
+        claim(on: address).map { $0.isOffer && $0.expiresAtSeconds != nil } ?? false
+    }
+
+    /// Whether somebody else has an address than the host that Foreman is making. Foreman registers
+    /// it last: by then the host may have a reservation, records and a lease, and run.
+    ///
+    /// - `since`: reservations from before this time are of other hosts.
+    fileprivate func isTaken(
+        _ address: ScopedAddress, leasedTo lease: MACAddress?, fromHostSince since: UInt64
+    ) -> Bool {
+        let own = Set(
+            reservations(of: address).filter { $0.sinceSeconds >= since }.compactMap(\.key.mac))
+        if let lease, !own.contains(lease) { return true }
+        let entry = entry(of: address)
+        return ([entry.holder].compactMap(\.self) + entry.others).contains { use in
+            switch use.user {
+            case .guest(let id, _, let mac, _):
+                guests[id]?.goneAtSeconds == nil && !isOffered(address)
+                    && !(mac.map(own.contains) ?? false)
+            case .reservation(let reservation): !(reservation.key.mac.map(own.contains) ?? false)
+            case .claim(let claim):
+                claim.expiresAtSeconds == nil || rules.sharesAddressTable && !claim.isOffer
+            case .record(_, let isProvisioned): !isProvisioned && own.isEmpty
+            case .host, .gateway, .nameServer, .range: true
+            }
+        }
+    }
+}
+
 extension ProvisioningError {
     fileprivate init(_ failure: ClaimFailure) {
         switch failure {
@@ -236,6 +256,21 @@ extension ProvisioningError {
 }
 
 extension HostNetwork {
+    fileprivate init(_ network: Network) {
+        self.init(network.prefix)
+        // Foreman has one range for each subnet.
+        if let first = network.ranges.map(\.first).min(),
+            let last = network.ranges.map(\.last).max()
+        {
+            range = first...last
+        }
+        routers = network.gateways
+        nameServers = network.nameServers
+        domainName = network.domain
+        group = network.group
+        description = network.summary
+    }
+
     var pool: ClaimPool { ClaimPool(network) }
 }
 

@@ -12,21 +12,21 @@ import Zones
 package struct HostProvisioning: ProvisioningService {
     let claims: AddressClaims
     let stateStore: StateStore
-    /// The networks in the configuration; empty to use those of the mappings.
-    let configured: [HostNetwork]
+    /// The networks in this host's `[smart_proxy]`.
+    let configured: [Network]
     /// The leases of this host's DHCP server.
     let leases: DHCPLeaseFiles
     /// Checks whether a device answers at an address; `nil` if that is disabled.
-    let probe: (@Sendable (IPAddress) async -> Bool)?
+    let probe: DeviceProbe?
     let routers: RecentRouters
 
     /// All data are in the state, since two agents may be asked at the same time.
     ///
     /// - `routers`: reads the routers that this host uses.
     package init(
-        claims: AddressClaims, stateStore: StateStore, configured: [HostNetwork],
+        claims: AddressClaims, stateStore: StateStore, configured: [Network],
         leases: DHCPLeaseFiles,
-        probe: (@Sendable (IPAddress) async -> Bool)?,
+        probe: DeviceProbe?,
         routers: @escaping @Sendable () -> [IPAddress]
     ) {
         self.claims = claims
@@ -81,9 +81,11 @@ extension HostProvisioning {
         let outcome = try await submit(
             .provisionRecord(RecordProvision(key, data: data, requester: requester)))
         if let refusal = outcome.refusal { throw Self.error(refusal) }
-        // A signed zone serves the record only after the leader has signed it.
+        // A signed zone serves the record only after the leader has signed it. A guest's own set
+        // goes first, until the guest has the new name or address.
         let isSeen = await stateStore.wait(within: Self.patience) { state in
             state.zones.servedSet(key)?.data.contains(data) ?? false
+                || !(state.zones.set(key)?.data.contains(data) ?? true)
         }
         guard isSeen else { throw .unavailable("\(key) is not signed yet") }
     }

@@ -82,9 +82,11 @@ package struct LeaseWatch: Service {
             else { return nil }
         }
         guard ends > now else { return nil }
-        return ClaimRequest(
+        let request = ClaimRequest(
             pool: pool, key: .mac(lease.mac), strategy: .exactly(lease.address),
             lifeSeconds: ends - now)
+        // What the table keeps from claims anyway would be refused again and again.
+        return state.objection(to: lease.address, for: request) == nil ? request : nil
     }
 }
 

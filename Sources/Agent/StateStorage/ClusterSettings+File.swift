@@ -5,7 +5,7 @@ extension ClusterSettings {
     private static let lists: Set<Substring> = [
         "zones", "reserved_names", "reverse_zones", "skip_cidrs", "networks", "trusted_pools",
         "trusted_tags", "services", "mappings", "only_tags", "only_pools", "skip_tags",
-        "skip_pools",
+        "skip_pools", "gateway", "name_servers", "ranges", "dhcp", "reserved", "bridge",
     ]
 
     /// The settings as a TOML file, without defaults. Providers stand in comments, since their
@@ -35,7 +35,10 @@ extension ClusterSettings {
     }
 
     private static func heading(_ table: String) -> [String] {
-        let mapping = "mapping."
+        let (mapping, network) = ("mapping.", "network.")
+        if table.hasPrefix(network) {
+            return ["[\(network)\(quoted(table.dropFirst(network.count)))]"]
+        }
         guard table.hasPrefix(mapping) else { return table.isEmpty ? [] : ["[\(table)]"] }
         let parts = table.dropFirst(mapping.count).split(separator: "@")
         return parts.prefix(1).map { "[\(mapping)\(quoted($0))]" }
@@ -53,7 +56,8 @@ extension ClusterSettings {
         if lists.contains(key) || key.hasPrefix("\"") {
             return "[\(items.map(quoted).joined(separator: ", "))]"
         }
-        return Bool(value) != nil || UInt64(value) != nil ? value : quoted(value[...])
+        let isText = ["description", "group", "sdn_zone", "routing_domain"].contains(key)
+        return !isText && (Bool(value) != nil || UInt64(value) != nil) ? value : quoted(value[...])
     }
 
     private static func quoted(_ text: Substring) -> String {

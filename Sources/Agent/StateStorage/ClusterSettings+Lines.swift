@@ -39,6 +39,7 @@ extension ClusterSettings {
         for mapping in naming.mappings {
             mapping.add(to: &lines)
         }
+        for network in networks { network.add(to: &lines) }
         for (name, provider) in providers {
             lines["dns.\(name).url"] = provider.address
             lines["dns.\(name).auto_approve"] = "\(provider.isAutomaticallyApproved)"
@@ -97,6 +98,24 @@ extension NamingPolicy.Mapping {
         lines["\(key).public"] = isPublic ? "true" : ""
         lines["\(key).reverse"] = hasReverse ? "" : "false"
         filter.add(to: &lines, below: key + ".")
+    }
+}
+
+extension Network {
+    fileprivate func add(to lines: inout [String: String]) {
+        let values: KeyValuePairs = [
+            "prefix": "\(prefix)",
+            "routing_domain": routingDomain == .global ? "" : "\(routingDomain)",
+            "gateway": ClusterSettings.list(gateways),
+            "name_servers": ClusterSettings.list(nameServers),
+            "ranges": ClusterSettings.list(ranges), "dhcp": ClusterSettings.list(dhcpRanges),
+            "reserved": ClusterSettings.list(reservedRanges),
+            "bridge": ClusterSettings.list(bridges),
+            "vlan": vlan.map { "\($0.number)" } ?? "", "sdn_zone": zone ?? "",
+            "domain": domain ?? "",
+            "description": summary, "group": group ?? "",
+        ]
+        for (key, value) in values { lines["network.\(name ?? "\(prefix)").\(key)"] = value }
     }
 }
 

@@ -531,6 +531,9 @@ package nonisolated struct MessageHostLinks: Sendable {
   /// Proxmox holds changes of the host's network that are not applied yet.
   package var hasPendingChanges_p: Bool = false
 
+  /// The routers that the host uses. From level 3 on.
+  package var routers: [String] = []
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package nonisolated struct Link: Sendable {
@@ -564,6 +567,9 @@ package nonisolated struct MessageHostLinks: Sendable {
     package var hasBelow: Bool {self._below != nil}
     /// Clears the value of `below`. Subsequent reads from it will return its default value.
     package mutating func clearBelow() {self._below = nil}
+
+    /// The host's own addresses on it, with prefix lengths. From level 3 on.
+    package var addresses: [String] = []
 
     package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -2146,12 +2152,38 @@ package nonisolated struct MessageClaimKey: Sendable {
     set {key = .token(newValue)}
   }
 
+  /// From level 3 on.
+  package var owned: MessageClaimKey.Owned {
+    get {
+      if case .owned(let v)? = key {return v}
+      return MessageClaimKey.Owned()
+    }
+    set {key = .owned(newValue)}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package nonisolated enum OneOf_Key: Equatable, Sendable {
     case mac(UInt64)
     case token(String)
+    /// From level 3 on.
+    case owned(MessageClaimKey.Owned)
 
+  }
+
+  package nonisolated struct Owned: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    /// The user in Proxmox.
+    package var user: String = String()
+
+    package var name: String = String()
+
+    package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    package init() {}
   }
 
   package init() {}
@@ -2246,6 +2278,9 @@ package nonisolated struct MessageClaimAddress: Sendable {
   /// The address is only offered: a reservation for another interface may take it over. From level
   /// 2 on.
   package var offer: Bool = false
+
+  /// The claim lasts as long as a guest shows the address. From level 3 on.
+  package var followsGuest: Bool = false
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -2444,6 +2479,8 @@ package nonisolated struct MessageClaim: Sendable {
 
   /// As in ClaimAddress.
   package var offer: Bool = false
+
+  package var followsGuest: Bool = false
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -3221,68 +3258,121 @@ package nonisolated struct MessageGuest: @unchecked Sendable {
   fileprivate var _storage = _StorageClass.defaultInstance
 }
 
-package nonisolated struct MessageInterface: Sendable {
+package nonisolated struct MessageInterface: @unchecked Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
-  package var key: String = String()
+  package var key: String {
+    get {_storage._key}
+    set {_uniqueStorage()._key = newValue}
+  }
 
   package var mac: UInt64 {
-    get {_mac ?? 0}
-    set {_mac = newValue}
+    get {_storage._mac ?? 0}
+    set {_uniqueStorage()._mac = newValue}
   }
   /// Returns true if `mac` has been explicitly set.
-  package var hasMac: Bool {self._mac != nil}
+  package var hasMac: Bool {_storage._mac != nil}
   /// Clears the value of `mac`. Subsequent reads from it will return its default value.
-  package mutating func clearMac() {self._mac = nil}
+  package mutating func clearMac() {_uniqueStorage()._mac = nil}
 
   package var guestName: String {
-    get {_guestName ?? String()}
-    set {_guestName = newValue}
+    get {_storage._guestName ?? String()}
+    set {_uniqueStorage()._guestName = newValue}
   }
   /// Returns true if `guestName` has been explicitly set.
-  package var hasGuestName: Bool {self._guestName != nil}
+  package var hasGuestName: Bool {_storage._guestName != nil}
   /// Clears the value of `guestName`. Subsequent reads from it will return its default value.
-  package mutating func clearGuestName() {self._guestName = nil}
+  package mutating func clearGuestName() {_uniqueStorage()._guestName = nil}
 
   package var bridge: String {
-    get {_bridge ?? String()}
-    set {_bridge = newValue}
+    get {_storage._bridge ?? String()}
+    set {_uniqueStorage()._bridge = newValue}
   }
   /// Returns true if `bridge` has been explicitly set.
-  package var hasBridge: Bool {self._bridge != nil}
+  package var hasBridge: Bool {_storage._bridge != nil}
   /// Clears the value of `bridge`. Subsequent reads from it will return its default value.
-  package mutating func clearBridge() {self._bridge = nil}
+  package mutating func clearBridge() {_uniqueStorage()._bridge = nil}
 
   /// 0 for untagged.
-  package var vlan: UInt32 = 0
+  package var vlan: UInt32 {
+    get {_storage._vlan}
+    set {_uniqueStorage()._vlan = newValue}
+  }
 
   /// Empty for "global".
-  package var routingDomain: String = String()
+  package var routingDomain: String {
+    get {_storage._routingDomain}
+    set {_uniqueStorage()._routingDomain = newValue}
+  }
 
-  package var isLinkDown: Bool = false
+  package var isLinkDown: Bool {
+    get {_storage._isLinkDown}
+    set {_uniqueStorage()._isLinkDown = newValue}
+  }
 
-  package var addresses: [MessageAddress] = []
+  package var addresses: [MessageAddress] {
+    get {_storage._addresses}
+    set {_uniqueStorage()._addresses = newValue}
+  }
 
   /// From level 2 on.
   package var attachment: MessageAttachment {
-    get {_attachment ?? MessageAttachment()}
-    set {_attachment = newValue}
+    get {_storage._attachment ?? MessageAttachment()}
+    set {_uniqueStorage()._attachment = newValue}
   }
   /// Returns true if `attachment` has been explicitly set.
-  package var hasAttachment: Bool {self._attachment != nil}
+  package var hasAttachment: Bool {_storage._attachment != nil}
   /// Clears the value of `attachment`. Subsequent reads from it will return its default value.
-  package mutating func clearAttachment() {self._attachment = nil}
+  package mutating func clearAttachment() {_uniqueStorage()._attachment = nil}
+
+  /// From level 3 on.
+  package var gateways: [String] {
+    get {_storage._gateways}
+    set {_uniqueStorage()._gateways = newValue}
+  }
+
+  /// From level 3 on.
+  package var heard: [MessageHeardAddress] {
+    get {_storage._heard}
+    set {_uniqueStorage()._heard = newValue}
+  }
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
 
-  fileprivate var _mac: UInt64? = nil
-  fileprivate var _guestName: String? = nil
-  fileprivate var _bridge: String? = nil
-  fileprivate var _attachment: MessageAttachment? = nil
+  fileprivate var _storage = _StorageClass.defaultInstance
+}
+
+/// An address in the frames of a virtual machine.
+package nonisolated struct MessageHeardAddress: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var address: String = String()
+
+  /// 1: ARP reply, 2: gratuitous ARP, 3: source of packets, 4: request, 5: lease.
+  package var evidence: UInt32 = 0
+
+  package var prefixLength: UInt32 {
+    get {_prefixLength ?? 0}
+    set {_prefixLength = newValue}
+  }
+  /// Returns true if `prefixLength` has been explicitly set.
+  package var hasPrefixLength: Bool {self._prefixLength != nil}
+  /// Clears the value of `prefixLength`. Subsequent reads from it will return its default value.
+  package mutating func clearPrefixLength() {self._prefixLength = nil}
+
+  package var sinceSeconds: UInt64 = 0
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+
+  fileprivate var _prefixLength: UInt32? = nil
 }
 
 /// Where an interface is in the network, as its host's kernel forwards its frames.
@@ -3379,6 +3469,9 @@ package nonisolated struct MessageAddress: Sendable {
 
     /// From level 2 on.
     case neighbour // = 330
+
+    /// From level 3 on.
+    case heard // = 5
     case UNRECOGNIZED(Int)
 
     package init() {
@@ -3392,6 +3485,7 @@ package nonisolated struct MessageAddress: Sendable {
       case 2: self = .configured
       case 3: self = .agent
       case 4: self = .host
+      case 5: self = .heard
       case 330: self = .neighbour
       default: self = .UNRECOGNIZED(rawValue)
       }
@@ -3404,6 +3498,7 @@ package nonisolated struct MessageAddress: Sendable {
       case .configured: return 2
       case .agent: return 3
       case .host: return 4
+      case .heard: return 5
       case .neighbour: return 330
       case .UNRECOGNIZED(let i): return i
       }
@@ -3417,6 +3512,7 @@ package nonisolated struct MessageAddress: Sendable {
       .agent,
       .host,
       .neighbour,
+      .heard,
     ]
 
   }
@@ -3763,11 +3859,68 @@ package nonisolated struct MessageSettings: @unchecked Sendable {
     /// Addresses that are never given.
     package var excluded: [MessageAddressRange] = []
 
+    /// The rest is from level 3 on.
+    package var name: String {
+      get {_name ?? String()}
+      set {_name = newValue}
+    }
+    /// Returns true if `name` has been explicitly set.
+    package var hasName: Bool {self._name != nil}
+    /// Clears the value of `name`. Subsequent reads from it will return its default value.
+    package mutating func clearName() {self._name = nil}
+
+    package var summary: String = String()
+
+    package var bridges: [String] = []
+
+    /// 0 for untagged.
+    package var vlan: UInt32 = 0
+
+    package var gateways: [String] = []
+
+    package var nameServers: [String] = []
+
+    package var domain: String {
+      get {_domain ?? String()}
+      set {_domain = newValue}
+    }
+    /// Returns true if `domain` has been explicitly set.
+    package var hasDomain: Bool {self._domain != nil}
+    /// Clears the value of `domain`. Subsequent reads from it will return its default value.
+    package mutating func clearDomain() {self._domain = nil}
+
+    package var group: String {
+      get {_group ?? String()}
+      set {_group = newValue}
+    }
+    /// Returns true if `group` has been explicitly set.
+    package var hasGroup: Bool {self._group != nil}
+    /// Clears the value of `group`. Subsequent reads from it will return its default value.
+    package mutating func clearGroup() {self._group = nil}
+
+    /// Addresses are chosen from these.
+    package var ranges: [MessageAddressRange] = []
+
+    package var dhcpRanges: [MessageAddressRange] = []
+
+    package var zone: String {
+      get {_zone ?? String()}
+      set {_zone = newValue}
+    }
+    /// Returns true if `zone` has been explicitly set.
+    package var hasZone: Bool {self._zone != nil}
+    /// Clears the value of `zone`. Subsequent reads from it will return its default value.
+    package mutating func clearZone() {self._zone = nil}
+
     package var unknownFields = SwiftProtobuf.UnknownStorage()
 
     package init() {}
 
     fileprivate var _pool: MessageAddressPool? = nil
+    fileprivate var _name: String? = nil
+    fileprivate var _domain: String? = nil
+    fileprivate var _group: String? = nil
+    fileprivate var _zone: String? = nil
   }
 
   package init() {}
@@ -5842,7 +5995,7 @@ nonisolated extension MessageCommand: SwiftProtobuf.Message, SwiftProtobuf._Mess
 
 nonisolated extension MessageHostLinks: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".HostLinks"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}node\0\u{1}links\0\u{3}has_pending_changes\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}node\0\u{1}links\0\u{3}has_pending_changes\0\u{1}routers\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -5853,6 +6006,7 @@ nonisolated extension MessageHostLinks: SwiftProtobuf.Message, SwiftProtobuf._Me
       case 1: try { try decoder.decodeSingularStringField(value: &self.node) }()
       case 2: try { try decoder.decodeRepeatedMessageField(value: &self.links) }()
       case 3: try { try decoder.decodeSingularBoolField(value: &self.hasPendingChanges_p) }()
+      case 4: try { try decoder.decodeRepeatedStringField(value: &self.routers) }()
       default: break
       }
     }
@@ -5868,6 +6022,9 @@ nonisolated extension MessageHostLinks: SwiftProtobuf.Message, SwiftProtobuf._Me
     if self.hasPendingChanges_p != false {
       try visitor.visitSingularBoolField(value: self.hasPendingChanges_p, fieldNumber: 3)
     }
+    if !self.routers.isEmpty {
+      try visitor.visitRepeatedStringField(value: self.routers, fieldNumber: 4)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -5875,6 +6032,7 @@ nonisolated extension MessageHostLinks: SwiftProtobuf.Message, SwiftProtobuf._Me
     if lhs.node != rhs.node {return false}
     if lhs.links != rhs.links {return false}
     if lhs.hasPendingChanges_p != rhs.hasPendingChanges_p {return false}
+    if lhs.routers != rhs.routers {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -5882,7 +6040,7 @@ nonisolated extension MessageHostLinks: SwiftProtobuf.Message, SwiftProtobuf._Me
 
 nonisolated extension MessageHostLinks.Link: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = MessageHostLinks.protoMessageName + ".Link"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{1}kind\0\u{1}number\0\u{1}master\0\u{1}below\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{1}kind\0\u{1}number\0\u{1}master\0\u{1}below\0\u{1}addresses\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -5895,6 +6053,7 @@ nonisolated extension MessageHostLinks.Link: SwiftProtobuf.Message, SwiftProtobu
       case 3: try { try decoder.decodeSingularUInt32Field(value: &self.number) }()
       case 4: try { try decoder.decodeSingularStringField(value: &self._master) }()
       case 5: try { try decoder.decodeSingularStringField(value: &self._below) }()
+      case 6: try { try decoder.decodeRepeatedStringField(value: &self.addresses) }()
       default: break
       }
     }
@@ -5920,6 +6079,9 @@ nonisolated extension MessageHostLinks.Link: SwiftProtobuf.Message, SwiftProtobu
     try { if let v = self._below {
       try visitor.visitSingularStringField(value: v, fieldNumber: 5)
     } }()
+    if !self.addresses.isEmpty {
+      try visitor.visitRepeatedStringField(value: self.addresses, fieldNumber: 6)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -5929,6 +6091,7 @@ nonisolated extension MessageHostLinks.Link: SwiftProtobuf.Message, SwiftProtobu
     if lhs.number != rhs.number {return false}
     if lhs._master != rhs._master {return false}
     if lhs._below != rhs._below {return false}
+    if lhs.addresses != rhs.addresses {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -8523,7 +8686,7 @@ nonisolated extension MessageAddressRange: SwiftProtobuf.Message, SwiftProtobuf.
 
 nonisolated extension MessageClaimKey: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".ClaimKey"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}mac\0\u{1}token\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}mac\0\u{1}token\0\u{1}owned\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -8547,6 +8710,19 @@ nonisolated extension MessageClaimKey: SwiftProtobuf.Message, SwiftProtobuf._Mes
           self.key = .token(v)
         }
       }()
+      case 3: try {
+        var v: MessageClaimKey.Owned?
+        var hadOneofValue = false
+        if let current = self.key {
+          hadOneofValue = true
+          if case .owned(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.key = .owned(v)
+        }
+      }()
       default: break
       }
     }
@@ -8566,6 +8742,10 @@ nonisolated extension MessageClaimKey: SwiftProtobuf.Message, SwiftProtobuf._Mes
       guard case .token(let v)? = self.key else { preconditionFailure() }
       try visitor.visitSingularStringField(value: v, fieldNumber: 2)
     }()
+    case .owned?: try {
+      guard case .owned(let v)? = self.key else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 3)
+    }()
     case nil: break
     }
     try unknownFields.traverse(visitor: &visitor)
@@ -8578,9 +8758,44 @@ nonisolated extension MessageClaimKey: SwiftProtobuf.Message, SwiftProtobuf._Mes
   }
 }
 
+nonisolated extension MessageClaimKey.Owned: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = MessageClaimKey.protoMessageName + ".Owned"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}user\0\u{1}name\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularStringField(value: &self.user) }()
+      case 2: try { try decoder.decodeSingularStringField(value: &self.name) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.user.isEmpty {
+      try visitor.visitSingularStringField(value: self.user, fieldNumber: 1)
+    }
+    if !self.name.isEmpty {
+      try visitor.visitSingularStringField(value: self.name, fieldNumber: 2)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageClaimKey.Owned, rhs: MessageClaimKey.Owned) -> Bool {
+    if lhs.user != rhs.user {return false}
+    if lhs.name != rhs.name {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
 nonisolated extension MessageClaimAddress: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".ClaimAddress"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}pool\0\u{1}key\0\u{1}range\0\u{1}excluded\0\u{3}only_held\0\u{1}sequential\0\u{1}random\0\u{3}interface_identifier\0\u{1}exactly\0\u{1}outside\0\u{3}life_seconds\0\u{2}V\u{5}offer\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}pool\0\u{1}key\0\u{1}range\0\u{1}excluded\0\u{3}only_held\0\u{1}sequential\0\u{1}random\0\u{3}interface_identifier\0\u{1}exactly\0\u{1}outside\0\u{3}life_seconds\0\u{3}follows_guest\0\u{2}U\u{5}offer\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -8666,6 +8881,7 @@ nonisolated extension MessageClaimAddress: SwiftProtobuf.Message, SwiftProtobuf.
         }
       }()
       case 11: try { try decoder.decodeSingularUInt64Field(value: &self.lifeSeconds) }()
+      case 12: try { try decoder.decodeSingularBoolField(value: &self.followsGuest) }()
       case 353: try { try decoder.decodeSingularBoolField(value: &self.offer) }()
       default: break
       }
@@ -8719,6 +8935,9 @@ nonisolated extension MessageClaimAddress: SwiftProtobuf.Message, SwiftProtobuf.
     if self.lifeSeconds != 0 {
       try visitor.visitSingularUInt64Field(value: self.lifeSeconds, fieldNumber: 11)
     }
+    if self.followsGuest != false {
+      try visitor.visitSingularBoolField(value: self.followsGuest, fieldNumber: 12)
+    }
     if self.offer != false {
       try visitor.visitSingularBoolField(value: self.offer, fieldNumber: 353)
     }
@@ -8733,6 +8952,7 @@ nonisolated extension MessageClaimAddress: SwiftProtobuf.Message, SwiftProtobuf.
     if lhs.strategy != rhs.strategy {return false}
     if lhs.lifeSeconds != rhs.lifeSeconds {return false}
     if lhs.offer != rhs.offer {return false}
+    if lhs.followsGuest != rhs.followsGuest {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -8910,7 +9130,7 @@ nonisolated extension MessageClaimAction.Action: SwiftProtobuf._ProtoNameProvidi
 
 nonisolated extension MessageClaim: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Claim"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}pool\0\u{1}key\0\u{1}address\0\u{3}granted_at_index\0\u{3}granted_at_seconds\0\u{3}expires_at_seconds\0\u{2}\\\u{5}offer\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}pool\0\u{1}key\0\u{1}address\0\u{3}granted_at_index\0\u{3}granted_at_seconds\0\u{3}expires_at_seconds\0\u{3}follows_guest\0\u{2}[\u{5}offer\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -8924,6 +9144,7 @@ nonisolated extension MessageClaim: SwiftProtobuf.Message, SwiftProtobuf._Messag
       case 4: try { try decoder.decodeSingularUInt64Field(value: &self.grantedAtIndex) }()
       case 5: try { try decoder.decodeSingularUInt64Field(value: &self.grantedAtSeconds) }()
       case 6: try { try decoder.decodeSingularUInt64Field(value: &self._expiresAtSeconds) }()
+      case 7: try { try decoder.decodeSingularBoolField(value: &self.followsGuest) }()
       case 354: try { try decoder.decodeSingularBoolField(value: &self.offer) }()
       default: break
       }
@@ -8953,6 +9174,9 @@ nonisolated extension MessageClaim: SwiftProtobuf.Message, SwiftProtobuf._Messag
     try { if let v = self._expiresAtSeconds {
       try visitor.visitSingularUInt64Field(value: v, fieldNumber: 6)
     } }()
+    if self.followsGuest != false {
+      try visitor.visitSingularBoolField(value: self.followsGuest, fieldNumber: 7)
+    }
     if self.offer != false {
       try visitor.visitSingularBoolField(value: self.offer, fieldNumber: 354)
     }
@@ -8967,6 +9191,7 @@ nonisolated extension MessageClaim: SwiftProtobuf.Message, SwiftProtobuf._Messag
     if lhs.grantedAtSeconds != rhs.grantedAtSeconds {return false}
     if lhs._expiresAtSeconds != rhs._expiresAtSeconds {return false}
     if lhs.offer != rhs.offer {return false}
+    if lhs.followsGuest != rhs.followsGuest {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -10308,7 +10533,147 @@ nonisolated extension MessageGuest.RunState: SwiftProtobuf._ProtoNameProviding {
 
 nonisolated extension MessageInterface: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Interface"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}key\0\u{1}mac\0\u{3}guest_name\0\u{1}bridge\0\u{1}vlan\0\u{3}routing_domain\0\u{3}is_link_down\0\u{1}addresses\0\u{2}P\u{4}attachment\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}key\0\u{1}mac\0\u{3}guest_name\0\u{1}bridge\0\u{1}vlan\0\u{3}routing_domain\0\u{3}is_link_down\0\u{1}addresses\0\u{1}gateways\0\u{1}heard\0\u{2}N\u{4}attachment\0")
+
+  fileprivate class _StorageClass {
+    var _key: String = String()
+    var _mac: UInt64? = nil
+    var _guestName: String? = nil
+    var _bridge: String? = nil
+    var _vlan: UInt32 = 0
+    var _routingDomain: String = String()
+    var _isLinkDown: Bool = false
+    var _addresses: [MessageAddress] = []
+    var _attachment: MessageAttachment? = nil
+    var _gateways: [String] = []
+    var _heard: [MessageHeardAddress] = []
+
+      // This property is used as the initial default value for new instances of the type.
+      // The type itself is protecting the reference to its storage via CoW semantics.
+      // This will force a copy to be made of this reference when the first mutation occurs;
+      // hence, it is safe to mark this as `nonisolated(unsafe)`.
+      static nonisolated(unsafe) let defaultInstance = _StorageClass()
+
+    private init() {}
+
+    init(copying source: _StorageClass) {
+      _key = source._key
+      _mac = source._mac
+      _guestName = source._guestName
+      _bridge = source._bridge
+      _vlan = source._vlan
+      _routingDomain = source._routingDomain
+      _isLinkDown = source._isLinkDown
+      _addresses = source._addresses
+      _attachment = source._attachment
+      _gateways = source._gateways
+      _heard = source._heard
+    }
+  }
+
+  fileprivate mutating func _uniqueStorage() -> _StorageClass {
+    if !isKnownUniquelyReferenced(&_storage) {
+      _storage = _StorageClass(copying: _storage)
+    }
+    return _storage
+  }
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    _ = _uniqueStorage()
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      while let fieldNumber = try decoder.nextFieldNumber() {
+        // The use of inline closures is to circumvent an issue where the compiler
+        // allocates stack space for every case branch when no optimizations are
+        // enabled. https://github.com/apple/swift-protobuf/issues/1034
+        switch fieldNumber {
+        case 1: try { try decoder.decodeSingularStringField(value: &_storage._key) }()
+        case 2: try { try decoder.decodeSingularFixed64Field(value: &_storage._mac) }()
+        case 3: try { try decoder.decodeSingularStringField(value: &_storage._guestName) }()
+        case 4: try { try decoder.decodeSingularStringField(value: &_storage._bridge) }()
+        case 5: try { try decoder.decodeSingularUInt32Field(value: &_storage._vlan) }()
+        case 6: try { try decoder.decodeSingularStringField(value: &_storage._routingDomain) }()
+        case 7: try { try decoder.decodeSingularBoolField(value: &_storage._isLinkDown) }()
+        case 8: try { try decoder.decodeRepeatedMessageField(value: &_storage._addresses) }()
+        case 9: try { try decoder.decodeRepeatedStringField(value: &_storage._gateways) }()
+        case 10: try { try decoder.decodeRepeatedMessageField(value: &_storage._heard) }()
+        case 280: try { try decoder.decodeSingularMessageField(value: &_storage._attachment) }()
+        default: break
+        }
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every if/case branch local when no optimizations
+      // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+      // https://github.com/apple/swift-protobuf/issues/1182
+      if !_storage._key.isEmpty {
+        try visitor.visitSingularStringField(value: _storage._key, fieldNumber: 1)
+      }
+      try { if let v = _storage._mac {
+        try visitor.visitSingularFixed64Field(value: v, fieldNumber: 2)
+      } }()
+      try { if let v = _storage._guestName {
+        try visitor.visitSingularStringField(value: v, fieldNumber: 3)
+      } }()
+      try { if let v = _storage._bridge {
+        try visitor.visitSingularStringField(value: v, fieldNumber: 4)
+      } }()
+      if _storage._vlan != 0 {
+        try visitor.visitSingularUInt32Field(value: _storage._vlan, fieldNumber: 5)
+      }
+      if !_storage._routingDomain.isEmpty {
+        try visitor.visitSingularStringField(value: _storage._routingDomain, fieldNumber: 6)
+      }
+      if _storage._isLinkDown != false {
+        try visitor.visitSingularBoolField(value: _storage._isLinkDown, fieldNumber: 7)
+      }
+      if !_storage._addresses.isEmpty {
+        try visitor.visitRepeatedMessageField(value: _storage._addresses, fieldNumber: 8)
+      }
+      if !_storage._gateways.isEmpty {
+        try visitor.visitRepeatedStringField(value: _storage._gateways, fieldNumber: 9)
+      }
+      if !_storage._heard.isEmpty {
+        try visitor.visitRepeatedMessageField(value: _storage._heard, fieldNumber: 10)
+      }
+      try { if let v = _storage._attachment {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 280)
+      } }()
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageInterface, rhs: MessageInterface) -> Bool {
+    if lhs._storage !== rhs._storage {
+      let storagesAreEqual: Bool = withExtendedLifetime((lhs._storage, rhs._storage)) { (_args: (_StorageClass, _StorageClass)) in
+        let _storage = _args.0
+        let rhs_storage = _args.1
+        if _storage._key != rhs_storage._key {return false}
+        if _storage._mac != rhs_storage._mac {return false}
+        if _storage._guestName != rhs_storage._guestName {return false}
+        if _storage._bridge != rhs_storage._bridge {return false}
+        if _storage._vlan != rhs_storage._vlan {return false}
+        if _storage._routingDomain != rhs_storage._routingDomain {return false}
+        if _storage._isLinkDown != rhs_storage._isLinkDown {return false}
+        if _storage._addresses != rhs_storage._addresses {return false}
+        if _storage._attachment != rhs_storage._attachment {return false}
+        if _storage._gateways != rhs_storage._gateways {return false}
+        if _storage._heard != rhs_storage._heard {return false}
+        return true
+      }
+      if !storagesAreEqual {return false}
+    }
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageHeardAddress: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".HeardAddress"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}address\0\u{1}evidence\0\u{3}prefix_length\0\u{3}since_seconds\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -10316,15 +10681,10 @@ nonisolated extension MessageInterface: SwiftProtobuf.Message, SwiftProtobuf._Me
       // allocates stack space for every case branch when no optimizations are
       // enabled. https://github.com/apple/swift-protobuf/issues/1034
       switch fieldNumber {
-      case 1: try { try decoder.decodeSingularStringField(value: &self.key) }()
-      case 2: try { try decoder.decodeSingularFixed64Field(value: &self._mac) }()
-      case 3: try { try decoder.decodeSingularStringField(value: &self._guestName) }()
-      case 4: try { try decoder.decodeSingularStringField(value: &self._bridge) }()
-      case 5: try { try decoder.decodeSingularUInt32Field(value: &self.vlan) }()
-      case 6: try { try decoder.decodeSingularStringField(value: &self.routingDomain) }()
-      case 7: try { try decoder.decodeSingularBoolField(value: &self.isLinkDown) }()
-      case 8: try { try decoder.decodeRepeatedMessageField(value: &self.addresses) }()
-      case 280: try { try decoder.decodeSingularMessageField(value: &self._attachment) }()
+      case 1: try { try decoder.decodeSingularStringField(value: &self.address) }()
+      case 2: try { try decoder.decodeSingularUInt32Field(value: &self.evidence) }()
+      case 3: try { try decoder.decodeSingularUInt32Field(value: &self._prefixLength) }()
+      case 4: try { try decoder.decodeSingularUInt64Field(value: &self.sinceSeconds) }()
       default: break
       }
     }
@@ -10335,46 +10695,26 @@ nonisolated extension MessageInterface: SwiftProtobuf.Message, SwiftProtobuf._Me
     // allocates stack space for every if/case branch local when no optimizations
     // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
     // https://github.com/apple/swift-protobuf/issues/1182
-    if !self.key.isEmpty {
-      try visitor.visitSingularStringField(value: self.key, fieldNumber: 1)
+    if !self.address.isEmpty {
+      try visitor.visitSingularStringField(value: self.address, fieldNumber: 1)
     }
-    try { if let v = self._mac {
-      try visitor.visitSingularFixed64Field(value: v, fieldNumber: 2)
+    if self.evidence != 0 {
+      try visitor.visitSingularUInt32Field(value: self.evidence, fieldNumber: 2)
+    }
+    try { if let v = self._prefixLength {
+      try visitor.visitSingularUInt32Field(value: v, fieldNumber: 3)
     } }()
-    try { if let v = self._guestName {
-      try visitor.visitSingularStringField(value: v, fieldNumber: 3)
-    } }()
-    try { if let v = self._bridge {
-      try visitor.visitSingularStringField(value: v, fieldNumber: 4)
-    } }()
-    if self.vlan != 0 {
-      try visitor.visitSingularUInt32Field(value: self.vlan, fieldNumber: 5)
+    if self.sinceSeconds != 0 {
+      try visitor.visitSingularUInt64Field(value: self.sinceSeconds, fieldNumber: 4)
     }
-    if !self.routingDomain.isEmpty {
-      try visitor.visitSingularStringField(value: self.routingDomain, fieldNumber: 6)
-    }
-    if self.isLinkDown != false {
-      try visitor.visitSingularBoolField(value: self.isLinkDown, fieldNumber: 7)
-    }
-    if !self.addresses.isEmpty {
-      try visitor.visitRepeatedMessageField(value: self.addresses, fieldNumber: 8)
-    }
-    try { if let v = self._attachment {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 280)
-    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
-  package static func ==(lhs: MessageInterface, rhs: MessageInterface) -> Bool {
-    if lhs.key != rhs.key {return false}
-    if lhs._mac != rhs._mac {return false}
-    if lhs._guestName != rhs._guestName {return false}
-    if lhs._bridge != rhs._bridge {return false}
-    if lhs.vlan != rhs.vlan {return false}
-    if lhs.routingDomain != rhs.routingDomain {return false}
-    if lhs.isLinkDown != rhs.isLinkDown {return false}
-    if lhs.addresses != rhs.addresses {return false}
-    if lhs._attachment != rhs._attachment {return false}
+  package static func ==(lhs: MessageHeardAddress, rhs: MessageHeardAddress) -> Bool {
+    if lhs.address != rhs.address {return false}
+    if lhs.evidence != rhs.evidence {return false}
+    if lhs._prefixLength != rhs._prefixLength {return false}
+    if lhs.sinceSeconds != rhs.sinceSeconds {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -10529,7 +10869,7 @@ nonisolated extension MessageAddress: SwiftProtobuf.Message, SwiftProtobuf._Mess
 }
 
 nonisolated extension MessageAddress.Origin: SwiftProtobuf._ProtoNameProviding {
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{2}\0ORIGIN_UNSPECIFIED\0\u{1}ORIGIN_CLOUD_INIT\0\u{1}ORIGIN_CONFIGURED\0\u{1}ORIGIN_AGENT\0\u{1}ORIGIN_HOST\0\u{2}F\u{5}ORIGIN_NEIGHBOUR\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{2}\0ORIGIN_UNSPECIFIED\0\u{1}ORIGIN_CLOUD_INIT\0\u{1}ORIGIN_CONFIGURED\0\u{1}ORIGIN_AGENT\0\u{1}ORIGIN_HOST\0\u{1}ORIGIN_HEARD\0\u{2}E\u{5}ORIGIN_NEIGHBOUR\0")
 }
 
 nonisolated extension MessageGuestSettings: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
@@ -11122,7 +11462,7 @@ nonisolated extension MessageSettings.Brake: SwiftProtobuf.Message, SwiftProtobu
 
 nonisolated extension MessageSettings.Subnet: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = MessageSettings.protoMessageName + ".Subnet"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}pool\0\u{1}excluded\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}pool\0\u{1}excluded\0\u{1}name\0\u{1}summary\0\u{1}bridges\0\u{1}vlan\0\u{1}gateways\0\u{3}name_servers\0\u{1}domain\0\u{1}group\0\u{1}ranges\0\u{3}dhcp_ranges\0\u{1}zone\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -11132,6 +11472,17 @@ nonisolated extension MessageSettings.Subnet: SwiftProtobuf.Message, SwiftProtob
       switch fieldNumber {
       case 1: try { try decoder.decodeSingularMessageField(value: &self._pool) }()
       case 2: try { try decoder.decodeRepeatedMessageField(value: &self.excluded) }()
+      case 3: try { try decoder.decodeSingularStringField(value: &self._name) }()
+      case 4: try { try decoder.decodeSingularStringField(value: &self.summary) }()
+      case 5: try { try decoder.decodeRepeatedStringField(value: &self.bridges) }()
+      case 6: try { try decoder.decodeSingularUInt32Field(value: &self.vlan) }()
+      case 7: try { try decoder.decodeRepeatedStringField(value: &self.gateways) }()
+      case 8: try { try decoder.decodeRepeatedStringField(value: &self.nameServers) }()
+      case 9: try { try decoder.decodeSingularStringField(value: &self._domain) }()
+      case 10: try { try decoder.decodeSingularStringField(value: &self._group) }()
+      case 11: try { try decoder.decodeRepeatedMessageField(value: &self.ranges) }()
+      case 12: try { try decoder.decodeRepeatedMessageField(value: &self.dhcpRanges) }()
+      case 13: try { try decoder.decodeSingularStringField(value: &self._zone) }()
       default: break
       }
     }
@@ -11148,12 +11499,56 @@ nonisolated extension MessageSettings.Subnet: SwiftProtobuf.Message, SwiftProtob
     if !self.excluded.isEmpty {
       try visitor.visitRepeatedMessageField(value: self.excluded, fieldNumber: 2)
     }
+    try { if let v = self._name {
+      try visitor.visitSingularStringField(value: v, fieldNumber: 3)
+    } }()
+    if !self.summary.isEmpty {
+      try visitor.visitSingularStringField(value: self.summary, fieldNumber: 4)
+    }
+    if !self.bridges.isEmpty {
+      try visitor.visitRepeatedStringField(value: self.bridges, fieldNumber: 5)
+    }
+    if self.vlan != 0 {
+      try visitor.visitSingularUInt32Field(value: self.vlan, fieldNumber: 6)
+    }
+    if !self.gateways.isEmpty {
+      try visitor.visitRepeatedStringField(value: self.gateways, fieldNumber: 7)
+    }
+    if !self.nameServers.isEmpty {
+      try visitor.visitRepeatedStringField(value: self.nameServers, fieldNumber: 8)
+    }
+    try { if let v = self._domain {
+      try visitor.visitSingularStringField(value: v, fieldNumber: 9)
+    } }()
+    try { if let v = self._group {
+      try visitor.visitSingularStringField(value: v, fieldNumber: 10)
+    } }()
+    if !self.ranges.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.ranges, fieldNumber: 11)
+    }
+    if !self.dhcpRanges.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.dhcpRanges, fieldNumber: 12)
+    }
+    try { if let v = self._zone {
+      try visitor.visitSingularStringField(value: v, fieldNumber: 13)
+    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: MessageSettings.Subnet, rhs: MessageSettings.Subnet) -> Bool {
     if lhs._pool != rhs._pool {return false}
     if lhs.excluded != rhs.excluded {return false}
+    if lhs._name != rhs._name {return false}
+    if lhs.summary != rhs.summary {return false}
+    if lhs.bridges != rhs.bridges {return false}
+    if lhs.vlan != rhs.vlan {return false}
+    if lhs.gateways != rhs.gateways {return false}
+    if lhs.nameServers != rhs.nameServers {return false}
+    if lhs._domain != rhs._domain {return false}
+    if lhs._group != rhs._group {return false}
+    if lhs.ranges != rhs.ranges {return false}
+    if lhs.dhcpRanges != rhs.dhcpRanges {return false}
+    if lhs._zone != rhs._zone {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -20,7 +20,10 @@ extension ReplicatedState {
     mutating func carryOut(
         _ command: Command, by node: NodeID?
     ) -> (outcome: Outcome, changes: [ZoneChange]) {
-        defer { oweToChoosers(after: command.body) }
+        defer {
+            settleAddresses()
+            oweToChoosers(after: command.body)
+        }
         return perform(command, by: node)
     }
 
@@ -122,6 +125,7 @@ extension ReplicatedState {
     mutating func raiseLevel(to level: UInt32) -> [ZoneChange] {
         let former = rules
         self.level = level
+        keepAllPointers()
         let changes = rederive(believing: former.believesSightings ? nil : heldMoves)
         if rules.derivesNames, !former.derivesNames { awaitAddedNames() }
         return changes

@@ -69,7 +69,7 @@ package struct ReplicatedState: Sendable {
     var formerProviders: [String: ProviderLedger] = [:]
     /// The same for IPAM servers.
     var formerGuestLedgers: [String: GuestLedger] = [:]
-    /// Who holds which address.
+    /// The addresses that keys have claimed.
     var claimTable = ClaimTable()
     /// The addresses that are reserved for hosts.
     var reservationTable = ReservationTable()
@@ -92,6 +92,9 @@ package struct ReplicatedState: Sendable {
     /// The claims that the last `advance` let expire.
     package internal(set) var expiredClaims: [Claim] = []
 
+    var guestAddresses = GuestAddresses()
+    /// The name of the host that has an address.
+    var hostAddresses: [ScopedAddress: String] = [:]
     var idsByNumber: [UInt32: GuestID] = [:]
     var guestsByMAC: [MACAddress: Set<GuestID>] = [:]
     /// The guests whose past contains an address.

@@ -117,4 +117,12 @@ package struct DerivationRules: Hashable, Sendable {
 
     /// An address that a guest lost stays at IPAM servers for the grace time.
     package var awaitsAddresses: Bool { level >= 3 }
+
+    /// Claims avoid every use in the address table but those of destroyed guests, and may follow a
+    /// guest or belong to a user. Networks can be declared. A guest does not get the reverse name
+    /// of an address that is claimed for another hardware address.
+    package var sharesAddressTable: Bool { level >= 3 }
+
+    /// Hosts report what they hear on the ports of virtual machines.
+    package var hearsGuests: Bool { level >= 3 }
 }

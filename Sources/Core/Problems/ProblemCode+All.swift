@@ -15,7 +15,8 @@ extension ProblemCode {
         providerBrake, providerZoneWarning, providerConflict, providerDrift, providerZoneLeft,
         providerAbandoned, leaderProblem, zoneBrake, zoneNotSigned, keyWaitsForParent,
         signaturesEnding, keysOnTooFewHosts, keysNotReadable, networkNotApplied, networkDrift,
-        addressInUseTwice, tokenMissing, publishingPaused, guestsNotRecorded, guestNoAgent,
+        addressInUseTwice, tokenMissing, listeningFailed, publishingPaused, guestsNotRecorded,
+        guestNoAgent,
         guestAgentNotRunning, guestLocked, guestNoAddress, guestNoUsableName, guestNameTaken,
         guestNameWithheld, memberSilent, leaderSilent, versionsDiffer, twoHosts, recordsLeftBehind,
         apiCaution, providerLacksPermission,
@@ -288,6 +289,11 @@ extension ProblemCode {
         "token_missing", .error, .network,
         "Guest agents are asked through Proxmox's API, and there is no token for it.",
         remedy: "run pipamctl setup")
+    package static let listeningFailed = Self(
+        "listening_failed", .error, .network,
+        "This host cannot listen on the port of a virtual machine.",
+        remedy: "pipam-observer needs CAP_NET_RAW, AF_PACKET and a descriptor for each port; see "
+            + "systemctl cat pipam-observer")
     package static let publishingPaused = Self(
         "publishing_paused", .error, .publishing, "Somebody paused writing to providers.",
         remedy: "pipamctl publish resume")

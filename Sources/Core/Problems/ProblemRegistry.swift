@@ -3,9 +3,9 @@
 package struct ProblemRegistry: Sendable {
     /// Who raises problems. It replaces all of its own at once, and so clears those that are over.
     package enum Owner: Hashable, Comparable, Sendable {
-        case nameServer, certificateFiles, controlSocket, metrics
+        case nameServer, certificateFiles, controlSocket, webSocket, metrics
         case smartProxy, smartProxyCertificates, dhcpFiles
-        case configuration, api, observer, guestReports
+        case configuration, api, observer, listening, guestReports
         /// Looks at the cluster, the zones and the clock.
         case state
         /// Looks at all guests.

@@ -37,6 +37,8 @@ package struct ZoneSet: Sendable {
     var zoneCuts: [DomainName: ZoneCuts] = [:]
     private var reverseZones = ReverseIndex([])
     var index = ClaimIndex()
+    /// Addresses whose PTR record no guest gets without one of these hardware addresses.
+    package internal(set) var keptPointers: [ScopedAddress: [MACAddress]] = [:]
     var touched = TouchedNames()
     /// What changed since the last commit because guests were seen with other addresses.
     var guestChanges = GuestChanges()

@@ -15,6 +15,10 @@ struct HostModel {
     private var attachments: [UInt32: [String: Attachment]] = [:]
     /// The host's own links that guests' frames can pass through.
     private(set) var links: [HostLink] = []
+    /// The host's own addresses, by the name of the link.
+    var ownAddresses: [String: [InterfaceAddress]] = [:]
+    /// The guests whose links changed with the last table.
+    private(set) var replugged: Set<UInt32> = []
     /// The host's network was changed in Proxmox, and the change is not applied yet.
     var hasPendingChanges = false
     /// Containers' interfaces, by VMID; no entry if a container's namespace could not be read.
@@ -26,14 +30,38 @@ struct HostModel {
     var cards: [MACAddress: NeighbourHints.Card]?
 
     /// A guest of this host as it is now; `nil` for any other.
-    func guest(_ vmid: UInt32) -> HostGuest? {
+    func guest(_ vmid: UInt32, heard: [String: HeardPort] = [:]) -> HostGuest? {
         guard let own = files.own[vmid] else { return nil }
         let isRunning = runs.isRunning(vmid)
-        return HostGuest(
+        var guest = HostGuest(
             vmid: vmid, kind: own.entry.kind, settings: own.settings,
             pool: files.groups.pools[vmid], isRunning: isRunning,
             inside: isRunning ? insides[vmid] : nil, attachments: attachments[vmid] ?? [:],
             assigned: own.assigned, neighbours: neighbours.addresses[vmid] ?? [:])
+        guest.heard = heard
+        return guest
+    }
+
+    /// The host's links with its addresses on them.
+    var addressedLinks: [HostLink] {
+        links.map { link in
+            var link = link
+            link.addresses = ownAddresses[link.name] ?? []
+            return link
+        }
+    }
+
+    /// The ports of a virtual machine of this host that the kernel has.
+    func taps(of vmid: UInt32) -> [PortListeners.Tap] {
+        guard let own = files.own[vmid], own.entry.kind == .qemu, hasInterfaces(vmid) else {
+            return []
+        }
+        return GuestConfiguration(own.settings, kind: .qemu).interfaces.compactMap { interface in
+            guard let mac = interface.mac,
+                let link = table["tap\(vmid)i\(interface.key.dropFirst(3))"]
+            else { return nil }
+            return PortListeners.Tap(key: interface.key, index: link.index, mac: mac)
+        }
     }
 
     /// The containers' namespaces that could not be read.
@@ -50,6 +78,7 @@ struct HostModel {
     /// namespaces that have to be read.
     mutating func take(_ new: LinkTable) -> (guests: Set<UInt32>, namespaces: Set<Int32>) {
         let concerned = new.changedGuests(since: table)
+        replugged = concerned
         guard !concerned.isEmpty else { return ([], []) }
         table = new
         // 0 stands for the links that belong to no guest.

@@ -5,7 +5,8 @@ import Inventory
 /// Reports this host's guests to the agent. Runs in `pipam-observer`, which has privileges.
 ///
 ///     kernel's events ──> what to list again ──> HostModel ──> FrameServer ──> the agent
-///     /etc/pve, once a second and at hints ──────────^
+///     /etc/pve, once a second and at hints ──────────^              ^
+///     frames on machines' ports ──> PortListeners ──────────────────┘
 ///
 /// Only the thread that calls `run` may use it. That thread sleeps unless something happens.
 package final class HostObserver {
@@ -25,6 +26,11 @@ package final class HostObserver {
     private let events: LinkEvents
     private let fileEvents = FileEvents()
     private let server: FrameServer
+    private let ports: PortListeners
+    /// The virtual machines that `ports` was last told to listen to.
+    private var listened: Set<UInt32> = []
+    /// When the ports of virtual machines appeared that were started on this host.
+    private var starts: [UInt32: ContinuousClock.Instant] = [:]
     private var model = HostModel()
     private var changes = LinkChanges()
     /// The last error of the kernel; `nil` after links were listed successfully.
@@ -56,6 +62,8 @@ package final class HostObserver {
     private static let checkPause = Duration.seconds(5)
     /// The longest time without a list: a bridge that stops filtering VLANs causes no event.
     private static let checkInterval = Duration.seconds(300)
+    /// A port that is opened this soon after it appeared has missed nothing of the guest's start.
+    private static let startLength = Duration.seconds(3)
     private static let retryInterval = Duration.seconds(1)
 
     /// Opens the sockets. Throws if the kernel refuses one, or the agent's cannot be created.
@@ -63,6 +71,7 @@ package final class HostObserver {
         files = HostFiles(root: settings.root)
         events = try LinkEvents()
         kernel = try NetlinkSocket()
+        ports = try PortListeners()
         server = try FrameServer(path: settings.socketPath)
         changes.isIncomplete = true
     }
@@ -71,7 +80,11 @@ package final class HostObserver {
     package func run() throws(HostNetworkError) {
         while true {
             let heard = server.wait(
-                until: nextTurn, orFor: [events.descriptor, fileEvents.descriptor])
+                until: nextTurn,
+                orFor: [events.descriptor, fileEvents.descriptor, ports.descriptor])
+            if heard.contains(ports.descriptor) {
+                for vmid in ports.read(at: .now) { server.tell(.guest(vmid)) }
+            }
             if heard.contains(events.descriptor) { changes.add(try events.take()) }
             if heard.contains(fileEvents.descriptor) {
                 fileEvents.take()
@@ -88,7 +101,7 @@ package final class HostObserver {
     private var nextTurn: ContinuousClock.Instant {
         var times = [nextFileLook, nextHeartbeat, nextRound, nextCheck]
         if changes.concernsHost || changes.isIncomplete { times.append(nextList) }
-        if let look = model.runs.nextLook { times.append(look) }
+        times += [model.runs.nextLook, ports.nextTurn].compactMap(\.self)
         return times.min() ?? nextFileLook
     }
 
@@ -102,6 +115,7 @@ package final class HostObserver {
         }
         if !changes.links.isEmpty { takeEvents(now) }
         if changes.concernsHost || changes.isIncomplete, now >= nextList { listLinks(now) }
+        if changes.concernsAddresses { listAddresses() }
         if !changes.namespaces.isEmpty { lookIntoContainers() }
         if now >= nextFileLook {
             nextFileLook = now + Self.fileInterval
@@ -125,7 +139,14 @@ package final class HostObserver {
             changes.namespaces.formUnion(
                 events.hearsContainers ? model.unseenNamespaces : Set(model.namespaces.keys))
             if server.isAskedForNeighbours { lookAtNeighbours() }
+            listen(to: ports.failedGuests, now)
         }
+        if listened != server.listened {
+            let changed = listened.symmetricDifference(server.listened)
+            listened = server.listened
+            listen(to: changed, now)
+        }
+        for vmid in ports.turn(at: now) { server.tell(.guest(vmid)) }
         for vmid in model.runs.due(at: now) { lookAtProcesses(of: vmid, now) }
         if now >= nextHeartbeat {
             nextHeartbeat = now + Self.heartbeatInterval
@@ -166,6 +187,7 @@ package final class HostObserver {
             }
             note(nil)
             take(table, now)
+            changes.concernsAddresses = true
             if mustLookInside { changes.namespaces.formUnion(model.namespaces.keys) }
         } catch {
             note("\(error)")
@@ -177,6 +199,11 @@ package final class HostObserver {
     private func take(_ table: LinkTable, _ now: ContinuousClock.Instant) {
         let links = model.links
         let found = model.take(table)
+        // A machine that migrates here has its ports before its configuration.
+        for vmid in model.replugged where server.isOpen && model.files.own[vmid] != nil {
+            starts[vmid] = model.hasInterfaces(vmid) ? now : nil
+        }
+        listen(to: model.replugged, now)
         if model.links != links { server.tell(.links) }
         changes.namespaces.formUnion(found.namespaces)
         // A guest that migrates away loses its configuration before its interfaces. The files are
@@ -187,6 +214,31 @@ package final class HostObserver {
             lookAtProcesses(of: vmid, now)
             server.tell(.guest(vmid))
         }
+    }
+
+    /// After an error the addresses stay, until links are listed again.
+    private func listAddresses() {
+        changes.concernsAddresses = false
+        guard let found = try? kernel.list(.ownAddresses, { LinkAddress($0, namespace: nil) })
+        else { return }
+        let former = model.addressedLinks
+        let usable = found.filter { !$0.isDeprecated && !$0.address.address.isLinkLocal }
+        model.ownAddresses = Dictionary(grouping: usable) { model.table[$0.link]?.name ?? "" }
+            .mapValues { Array($0.map(\.address).sorted().prefix(HostLink.maximumAddresses)) }
+        if model.addressedLinks != former { server.tell(.links) }
+    }
+
+    /// Opens and closes the ports of these guests, as far as the agent wants them heard.
+    private func listen(to vmids: some Sequence<UInt32>, _ now: ContinuousClock.Instant) {
+        let problem = ports.problem
+        starts = starts.filter { now - $0.value < Self.startLength }
+        for vmid in vmids {
+            let taps = listened.contains(vmid) ? model.taps(of: vmid) : []
+            if ports.listen(on: taps, of: vmid, isStart: starts[vmid] != nil, at: now) {
+                server.tell(.guest(vmid))
+            }
+        }
+        if ports.problem != problem { server.tell(.listening) }
     }
 
     private func lookIntoContainers() {
@@ -214,6 +266,7 @@ package final class HostObserver {
         let former = model.files.problem
         let changes = model.files.look(at: files, withOthers: server.isAskedForOthers)
         if !changes.guests.isEmpty { model.cards = nil }
+        listen(to: changes.guests, now)
         if changes.changesPlaces { server.tell(.places) }
         if changes.changesZones { server.tell(.zones) }
         if files.hasPendingNetwork != model.hasPendingChanges {
@@ -263,9 +316,12 @@ package final class HostObserver {
         case .links:
             .links(
                 HostLinks(
-                    node: model.files.node ?? "", links: model.links,
+                    node: model.files.node ?? "", links: model.addressedLinks,
                     hasPendingChanges: model.hasPendingChanges))
-        case .guest(let vmid): model.guest(vmid).map(HostFrame.guest) ?? .departed(vmid: vmid)
+        case .guest(let vmid):
+            model.guest(vmid, heard: ports.heard(of: vmid)).map(HostFrame.guest)
+                ?? .departed(vmid: vmid)
+        case .listening: .listening(problem: ports.problem ?? "")
         case .other(let vmid): model.files.other(vmid, in: files)
         case .complete: .complete
         case .heartbeat: .heartbeat(problem: model.files.problem ?? problem ?? "")

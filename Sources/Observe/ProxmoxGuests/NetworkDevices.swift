@@ -17,9 +17,13 @@ enum NetworkDevices {
             switch kind {
             case .lxc:
                 interface.addresses = containerAddresses(properties)
+                interface.gateways = gateways(properties)
             case .qemu where hasCloudInit:
                 let wish = members[key.cloudInit] ?? ""
                 interface.addresses = cloudInitAddresses(PropertyString(wish))
+                if !interface.addresses.isEmpty {
+                    interface.gateways = gateways(PropertyString(wish))
+                }
             case .qemu:
                 break
             }
@@ -76,6 +80,10 @@ enum NetworkDevices {
             if let address { addresses.append(GuestAddress(address, origin: .cloudInit)) }
         }
         return addresses.sorted()
+    }
+
+    private static func gateways(_ properties: PropertyString) -> [IPAddress] {
+        ["gw", "gw6"].compactMap { key in properties[key].flatMap { IPAddress($0) } }.sorted()
     }
 
     private static func literal(_ text: String?, bits: Int) -> InterfaceAddress? {

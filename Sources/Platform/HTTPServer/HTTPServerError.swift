@@ -14,7 +14,7 @@ package struct ListeningError: Error, Hashable, Sendable {
     let host: String
     let port: Int
     /// The `errno`; `nil` if the failure has none.
-    let code: Int32?
+    package let code: Int32?
     let reason: String
 
     /// The place and the problem, in words for people.

@@ -33,6 +33,9 @@ package struct ServedRequest: Sendable {
     /// Path and query as they were sent.
     package var target: String { request.head.path ?? "/" }
 
+    /// The host and port that the client asked for.
+    package var authority: String? { request.head.authority }
+
     /// A header's value; `nil` if there is none. Several headers of one name are joined by commas.
     package func header(_ name: String) -> String? {
         HTTPField.Name(name).flatMap { request.headers[$0] }

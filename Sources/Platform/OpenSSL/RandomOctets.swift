@@ -10,4 +10,9 @@ package enum RandomOctets {
         precondition(status == 1, "libcrypto gives no random numbers: \(lastErrorText())")
         return octets
     }
+
+    /// The same as hexadecimal digits, two for each octet.
+    package static func text(_ count: Int) -> String {
+        make(count).map { String($0 >> 4, radix: 16) + String($0 & 15, radix: 16) }.joined()
+    }
 }

@@ -4,4 +4,9 @@ extension Task where Success == Never, Failure == Never {
     package static func pause(for duration: Duration) async {
         try? await Task.sleep(for: duration)
     }
+
+    /// Sleeps until `Beat.next`, and returns early when the task is cancelled.
+    package static func pause(untilBeat interval: Duration) async {
+        try? await Task.sleep(until: Beat.next(every: interval))
+    }
 }

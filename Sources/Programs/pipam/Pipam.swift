@@ -20,7 +20,7 @@ struct Pipam: AsyncParsableCommand {
         version: PipamVersion.text,
         subcommands: [
             Run.self, Output.self, Reconcile.self, Clean.self, Health.self, CheckConfig.self,
-            Enroll.self, Setup.self, Version.self,
+            Enroll.self, Web.self, Setup.self, Version.self,
         ])
 
     /// First reports a command that is misspelt or belongs to `pipamctl`.

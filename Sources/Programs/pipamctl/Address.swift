@@ -15,10 +15,11 @@ struct Address: AsyncParsableCommand {
 
     /// Options that name an address by its network and key.
     struct Holder: ParsableArguments {
-        @Argument(help: "The network, such as 10.0.0.0/24.")
+        @Argument(help: "The network's name, or its prefix such as 10.0.0.0/24.")
         var subnet: String
 
-        @Option(help: "The key that holds the address: a MAC address, or any text.")
+        @Option(
+            help: "The key that holds the address: the guest's name, a MAC address, or any text.")
         var key: String
 
         @Option(help: "The routing domain, where several networks use the same addresses.")
@@ -45,13 +46,27 @@ struct Address: AsyncParsableCommand {
         @Option(help: "Free the address after this long (1800, 30m, 2h) unless it is confirmed.")
         var ttl = TimeSpan(seconds: AddressClaimRequest.defaultLifeSeconds)
 
+        @Flag(help: "Keep the address while a guest shows it, and free it ten minutes after.")
+        var followGuest = false
+
+        @Option(name: .customLong("print"), help: "Print this alone, for qm and pct.")
+        var part: ClaimPart?
+
+        func validate() throws {
+            guard part == nil || !common.json else {
+                throw ValidationError("--print and --json exclude each other.")
+            }
+        }
+
         func run() async throws {
             let request = AddressClaimRequest(
                 subnet: holder.subnet, key: holder.key,
                 strategy: strategy ?? (address == nil ? .sequential : .exact), address: address,
-                range: range, routingDomain: holder.routingDomain, ttlSeconds: ttl.seconds)
+                range: range, routingDomain: holder.routingDomain, ttlSeconds: ttl.seconds,
+                followGuest: followGuest ? true : nil)
             let answer = try await common.withClient { client in
-                try await common.print(try .claimAddress(request), of: client, text: \.text)
+                try await common.print(
+                    try .claimAddress(request), of: client, text: part?.line ?? \.text)
             }
             if let warning = answer.warning { StandardStreams.complain("pipamctl: \(warning)") }
         }
@@ -69,10 +84,13 @@ struct Address: AsyncParsableCommand {
                 "Refuse unless the address was granted at this index.", valueName: "index"))
         var fence: UInt64?
 
+        @Option(help: "The user of Proxmox whose key it is, such as terraform@pve.")
+        var user: String?
+
         var request: AddressSettleRequest {
             AddressSettleRequest(
                 subnet: holder.subnet, key: holder.key, address: address, fence: fence,
-                routingDomain: holder.routingDomain)
+                routingDomain: holder.routingDomain, user: user)
         }
     }
 
@@ -121,6 +139,25 @@ struct Address: AsyncParsableCommand {
             try await common.show(reading.of(.addresses(query)), text: \.text, in: table)
         }
     }
+}
+
+/// The part of a claim that `--print` shows.
+enum ClaimPart: String, CaseIterable, ExpressibleByArgument {
+    case address, ipconfig0, net0
+
+    var line: KeyPath<AddressAnswer, String> {
+        switch self {
+        case .address: \.addressLine
+        case .ipconfig0: \.ipconfigLine
+        case .net0: \.netLine
+        }
+    }
+}
+
+extension AddressAnswer {
+    fileprivate var addressLine: String { claim.address + "\n" }
+    fileprivate var ipconfigLine: String { (guest?.ipconfig ?? "").printable + "\n" }
+    fileprivate var netLine: String { (guest?.net ?? "").printable + "\n" }
 }
 
 extension AddressStrategy: ExpressibleByArgument {}

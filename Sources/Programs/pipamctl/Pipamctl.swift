@@ -20,7 +20,9 @@ struct Pipamctl: AsyncParsableCommand {
             """,
         version: PipamVersion.text,
         subcommands: [
-            Setup.self, Status.self, Guest.self, Topology.self, Zone.self, Record.self, Plan.self,
+            Setup.self, Status.self, Web.self, Search.self, Guest.self, Networks.self,
+            Topology.self,
+            Zone.self, Record.self, Plan.self,
             Adopt.self,
             Conflicts.self, Collect.self, Publish.self, Events.self, Cluster.self, Config.self,
             Address.self, Provisioned.self, Resolver.self, History.self, Backup.self, Restore.self,

@@ -2,20 +2,17 @@ package import Inventory
 package import Planning
 
 extension IPAMQuestion {
-    /// By address, the guest that has it: of several, one that runs, then one that exists, then the
-    /// lowest number.
+    /// By the server's key for an address, the guest that holds it. Where the server cannot tell
+    /// two routing domains apart, a guest that exists gets it, then the lowest number.
     ///
-    /// - `key`: the server's key for an address; `nil` if it has none.
+    /// - `key`: `nil` if the server has none for an address.
     package func holders<Key: Hashable>(
         by key: (ScopedAddress) -> Key?
     ) -> [Key: GuestID] {
-        let rank = { (guest: IPAMGuest) in
-            guest.runState == .running ? 0 : guest.isDestroyed ? 2 : 1
-        }
-        let ordered = guests.values.sorted { (rank($0), $0.id) < (rank($1), $1.id) }
         var holders: [Key: GuestID] = [:]
-        for guest in ordered {
-            for address in guest.interfaces.flatMap(\.addresses) {
+        let rank = { (guest: IPAMGuest) in (guest.isDestroyed ? 1 : 0, guest.id) }
+        for guest in guests.values.sorted(by: { rank($0) < rank($1) }) {
+            for address in guest.interfaces.flatMap(\.addresses) where address.rival == nil {
                 guard let key = key(address.scoped) else { continue }
                 holders[key] = holders[key] ?? guest.id
             }

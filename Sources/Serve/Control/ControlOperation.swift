@@ -26,6 +26,20 @@ package struct ControlOperation: Hashable, Sendable {
         case root
     }
 
+    /// Who may call an operation through `pipam web`.
+    package enum Remote: Hashable, Sendable {
+        /// It stays on the control socket.
+        case nobody
+        /// Users with `Sys.Audit` on `/` and `VM.Audit` on `/vms`.
+        case looking
+        /// Users who also have `Sys.Modify` on `/`.
+        case changing
+        /// Those, and every API token, for the claims of its own user.
+        case claiming
+        /// `pipam web` itself, and none of its users.
+        case server
+    }
+
     /// Determines the HTTP method: GET for a question, POST for an action.
     package let kind: Kind
     /// The path, with names in braces as OpenAPI writes it: `/v1/guests/{vmid}`.
@@ -38,6 +52,7 @@ package struct ControlOperation: Hashable, Sendable {
     package let textLimit: Int?
     /// Checked after the control socket has admitted the user.
     package let access: Access
+    package private(set) var remote = Remote.nobody
     /// Whether the longer deadline of actions applies: the operation is one, or asks providers,
     /// which may be slow.
     package let isLong: Bool
@@ -54,6 +69,12 @@ package struct ControlOperation: Hashable, Sendable {
         self.access = access
         isLong = kind == .action || asksProviders
     }
+
+    private func open(to remote: Remote) -> Self {
+        var operation = self
+        operation.remote = remote
+        return operation
+    }
 }
 
 // MARK: - The agent
@@ -61,13 +82,15 @@ package struct ControlOperation: Hashable, Sendable {
 extension ControlOperation {
     /// The agent's state, and what a person has to do.
     package static let status = Self(.question, "/v1/status", reading: .stale, isForwardable: true)
+        .open(to: .looking)
     /// Whether the agent works properly.
-    package static let health = Self(.question, "/v1/health")
+    package static let health = Self(.question, "/v1/health").open(to: .looking)
     /// Events, one JSON object per line.
-    package static let events = Self(.question, "/v1/events")
-    package static let document = Self(.question, "/v1/openapi.yaml")
+    package static let events = Self(.question, "/v1/events").open(to: .looking)
+    package static let document = Self(.question, "/v1/openapi.yaml").open(to: .looking)
     /// Changes: who made them, when, on which host and why.
-    package static let history = Self(.question, "/v1/history", isForwardable: true)
+    package static let history = Self(.question, "/v1/history", isForwardable: true).open(
+        to: .looking)
     /// Read all guests of the cluster once.
     package static let collect = Self(.action, "/v1/collect", isForwardable: true)
     /// Export the replicated state.
@@ -80,32 +103,41 @@ extension ControlOperation {
 // MARK: - Guests
 
 extension ControlOperation {
-    package static let guests = Self(.question, "/v1/guests", reading: .stale)
+    package static let guests = Self(.question, "/v1/guests", reading: .stale).open(to: .looking)
     /// One guest with all its names and addresses.
-    package static let guest = Self(.question, "/v1/guests/{vmid}", reading: .stale)
+    package static let guest = Self(.question, "/v1/guests/{vmid}", reading: .stale).open(
+        to: .looking)
+    /// The hosts, with their guests and agents.
+    package static let hosts = Self(.question, "/v1/hosts", reading: .stale).open(to: .looking)
     /// Bridges, VLANs and uplinks of the hosts, with the guests on them.
-    package static let topology = Self(.question, "/v1/topology", reading: .stale)
+    package static let topology = Self(.question, "/v1/topology", reading: .stale).open(
+        to: .looking)
+    /// The guests as Ansible's inventory.
+    package static let inventory = Self(.question, "/v1/inventory", reading: .stale).open(
+        to: .looking)
+    /// The running guests as targets of Prometheus.
+    package static let targets = Self(.question, "/v1/targets", reading: .stale).open(to: .looking)
     /// Stop publishing a guest.
-    package static let hideGuest = Self(.action, "/v1/guests/{vmid}/hide")
+    package static let hideGuest = Self(.action, "/v1/guests/{vmid}/hide").open(to: .changing)
     /// Publish a guest again.
-    package static let unhideGuest = Self(.action, "/v1/guests/{vmid}/unhide")
+    package static let unhideGuest = Self(.action, "/v1/guests/{vmid}/unhide").open(to: .changing)
 }
 
 // MARK: - Zones
 
 extension ControlOperation {
-    package static let zones = Self(.question, "/v1/zones", reading: .stale)
+    package static let zones = Self(.question, "/v1/zones", reading: .stale).open(to: .looking)
     /// One zone with its records.
     package static let zone = Self(.question, "/v1/zones/{zone}", reading: .stale)
     package static let zoneFile = Self(.question, "/v1/zones/{zone}/file", reading: .stale)
     /// Records, and their state at the providers.
-    package static let records = Self(.question, "/v1/records", reading: .stale)
+    package static let records = Self(.question, "/v1/records", reading: .stale).open(to: .looking)
     /// What resolvers need to forward queries for the zones to the agents.
     package static let forwarding = Self(.question, "/v1/forwarding", reading: .stale)
     /// Add a static record.
-    package static let addRecord = Self(.action, "/v1/records/add")
+    package static let addRecord = Self(.action, "/v1/records/add").open(to: .changing)
     /// Remove static records.
-    package static let removeRecords = Self(.action, "/v1/records/remove")
+    package static let removeRecords = Self(.action, "/v1/records/remove").open(to: .changing)
     /// Replace a zone's static records by those of a zone file.
     package static let importZone = Self(
         .action, "/v1/static-zones/import", textLimit: ZoneImportRequest.maximumOctets)
@@ -138,11 +170,14 @@ extension ControlOperation {
 extension ControlOperation {
     /// The changes that are due, and what prevents them.
     package static let plan = Self(
-        .question, "/v1/plan", isForwardable: true, asksProviders: true)
+        .question, "/v1/plan", isForwardable: true, asksProviders: true
+    ).open(to: .looking)
     /// Conflicts that only a person can solve.
-    package static let conflicts = Self(.question, "/v1/conflicts", isForwardable: true)
+    package static let conflicts = Self(.question, "/v1/conflicts", isForwardable: true).open(
+        to: .looking)
     /// Approve plans and have them carried out.
-    package static let applyPlan = Self(.action, "/v1/plan/apply", isForwardable: true)
+    package static let applyPlan = Self(.action, "/v1/plan/apply", isForwardable: true).open(
+        to: .changing)
     /// Put our mark on entries that people made and that equal ours.
     package static let adopt = Self(.action, "/v1/adopt", isForwardable: true)
     /// Stop writing to providers until publishing is resumed.
@@ -160,7 +195,7 @@ extension ControlOperation {
 
 extension ControlOperation {
     /// The state of the cluster as this node sees it.
-    package static let cluster = Self(.question, "/v1/cluster", reading: .stale)
+    package static let cluster = Self(.question, "/v1/cluster", reading: .stale).open(to: .looking)
     /// The members of the cluster.
     package static let members = Self(
         .question, "/v1/cluster/members", reading: .linearizable, isForwardable: true)
@@ -190,14 +225,36 @@ extension ControlOperation {
 // MARK: - Addresses
 
 extension ControlOperation {
-    /// The claimed addresses, with the keys that hold them.
+    /// The networks, and how full each is.
+    package static let networks = Self(.question, "/v1/networks", reading: .stale).open(
+        to: .looking)
+    /// One network with its addresses and gaps.
+    package static let network = Self(.question, "/v1/networks/addresses", reading: .stale).open(
+        to: .looking)
+    /// Guests, addresses, networks and records that match a text.
+    package static let search = Self(.question, "/v1/search", reading: .stale).open(to: .looking)
+    /// The addresses in use, and the claims.
     package static let addresses = Self(
-        .question, "/v1/addresses", reading: .linearizable, isForwardable: true)
+        .question, "/v1/addresses", reading: .linearizable, isForwardable: true
+    ).open(to: .claiming)
     /// The records and addresses of hosts that are provisioned through the Smart Proxies.
     package static let provisioned = Self(.question, "/v1/provisioned", reading: .linearizable)
+        .open(to: .looking)
     package static let claimAddress = Self(.action, "/v1/addresses/claim", isForwardable: true)
+        .open(to: .claiming)
     /// Confirm a claimed address, so that it does not expire.
     package static let confirmAddress = Self(.action, "/v1/addresses/confirm", isForwardable: true)
+        .open(to: .claiming)
     /// Release a claimed address.
     package static let releaseAddress = Self(.action, "/v1/addresses/release", isForwardable: true)
+        .open(to: .claiming)
+}
+
+// MARK: - The page
+
+extension ControlOperation {
+    /// Make a link to the page that works once.
+    package static let makeLink = Self(.action, "/v1/web/link")
+    /// Use such a link up.
+    package static let redeemLink = Self(.action, "/v1/web/redeem").open(to: .server)
 }

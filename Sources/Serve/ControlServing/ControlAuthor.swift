@@ -40,7 +40,12 @@ extension ControlAuthor {
     ///
     /// - `told`: the number of the user who had logged in, as the client says; trusted from root
     /// only.
-    init(_ peer: SocketPeer, told: UInt32?, route: Route) {
+    /// - `remote`: the user that the process acts for.
+    init(_ peer: SocketPeer, told: UInt32?, route: Route, for remote: RemoteUser? = nil) {
+        if let remote {
+            self.init(user: User(number: peer.user, name: remote.name), request: route.words)
+            return
+        }
         let login = peer.login ?? (peer.user == 0 ? told : nil)
         self.init(
             user: User(peer.user),

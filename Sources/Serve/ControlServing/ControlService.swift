@@ -25,6 +25,18 @@ package protocol ControlService: Sendable {
     /// unknown host.
     func topology(of node: String?) async throws(ControlError) -> TopologyAnswer
 
+    /// The hosts of Proxmox, and the members of the cluster.
+    func hosts() async throws(ControlError) -> HostListAnswer
+
+    /// The guests that have a name, sorted by number.
+    func namedGuests(_ choice: GuestChoice) async throws(ControlError) -> [NamedGuest]
+
+    /// Makes a link to the page that works once. `conflict` if this host serves no page.
+    func makeLink() async throws(ControlError) -> LinkAnswer
+
+    /// Uses a link up. `notFound` if it was used or has expired.
+    func redeemLink(_ code: String) async throws(ControlError) -> LinkOwner
+
     /// All zones.
     func zones() async throws(ControlError) -> ZoneListAnswer
 
@@ -158,7 +170,16 @@ package protocol ControlService: Sendable {
         _ request: AddressSettleRequest
     ) async throws(ControlError) -> AddressReleaseAnswer
 
-    /// The claimed addresses that a query selects.
+    /// The networks, and how full each is.
+    func networks() async throws(ControlError) -> NetworkListAnswer
+
+    /// One network with its addresses and gaps. `notFound` for an unknown name.
+    func network(_ query: NetworkQuery) async throws(ControlError) -> NetworkAnswer
+
+    /// Guests, addresses, networks and records that match a text.
+    func search(_ query: SearchQuery) async throws(ControlError) -> SearchAnswer
+
+    /// The addresses in use and the claims that a query selects.
     func addresses(_ query: AddressQuery) async throws(ControlError) -> AddressListAnswer
 
     /// The records and addresses of provisioned hosts.

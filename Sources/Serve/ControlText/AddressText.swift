@@ -2,15 +2,43 @@ package import Control
 import TerminalText
 
 extension AddressAnswer {
-    package var text: String { AddressClaim.table([claim], now: time) }
+    /// The claim, and below it what a new guest needs.
+    package var text: String {
+        let claimed = AddressClaim.table([claim], now: time)
+        guard let guest else { return claimed }
+        var lines = [
+            "qm set VMID --ipconfig0 \(guest.ipconfig)", "pct set VMID --net0 \(guest.net)",
+        ]
+        if !guest.nameServers.isEmpty {
+            lines.append("name servers: \(guest.nameServers.joined(separator: " "))")
+        }
+        return claimed + section("For a new guest", lines)
+    }
 }
 
 extension AddressListAnswer: TabularAnswer {
-    package static var headings: [String] { AddressClaim.headings }
+    package static let headings = AddressClaim.headings + ["KIND", "HOLDER"]
 
+    /// A line for each address in use; a claim's columns are empty for the others.
     package var text: String {
-        claims.isEmpty
-            ? "No addresses are claimed.\n" : AddressClaim.table(claims, now: time)
+        var table = TextTable(
+            Self.headings, minor: AddressClaim.minor + ["STATE", "KEY"], whole: ["ADDRESS"])
+        let claimed = Dictionary(claims.map { ([$0.routingDomain, $0.address], $0) }) { $1 }
+        let rows =
+            addresses
+            ?? claims.map { AddressRow(address: $0.address, routingDomain: $0.routingDomain) }
+        for row in rows {
+            let none = Wording.nothing
+            let use = row.holder ?? row.others.first
+            table.append(
+                (claimed[[row.routingDomain, row.address]]?.cells(now: time)
+                    ?? [row.address, none, row.routingDomain, none, none, none, none])
+                    + [
+                        use.map { Wording.words($0.kind) } ?? "claim",
+                        (use?.label ?? none) + (row.isConflict ? ", in conflict" : ""),
+                    ])
+        }
+        return rows.isEmpty ? "No address is known to be in use.\n" : table.text
     }
 }
 
@@ -30,14 +58,20 @@ extension AddressClaim {
         "ADDRESS", "SUBNET", "ROUTING DOMAIN", "KEY", "STATE", "FENCE", "EXPIRES",
     ]
 
+    fileprivate static let minor = ["ROUTING DOMAIN", "FENCE", "SUBNET", "EXPIRES"]
+
     fileprivate static func table(_ claims: [AddressClaim], now: UInt64) -> String {
-        var table = TextTable(headings, minor: ["ROUTING DOMAIN", "FENCE", "SUBNET", "EXPIRES"])
-        for claim in claims {
-            table.append(
-                claim.address, claim.subnet, claim.routingDomain, claim.key,
-                Wording.words(claim.state), "\(claim.fence)",
-                Wording.future(claim.expiresAt, now: now))
-        }
+        var table = TextTable(headings, minor: minor)
+        for claim in claims { table.append(claim.cells(now: now)) }
         return table.text
+    }
+
+    fileprivate func cells(now: UInt64) -> [String] {
+        [
+            address, subnet, routingDomain, key + (user.map { " (\($0))" } ?? ""),
+            Wording.words(state), "\(fence)",
+            expiresAt == nil && followsGuest == true
+                ? "with its guest" : Wording.future(expiresAt, now: now),
+        ]
     }
 }

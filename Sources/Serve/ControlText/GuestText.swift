@@ -37,7 +37,7 @@ extension GuestAnswer {
             + items("NAME", names, withInterface: false) + "\n"
             + items("ADDRESS", addresses, withInterface: true)
             + recordTable
-            + driftSection(drifts)
+            + driftSection(drifts) + section("Heard on its ports", heard)
             + section("Other guests have the same address", (duplicates ?? []).map(\.line))
             + section(
                 "Not published",
@@ -58,6 +58,16 @@ extension GuestAnswer {
         parts.append("\(Wording.size(memoryBytes)) memory")
         parts.append("\(Wording.size(diskBytes)) disk")
         return parts.joined(separator: ", ")
+    }
+
+    private var heard: [String] {
+        interfaces.flatMap { interface in
+            (interface.heard ?? []).map { heard in
+                "\(interface.key): \(heard.address) in \(heard.evidence), since "
+                    + "\(Wording.time(heard.since)); "
+                    + (heard.reason.map { "does not count: \($0)" } ?? "counts")
+            }
+        }
     }
 
     private var drifts: [String] {

@@ -78,7 +78,7 @@ extension HistoryAnswer: TabularAnswer {
     }
 
     private var remarks: String {
-        var lines: [String] = []
+        var lines = (holders ?? []).map { "Now: \($0.sentence).".printable }
         if isCut { lines.append("There are more changes; --limit shows them.") }
         if let begins { lines.append("The history begins at \(Wording.time(begins)).") }
         lines += gaps.map(\.text)

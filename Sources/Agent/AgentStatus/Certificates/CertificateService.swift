@@ -43,7 +43,7 @@ package struct CertificateService: Service {
                     logger.warning("the certificate of DNS over TLS: \(problem)")
                     warned = dates
                 }
-                await Task.pause(for: Self.interval)
+                await Task.pause(untilBeat: Self.interval)
             }
         }
     }

@@ -36,7 +36,7 @@ struct LeaderDuties: Sendable {
         var term: UInt64 = 0
         var aheadSince: ContinuousClock.Instant?
         while !Task.isCancelled {
-            await Task.pause(for: Self.interval)
+            await stateStore.pauseDuty(for: Self.interval)
             let lead = await stateStore.lead
             guard lead.isOurs else { continue }
             if lead.term != term {

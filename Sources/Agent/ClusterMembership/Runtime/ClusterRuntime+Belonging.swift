@@ -37,7 +37,7 @@ extension ClusterRuntime {
             if .now >= nextRenewal {
                 nextRenewal = .now + (await CertificateRenewal(self).perform())
             }
-            try? await Task.sleep(for: .seconds(10))
+            await Task.pause(untilBeat: .seconds(10))
         }
     }
 

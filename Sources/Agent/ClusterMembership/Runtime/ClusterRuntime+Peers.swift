@@ -51,7 +51,7 @@ extension ClusterRuntime {
     /// long may not know this node, and refuses it.
     func introduceMyself() async {
         while !Task.isCancelled {
-            await Task.pause(for: Self.introductionInterval)
+            await Task.pause(untilBeat: Self.introductionInterval)
             guard !Task.isCancelled, let current, await isMember() else { continue }
             let reachable = Set(await current.network.reachable().map(\.number))
             let cluster = current.cluster

@@ -27,6 +27,7 @@ extension ClusterSettings {
         reverseNetworks =
             configuration.zones.reverseNetworks
             ?? Set(configuration.mappings.filter(\.hasReverse).flatMap(\.networks)).sorted()
+        networks = configuration.networks
         isClassless = configuration.zones.usesRFC2317
         brake.count = configuration.brake.count
         brake.percent = configuration.brake.percent

@@ -103,7 +103,7 @@ package final class SettingsProposer: Sendable {
                     failed = (sight, .now + Self.patience)
                 }
             }
-            await Task.pause(for: Self.interval)
+            await Task.pause(untilBeat: Self.interval)
         }
     }
 

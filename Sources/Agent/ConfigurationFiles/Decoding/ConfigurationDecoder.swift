@@ -38,6 +38,7 @@ struct ConfigurationDecoder {
         configuration.cluster = decodeCluster(root.section("cluster"))
         configuration.proxmox = decodeProxmox(root.section("proxmox"))
         configuration.mappings = decodeMappings(root.section("mapping"))
+        configuration.networks = decodeNetworks(root.section("network"))
         configuration.zones = decodeZones(root.section("dns"))
         configuration.nameserver = decodeNameserver(root.section("nameserver"))
         configuration.powerDNS = decodePowerDNS(root.section("dns"))
@@ -49,6 +50,7 @@ struct ConfigurationDecoder {
         configuration.brake = decodeBrake(root.section("brake"))
         configuration.control = decodeControl(root.section("control"))
         configuration.metrics = decodeMetrics(root.section("metrics"))
+        configuration.web = decodeWeb(root.section("web"))
         configuration.smartProxy = decodeSmartProxy(root.section("smart_proxy"))
         decodeWaiting()
         checkAcrossSections()
@@ -88,6 +90,7 @@ struct ConfigurationDecoder {
             configuration.observerSocket = socket
         }
         configuration.takesNeighbours = root.boolean("neighbour_hints") ?? false
+        configuration.listensToGuests = root.section("listening").boolean("enabled")
         configuration.fullReconcileInterval =
             root.seconds("full_reconcile_interval").flatMap { $0 > .zero ? $0 : nil }
         configuration.driftCheckInterval =

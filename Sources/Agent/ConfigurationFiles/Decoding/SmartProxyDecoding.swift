@@ -102,8 +102,8 @@ extension ConfigurationDecoder {
 
     private mutating func networks(
         of section: ConfigurationSection
-    ) -> [Configuration.SmartProxy.Network] {
-        var networks: [Configuration.SmartProxy.Network] = []
+    ) -> [Network] {
+        var networks: [Network] = []
         for entry in section.entries {
             guard let cidr = CIDR(entry.key) else {
                 report(
@@ -112,38 +112,20 @@ extension ConfigurationDecoder {
                 continue
             }
             let own = section.section(entry.key.asciiLowercased)
-            var network = Configuration.SmartProxy.Network(network: cidr)
-            network.routers = hostAddresses(own, "routers", in: cidr)
+            var network = Network(cidr)
+            network.gateways = hostAddresses(own, "routers", in: cidr)
             network.nameServers = hostAddresses(own, "name_servers", in: nil)
             network.domain = own.text("domain")
             network.group = own.text("group")
-            network.description = own.text("description") ?? ""
+            network.summary = own.text("description") ?? ""
             let bounds = hostAddresses(own, "range", in: cidr)
-            if bounds.count == 2, bounds[0] <= bounds[1] {
-                network.range = bounds[0]...bounds[1]
+            if bounds.count == 2, let range = AddressRange(first: bounds[0], last: bounds[1]) {
+                network.ranges = [range]
             } else if own.has("range") {
                 report(own, "range", "wanted the first and the last address of the range")
             }
             networks.append(network)
         }
-        return networks.sorted { $0.network < $1.network }
-    }
-
-    private mutating func hostAddresses(
-        _ section: ConfigurationSection, _ key: String, in network: CIDR?
-    ) -> [IPAddress] {
-        var addresses: [IPAddress] = []
-        for element in section.elements(key) ?? [] {
-            guard let text = element.text else { continue }
-            guard let address = IPAddress(text), network?.contains(address) ?? true else {
-                report(
-                    section, key, line: element.line,
-                    "found \"\(text)\", wanted an address"
-                        + (network.map { " in \($0)" } ?? ""))
-                continue
-            }
-            addresses.append(address)
-        }
-        return addresses
+        return networks.sorted { $0.prefix < $1.prefix }
     }
 }

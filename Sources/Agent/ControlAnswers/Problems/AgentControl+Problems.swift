@@ -140,9 +140,9 @@ extension AgentControl {
         // Drift that is shown already does not go whenever its guest changes.
         let isShown = parts.current.problems.all.contains { $0.code == .networkDrift }
         let settled = isShown ? .max : WallClock.nowSeconds() - Self.driftPatienceSeconds
-        let (nameless, network, survey) = await stateStore.read { state in
+        let (nameless, network, survey) = await stateStore.read { [listening] state in
             let start = ContinuousClock.now
-            let nameless = NamelessGuests(state)
+            let nameless = NamelessGuests(state, listening: listening)
             let network = state.networkProblems(hasAPI: hasAPI, settledSeconds: settled)
             let survey = PartStatus.GuestSurvey(
                 count: nameless.count, index: state.index, time: start..<ContinuousClock.now,

@@ -1,4 +1,7 @@
+import AgentStatus
+import ClusterMembership
 import ClusterState
+import ConfigurationFiles
 import Control
 import Inventory
 import Problems
@@ -11,7 +14,7 @@ struct NamelessGuests: Sendable {
     private(set) var count = StatusAnswer.GuestCount()
     private(set) var notices: [Problem] = []
 
-    init(_ state: borrowing ReplicatedState) {
+    init(_ state: borrowing ReplicatedState, listening: ListeningChoice = .declined) {
         var groups: [Namelessness.Cause: [GuestID]] = [:]
         for (id, entry) in state.guests
         where entry.guest.runState == .running && entry.goneAtSeconds == nil {
@@ -26,12 +29,13 @@ struct NamelessGuests: Sendable {
         for cause in Namelessness.Cause.allCases {
             guard let code = cause.code, let ids = groups[cause]?.sorted() else { continue }
             let guests = ids.prefix(Self.shown.guests).compactMap { state.guests[$0]?.guest }
-            notices.append(Self.notice(code, cause, first: guests, of: ids.count))
+            notices.append(Self.notice(code, cause, first: guests, of: ids.count, listening))
         }
     }
 
     private static func notice(
-        _ code: ProblemCode, _ cause: Namelessness.Cause, first guests: [Guest], of count: Int
+        _ code: ProblemCode, _ cause: Namelessness.Cause, first guests: [Guest], of count: Int,
+        _ listening: ListeningChoice
     ) -> Problem {
         let names = guests.map { guest in
             "\(guest.id)" + (guest.name.map { " (\($0.prefix(shown.characters)))" } ?? "")
@@ -40,13 +44,43 @@ struct NamelessGuests: Sendable {
         return Problem(
             code, .guests,
             "\(count) without a name, \(cause.words): \(names.joined(separator: ", "))\(more)",
-            remedy: code.remedy + "; if it needs no name, pipamctl guest hide VMID")
+            remedy: listening.advice(for: cause, count: count) + code.remedy
+                + "; if it needs no name, pipamctl guest hide VMID")
+    }
+}
+
+/// Whether hosts listen on the ports of virtual machines.
+enum ListeningChoice: Sendable {
+    case chosen, declined, undecided
+
+    /// The beginning of the remedy for machines without a name; empty if listening cannot help.
+    fileprivate func advice(for cause: Namelessness.Cause, count: Int) -> String {
+        guard cause == .noAgent || cause == .agentNotRunning else { return "" }
+        switch self {
+        case .declined: return ""
+        case .chosen:
+            return "no usable address was heard on its port: ping it from its network, and see "
+                + "pipamctl guest show VMID; or "
+        case .undecided:
+            let machines = count == 1 ? "1 machine" : "\(count) machines"
+            return "listening on their ports would name \(machines): "
+                + "run pipamctl setup --listen-to-guests; or "
+        }
+    }
+}
+
+extension AgentControl {
+    /// Without an observer there is nothing to choose.
+    var listening: ListeningChoice {
+        guard parts.current.host != nil else { return .declined }
+        return files?.loaded.configuration.listensToGuests.map { $0 ? .chosen : .declined }
+            ?? .undecided
     }
 }
 
 extension Namelessness {
     /// The notice about one guest; `nil` if somebody chose that it has no name.
-    func notice(about guest: Guest) -> Problem? {
+    func notice(about guest: Guest, listening: ListeningChoice = .declined) -> Problem? {
         guard let code = cause.code else { return nil }
         let remedy =
             switch cause {
@@ -58,7 +92,8 @@ extension Namelessness {
             }
         return Problem(
             code, .guest(guest.id.vmid), "\(reason)",
-            remedy: "\(remedy); if it needs no name, pipamctl guest hide VMID"
+            remedy: listening.advice(for: cause, count: 1)
+                + "\(remedy); if it needs no name, pipamctl guest hide VMID"
                 .replacing("VMID", with: "\(guest.id)"))
     }
 

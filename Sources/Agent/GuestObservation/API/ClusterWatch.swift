@@ -7,6 +7,7 @@ package import Logging
 import Problems
 package import Proxmox
 package import StateStorage
+import Synchronization
 import Threads
 
 /// Reads guests from the Proxmox API at regular times, and hands them to the proposer.
@@ -65,6 +66,7 @@ package struct ClusterWatch: Sendable {
 
     /// Collects until the task is cancelled.
     package func run() async {
+        host.whenRenumbered.withLock { [requests] in $0 = { requests.wake() } }
         await withTaskGroup { group in
             group.addTask { await notifier.run() }
             await collectRepeatedly()
@@ -104,7 +106,9 @@ package struct ClusterWatch: Sendable {
                 await progress.findings.report(on: stateStore, lookingAt: restored)
                 restored = []
             }
-            await requests.wait(until: progress.schedule.nextLook(after: started))
+            await requests.wait(
+                until: progress.schedule.nextLook(
+                    after: started, renumberedAt: host.withValues { $0.renumberedAt }))
         }
         (progress.waiting + requests.take()).forEach {
             $0.resume(returning: "the agent is stopping or reloading")

@@ -38,6 +38,9 @@ package final class CollectionRequests: Sendable {
         await signal.wait(until: instant)
     }
 
+    /// Ends the wait, without asking for a full collection.
+    func wake() { signal.send() }
+
     /// Whether somebody waits for a collection.
     var isAskedFor: Bool { waiting.withLock { !$0.isEmpty } }
 

@@ -85,8 +85,14 @@ struct LookSchedule {
     }
 
     /// When to begin the next collection after one that began at `time`.
-    func nextLook(after time: ContinuousClock.Instant) -> ContinuousClock.Instant {
+    ///
+    /// - `renumberedAt`: when a machine was last heard with a new address. It takes a moment to set
+    ///   it, so its guest agent is asked again soon.
+    func nextLook(
+        after time: ContinuousClock.Instant, renumberedAt: ContinuousClock.Instant? = nil
+    ) -> ContinuousClock.Instant {
         if missesGuests, !isCollectingInFull { return time }
+        if let renumberedAt, time - renumberedAt < .seconds(3) { return time + .milliseconds(400) }
         let interval =
             isBusy || isCollectingInFull ? min(quickInterval, Self.busyInterval) : quickInterval
         // If the list is due shortly after the next collection, that collection is put off until

@@ -1,6 +1,7 @@
 import HostNetwork
 import Inventory
 import Proxmox
+import ProxmoxGuests
 import Synchronization
 import Threads
 
@@ -20,6 +21,8 @@ package final class HostView: Sendable {
         /// Virtual machines that were started, or whose interfaces changed, so that their guest
         /// agents have to be asked.
         var plugged: Set<UInt32> = []
+        /// When a virtual machine with a guest agent was last heard with a new address.
+        private(set) var renumberedAt: ContinuousClock.Instant?
         /// Containers whose addresses the host knows.
         private(set) var seenContainers: Set<UInt32> = []
         /// When the host last reported a change that the API may know more about: of a virtual
@@ -66,6 +69,12 @@ package final class HostView: Sendable {
                 silence = nil
                 for frame in frames {
                     if frame.concernsAPI { changedAt = now }
+                    if case .guest(let guest) = frame, incoming == nil,
+                        guest.isRenumbered(since: picture.guests[guest.vmid])
+                    {
+                        plugged.insert(guest.vmid)
+                        renumberedAt = now
+                    }
                     take(frame)
                 }
             }
@@ -113,13 +122,20 @@ package final class HostView: Sendable {
     private let values = Mutex(Values())
     /// Sent when there is something new.
     let signal = Signal()
+    /// Called when a guest agent has to be asked at once.
+    let whenRenumbered = Mutex<(@Sendable () -> Void)?>(nil)
 
     package init() {}
 
     /// Takes a message of the observer.
     func take(_ event: ObserverConnection.Event) {
-        values.withLock { $0.take(event, at: .now) }
+        let now = ContinuousClock.now
+        let isRenumbered = values.withLock { values in
+            values.take(event, at: now)
+            return values.renumberedAt == now
+        }
         signal.send()
+        if isRenumbered { whenRenumbered.withLock { $0 }?() }
     }
 
     /// Containers that need not be read through the API, since the host knows their addresses.
@@ -134,6 +150,9 @@ package final class HostView: Sendable {
             return values.plugged
         }
     }
+
+    /// The SDN zone of a vnet; `nil` for a plain bridge.
+    package func zone(of vnet: String) -> String? { values.withLock { $0.picture.zones[vnet] } }
 
     /// Reads or changes what is known.
     func withValues<Result: Sendable>(_ body: (inout Values) -> Result) -> Result {
@@ -162,6 +181,23 @@ extension HostGuest {
             || networkSettings != (former?.networkSettings ?? [:])
     }
 
+    /// A virtual machine whose guest agent may know of an address that was just heard.
+    fileprivate func isRenumbered(since former: HostGuest?) -> Bool {
+        guard heard != former?.heard, GuestConfiguration(settings, kind: kind).isAgentEnabled else {
+            return false
+        }
+        return heard.contains { key, port in
+            let known = former?.heard[key]
+            return port.newest != nil && port.newest != known?.newest
+                || port.addresses.contains { heard in
+                    heard.evidence > .reply
+                        && known?.addresses.contains {
+                            $0.address == heard.address && $0.evidence > .reply
+                        } != true
+                }
+        }
+    }
+
     private var networkSettings: [String: String] {
         settings.filter { key, _ in
             key == "agent" || key.hasPrefix("net") || key.hasPrefix("ipconfig")
@@ -175,7 +211,7 @@ extension HostFrame {
         switch self {
         case .guest(let guest): guest.kind == .qemu
         case .places, .departed, .complete: true
-        case .begin, .zones, .links, .elsewhere, .heartbeat: false
+        case .begin, .zones, .links, .elsewhere, .heartbeat, .listening: false
         }
     }
 }

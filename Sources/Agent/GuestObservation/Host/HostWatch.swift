@@ -47,6 +47,8 @@ package struct HostWatch: Sendable {
         var level: UInt32 = 0
         /// When to check next whether the state has all of this host's guests on this host.
         var nextReview = ContinuousClock.now
+        /// The log index at which the machines to listen to were last chosen.
+        var listenedIndex: UInt64?
     }
 
     /// Reports until the task is cancelled.
@@ -66,6 +68,7 @@ package struct HostWatch: Sendable {
         var progress = Progress()
         while !Task.isCancelled {
             let isDone = await turn(&progress)
+            if let vmids = await machinesToListenTo(&progress) { connection.listen(to: vmids) }
             await view.signal.wait(until: isDone ? nextTurn(progress) : .now + Self.retryInterval)
         }
         withExtendedLifetime(connection) {}
@@ -98,6 +101,7 @@ package struct HostWatch: Sendable {
         guard heard != nil || progress.hadAuthority else { return true }
         progress.hadAuthority = heard != nil
         var findings = heard ?? Findings(time: now, hostNews: .silent)
+        findings.links?.addRouters(KernelRoutes.routers())
         // If an API is configured, it decides which guests are gone.
         if case .heard(let node, _, let places?)? = findings.hostNews,
             configuration.proxmox.urls.isEmpty
@@ -116,8 +120,21 @@ package struct HostWatch: Sendable {
         }
     }
 
-    /// Guests to report although nothing changed: all after the level rose, and those that the
-    /// state still has on their former host.
+    /// This host's virtual machines that are not left out; `nil` if they cannot have changed.
+    private func machinesToListenTo(_ progress: inout Progress) async -> Set<UInt32>? {
+        guard configuration.listensToGuests == true else { return [] }
+        let index = await stateStore.read(\.index)
+        guard progress.hadAuthority, index != progress.listenedIndex else { return nil }
+        progress.listenedIndex = index
+        let machines = view.withValues {
+            $0.picture.guests.values.filter { $0.kind == .qemu }.map(\.vmid)
+        }
+        return await stateStore.read { state in Set(machines.filter { state.mayListen(to: $0) }) }
+    }
+
+    /// Guests to report although nothing changed: all after the level rose, those that the state
+    /// still has on their former host, and those whose address somebody else held when it was
+    /// heard.
     private func guestsToReportAgain(
         _ progress: inout Progress, _ now: ContinuousClock.Instant
     ) async -> Set<UInt32> {
@@ -129,7 +146,10 @@ package struct HostWatch: Sendable {
         let (node, guests) = view.withValues { ($0.picture.node, Set($0.picture.guests.keys)) }
         if isNewLevel { return guests }
         return await stateStore.read { state in
-            guests.filter { state.guest(numbered: $0).map { $0.guest.node != node } ?? true }
+            guests.filter { vmid in
+                guard let guest = state.guest(numbered: vmid)?.guest else { return true }
+                return guest.node != node || guest.interfaces.contains(where: \.hasUnusedHearing)
+            }
         }
     }
 
@@ -141,6 +161,8 @@ package struct HostWatch: Sendable {
             [Problem(.observerDown, .agent, "\($0), so this host's guests \(rest)")]
         }
         let isChanged = parts.set(problems ?? [], of: .observer)
+        let deafness = view.withValues { $0.picture.listeningProblem }
+        parts.set(deafness.map { [Problem(.listeningFailed, .agent, $0)] } ?? [], of: .listening)
         if let reason {
             guard isChanged else { return }
             logger.warning(
@@ -150,6 +172,25 @@ package struct HostWatch: Sendable {
                 logger.notice("this host reports its own guests")
             }
             parts.update { $0.host = .init(lastHeardSeconds: WallClock.nowSeconds()) }
+        }
+    }
+}
+
+extension HostLinks {
+    /// Adds those of the routers that are in the networks of the links.
+    fileprivate mutating func addRouters(_ all: @autoclosure () -> [IPAddress]) {
+        let networks = links.flatMap(\.addresses).map(\.network)
+        guard !networks.isEmpty else { return }
+        routers = Array(
+            all().filter { router in networks.contains { $0.contains(router) } }.prefix(
+                HostLink.maximumAddresses))
+    }
+}
+
+extension GuestInterface {
+    fileprivate var hasUnusedHearing: Bool {
+        heard.contains { heard in
+            heard.evidence > .reply && !addresses.contains { $0.address.address == heard.address }
         }
     }
 }

@@ -12,6 +12,8 @@ import ProxmoxGuests
 package struct GuestMerge: Sendable {
     private var builder: HostReport
     private let keepsNeighbours: Bool
+    /// What was heard on guests' ports counts.
+    let keepsHeard: Bool
     /// This host's configuration has NetBox show the guests' notes; `nil` if it has no NetBox.
     let showsNotes: Bool?
     private var gracePeriods: GracePeriods?
@@ -26,6 +28,7 @@ package struct GuestMerge: Sendable {
             cluster: cluster, node: "", routingDomains: configuration.proxmox.routingDomains,
             zones: [:], takesNeighbours: configuration.takesNeighbours)
         keepsNeighbours = isOnce || configuration.takesNeighbours
+        keepsHeard = isOnce || configuration.listensToGuests == true
         showsNotes = configuration.netBox.map { $0.fields?.contains("comments") ?? true }
         gracePeriods = isOnce ? nil : GracePeriods()
     }
@@ -35,6 +38,9 @@ package struct GuestMerge: Sendable {
 
     /// The guests whose reports time alone may have changed.
     func due(at now: ContinuousClock.Instant) -> Set<UInt32> { gracePeriods?.due(at: now) ?? [] }
+
+    /// What this host has heard on a guest's ports, by the interface's key.
+    func heard(of vmid: UInt32) -> [String: HeardPort] { courses[vmid]?.host?.heard ?? [:] }
 
     /// Stores the facts. Returns the guests to report, and those that count as gone.
     mutating func add(_ findings: Findings) -> (vmids: [UInt32], gone: [GuestID]) {

@@ -1,5 +1,6 @@
 package import ClusterMembership
 import ClusterState
+import HostNetwork
 import Inventory
 package import Problems
 package import StateStorage
@@ -115,8 +116,20 @@ package final class GuestProposer: Sendable {
                 values.merge.report(of: vmid, known: known?.0, isGone: known?.1 ?? false, at: now)
             }
         }
-        let showsNotes = values.withLock { $0.merge.showsNotes }
+        let (showsNotes, ports) = values.withLock { values in
+            let merge = values.merge
+            return (
+                merge.showsNotes,
+                merge.keepsHeard ? reports.map { merge.heard(of: $0.guest.id.vmid) } : []
+            )
+        }
         let changes = await stateStore.read { state in
+            var reports = reports
+            var heard = HeardAddresses(judge: HearingJudge(copy state))
+            for (index, ports) in ports.enumerated() {
+                heard.add(
+                    ports, to: &reports[index], known: state.guests[reports[index].guest.id]?.guest)
+            }
             // People keep passwords in the notes, which would be in every log and backup.
             let needsNotes = showsNotes ?? (state.settings.ipamServers["netbox"] != nil)
             return ProposedChanges(

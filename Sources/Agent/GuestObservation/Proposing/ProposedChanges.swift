@@ -37,7 +37,9 @@ struct ProposedChanges: Sendable {
         {
             pieces.append(.reportSDN(publishing))
         }
-        if let links = findings.links, state.isChange(links) { pieces.append(.reportLinks(links)) }
+        if let links = findings.links.map(state.readable), state.isChange(links) {
+            pieces.append(.reportLinks(links))
+        }
         for report in reports {
             let readable = state.readable(report)
             if state.isChange(readable) { pieces.append(.reportGuests([readable])) }

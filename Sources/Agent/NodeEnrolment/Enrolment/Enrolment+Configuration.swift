@@ -2,6 +2,7 @@ import ClusterState
 package import ConfigurationFiles
 import GuardedFiles
 package import Inventory
+package import OpenSSL
 import Threads
 
 /// Enrolment with the settings of the configuration.
@@ -200,5 +201,19 @@ extension Configuration.Cluster {
             ? try listenAddresses().map { MemberAddress($0.address, port: $0.port) }
             : advertise.compactMap { MemberAddress($0) }
         return Array(told.prefix(MemberAddress.maximumCount))
+    }
+}
+
+extension Enrolment {
+    /// The authority that issues this cluster's certificates; `nil` if this host does not have its
+    /// key, as after joining by token.
+    package static func authority(_ configuration: Configuration) throws -> CertificateAuthority? {
+        guard CertificateIssuer(configuration) != .otherMember else { return nil }
+        var options = Options()
+        options.foundsCluster = CertificateIssuer(configuration) == .agent
+        let request = try request(
+            configuration, options: options, nowSeconds: Int64(WallClock.nowSeconds()))
+        let survey = try EnrolmentSurvey.take(request, data: nil, shared: try request.place.open())
+        return survey.document.flatMap { survey.keys.authority($0.issuer) }
     }
 }

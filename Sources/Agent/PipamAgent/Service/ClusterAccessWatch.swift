@@ -7,9 +7,6 @@ import Threads
 /// Reads the configuration again when root has written new secrets or certificates, so
 /// that no host needs a reload by hand.
 struct ClusterAccessWatch: Service {
-    /// The time between two checks of a few small files.
-    private static let interval = Duration.seconds(2)
-
     let dataDirectory: String
     let logger: Logger
     let reload: @Sendable () async throws -> Void
@@ -18,7 +15,7 @@ struct ClusterAccessWatch: Service {
         await cancelWhenGracefulShutdown {
             var known = Self.readFiles(dataDirectory)
             while !Task.isCancelled {
-                await Task.pause(for: Self.interval)
+                await Task.pause(untilBeat: Beat.interval)
                 let found = Self.readFiles(dataDirectory)
                 guard found != known, !Task.isCancelled else { continue }
                 known = found

@@ -8,16 +8,13 @@ import Threads
 /// Ends the agent once its host has joined a Proxmox cluster that has a pipam cluster already.
 /// Otherwise two clusters would answer for one zone. See `FormerCluster` for what follows.
 struct ClusterChangeWatch: Service {
-    /// The time between two checks of a small file.
-    private static let interval = Duration.seconds(1)
-
     let cluster: ClusterRuntime
 
     func run() async throws {
         try await cancelWhenGracefulShutdown {
             while !Task.isCancelled {
                 try check()
-                await Task.pause(for: Self.interval)
+                await Task.pause(untilBeat: Beat.interval)
             }
         }
     }

@@ -39,29 +39,37 @@ struct PersistentService: Service {
 }
 
 extension AgentControl {
-    /// The services for the control socket and for metrics.
+    /// The services for the control socket, for that of the page, and for metrics.
     func services(_ configuration: Configuration, logger: Logger) -> [any Service] {
-        [controlService(configuration.control, logger)]
-            + (configuration.metrics.map { [metricsService($0, logger)] } ?? [])
+        var control = self
+        control.webLinks = configuration.web.map { WebLinks(page: $0.url) }
+        var settings = ControlSettings()
+        settings.socketPath = configuration.control.socket
+        settings.group = configuration.control.group ?? ControlSettings.packageGroup
+        var services = [control.socketService(settings, of: .controlSocket, logger)]
+        if let web = configuration.web {
+            (settings.socketPath, settings.isForWeb) = (web.socket, true)
+            let isPackaged = web.socket == Configuration.Web().socket
+            settings.group = isPackaged ? WebPreparation.user : nil
+            services.append(control.socketService(settings, of: .webSocket, logger))
+        }
+        return services + (configuration.metrics.map { [metricsService($0, logger)] } ?? [])
     }
 
-    private func controlService(
-        _ control: Configuration.Control, _ logger: Logger
+    private func socketService(
+        _ settings: ControlSettings, of owner: ProblemRegistry.Owner, _ logger: Logger
     ) -> any Service {
-        var settings = ControlSettings()
-        settings.socketPath = control.socket
-        settings.group = control.group ?? ControlSettings.packageGroup
         let parts = parts
         let server = ControlServer(service: self, settings: settings, logger: logger) {
-            parts.set([], of: .controlSocket)
-            logger.notice("control socket open", metadata: ["socket": "\(control.socket)"])
+            parts.set([], of: owner)
+            logger.notice("control socket open", metadata: ["socket": "\(settings.socketPath)"])
         }
         return PersistentService(
             service: server,
             report: { error in
                 parts.set(
-                    [Problem(.controlSocketDown, .file(control.socket), error: error)],
-                    of: .controlSocket)
+                    [Problem(.controlSocketDown, .file(settings.socketPath), error: error)],
+                    of: owner)
             }, logger: logger)
     }
 

@@ -41,7 +41,7 @@ struct FormerRecords: Service {
             var notices = folders.compactMap(Self.notice)
             parts.set(notices.map(\.problem), of: .formerCluster)
             while !Task.isCancelled, !notices.isEmpty {
-                await Task.pause(for: Self.interval)
+                await Task.pause(untilBeat: Self.interval)
                 notices.removeAll { !FileContent.exists($0.path) }
                 parts.set(notices.map(\.problem), of: .formerCluster)
             }

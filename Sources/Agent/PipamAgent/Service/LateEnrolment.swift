@@ -9,9 +9,6 @@ import Threads
 /// Joins the cluster when the host is enrolled after its agent started. `pipam enroll` may have
 /// failed before, because there was no quorum or Proxmox's file system was missing.
 struct LateEnrolment: Service {
-    /// The time between two checks of two small files.
-    private static let interval = Duration.seconds(2)
-
     let cluster: ClusterRuntime
     let logger: Logger
 
@@ -22,7 +19,7 @@ struct LateEnrolment: Service {
                     logger.notice("this host was enrolled")
                     cluster.enter(start)
                 }
-                await Task.pause(for: Self.interval)
+                await Task.pause(untilBeat: Beat.interval)
             }
         }
         // A service that ends before the agent would end the agent.

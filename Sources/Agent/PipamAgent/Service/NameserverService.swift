@@ -122,10 +122,15 @@ extension NameserverService {
     /// Logs transfers, and secondaries that do not get notices.
     private func logTransfers(of server: DNSServer) async {
         var told: [Endpoint: String] = [:]
+        var isUsed = false
         while !Task.isCancelled {
-            await Task.pause(for: Self.sampleInterval)
-            for note in server.takeTransferNotes() { log(note) }
-            for secondary in server.transferStatistics.secondaries {
+            await Task.pause(untilBeat: isUsed ? Self.sampleInterval : Beat.interval)
+            let (notes, secondaries) = (
+                server.takeTransferNotes(), server.transferStatistics.secondaries
+            )
+            isUsed = !notes.isEmpty || !secondaries.isEmpty
+            for note in notes { log(note) }
+            for secondary in secondaries {
                 // The remedy identifies the problem; the message has the changing number of zones.
                 let problem = secondary.problem?.remedy
                 guard problem != told[secondary.endpoint] else { continue }

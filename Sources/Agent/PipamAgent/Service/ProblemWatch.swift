@@ -15,17 +15,19 @@ struct ProblemWatch: Service {
 
     func run() async {
         await cancelWhenGracefulShutdown {
-            var nextRound = ContinuousClock.now + Self.interval
+            var nextRound = Beat.next(every: Self.interval)
+            var restEnd = ContinuousClock.now
             while !Task.isCancelled {
                 await changed.wait(until: nextRound)
+                if .now < restEnd { try? await Task.sleep(until: restEnd) }
                 guard !Task.isCancelled else { return }
                 if .now >= nextRound {
                     await control.repeatProbes()
-                    nextRound = .now + Self.interval
+                    nextRound = Beat.next(every: Self.interval)
                 }
                 let woken = ContinuousClock.now
                 await control.reviewProblems()
-                await Task.pause(for: max(Self.rest, (.now - woken) * 4))
+                restEnd = .now + max(Self.rest, (.now - woken) * 4)
             }
         }
     }

@@ -33,7 +33,7 @@ struct ReadinessService: Service {
                 let now = await statusLine()
                 if now != told { manager.notify("STATUS=\(now)") }
                 told = now
-                await Task.pause(for: min(interval, Self.usualInterval))
+                await Task.pause(untilBeat: min(interval, Self.usualInterval))
             }
         }
         manager.notify("STOPPING=1")

@@ -27,11 +27,10 @@ struct SmartProxyServices {
     func services(
         _ proxy: Configuration.SmartProxy
     ) throws(ManagementAddressError) -> [any Service] {
-        let probe: @Sendable (IPAddress) async -> Bool = { await AddressProbe.isAnswering($0) }
         let provisioning = HostProvisioning(
             claims: AddressClaims(stateStore: stateStore, servers: addressServers),
-            stateStore: stateStore, configured: proxy.networks.map { HostNetwork($0) },
-            leases: DHCPLeaseFiles(proxy.leaseFiles), probe: proxy.probes ? probe : nil,
+            stateStore: stateStore, configured: proxy.networks,
+            leases: DHCPLeaseFiles(proxy.leaseFiles), probe: proxy.probe,
             routers: { KernelRoutes.routers() })
         var services: [any Service] = []
         let certificates = proxy.files.map {
@@ -117,14 +116,10 @@ extension SmartProxySettings {
     }
 }
 
-extension HostNetwork {
-    fileprivate init(_ network: Configuration.SmartProxy.Network) {
-        self.init(network.network)
-        range = network.range
-        routers = network.routers
-        nameServers = network.nameServers
-        domainName = network.domain
-        group = network.group
-        description = network.description
+extension Configuration.SmartProxy {
+    /// `nil` if probing is off.
+    var probe: DeviceProbe? {
+        guard probes else { return nil }
+        return { await AddressProbe.isAnswering($0) }
     }
 }

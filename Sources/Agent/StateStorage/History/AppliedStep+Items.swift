@@ -84,8 +84,9 @@ extension AppliedStep {
         case .found(let id, let founder):
             [HistoryItem(origin, .cluster, "cluster \(id)", to: [founder?.name ?? "founded"])]
         case .configure, .settleSettings: settingItems(origin)
-        case .reportGuests(let reports): reports.compactMap { item(origin, $0) }
-        case .reportGone(let ids): ids.compactMap { item(origin, gone: $0) }
+        case .reportGuests(let reports):
+            reports.compactMap { item(origin, $0) } + addressItems(origin)
+        case .reportGone(let ids): ids.compactMap { item(origin, gone: $0) } + addressItems(origin)
         case .hideGuest(let hiding): [item(origin, hiding)]
         case .approve, .releaseBrake, .pausePublishing, .restoreState, .allowReplacement,
             .raiseLevel, .turnClockBack:
@@ -221,6 +222,28 @@ extension AppliedStep {
             origin, .guest, "guest \(hiding.guest.vmid)",
             from: [hiding.isHidden ? "shown" : "hidden"],
             to: [hiding.isHidden ? "hidden" : "shown"], guest: hiding.guest.vmid)
+    }
+
+    /// The addresses that guests gave up and got, published or not.
+    private func addressItems(_ origin: HistoryItem.Origin) -> [HistoryItem] {
+        func items(
+            of these: [GuestID: CommandContext.Past],
+            without others: [GuestID: CommandContext.Past],
+            areNew: Bool
+        ) -> [HistoryItem] {
+            these.sorted { $0.key < $1.key }.flatMap { id, guest in
+                let user = ["guest \(id.vmid)" + (guest.name.map { " (\($0))" } ?? "")]
+                return guest.addresses.subtracting(others[id]?.addresses ?? [])
+                    .filter { !$0.address.isLinkLocal }.sorted().prefix(AddressLimit.count)
+                    .map { address in
+                        HistoryItem(
+                            origin, .guest, "address \(address)", from: areNew ? [] : user,
+                            to: areNew ? user : [], address: "\(address.address)", guest: id.vmid)
+                    }
+            }
+        }
+        return items(of: context.guests, without: guests, areNew: false)
+            + items(of: guests, without: context.guests, areNew: true)
     }
 
     private static func place(_ name: String?, _ node: String) -> String {

@@ -36,6 +36,8 @@ struct AppliedStep: Sendable {
     private(set) var settings: ClusterSettings?
     /// Claims that the command ended.
     private(set) var expiredClaims: [Claim] = []
+    /// The guests that were reported, after the command.
+    private(set) var guests: [GuestID: CommandContext.Past] = [:]
 
     init(
         _ step: Applied.Step, _ context: CommandContext, index: UInt64, node: String,
@@ -48,6 +50,11 @@ struct AppliedStep: Sendable {
         outcome = step.outcome
         if context.settings != nil { settings = state.settings }
         if case .advance = command.body { expiredClaims = state.expiredClaims }
+        if case .reportGuests(let reports) = command.body {
+            for id in reports.map(\.guest.id) + context.guests.keys {
+                guests[id] = state.guests[id].map(CommandContext.Past.init)
+            }
+        }
         for change in step.changes where change.apex != state.zones.catalog {
             take(change, in: state)
         }

@@ -5,10 +5,17 @@ import Zones
 /// The parts of the state that a command may change, from before it is applied. Single record sets
 /// are missing, since a change of them includes the former content.
 struct CommandContext: Sendable {
-    /// A guest's name and host before a report.
+    /// A guest's name, host and addresses at one moment.
     struct Past: Sendable {
         let node: String
         let name: String?
+        /// Empty for a destroyed guest.
+        let addresses: Set<ScopedAddress>
+
+        init(_ entry: GuestEntry) {
+            (node, name) = (entry.guest.node, entry.guest.name)
+            addresses = entry.goneAtSeconds == nil ? entry.usedAddresses : []
+        }
     }
 
     /// All zones, if the command derives them again; otherwise `nil`.
@@ -31,7 +38,10 @@ struct CommandContext: Sendable {
             zones = state.zones.zones
         case .importZone, .removeZone, .reverseZone, .reportHosts, .raiseLevel:
             zones = state.zones.zones
-        case .reportGuests(let reports): note(reports.map(\.guest.id), in: state)
+        case .reportGuests(let reports):
+            // A report about a new guest with the same VMID ends the former one.
+            note(
+                reports.compactMap { state.guest(numbered: $0.guest.id.vmid)?.guest.id }, in: state)
         case .reportGone(let ids): note(ids, in: state)
         case .hideGuest(let hiding): note([hiding.guest], in: state)
         case .advance: note(state.guestsDue(bySeconds: command.timeSeconds), in: state)
@@ -53,7 +63,7 @@ struct CommandContext: Sendable {
     private mutating func note(_ ids: [GuestID], in state: ReplicatedState) {
         for id in ids {
             guard let entry = state.guests[id] else { continue }
-            guests[id] = Past(node: entry.guest.node, name: entry.guest.name)
+            guests[id] = Past(entry)
             for name in entry.nameStamps.keys { owners[name] = id.vmid }
             for address in entry.addressStamps.keys {
                 if let owner = state.zones.pointerOwner(of: address.address) {

@@ -14,7 +14,7 @@ package struct HistorySubject: Sendable {
     /// - `guests`: the VMIDs of guests that have this name now.
     package init(_ text: String, guests: some Sequence<UInt32>) {
         let number = UInt32(text)
-        self.text = text.lowercased()
+        self.text = IPAddress(text)?.description ?? text.lowercased()
         name =
             number == nil && IPAddress(text) == nil ? DomainName(text).map { "\($0)" } : nil
         self.guests = Set(guests).union(number.map { [$0] } ?? [])

@@ -47,7 +47,7 @@ package struct SecretDuty: Sendable {
                 // The next check, in a second, tries again.
                 logger.debug("cannot share the cluster's secret: \(error), retrying")
             }
-            await Task.pause(for: Self.interval)
+            await stateStore.pauseDuty(for: Self.interval)
         }
     }
 

@@ -48,7 +48,7 @@ package struct ZoneGuard: Service {
         await cancelWhenGracefulShutdown {
             while !Task.isCancelled {
                 await compare()
-                await Task.pause(for: Self.interval)
+                await Task.pause(untilBeat: Self.interval)
             }
         }
     }

@@ -12,6 +12,8 @@ final class HostLoop {
 
     /// After a longer pause, for example of a stopped process, the missed ticks are skipped.
     private static let maximumTicksAtOnce = 2
+    /// How long the only replica sleeps: it has no heartbeat to send, and none to miss.
+    private static let lonePause = Duration.seconds(10)
 
     init(
         settings: HostSettings, mailbox: Mailbox, outlet: ReplicaOutput
@@ -46,7 +48,7 @@ final class HostLoop {
             try replica.campaign()
         }
         while true {
-            let inputs = mailbox.take(within: nextTick - .now)
+            let inputs = mailbox.take(within: isAlone ? Self.lonePause : nextTick - .now)
             for case .stop(let cause) in inputs {
                 // This snapshot only makes the next start faster, so an error does not matter.
                 for case .wroteSnapshot(let descriptor) in inputs { try? note(descriptor) }
@@ -58,6 +60,11 @@ final class HostLoop {
             try handle(inputs)
             try carryOut(isDue: try passTime())
         }
+    }
+
+    private var isAlone: Bool {
+        guard let status = outlet.status, status.role == .leader else { return false }
+        return status.configuration.voters == [status.id] && status.configuration.learners.isEmpty
     }
 
     /// Does what the engine asks for. With `isDue` the status is published even if nothing changed.

@@ -1,4 +1,4 @@
-import Inventory
+package import Inventory
 
 extension ClaimRequest {
     /// The request with these values in place of its own; `nil` keeps a value.
@@ -7,7 +7,8 @@ extension ClaimRequest {
     ) -> ClaimRequest {
         ClaimRequest(
             pool: pool, key: key, range: range ?? self.range, excluded: excluded ?? self.excluded,
-            strategy: strategy ?? self.strategy, lifeSeconds: lifeSeconds, isOffer: isOffer)
+            strategy: strategy ?? self.strategy, lifeSeconds: lifeSeconds, isOffer: isOffer,
+            followsGuest: followsGuest)
     }
 
     /// The request without the addresses in `held`, which others have. One request can leave out
@@ -15,10 +16,9 @@ extension ClaimRequest {
     /// in turn.
     package func sparing(_ held: [AddressRange]) -> [ClaimRequest] {
         let wanted = range?.numbers ?? pool.subnet.numbers
-        let space = AddressSpace(pool.routingDomain, bitWidth: pool.subnet.network.bitWidth)
-        let runs = Self.joined(
-            (excluded + held).filter { $0.first.bitWidth == space.bitWidth }.map(\.numbers)
-                .filter(wanted.overlaps).map { $0.clamped(to: wanted) })
+        let space = pool.space
+        let runs = (excluded + held).filter { $0.first.bitWidth == space.bitWidth }.map(\.numbers)
+            .joined(within: wanted)
         let room = Self.excludedLimit
         guard runs.count > room else {
             return [with(excluded: runs.compactMap { Self.range($0, space) })]
@@ -35,22 +35,6 @@ extension ClaimRequest {
             start = next ?? start
         }
         return requests
-    }
-
-    /// The ranges in order; those that touch or overlap are joined.
-    private static func joined(_ runs: [ClosedRange<UInt128>]) -> [ClosedRange<UInt128>] {
-        var joined: [ClosedRange<UInt128>] = []
-        for run in runs.sorted(by: { $0.lowerBound < $1.lowerBound }) {
-            guard let last = joined.last,
-                run.lowerBound == 0 || run.lowerBound - 1 <= last.upperBound
-            else {
-                joined.append(run)
-                continue
-            }
-            joined[joined.count - 1] =
-                last.lowerBound...max(last.upperBound, run.upperBound)
-        }
-        return joined
     }
 
     private static func range(

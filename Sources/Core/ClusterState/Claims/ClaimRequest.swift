@@ -12,6 +12,21 @@ package struct ClaimPool: Hashable, Sendable {
     }
 }
 
+extension ClaimPool {
+    /// The first and the last address that a host may have: where most networks have their router.
+    package var ends: [IPAddress] {
+        [subnet.hostNumbers.lowerBound, subnet.hostNumbers.upperBound].map(space.address)
+    }
+
+    package var space: AddressSpace {
+        AddressSpace(routingDomain, bitWidth: subnet.network.bitWidth)
+    }
+}
+
+extension Network {
+    package var pool: ClaimPool { ClaimPool(prefix, in: routingDomain) }
+}
+
 extension ClaimPool: Comparable {
     package static func < (left: Self, right: Self) -> Bool {
         (left.routingDomain, left.subnet) < (right.routingDomain, right.subnet)
@@ -31,6 +46,8 @@ package enum ClaimKey: Hashable, Sendable {
     case mac(MACAddress)
     /// Any client that knows this text: 1...`tokenLimitOctets` octets.
     case token(String)
+    /// The same for a user of Proxmox. Others may use the same text, and never see this one.
+    case owned(String, by: String)
 
     /// Longer tokens are refused.
     package static let tokenLimitOctets = 128
@@ -40,6 +57,20 @@ package enum ClaimKey: Hashable, Sendable {
         guard case .mac(let mac) = self else { return nil }
         return mac
     }
+
+    /// The user that it belongs to, if any.
+    package var user: String? {
+        guard case .owned(_, let user) = self else { return nil }
+        return user
+    }
+
+    /// The key as its holder gave it.
+    package var text: String {
+        switch self {
+        case .mac(let mac): "\(mac)"
+        case .token(let text), .owned(let text, _): text
+        }
+    }
 }
 
 extension ClaimKey: Comparable {
@@ -48,19 +79,19 @@ extension ClaimKey: Comparable {
         case (.mac(let left), .mac(let right)): left < right
         case (.token(let left), .token(let right)):
             left.utf8.lexicographicallyPrecedes(right.utf8)
-        case (.mac, .token): true
-        case (.token, .mac): false
+        case (.owned(let leftText, let left), .owned(let rightText, let right)):
+            left.utf8.elementsEqual(right.utf8)
+                ? leftText.utf8.lexicographicallyPrecedes(rightText.utf8)
+                : left.utf8.lexicographicallyPrecedes(right.utf8)
+        case (.mac, _), (.token, .owned): true
+        case (.token, .mac), (.owned, _): false
         }
     }
 }
 
 extension ClaimKey: CustomStringConvertible {
-    package var description: String {
-        switch self {
-        case .mac(let mac): "\(mac)"
-        case .token(let token): token
-        }
-    }
+    /// What everybody may know of it: of a user's key, only the user.
+    package var description: String { user ?? text }
 }
 
 /// How an address is chosen. Random numbers and what other servers say are part of the command, so
@@ -80,47 +111,6 @@ package enum ClaimStrategy: Hashable, Sendable {
     case outside([IPAddress])
 }
 
-/// Addresses from the first to the last one, both included.
-package struct AddressRange: Hashable, Sendable {
-    package let first: IPAddress
-    package let last: IPAddress
-
-    /// `nil` if the last one comes before the first, or they are of two families.
-    package init?(first: IPAddress, last: IPAddress) {
-        guard first.bitWidth == last.bitWidth, first <= last else { return nil }
-        self.first = first
-        self.last = last
-    }
-
-    package init(_ address: IPAddress) {
-        first = address
-        last = address
-    }
-
-    /// `false` for an address of the other family.
-    package func contains(_ address: IPAddress) -> Bool {
-        first.bitWidth == address.bitWidth && first <= address && address <= last
-    }
-}
-
-extension AddressRange {
-    /// As few ranges as hold these addresses and no others, in order.
-    package static func joining(_ addresses: some Collection<IPAddress>) -> [AddressRange] {
-        var ranges: [AddressRange] = []
-        for address in Set(addresses).sorted() {
-            if let last = ranges.last, last.last.bitWidth == address.bitWidth,
-                last.last.number + 1 == address.number,
-                let longer = AddressRange(first: last.first, last: address)
-            {
-                ranges[ranges.count - 1] = longer
-            } else {
-                ranges.append(AddressRange(address))
-            }
-        }
-        return ranges
-    }
-}
-
 /// A request for an address.
 package struct ClaimRequest: Hashable, Sendable {
     package let pool: ClaimPool
@@ -137,6 +127,9 @@ package struct ClaimRequest: Hashable, Sendable {
     /// The address is only offered: until the claim is confirmed, a reservation for another
     /// interface may take the address over.
     package let isOffer: Bool
+    /// The claim is confirmed while a guest shows the address, and ends `Claim.afterGuestSeconds`
+    /// after the last one.
+    package let followsGuest: Bool
 
     /// The most ranges in `excluded`, and the most addresses in `ClaimStrategy.outside`.
     package static let excludedLimit = 256
@@ -146,7 +139,7 @@ package struct ClaimRequest: Hashable, Sendable {
     package init(
         pool: ClaimPool, key: ClaimKey, range: AddressRange? = nil,
         excluded: [AddressRange] = [], strategy: ClaimStrategy, lifeSeconds: UInt64 = 1_800,
-        isOffer: Bool = false
+        isOffer: Bool = false, followsGuest: Bool = false
     ) {
         self.pool = pool
         self.key = key
@@ -155,6 +148,7 @@ package struct ClaimRequest: Hashable, Sendable {
         self.strategy = strategy
         self.lifeSeconds = lifeSeconds
         self.isOffer = isOffer
+        self.followsGuest = followsGuest
     }
 }
 
@@ -198,6 +192,13 @@ package struct Claim: Hashable, Sendable {
     package internal(set) var expiresAtSeconds: UInt64?
     /// As in `ClaimRequest`; means nothing once the claim is confirmed.
     package internal(set) var isOffer = false
+    /// As in `ClaimRequest`, until somebody confirms the claim for good.
+    package internal(set) var followsGuest = false
+
+    /// How long a claim outlasts the guest that it follows, so that a replacement gets the address.
+    package static let afterGuestSeconds: UInt64 = 600
+    /// The most claims of one user of Proxmox.
+    package static let userLimit = 1_000
 
     /// The address in its routing domain.
     package var scopedAddress: ScopedAddress {

@@ -1,8 +1,7 @@
 import Inventory
 import Records
 
-/// Who holds which address, by pool and key and by address; and which addresses are taken, by
-/// claims and by guests.
+/// The claims, by pool and key and by address.
 struct ClaimTable: Sendable {
     /// A key in a pool.
     struct Slot: Hashable, Sendable, Comparable {
@@ -19,10 +18,13 @@ struct ClaimTable: Sendable {
 
     private(set) var claims: [Slot: Claim] = [:]
     private var slotsByAddress: [ScopedAddress: Slot] = [:]
-    /// The guests that have each address on an interface, sorted.
-    private var users: [ScopedAddress: [GuestID]] = [:]
-    /// Numbers that a claim or a guest has.
-    private var taken: [AddressSpace: NumberRuns] = [:]
+    private var numbers: [AddressSpace: NumberRuns] = [:]
+    /// How many claims there are in each pool that has any.
+    private(set) var poolCounts: [ClaimPool: Int] = [:]
+    /// The same for each user.
+    private(set) var userCounts: [String: Int] = [:]
+    /// The addresses whose claims changed since the address table was last settled.
+    var touched: Set<ScopedAddress> = []
     /// Claims that wait to be confirmed, in the order in which they expire.
     private var expiries = ExpiryQueue()
     /// The sum of all claims' hashes.
@@ -35,14 +37,8 @@ struct ClaimTable: Sendable {
         slotsByAddress[address].flatMap { claims[$0] }
     }
 
-    /// The guests that have an address, sorted.
-    func users(of address: ScopedAddress) -> [GuestID] { users[address] ?? [] }
-
-    /// The first free number from `number` on.
-    func firstFree(from number: UInt128, in space: AddressSpace) -> UInt128? {
-        guard let runs = taken[space] else { return number }
-        return runs.firstFree(from: number)
-    }
+    /// The numbers of the claimed addresses.
+    func numbers(in space: AddressSpace) -> NumberRuns { numbers[space] ?? NumberRuns() }
 }
 
 // MARK: - Changes
@@ -55,7 +51,8 @@ extension ClaimTable {
         claims[slot] = claim
         digest.add(claim.digest)
         slotsByAddress[claim.scopedAddress] = slot
-        take(claim.scopedAddress)
+        numbers[claim.pool.space, default: NumberRuns()].insert(claim.address.number)
+        count(claim, by: 1)
         if let expiry = claim.expiresAtSeconds { expiries.insert(slot, at: expiry) }
     }
 
@@ -64,7 +61,8 @@ extension ClaimTable {
         digest.subtract(claim.digest)
         slotsByAddress[claim.scopedAddress] = nil
         if let expiry = claim.expiresAtSeconds { expiries.remove(slot, at: expiry) }
-        freeIfUnused(claim.scopedAddress)
+        numbers[claim.pool.space]?.remove(claim.address.number)
+        count(claim, by: -1)
     }
 
     /// Removes the claims that were not confirmed in time, and returns them.
@@ -77,28 +75,18 @@ extension ClaimTable {
         return expired
     }
 
-    /// Records that the addresses of a guest changed.
-    mutating func setUse(
-        by guest: GuestID, from before: Set<ScopedAddress>, to after: Set<ScopedAddress>
-    ) {
-        for address in before where !after.contains(address) {
-            users[address]?.removeAll { $0 == guest }
-            if users[address]?.isEmpty ?? false { users[address] = nil }
-            freeIfUnused(address)
-        }
-        for address in after where !before.contains(address) {
-            users[address] = (users(of: address) + [guest]).sorted()
-            take(address)
-        }
+    private mutating func count(_ claim: Claim, by change: Int) {
+        touched.insert(claim.scopedAddress)
+        poolCounts.add(change, to: claim.pool)
+        if let user = claim.key.user { userCounts.add(change, to: user) }
     }
+}
 
-    private mutating func take(_ address: ScopedAddress) {
-        taken[AddressSpace(address), default: NumberRuns()].insert(address.address.number)
-    }
-
-    private mutating func freeIfUnused(_ address: ScopedAddress) {
-        guard slotsByAddress[address] == nil, users[address] == nil else { return }
-        taken[AddressSpace(address)]?.remove(address.address.number)
+extension Dictionary where Value == Int {
+    /// Changes a count, and removes the key when it reaches 0.
+    mutating func add(_ change: Int, to key: Key) {
+        let count = self[key, default: 0] + change
+        self[key] = count == 0 ? nil : count
     }
 }
 

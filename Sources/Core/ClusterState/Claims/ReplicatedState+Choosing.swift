@@ -1,4 +1,5 @@
-import Inventory
+package import Inventory
+package import Records
 import Zones
 
 /// An address, or the reason why there is none.
@@ -11,9 +12,8 @@ extension ReplicatedState {
     /// Why a request is not valid, or not allowed in its pool; `nil` if nothing is wrong with it.
     func objection(to request: ClaimRequest) -> Refusal? {
         let subnet = request.pool.subnet
-        if case .token(let token) = request.key,
-            !(1...ClaimKey.tokenLimitOctets).contains(token.utf8.count)
-        {
+        let texts = [request.key.text, request.key.user].compactMap(\.self)
+        guard texts.allSatisfy({ (1...ClaimKey.tokenLimitOctets).contains($0.utf8.count) }) else {
             return Refusal(.unusableClaim, "a token has 1 to 128 octets")
         }
         if case .mac(let mac) = request.key, mac.isMulticast || mac.bits == 0 {
@@ -34,7 +34,7 @@ extension ReplicatedState {
         {
             return Refusal(.unusableClaim, "the range does not lie in \(subnet)")
         }
-        if settings.restrictsClaims, !settings.subnets.contains(where: { $0.pool == request.pool })
+        if settings.restrictsClaims, !settings.networks.contains(where: { $0.pool == request.pool })
         {
             return Refusal(.unknownSubnet, "\(request.pool)")
         }
@@ -43,8 +43,6 @@ extension ReplicatedState {
 
     /// Chooses an address for a request.
     func choice(for request: ClaimRequest) -> Choice {
-        let space = AddressSpace(
-            request.pool.routingDomain, bitWidth: request.pool.subnet.network.bitWidth)
         switch request.strategy {
         case .onlyHeld: return .failure(Refusal(.noClaim, "\(request.key)"))
         case .exactly(let address): return choice(of: [address], for: request)
@@ -59,9 +57,9 @@ extension ReplicatedState {
             let address = IPv6Address(high: network.high, low: mac.modifiedEUI64)
             return choice(of: [.v6(address)], for: request)
         case .sequential:
-            return own(for: request) ?? search(request, space, startingAt: [])
+            return own(for: request) ?? search(request, seed: nil)
         case .random(let seed):
-            return own(for: request) ?? search(request, space, startingAt: [seed])
+            return own(for: request) ?? search(request, seed: seed)
         }
     }
 
@@ -79,7 +77,12 @@ extension ReplicatedState {
     }
 
     /// Why a request cannot have an address; `nil` if it can.
-    private func objection(to address: IPAddress, for request: ClaimRequest) -> Refusal? {
+    ///
+    /// - `isOwn`: whether a record set is that of the host that asks, and so no obstacle.
+    package func objection(
+        to address: IPAddress, for request: ClaimRequest,
+        isOwn: (RecordSetKey) -> Bool = { _ in false }
+    ) -> Refusal? {
         guard request.pool.subnet.contains(address) else {
             return Refusal(.outsideRange, "\(address)")
         }
@@ -96,11 +99,20 @@ extension ReplicatedState {
         {
             return Refusal(.held, "\(claim.key)")
         }
-        let users = claimTable.users(of: scoped)
+        let users = rules.sharesAddressTable ? guests(using: scoped) : guestAddresses[scoped]
         if let other = users.first(where: { !has($0, request.key.mac, at: scoped) }) {
             return Refusal(.inUse, "\(other)")
         }
-        return nil
+        // A guest keeps what it has, also a gateway's address: it may be the firewall.
+        guard rules.sharesAddressTable, users.isEmpty else { return nil }
+        let use = uses(of: scoped).first { use in
+            switch use.user {
+            case .guest, .claim, .reservation: false
+            case .record(let key, _): !isOwn(key)
+            case .host, .gateway, .nameServer, .range: true
+            }
+        }
+        return use.map { Refusal(.excluded, "\(address), \($0.user),") }
     }
 
     /// A guest has the hardware address on an interface that carries the address.
@@ -116,7 +128,9 @@ extension ReplicatedState {
     /// `nil` if there is none.
     func own(for request: ClaimRequest) -> Choice? {
         guard let mac = request.key.mac else { return nil }
-        let guests = guestsByMAC[mac] ?? []
+        let guests = (guestsByMAC[mac] ?? []).filter {
+            !rules.sharesAddressTable || self.guests[$0]?.goneAtSeconds == nil
+        }
         let addresses = guests.sorted().flatMap { id in
             (self.guests[id]?.guest.interfaces ?? []).filter {
                 $0.mac == mac && $0.routingDomain == request.pool.routingDomain
@@ -126,14 +140,15 @@ extension ReplicatedState {
         return usable.min().map(Choice.success)
     }
 
-    /// Numbers that the request never gets: what it or the settings exclude, and the addresses of
-    /// hosts and name servers.
+    /// Numbers that the request never gets: what it excludes, and the addresses of hosts. Before
+    /// level 3 also those of name servers, and what the settings exclude.
     private func excluded(for request: ClaimRequest) -> [ClosedRange<UInt128>] {
         let subnet = request.pool.subnet
-        let known = settings.subnets.filter { $0.pool == request.pool }.flatMap(\.excluded)
+        let declared = rules.sharesAddressTable ? [] : settings.networks
+        let known = declared.filter { $0.pool == request.pool }.flatMap(\.reservedRanges)
         let hosts = request.pool.routingDomain == .global ? hosts.flatMap(\.addresses) : []
         let servers =
-            request.pool.routingDomain == .global
+            request.pool.routingDomain == .global && !rules.sharesAddressTable
             ? settings.zones.nameServers.flatMap(\.addresses) : []
         return (request.excluded + known).filter { $0.first.bitWidth == subnet.network.bitWidth }
             .map(\.numbers)
@@ -148,47 +163,34 @@ extension ReplicatedState {
     private static let draws = 16
 
     /// The lowest free address, or a random one if there is a seed.
-    private func search(
-        _ request: ClaimRequest, _ space: AddressSpace, startingAt seeds: [UInt64]
-    ) -> Choice {
+    private func search(_ request: ClaimRequest, seed: UInt64?) -> Choice {
         let hosts = request.pool.subnet.hostNumbers
-        let wanted = request.range?.numbers ?? hosts
-        guard wanted.overlaps(hosts) else { return .failure(full(request)) }
-        let range = wanted.clamped(to: hosts)
-        let excluded = excluded(for: request).sorted { $0.lowerBound < $1.lowerBound }
-        var start = range.lowerBound
-        for seed in seeds {
-            var random = SplitMix(seed: seed)
-            for _ in 0..<Self.draws {
-                start = random.number(in: range)
-                if firstFree(in: start...start, excluded, space) != nil { break }
+        let taken = TakenNumbers(
+            of: request.pool, in: self, besides: excluded(for: request))
+        for wanted in ranges(for: request) where wanted.overlaps(hosts) {
+            let range = wanted.clamped(to: hosts)
+            var start = range.lowerBound
+            if let seed {
+                var random = SplitMix(seed: seed)
+                for _ in 0..<Self.draws {
+                    start = random.number(in: range)
+                    if taken.firstFree(in: start...start) != nil { break }
+                }
             }
+            let found =
+                taken.firstFree(in: start...range.upperBound)
+                ?? taken.firstFree(in: range.lowerBound...start)
+            if let found { return .success(request.pool.space.address(found)) }
         }
-        let found =
-            firstFree(in: start...range.upperBound, excluded, space)
-            ?? firstFree(in: range.lowerBound...start, excluded, space)
-        return found.map { .success(space.address($0)) } ?? .failure(full(request))
-    }
-
-    private func full(_ request: ClaimRequest) -> Refusal {
         let range = request.range.map { ", \($0.first) to \($0.last)" } ?? ""
-        return Refusal(.subnetFull, "\(request.pool)\(range)")
+        return .failure(Refusal(.subnetFull, "\(request.pool)\(range)"))
     }
 
-    /// The first number of a range that nobody has and that is not excluded.
-    ///
-    /// - `excluded`: sorted by their first number.
-    private func firstFree(
-        in range: ClosedRange<UInt128>, _ excluded: [ClosedRange<UInt128>], _ space: AddressSpace
-    ) -> UInt128? {
-        var candidate = claimTable.firstFree(from: range.lowerBound, in: space)
-        for gap in excluded {
-            guard let number = candidate, number <= range.upperBound else { return nil }
-            guard gap.contains(number) else { continue }
-            guard gap.upperBound < range.upperBound else { return nil }
-            candidate = claimTable.firstFree(from: gap.upperBound + 1, in: space)
-        }
-        return candidate.flatMap { $0 <= range.upperBound ? $0 : nil }
+    /// Where to search: in the request's range, else in the network's, else everywhere.
+    private func ranges(for request: ClaimRequest) -> [ClosedRange<UInt128>] {
+        if let range = request.range { return [range.numbers] }
+        let declared = settings.networks.first { $0.pool == request.pool }?.ranges ?? []
+        return declared.isEmpty ? [request.pool.subnet.numbers] : declared.map(\.numbers)
     }
 }
 

@@ -13,11 +13,6 @@ extension ReplicatedState {
 
     /// Who holds an address.
     package func claim(on address: ScopedAddress) -> Claim? { claimTable.claim(on: address) }
-
-    /// The guests that have an address on an interface, sorted.
-    package func guests(using address: ScopedAddress) -> [GuestID] {
-        claimTable.users(of: address)
-    }
 }
 
 // MARK: - Commands
@@ -40,6 +35,8 @@ extension ReplicatedState {
             }
         } else if claimTable.claims.count >= ClaimTable.limit {
             return .refused(Refusal(.claimsFull, "\(ClaimTable.limit)"))
+        } else if let user = request.key.user, claimTable.userCounts[user] ?? 0 >= Claim.userLimit {
+            return .refused(Refusal(.claimsFull, "\(Claim.userLimit) of \(user)'s"))
         }
         switch choice(for: request) {
         case .failure(let refusal): return .refused(refusal)
@@ -48,9 +45,10 @@ extension ReplicatedState {
                 pool: request.pool, key: request.key, address: address, grantedAtIndex: index,
                 grantedAtSeconds: clockSeconds,
                 expiresAtSeconds: clockSeconds.adding(request.lifeSeconds),
-                isOffer: request.isOffer && rules.provisionsHosts)
-            claimTable.put(claim)
-            return .claimed(claim)
+                isOffer: request.isOffer && rules.provisionsHosts,
+                followsGuest: request.followsGuest)
+            claimTable.put(following(claim))
+            return .claimed(following(claim))
         }
     }
 
@@ -60,8 +58,22 @@ extension ReplicatedState {
         kept.isOffer = held.isOffer && request.isOffer
         if let expiry = held.expiresAtSeconds {
             kept.expiresAtSeconds = max(expiry, clockSeconds.adding(request.lifeSeconds))
+            kept.followsGuest = held.followsGuest || request.followsGuest
         }
-        return kept
+        return following(kept)
+    }
+
+    /// The claim, confirmed if it follows a guest that shows its address, and with an end if the
+    /// last such guest is gone.
+    func following(_ claim: Claim) -> Claim {
+        guard claim.followsGuest else { return claim }
+        var claim = claim
+        let isShown = guestAddresses.living[claim.scopedAddress].contains {
+            guests[$0]?.guest.isTemplate == false
+        }
+        claim.expiresAtSeconds =
+            isShown ? nil : claim.expiresAtSeconds ?? clockSeconds.adding(Claim.afterGuestSeconds)
+        return claim
     }
 
     /// Confirms or releases what a key holds.
@@ -78,7 +90,7 @@ extension ReplicatedState {
             claimTable.remove(slot)
             endReservations(of: claim)
         case .confirm:
-            claim.expiresAtSeconds = nil
+            (claim.expiresAtSeconds, claim.followsGuest) = (nil, false)
             claimTable.put(claim)
         }
         return .claimed(claim)

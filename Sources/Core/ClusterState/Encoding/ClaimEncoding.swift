@@ -51,6 +51,7 @@ extension ClaimKey {
         switch message.key {
         case .mac(let bits): self = .mac(try FieldReading.mac(bits, "claim_key.mac"))
         case .token(let token): self = .token(token)
+        case .owned(let owned): self = .owned(owned.name, by: owned.user)
         case nil: throw .meaningless(field: "claim_key")
         }
     }
@@ -60,6 +61,7 @@ extension ClaimKey {
         switch self {
         case .mac(let mac): message.mac = mac.bits
         case .token(let token): message.token = token
+        case .owned(let name, let user): (message.owned.name, message.owned.user) = (name, user)
         }
         return message
     }
@@ -114,7 +116,7 @@ extension ClaimRequest {
                 ? try AddressRange(message.range, "claim_address.range") : nil,
             excluded: try AddressRange.list(message.excluded, "claim_address.excluded"),
             strategy: try ClaimStrategy(message.strategy), lifeSeconds: message.lifeSeconds,
-            isOffer: message.offer)
+            isOffer: message.offer, followsGuest: message.followsGuest)
     }
 
     var message: MessageClaimAddress {
@@ -126,6 +128,7 @@ extension ClaimRequest {
         message.strategy = strategy.message
         message.lifeSeconds = lifeSeconds
         message.offer = isOffer
+        message.followsGuest = followsGuest
         return message
     }
 }
@@ -163,7 +166,7 @@ extension Claim {
             address: try FieldReading.address(message.address, "claim.address"),
             grantedAtIndex: message.grantedAtIndex, grantedAtSeconds: message.grantedAtSeconds,
             expiresAtSeconds: message.hasExpiresAtSeconds ? message.expiresAtSeconds : nil,
-            isOffer: message.offer)
+            isOffer: message.offer, followsGuest: message.followsGuest)
         guard pool.subnet.contains(address) else {
             throw .meaningless(field: "claim.address")
         }
@@ -178,6 +181,7 @@ extension Claim {
         message.grantedAtSeconds = grantedAtSeconds
         if let expiresAtSeconds { message.expiresAtSeconds = expiresAtSeconds }
         message.offer = isOffer
+        message.followsGuest = followsGuest
         return message
     }
 

@@ -126,3 +126,11 @@ extension Host {
         return message
     }
 }
+
+extension FieldReading {
+    static func addresses(
+        _ texts: [String], _ field: String
+    ) throws(ClusterStateError) -> [IPAddress] {
+        try texts.map { text throws(ClusterStateError) in try address(text, field) }
+    }
+}

@@ -118,6 +118,8 @@ extension GuestInterface {
         for address in message.addresses {
             addresses.append(try GuestAddress(address))
         }
+        gateways = try FieldReading.addresses(message.gateways, "interface.gateways")
+        heard = try message.heard.map(HeardAddress.init)
     }
 
     var message: MessageInterface {
@@ -131,6 +133,30 @@ extension GuestInterface {
         message.isLinkDown = isLinkDown
         if let attachment { message.attachment = attachment.message }
         message.addresses = addresses.map(\.message)
+        message.gateways = gateways.map(\.description)
+        message.heard = heard.map(\.message)
+        return message
+    }
+}
+
+extension HeardAddress {
+    fileprivate init(_ message: MessageHeardAddress) throws(ClusterStateError) {
+        let address = try FieldReading.address(message.address, "heard_address.address")
+        guard let evidence = UInt8(exactly: message.evidence).flatMap(Evidence.init),
+            message.prefixLength <= address.bitWidth
+        else { throw .meaningless(field: "heard_address") }
+        self.init(
+            address, evidence: evidence,
+            prefixLength: message.hasPrefixLength ? Int(message.prefixLength) : nil,
+            sinceSeconds: message.sinceSeconds)
+    }
+
+    fileprivate var message: MessageHeardAddress {
+        var message = MessageHeardAddress()
+        message.address = address.description
+        message.evidence = UInt32(evidence.rawValue)
+        if let prefixLength { message.prefixLength = UInt32(clamping: prefixLength) }
+        message.sinceSeconds = sinceSeconds
         return message
     }
 }
@@ -162,6 +188,7 @@ extension GuestAddress.Origin {
         case .agent: self = .agent
         case .host: self = .host
         case .neighbour: self = .neighbour
+        case .heard: self = .heard
         case .unspecified, .UNRECOGNIZED: throw .meaningless(field: "address.origin")
         }
     }
@@ -173,6 +200,7 @@ extension GuestAddress.Origin {
         case .agent: .agent
         case .host: .host
         case .neighbour: .neighbour
+        case .heard: .heard
         }
     }
 }

@@ -36,7 +36,7 @@ extension ClusterSettings {
         }
         if message.hasBrake { brake = Brake(message.brake) }
         for subnet in message.subnets {
-            subnets.append(try ClaimSubnet(subnet))
+            networks.append(try Network(subnet))
         }
         restrictsClaims = message.restrictsClaims
         if message.hasCatalog {
@@ -61,7 +61,7 @@ extension ClusterSettings {
         message.providers = providers.sorted { $0.key < $1.key }.map { $1.message(for: $0) }
         message.ipamServers = ipamServers.sorted { $0.key < $1.key }.map { $1.message(for: $0) }
         message.brake = brake.message
-        message.subnets = subnets.map(\.message)
+        message.subnets = networks.map(\.message)
         message.restrictsClaims = restrictsClaims
         if let catalog = zones.catalog { message.catalog = catalog.description }
         if !naming.filter.isEmpty { message.guests = naming.filter.message }
@@ -86,17 +86,39 @@ extension ProviderSettings {
     }
 }
 
-extension ClaimSubnet {
+extension Network {
     fileprivate init(_ message: MessageSettings.Subnet) throws(ClusterStateError) {
-        self.init(
-            pool: try ClaimPool(message.pool),
-            excluded: try AddressRange.list(message.excluded, "subnet.excluded"))
+        let pool = try ClaimPool(message.pool)
+        self.init(pool.subnet, in: pool.routingDomain)
+        name = message.hasName ? message.name : nil
+        summary = message.summary
+        bridges = message.bridges
+        zone = message.hasZone ? message.zone : nil
+        vlan = VLANID(Int(message.vlan))
+        gateways = try FieldReading.addresses(message.gateways, "subnet.gateways")
+        nameServers = try FieldReading.addresses(message.nameServers, "subnet.name_servers")
+        domain = message.hasDomain ? message.domain : nil
+        group = message.hasGroup ? message.group : nil
+        ranges = try AddressRange.list(message.ranges, "subnet.ranges")
+        dhcpRanges = try AddressRange.list(message.dhcpRanges, "subnet.dhcp_ranges")
+        reservedRanges = try AddressRange.list(message.excluded, "subnet.excluded")
     }
 
     fileprivate var message: MessageSettings.Subnet {
         var message = MessageSettings.Subnet()
         message.pool = pool.message
-        message.excluded = excluded.map(\.message)
+        if let name { message.name = name }
+        message.summary = summary
+        message.bridges = bridges
+        if let zone { message.zone = zone }
+        message.vlan = UInt32(vlan?.number ?? 0)
+        message.gateways = gateways.map(\.description)
+        message.nameServers = nameServers.map(\.description)
+        if let domain { message.domain = domain }
+        if let group { message.group = group }
+        message.ranges = ranges.map(\.message)
+        message.dhcpRanges = dhcpRanges.map(\.message)
+        message.excluded = reservedRanges.map(\.message)
         return message
     }
 }

@@ -42,6 +42,7 @@ extension HostLinks {
         }
         self.init(
             node: message.node, links: links, hasPendingChanges: message.hasPendingChanges_p)
+        routers = try FieldReading.addresses(message.routers, "host_links.routers")
     }
 
     var message: MessageHostLinks {
@@ -49,6 +50,7 @@ extension HostLinks {
         message.node = node
         message.links = links.map(\.message)
         message.hasPendingChanges_p = hasPendingChanges
+        message.routers = routers.map(\.description)
         return message
     }
 }
@@ -73,6 +75,9 @@ extension HostLink {
         self.init(
             name: message.name, kind: kind, master: message.hasMaster ? message.master : nil,
             below: message.hasBelow ? message.below : nil)
+        for text in message.addresses {
+            addresses.append(try FieldReading.interfaceAddress(text, "host_links.addresses"))
+        }
     }
 
     fileprivate var message: MessageHostLinks.Link {
@@ -92,6 +97,7 @@ extension HostLink {
         }
         if let master { message.master = master }
         if let below { message.below = below }
+        message.addresses = addresses.map(\.description)
         return message
     }
 }

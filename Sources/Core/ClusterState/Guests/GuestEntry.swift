@@ -51,7 +51,7 @@ package struct GuestEntry: Hashable, Sendable {
     }
 
     /// The addresses on its interfaces, as the guest has them and not as they are published.
-    var usedAddresses: Set<ScopedAddress> {
+    package var usedAddresses: Set<ScopedAddress> {
         guest.interfaces.reduce(into: []) { addresses, interface in
             for found in interface.addresses {
                 addresses.insert(
@@ -70,7 +70,7 @@ package struct GuestEntry: Hashable, Sendable {
 
     /// Whether the guest runs, is stopped or was destroyed. One that is restarting counts as
     /// running.
-    private func presence(by rules: DerivationRules) -> Presence {
+    func presence(by rules: DerivationRules) -> Presence {
         guard rules.awardsTogether else { return .running }
         if goneAtSeconds != nil { return .gone }
         return guest.runState == .running || past.returnsBySeconds != nil ? .running : .stopped

@@ -151,9 +151,8 @@ extension ReplicatedState {
         {
             oweToIPAM([id])
         }
+        guestAddresses.replace(former, with: entry, as: id)
         guard former?.guest.interfaces != entry?.guest.interfaces else { return }
-        claimTable.setUse(
-            by: id, from: former?.usedAddresses ?? [], to: entry?.usedAddresses ?? [])
         for mac in former?.guest.interfaces.compactMap(\.mac) ?? [] {
             guestsByMAC[mac]?.remove(id)
             if guestsByMAC[mac]?.isEmpty ?? false { guestsByMAC[mac] = nil }

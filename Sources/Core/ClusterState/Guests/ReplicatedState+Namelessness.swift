@@ -69,7 +69,7 @@ extension Withholding {
             .hostRoute, .movesAbout:
             .other
         case .notRoutable, .tunnel, .onePerPrefix, .noMapping, .tooManyAddresses,
-            .aliasWithoutTarget, .badSettings, .otherCardBesideOwn, .rewritten:
+            .reverseNameKept, .aliasWithoutTarget, .badSettings, .otherCardBesideOwn, .rewritten:
             .incidental
         }
     }

@@ -24,6 +24,10 @@ extension ReplicatedState {
         for claim in publication.claims {
             guard let reason = zones.objection(to: claim, of: id) else {
                 published.append(claim)
+                if let address = claim.address, let mac = zones.keeper(ofPointerFor: claim) {
+                    findings.append(
+                        .init(subject: "\(address)", reason: .reverseNameKept(for: mac)))
+                }
                 continue
             }
             let subject = claim.address.map(\.description) ?? claim.name.description

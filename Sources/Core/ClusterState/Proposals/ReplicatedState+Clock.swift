@@ -98,3 +98,11 @@ extension ReplicatedState {
         return times.isEmpty ? nil : times[times.count / 2]
     }
 }
+
+extension UInt64 {
+    /// The sum, or the largest number if it would overflow: times come from other nodes.
+    func adding(_ other: UInt64) -> UInt64 {
+        let (sum, isOver) = addingReportingOverflow(other)
+        return isOver ? .max : sum
+    }
+}

@@ -70,6 +70,6 @@ extension Claim {
             pool: pool, key: key, address: address, grantedAtIndex: grantedAtIndex,
             grantedAtSeconds: seconds,
             expiresAtSeconds: expiresAtSeconds.map { $0 - min($0, grantedAtSeconds - seconds) },
-            isOffer: isOffer)
+            isOffer: isOffer, followsGuest: followsGuest)
     }
 }

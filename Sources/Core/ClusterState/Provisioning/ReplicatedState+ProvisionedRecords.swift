@@ -43,7 +43,7 @@ extension ReplicatedState {
             guard count < RecordProvision.recordLimit else {
                 return Refusal(.recordsFull, "\(RecordProvision.recordLimit)")
             }
-        } else if zones.set(key) != nil, !isLeft(key) {
+        } else if zones.set(key) != nil, !isLeft(key), !isOfSameHost(data, at: key) {
             return Refusal(.recordsExist, "\(key)")
         }
         if zones.provisioningObstacle(at: key.owner, to: key.type) != nil {
@@ -71,6 +71,14 @@ extension ReplicatedState {
         return !guests.isEmpty && guests.allSatisfy { self.guests[$0]?.goneAtSeconds != nil }
     }
 
+    /// The set belongs to the guest that the record's address is reserved for: Foreman changes the
+    /// name or the address of a host that runs.
+    private func isOfSameHost(_ data: [UInt8], at key: RecordSetKey) -> Bool {
+        guard rules.sharesAddressTable, let mac = mac(behind: key, data) else { return false }
+        let occupants = zones.occupants(of: key.owner, losingTo: key.type)
+        return !occupants.isEmpty && occupants.isSubset(of: guestsByMAC[mac] ?? [])
+    }
+
     private mutating func removeProvisioned(_ key: RecordSetKey) -> Outcome {
         guard provisionNotes[key] != nil else {
             // Records that were not made this way stay.
@@ -89,7 +97,9 @@ extension ReplicatedState {
     private func mac(behind key: RecordSetKey, _ data: [UInt8]) -> MACAddress? {
         let address = key.type == .ptr ? IPAddress(reverseName: key.owner) : IPAddress(octets: data)
         guard let address, key.type != .srv, key.type != .cname else { return nil }
+        let reserved = rules.sharesAddressTable ? reservations(of: ScopedAddress(address)) : []
         return claimTable.claim(on: ScopedAddress(address))?.key.mac
+            ?? reserved.lazy.compactMap(\.key.mac).first
     }
 }
 
@@ -106,13 +116,11 @@ extension ReplicatedState {
         if let owner = zones.pointerOwner(of: reservation.address) {
             keys.append(RecordSetKey(owner: owner, type: .ptr))
         }
-        if let name = reservation.option(Self.hostNameOption).flatMap({ DomainName($0) }) {
+        if let name = reservation.hostName {
             keys.append(RecordSetKey(owner: name, type: type))
         }
         for key in keys where provisionNotes[key] != nil { provisionNotes[key]?.mac = mac }
     }
-
-    private static let hostNameOption = "hostname"
 
     /// Hands the records that were made for a host to the guest that it turns out to be: the one
     /// with its name, and with its address or hardware address. From then on they stay as long as

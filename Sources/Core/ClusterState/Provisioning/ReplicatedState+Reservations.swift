@@ -1,4 +1,6 @@
 package import Inventory
+import Records
+import Zones
 
 // MARK: - Queries
 
@@ -42,6 +44,7 @@ extension ReplicatedState {
         var kept = wanted
         kept.sinceSeconds = clockSeconds
         reservationTable.put(kept)
+        claimTable.touched.insert(kept.scopedAddress)
         tellRecords(of: kept)
         return .done
     }
@@ -75,11 +78,13 @@ extension ReplicatedState {
             guard isOfHost(claim, wanted, takesOffer: takesOffer) else {
                 return Refusal(.held, "\(claim.key)")
             }
-            claim.expiresAtSeconds = nil
+            (claim.expiresAtSeconds, claim.followsGuest) = (nil, false)
             claimTable.put(claim)
             return nil
         }
-        if case .failure(let refusal) = choice(for: request) {
+        if let refusal = objection(
+            to: wanted.address, for: request, isOwn: { isRecord($0, of: wanted) })
+        {
             if let offer { claimTable.put(offer) }
             return refusal
         }
@@ -88,6 +93,13 @@ extension ReplicatedState {
                 pool: wanted.pool, key: wanted.key, address: wanted.address, grantedAtIndex: index,
                 grantedAtSeconds: clockSeconds, expiresAtSeconds: nil))
         return nil
+    }
+
+    /// Foreman made the record set, or it is the operator's record of the same host.
+    private func isRecord(_ key: RecordSetKey, of wanted: Reservation) -> Bool {
+        guard let set = zones.statics.sets[key] else { return true }
+        guard let name = wanted.hostName else { return false }
+        return key.owner == name || set.data == [name.wire]
     }
 
     /// The claim is an offer that the reservation may take over. Foreman asks in the name of a
@@ -102,7 +114,8 @@ extension ReplicatedState {
         if let mac = claim.key.mac, wanted.relatedMACs.contains(mac) { return true }
         // `objection` has checked that existing reservations are of the same host.
         let isReserved = !reservationTable.reservations(of: wanted.scopedAddress).isEmpty
-        return isReserved || takesOffer && claim.expiresAtSeconds != nil
+        let isOffer = claim.expiresAtSeconds != nil && (claim.isOffer || !rules.sharesAddressTable)
+        return isReserved || takesOffer && isOffer
     }
 
     /// Ends reservations; with the last one of an address, its claim.
@@ -117,6 +130,7 @@ extension ReplicatedState {
         guard !ended.isEmpty else { return .refused(Refusal(.noClaim, "\(end.subject)")) }
         for reservation in ended {
             reservationTable.remove(reservation.slot)
+            claimTable.touched.insert(reservation.scopedAddress)
             passOnClaim(to: reservation.scopedAddress)
         }
         return .done

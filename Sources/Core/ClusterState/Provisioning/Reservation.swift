@@ -53,6 +53,9 @@ package struct Reservation: Hashable, Sendable {
     /// `nil` if the option is not given.
     package func option(_ name: String) -> String? { options.first { $0.name == name }?.value }
 
+    /// The name that Foreman gave the host.
+    package var hostName: DomainName? { option("hostname").flatMap { DomainName($0) } }
+
     var slot: ClaimTable.Slot { ClaimTable.Slot(pool: pool, key: key) }
     var scopedAddress: ScopedAddress { ScopedAddress(address, in: pool.routingDomain) }
 

@@ -5,7 +5,9 @@ import Zones
 extension ReplicatedState {
     /// Every guest that an IPAM server should show.
     package var ipamGuests: [GuestID: IPAMGuest] {
-        guests.keys.reduce(into: [:]) { $0[$1] = ipamGuest($1) }
+        let shared = Dictionary(
+            uniqueKeysWithValues: guestAddresses.living.shared.map { ($0, entry(of: $0).holder) })
+        return guests.keys.reduce(into: [:]) { $0[$1] = ipamGuest($1, knowing: shared) }
     }
 
     /// The guests that IPAM servers should show, and those that they should not.
@@ -20,7 +22,11 @@ extension ReplicatedState {
 
     /// A guest as an IPAM server should show it; `nil` if it should not: templates, and guests that
     /// the notes or the settings leave out. A destroyed one is shown until the grace time is over.
-    package func ipamGuest(_ id: GuestID) -> IPAMGuest? {
+    ///
+    /// - `holders`: of addresses that many guests have, so that each is looked up once.
+    package func ipamGuest(
+        _ id: GuestID, knowing holders: [ScopedAddress: AddressUse?] = [:]
+    ) -> IPAMGuest? {
         guard let entry = guests[id] else { return nil }
         let publication = entry.publication(under: settings.naming, rules)
         guard !publication.findings.contains(where: \.leavesGuestOut) else { return nil }
@@ -46,11 +52,14 @@ extension ReplicatedState {
                 key: interface.key, mac: interface.mac, vlan: interface.vlan,
                 isEnabled: !interface.isLinkDown,
                 addresses: (verdicts[interface.key] ?? []).map { verdict in
-                    IPAMGuest.Address(
-                        scoped: ScopedAddress(
-                            verdict.found.address.address, in: interface.routingDomain),
-                        prefixLength: verdict.found.address.prefixLength,
-                        name: names[verdict.address])
+                    let address = ScopedAddress(
+                        verdict.found.address.address, in: interface.routingDomain)
+                    let holder = holders[address] ?? self.entry(of: address).holder
+                    return IPAMGuest.Address(
+                        scoped: address, prefixLength: verdict.found.address.prefixLength,
+                        name: names[verdict.address],
+                        rival: holder == nil
+                            ? "another guest" : holder?.rival(of: id, shown.isDestroyed))
                 })
         }
         shown.primary = shown.primaryAddresses(on: guest.settings.primaryMAC)
@@ -81,6 +90,18 @@ extension IPAMGuest {
         }
         let first = { (bits: Int) in addresses.first { $0.address.bitWidth == bits } }
         return [first(32), first(128)].compactMap(\.self)
+    }
+}
+
+extension AddressUse {
+    /// This holder in words, if it keeps a guest from having the address at an IPAM server.
+    fileprivate func rival(of id: GuestID, _ isDestroyed: Bool) -> String? {
+        switch user {
+        case .guest(id, _, _, _), .gateway, .record, .nameServer, .range: nil
+        // What waits for the end of a grace time is in no claim's way.
+        case .claim, .reservation: isDestroyed ? nil : "\(user)"
+        case .host, .guest: "\(user)"
+        }
     }
 }
 

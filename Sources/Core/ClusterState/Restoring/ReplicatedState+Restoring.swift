@@ -62,6 +62,7 @@ extension ReplicatedState {
         _ = level < present.level ? raiseLevel(to: present.level) : []
         keepGuests(of: present)
         keepAddresses(of: present)
+        keepAllPointers()
         keepLedgers(of: present)
         _ = rederive()
         // What waiting settings would remove has to be found out anew.
@@ -116,8 +117,9 @@ extension ReplicatedState {
                     guest: guest,
                     addresses: isSeen
                         ? .observed : .unknown(reason: guest.addressProblem ?? .stopped)))
-            guests[id]?.hiding = hiding
-            guests[id]?.goneAtSeconds = entry.goneAtSeconds
+            guard var kept = guests[id] else { continue }
+            (kept.hiding, kept.goneAtSeconds) = (hiding, entry.goneAtSeconds)
+            derive(kept, atSeconds: clockSeconds)
         }
     }
 

@@ -55,8 +55,9 @@ extension ReplicatedState {
             guard allocationTable.allocations.count < ClaimTable.limit else { break }
             allocationTable.put(allocation)
         }
+        let settled = rules.sharesAddressTable && !restoration.claims.isEmpty ? commitZones() : []
         let changes = zones.goOn(above: restoration.serials, atSeconds: clockSeconds)
         owe(changes)
-        return (.done, changes)
+        return (.done, settled + changes)
     }
 }

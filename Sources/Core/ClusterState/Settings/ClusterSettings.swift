@@ -22,10 +22,9 @@ package struct ClusterSettings: Hashable, Sendable {
     package var ipamServers: [String: ProviderSettings]
     /// How much may be removed and changed within an hour, in each zone here and at a provider.
     package var brake: Brake
-    /// The subnets that addresses are given in. One without exclusions needs to be here only if
-    /// `restrictsClaims` is set.
-    package var subnets: [ClaimSubnet]
-    /// Addresses are given in `subnets` and nowhere else.
+    /// The networks that the operator declared, sorted.
+    package var networks: [Network]
+    /// Addresses are given in `networks` and nowhere else.
     package var restrictsClaims: Bool
 
     package init() {
@@ -37,7 +36,7 @@ package struct ClusterSettings: Hashable, Sendable {
         providers = [:]
         ipamServers = [:]
         brake = Brake()
-        subnets = []
+        networks = []
         restrictsClaims = false
     }
 
@@ -74,6 +73,7 @@ extension ClusterSettings {
                 readable.naming.mappings[index].filter = GuestFilter()
             }
         }
+        if !rules.sharesAddressTable { readable.networks = [] }
         if !rules.owesGuests { readable.ipamServers = [:] }
         if !rules.givesViews {
             readable.providers = readable.providers.filter { $0.value.view == nil }
@@ -82,17 +82,5 @@ extension ClusterSettings {
             ReverseZone.isTooWide(network, by: rules) && !ReverseZone.isTooWide(network)
         }
         return readable
-    }
-}
-
-/// A subnet that addresses are given in.
-package struct ClaimSubnet: Hashable, Sendable {
-    package var pool: ClaimPool
-    /// Addresses that are never given, such as gateways and the ranges of other servers.
-    package var excluded: [AddressRange]
-
-    package init(pool: ClaimPool, excluded: [AddressRange] = []) {
-        self.pool = pool
-        self.excluded = excluded
     }
 }

@@ -79,6 +79,8 @@ extension ReplicatedState {
             derive(id)
         }
         settleFallBacks()
+        indexHostAddresses()
+        settleAddresses()
         regroupStatics(under: resolved)
         let before = zones.zones
         let changes = zones.configure(

@@ -55,6 +55,7 @@ package struct SnapshotReader {
         state.restore(statics, zones: staticZones)
         state.zones.adopt(signed)
         state.zones.adopt(provisioned)
+        state.restoreAddressTable()
         state.zones.restore(
             resolved, hosts: state.hostNames(under: state.settings.naming), brakes: brakes,
             journals: journals)

@@ -280,6 +280,7 @@ extension ReplicatedState {
     /// Updates the zones after claims or static sets have changed.
     mutating func commitZones() -> [ZoneChange] {
         settleFallBacks()
+        settleAddresses()
         let changes = zones.commit(atSeconds: clockSeconds)
         owe(changes)
         return changes

@@ -6,13 +6,25 @@ extension ReplicatedState {
         rules.keepsAttachments && self.links[links.node] != links
     }
 
+    /// The links without what members of an earlier version cannot read.
+    package func readable(_ links: HostLinks) -> HostLinks {
+        guard !rules.sharesAddressTable else { return links }
+        let plain = links.links.map {
+            HostLink(name: $0.name, kind: $0.kind, master: $0.master, below: $0.below)
+        }
+        return HostLinks(node: links.node, links: plain, hasPendingChanges: links.hasPendingChanges)
+    }
+
     /// The report without what members of an earlier version cannot read.
     package func readable(_ report: GuestReport) -> GuestReport {
         guard !rules.believesEvidence else { return report }
         var report = report
         report.guest = report.guest.judgedByNames
-        guard !rules.keepsAttachments else { return report }
         for index in report.guest.interfaces.indices {
+            report.guest.interfaces[index].gateways = []
+            report.guest.interfaces[index].heard = []
+            report.guest.interfaces[index].addresses.removeAll { $0.origin == .heard }
+            guard !rules.keepsAttachments else { continue }
             report.guest.interfaces[index].attachment = nil
             report.guest.interfaces[index].addresses.removeAll { $0.origin == .neighbour }
         }
@@ -25,6 +37,7 @@ extension ReplicatedState {
             return .dropped(reports: 1)
         }
         self.links[links.node] = links
+        indexHostAddresses()
         return .done
     }
 

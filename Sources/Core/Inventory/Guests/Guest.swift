@@ -121,6 +121,11 @@ package struct GuestInterface: Hashable, Sendable {
     package var attachment: Attachment?
     /// Sorted, no duplicates.
     package var addresses: [GuestAddress]
+    /// The gateways in its configuration, sorted. Empty before level 3.
+    package var gateways: [IPAddress] = []
+    /// What was heard on its port, sorted by address, whether it counts or not. Empty before level
+    /// 3, and while the guest reports its addresses itself.
+    package var heard: [HeardAddress] = []
 
     /// An interface of which nothing but its key is known.
     package init(key: String) {
@@ -135,17 +140,19 @@ package struct GuestInterface: Hashable, Sendable {
 package struct GuestAddress: Hashable, Sendable {
     /// How an address came to be known, the least trustworthy way first.
     package enum Origin: UInt8, Hashable, Sendable, Comparable {
+        /// The host heard it on the interface's port.
+        case heard
         /// The host's neighbour table had it with the interface's hardware address: a hint about
         /// guests that do not report their addresses.
-        case neighbour = 0
+        case neighbour
         /// Configured for cloud-init: in use only once the guest has applied it.
-        case cloudInit = 1
+        case cloudInit
         /// Set by Proxmox in a container's network configuration.
-        case configured = 2
+        case configured
         /// Seen on the interface by the guest agent.
-        case agent = 3
+        case agent
         /// Seen on the interface by the host.
-        case host = 4
+        case host
 
         package static func < (left: Self, right: Self) -> Bool { left.rawValue < right.rawValue }
 

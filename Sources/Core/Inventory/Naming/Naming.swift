@@ -152,7 +152,8 @@ extension Naming {
             mac: interface?.mac, isRunning: guest.runState == .running,
             isConfigured: configured[verdict.interface]?.contains(address) ?? false,
             isPluggedIn: !rules.awardsTogether || !(interface?.isLinkDown ?? false),
-            isSeen: guest.hasInUse(verdict.found), isOnOtherCard: interface?.isOtherCard ?? false,
+            isSeen: guest.hasInUse(verdict.found),
+            isWeak: interface?.isOtherCard ?? false || verdict.found.origin == .heard,
             nameOrigin: origin)
     }
 

@@ -22,20 +22,21 @@ package struct Publication: Hashable, Sendable {
         package let isPluggedIn: Bool
         /// The guest uses the address now, see `Guest.hasInUse`.
         package let isSeen: Bool
-        /// The address is on a card that Proxmox does not know. It displaces no holder.
-        package let isOnOtherCard: Bool
+        /// The address is on a card that Proxmox does not know, or was only heard on the guest's
+        /// port. It displaces no holder.
+        package let isWeak: Bool
         package let nameOrigin: NameOrigin
 
         package init(
             mac: MACAddress?, isRunning: Bool, isConfigured: Bool, isPluggedIn: Bool = true,
-            isSeen: Bool = false, isOnOtherCard: Bool = false, nameOrigin: NameOrigin = .given
+            isSeen: Bool = false, isWeak: Bool = false, nameOrigin: NameOrigin = .given
         ) {
             self.mac = mac
             self.isRunning = isRunning
             self.isConfigured = isConfigured
             self.isPluggedIn = isPluggedIn
             self.isSeen = isSeen
-            self.isOnOtherCard = isOnOtherCard
+            self.isWeak = isWeak
             self.nameOrigin = nameOrigin
         }
     }

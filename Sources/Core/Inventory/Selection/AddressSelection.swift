@@ -126,6 +126,10 @@ package struct AddressSelection {
         if let primary = guest.settings.primaryMAC, interface.mac != primary {
             return .notPrimary(primary)
         }
+        if candidate.origin == .heard, policy.mapping(for: scoped(candidate, on: interface)) == nil
+        {
+            return .noMapping
+        }
         guard !candidate.origin.isObserved,
             guest.hasBeenObserved
                 || rules.yieldsSightings && !interface.sightings(address.bitWidth).isEmpty

@@ -55,6 +55,7 @@ package enum Withholding: Hashable, Sendable {
     case onePerPrefix(kept: IPAddress)
     case seenOnSeveralGuests
     case addressHeld(by: GuestID)
+    case reverseNameKept(for: MACAddress)
     case noMapping
     case otherCardUnmapped
     case otherCardBesideOwn(in: CIDR)
@@ -102,7 +103,7 @@ extension Withholding: CustomStringConvertible {
         case .notAttached: "the interface is attached to no bridge"
         case .notPrimary(let mac): "the notes name \(mac) as primary_mac"
         case .notInUse: "configured, but not seen in use on the guest"
-        case .notReported: "in the host's neighbour table, but the guest does not report it"
+        case .notReported: "seen by its host, but the guest does not report it"
         case .virtualRouter(let mac):
             "address of the virtual router \(mac); give its guests a service name"
         case .hostRoute:
@@ -115,6 +116,9 @@ extension Withholding: CustomStringConvertible {
         case .onePerPrefix(let kept): "\(kept) is published for this prefix"
         case .seenOnSeveralGuests: "in use on several guests; give them a service name"
         case .addressHeld(let guest): "guest \(guest) has this address"
+        case .reverseNameKept(let mac):
+            "no reverse name, since the address is claimed for \(mac); give the guest another "
+                + "one, or free it with pipamctl address release"
         case .noMapping: "inside no network of [mapping]"
         case .otherCardUnmapped:
             "on a card that is no netN of the guest, and inside no network of [mapping]"

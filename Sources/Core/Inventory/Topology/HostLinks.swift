@@ -8,6 +8,8 @@ package struct HostLinks: Hashable, Sendable {
     /// Proxmox holds changes of the host's network that nobody has applied
     /// (`/etc/network/interfaces.new`).
     package let hasPendingChanges: Bool
+    /// The routers that the host uses in the networks of these links, sorted. Empty before level 3.
+    package var routers: [IPAddress] = []
 
     /// Further links are left out, the last ones by name: a host may have one for each SDN vnet.
     package static let maximumLinks = 2048
@@ -48,6 +50,11 @@ package struct HostLink: Hashable, Sendable {
     package let master: String?
     /// The link that carries a VLAN, or the other end of a veth pair; `nil` for none.
     package let below: String?
+    /// The host's own addresses on it, sorted. Empty before level 3.
+    package var addresses: [InterfaceAddress] = []
+
+    /// Further addresses of a link are left out.
+    package static let maximumAddresses = 16
 
     package init(name: String, kind: Kind, master: String? = nil, below: String? = nil) {
         self.name = name

@@ -34,8 +34,13 @@ package struct IPAMGuest: Hashable, Sendable {
         package let prefixLength: Int
         /// The name that DNS has for it; `nil` if it has none.
         package let name: DomainName?
+        /// Who holds it instead of this guest, such as "guest 101"; `nil` if this guest does.
+        package let rival: String?
 
-        package init(scoped: ScopedAddress, prefixLength: Int, name: DomainName?) {
+        package init(
+            scoped: ScopedAddress, prefixLength: Int, name: DomainName?, rival: String? = nil
+        ) {
+            self.rival = rival
             self.scoped = scoped
             self.prefixLength = prefixLength
             self.name = name

@@ -1,7 +1,7 @@
-import Inventory
+package import Inventory
 
 /// One of several guests that claim an address as their own.
-struct AddressClaimant {
+package struct AddressClaimant {
     let guest: GuestID
     let evidence: Publication.Evidence
     /// The index of the command that brought the guest this address.
@@ -18,6 +18,16 @@ struct AddressClaimant {
         presence = claim.presence
     }
 
+    /// A guest that has the address, with or without a name for it.
+    package init(
+        _ guest: GuestID, evidence: Publication.Evidence, order: UInt64, presence: Presence
+    ) {
+        self.guest = guest
+        self.evidence = evidence
+        self.order = order
+        self.presence = presence
+    }
+
     /// The guest that gets the address; `nil` if none may have it.
     ///
     /// Running guests come before stopped ones, which must have lost the address, and then
@@ -26,7 +36,7 @@ struct AddressClaimant {
     /// with it at once, those with the same hardware address are clones, and the lowest VMID gets
     /// it; else the only one that has it in its configuration. If there is none, it is a floating
     /// address.
-    static func owner(among rivals: [AddressClaimant]) -> GuestID? {
+    package static func owner(among rivals: [AddressClaimant]) -> GuestID? {
         guard let best = rivals.map(\.strength).min(by: { $0 < $1 }) else { return nil }
         let strongest = rivals.filter { $0.strength == best }
         let first = strongest.map(\.order).min()
@@ -35,9 +45,9 @@ struct AddressClaimant {
         return onlyOne(of: together)
     }
 
-    /// An address on a card that Proxmox does not know gives way even to a stopped guest.
+    /// An address with weak evidence gives way even to a stopped guest.
     private var strength: (Int, Presence, Int) {
-        let isWeak = evidence.isOnOtherCard || presence == .gone
+        let isWeak = evidence.isWeak || presence == .gone
         return (isWeak ? 1 : 0, presence, evidence.isPluggedIn ? 0 : 1)
     }
 

@@ -18,7 +18,7 @@ struct NameClaimant: Hashable, Sendable {
     private(set) var isPluggedIn = false
     /// It is the host name inside the guest, and not its name in Proxmox.
     private(set) var isFromInside = false
-    /// The name is derived, or has only addresses of cards that Proxmox does not know.
+    /// The name is derived, or has only addresses with weak evidence.
     private var isModest = true
     /// The addresses for its service, if the service has the guest's own name.
     private(set) var sharedAddresses: Set<ScopedAddress> = []
@@ -60,7 +60,7 @@ struct NameClaimant: Hashable, Sendable {
             isHost = true
             isPluggedIn = isPluggedIn || evidence.isPluggedIn
             isFromInside = evidence.nameOrigin == .inside
-            isModest = isModest && (evidence.nameOrigin == .derived || evidence.isOnOtherCard)
+            isModest = isModest && (evidence.nameOrigin == .derived || evidence.isWeak)
         case .service: (isService, isModest) = (true, false)
         case .alias(_, let target): (self.target, isModest) = (target, false)
         }

@@ -104,6 +104,27 @@ extension ZoneSet {
 
     /// Who has an address that several guests claim; `nil` if nobody may.
     private func owner(of address: ScopedAddress) -> GuestID? {
+        let rivals = namedClaimants(of: address)
+        return rules.awardsTogether
+            ? AddressClaimant.owner(among: rivals)
+            : AddressClaimant.ownerAtLevelOne(among: rivals)
+    }
+
+    /// The name under which a guest has an address in DNS; `nil` if it has none.
+    package func name(of address: ScopedAddress, for guest: GuestID) -> DomainName? {
+        index.claims(of: guest).first {
+            $0.hostAddress == address && objection(to: $0.claim, of: guest) == nil
+        }?.claim.name
+    }
+
+    /// Who has an address among the living guests with a name for it: `nil` if there is no such
+    /// guest, and a value of `nil` if none of them may have it.
+    package func namedOwner(of address: ScopedAddress) -> GuestID?? {
+        let rivals = namedClaimants(of: address)
+        return rivals.contains { $0.presence != .gone } ? .some(owner(of: address)) : .none
+    }
+
+    private func namedClaimants(of address: ScopedAddress) -> [AddressClaimant] {
         var rivals: [AddressClaimant] = []
         for place in index.places(of: address) where rivals.last?.guest != place.guest {
             guard let claim = index.claim(at: place),
@@ -112,9 +133,7 @@ extension ZoneSet {
             else { continue }
             rivals.append(rival)
         }
-        return rules.awardsTogether
-            ? AddressClaimant.owner(among: rivals)
-            : AddressClaimant.ownerAtLevelOne(among: rivals)
+        return rivals
     }
 
     /// The guest has the name under which it claims the address. Without the name it does not

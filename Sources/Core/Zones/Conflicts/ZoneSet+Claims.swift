@@ -67,7 +67,7 @@ extension ZoneSet {
             for place in index.places(of: scoped).sorted() {
                 guard let claim = index.claim(at: place)?.claim,
                     case .host(let name, _, true, _) = claim,
-                    refusal(of: claim, of: place.guest) == nil
+                    refusal(of: claim, of: place.guest) == nil, keeper(ofPointerFor: claim) == nil
                 else { continue }
                 let set = RecordSet(
                     owner: owner, type: .ptr, ttlSeconds: settings.times.guest, data: [name.wire])
@@ -75,6 +75,22 @@ extension ZoneSet {
             }
         }
         return nil
+    }
+
+    /// Keeps the PTR record of an address for these hardware addresses; for any if there are none.
+    /// Takes effect at `commit`.
+    package mutating func keepPointer(of address: ScopedAddress, for macs: [MACAddress]) {
+        guard keptPointers[address] ?? [] != macs else { return }
+        keptPointers[address] = macs.isEmpty ? nil : macs
+        touched.addresses.insert(address.address)
+    }
+
+    /// The other hardware address that the PTR record of a claim is kept for; `nil` if none.
+    package func keeper(ofPointerFor claim: Publication.Claim) -> MACAddress? {
+        guard !keptPointers.isEmpty, case .host(_, let address, true, let evidence) = claim,
+            let macs = keptPointers[address], !(evidence.mac.map(macs.contains) ?? false)
+        else { return nil }
+        return macs.first
     }
 
     /// Who claims a name, whether they have it or not.

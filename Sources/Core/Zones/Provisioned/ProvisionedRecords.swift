@@ -8,6 +8,8 @@ package struct ProvisionedRecords: Sendable {
     package private(set) var data: [RecordSetKey: [[UInt8]]] = [:]
     /// The types at each name, sorted.
     private var types: [DomainName: [RecordType]] = [:]
+    /// The sets that name each address.
+    package private(set) var addresses = AddressIndex<RecordSetKey>()
 
     /// The types that provisioned sets may have.
     package static let types: [RecordType] = [.a, .cname, .ptr, .aaaa, .srv]
@@ -28,6 +30,7 @@ package struct ProvisionedRecords: Sendable {
 
     /// Adds or replaces a set; `nil` removes it.
     package mutating func replace(_ key: RecordSetKey, with records: [[UInt8]]?) {
+        addresses.replace(key, data[key], with: records)
         data[key] = records
         var present = types(at: key.owner).filter { $0 != key.type }
         if records != nil { present = (present + [key.type]).sorted() }

@@ -18,6 +18,8 @@ package struct StaticRecords: Sendable {
     private(set) var divisions: Set<DomainName> = []
     /// The PTR records that follow from static service records.
     private(set) var services = ServiceNames()
+    /// The sets that name each address.
+    package private(set) var addresses = AddressIndex<RecordSetKey>()
 
     package init() {}
 
@@ -54,6 +56,7 @@ package struct StaticRecords: Sendable {
     /// The same for a set in the innermost zone that holds its name.
     package mutating func replace(_ key: RecordSetKey, with set: RecordSet?) {
         precondition(key.type != .soa, "an SOA set among static records at \(key.owner)")
+        addresses.replace(key, sets[key]?.data, with: set?.data)
         sets[key] = set
         var present = (types[key.owner] ?? []).filter { $0 != key.type }
         if set != nil {

@@ -23,6 +23,8 @@ package struct HostGuest: Hashable, Sendable {
     /// The IPv4 addresses that the host's neighbour table has for the interfaces of a virtual
     /// machine, by key; none unless the agent asked for them.
     package var neighbours: [String: InterfaceAddress]
+    /// What was heard on the ports of a virtual machine, by key; nothing unless the agent asked.
+    package var heard: [String: HeardPort] = [:]
 
     /// Parts that are not given are absent or unknown.
     package init(

@@ -1,5 +1,6 @@
 import CNetlink
 import Glibc
+import Inventory
 
 /// What has changed since the last look.
 ///
@@ -12,12 +13,15 @@ struct LinkChanges: Hashable {
     var concernsHost = false
     /// Other namespaces in which something changed, by their numbers in ours.
     var namespaces: Set<Int32> = []
+    /// The host's own addresses have to be listed.
+    var concernsAddresses = false
     /// Events were lost: anything may have changed.
     var isIncomplete = false
 
     mutating func add(_ other: LinkChanges) {
         links += other.links
         concernsHost = concernsHost || other.concernsHost
+        concernsAddresses = concernsAddresses || other.concernsAddresses
         isIncomplete = isIncomplete || other.isIncomplete
         namespaces.formUnion(other.namespaces)
     }
@@ -35,6 +39,10 @@ struct LinkChanges: Hashable {
             case (Int(RTM_NEWLINK), let number?), (Int(RTM_DELLINK), let number?),
                 (Int(RTM_NEWADDR), let number?), (Int(RTM_DELADDR), let number?):
                 namespaces.insert(number)
+            case (Int(RTM_NEWADDR), nil), (Int(RTM_DELADDR), nil):
+                // Each port of a guest gets a link-local address.
+                let address = LinkAddress(message.body, namespace: nil)?.address.address
+                concernsAddresses = concernsAddresses || !(address?.isLinkLocal ?? true)
             default: break
             }
         }

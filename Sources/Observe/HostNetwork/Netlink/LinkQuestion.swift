@@ -12,7 +12,7 @@ enum LinkQuestion: Hashable {
     case linksElsewhere(namespace: Int32)
     /// The addresses of another namespace.
     case addresses(namespace: Int32)
-    /// The IPv4 addresses of our namespace.
+    /// The addresses of our namespace.
     case ownAddresses
     /// The hardware addresses that IPv4 addresses were seen with.
     case neighbours
@@ -65,7 +65,7 @@ enum LinkQuestion: Hashable {
                 RTM_GETADDR, sequence, header: 8,
                 [(IFA_TARGET_NETNSID, UInt32(bitPattern: namespace))])
         case .ownAddresses:
-            message(RTM_GETADDR, sequence, header: 8, family: UInt8(AF_INET), [])
+            message(RTM_GETADDR, sequence, header: 8, family: 0, [])
         case .neighbours:
             message(RTM_GETNEIGH, sequence, header: 12, family: UInt8(AF_INET), [])
         case .namespace(let process):

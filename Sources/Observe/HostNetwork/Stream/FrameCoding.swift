@@ -73,6 +73,10 @@ struct FrameWriter {
             writer.put(neighbour.key)
             writer.put(neighbour.value)
         }
+        put(guest.heard) { writer, heard in
+            writer.put(heard.key)
+            writer.put(heard.value)
+        }
     }
 
     private mutating func put(_ interface: ObservedInterface) {
@@ -81,7 +85,7 @@ struct FrameWriter {
         put(interface.addresses) { $0.put($1) }
     }
 
-    private mutating func put(_ address: InterfaceAddress) {
+    mutating func put(_ address: InterfaceAddress) {
         let octets = address.address.octets
         put(UInt8(octets.count))
         self.octets += octets
@@ -130,7 +134,7 @@ struct FrameReader {
         return value
     }
 
-    private mutating func u64() throws(FrameError) -> UInt64 {
+    mutating func u64() throws(FrameError) -> UInt64 {
         try take(8).withUnsafeBytes { $0.loadUnaligned(as: UInt64.self) }
     }
 
@@ -196,10 +200,15 @@ struct FrameReader {
         let neighbours = try list { reader throws(FrameError) in
             (try reader.text(), try reader.address())
         }
-        return HostGuest(
+        let heard = try list { reader throws(FrameError) in
+            (try reader.text(), try reader.heardPort())
+        }
+        var guest = HostGuest(
             vmid: vmid, kind: kind, settings: settings, pool: pool, isRunning: isRunning,
             inside: isKnownInside ? inside : nil, attachments: Dictionary(attachments) { $1 },
             assigned: Dictionary(assigned) { $1 }, neighbours: Dictionary(neighbours) { $1 })
+        guest.heard = Dictionary(heard) { $1 }
+        return guest
     }
 
     private mutating func interface() throws(FrameError) -> ObservedInterface {
@@ -210,7 +219,7 @@ struct FrameReader {
             name: name, mac: mac == 0 ? nil : MACAddress(bits: mac), addresses: addresses)
     }
 
-    private mutating func address() throws(FrameError) -> InterfaceAddress {
+    mutating func address() throws(FrameError) -> InterfaceAddress {
         let octets = try take(Int(try u8()))
         let length = Int(try u8())
         guard let address = IPAddress(octets: octets),

@@ -6,7 +6,7 @@ import Glibc
 final class FrameServer {
     /// What a frame is about.
     enum Topic: Hashable {
-        case begin, places, zones, links, complete, heartbeat
+        case begin, places, zones, links, complete, heartbeat, listening
         case guest(UInt32)
         /// A guest of another host.
         case other(UInt32)
@@ -20,6 +20,9 @@ final class FrameServer {
     private var clients: [Client] = []
     /// Everything is known, so that clients get a whole picture. Before, they get only heartbeats.
     var isOpen = false
+    /// The virtual machines to listen to, as a client last named them. They stay when it goes, so
+    /// that nothing is missed while the agent restarts.
+    private(set) var listened: Set<UInt32> = []
 
     /// Throws if no socket can be opened at the path.
     init(path: String) throws(HostNetworkError) {
@@ -82,6 +85,7 @@ final class FrameServer {
         }
         for (client, wait) in zip(clients, waits.dropFirst(others.count + 1)) {
             if wait.revents & Int16(POLLIN | POLLHUP | POLLERR) != 0 { client.hear() }
+            if let named = client.listened.take() { listened = named }
         }
         if waits[others.count].revents != 0 { accept() }
         return Set(waits.prefix(others.count).filter { $0.revents != 0 }.map(\.fd))
@@ -129,6 +133,11 @@ private final class Client {
     private(set) var hasOthers = false
     /// It asked for guests' addresses from the neighbour table.
     private(set) var wantsNeighbours = false
+    /// The virtual machines that it has just named.
+    var listened: Set<UInt32>?
+    private var hasNamed = false
+    /// The beginning of a request.
+    private var request: [UInt8] = []
     private var number: UInt32 = 0
     /// What has to be sent, in this order, without duplicates.
     private var topics: ArraySlice<FrameServer.Topic> = []
@@ -145,7 +154,7 @@ private final class Client {
     func begin(_ guests: [UInt32]) {
         hasBegun = true
         topics = [.begin, .heartbeat, .places, .zones, .links]
-        topics += guests.map { .guest($0) } + [.complete]
+        topics += guests.map { .guest($0) } + [.complete] + (hasNamed ? [.listening] : [])
         waiting = Set(topics)
     }
 
@@ -154,16 +163,28 @@ private final class Client {
         for vmid in guests { add(.other(vmid)) }
     }
 
-    /// Reads a request, which is one octet. Anything else ends the connection.
+    /// Reads requests. Anything else ends the connection.
     func hear() {
-        var octet: UInt8 = 0
-        guard read(descriptor, &octet, 1) == 1, let request = HostRequest(rawValue: octet) else {
-            isGone = true
-            return
-        }
-        switch request {
-        case .others: wantsOthers = true
-        case .neighbours: wantsNeighbours = true
+        var buffer = [UInt8](repeating: 0, count: 4_096)
+        let count = read(descriptor, &buffer, buffer.count)
+        isGone = isGone || count <= 0
+        request += buffer.prefix(max(0, count))
+        while let first = request.first, !isGone {
+            var length = 1
+            switch HostRequest(rawValue: first) {
+            case .others: wantsOthers = true
+            case .neighbours: wantsNeighbours = true
+            case .listen:
+                guard let count = request[...].u32(at: 1).map(Int.init) else { return }
+                isGone = count > HostRequest.maximumListened
+                length = 5 + 4 * count
+                guard !isGone, request.count >= length else { return }
+                listened = Set((0..<count).compactMap { request[...].u32(at: 5 + 4 * $0) })
+                hasNamed = true
+                if hasBegun { add(.listening) }
+            case nil: isGone = true
+            }
+            request.removeFirst(length)
         }
     }
 

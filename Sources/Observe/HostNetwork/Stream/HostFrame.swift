@@ -22,9 +22,11 @@ package enum HostFrame: Hashable, Sendable {
     /// The observer works. `problem` says what it cannot see and why, and is empty if it sees
     /// everything. This is sent regularly, even if nothing changes.
     case heartbeat(problem: String)
+    /// Why a port that the agent asked for is not listened on; empty if all are.
+    case listening(problem: String)
 
     /// The version of this format; it has to be the same at both ends.
-    static let version: UInt8 = 4
+    static let version: UInt8 = 5
     /// A longer frame ends the stream. The largest possible guest takes 2 MiB.
     static let maximumOctets = 4 << 20
     /// Length, number and kind stand before the content.
@@ -41,6 +43,7 @@ package enum HostFrame: Hashable, Sendable {
         case .zones: 7
         case .links: 8
         case .elsewhere: 9
+        case .listening: 10
         }
     }
 
@@ -60,7 +63,7 @@ package enum HostFrame: Hashable, Sendable {
             writer.put(guest)
         case .departed(let vmid): writer.put(vmid)
         case .complete: break
-        case .heartbeat(let problem): writer.put(problem)
+        case .heartbeat(let problem), .listening(let problem): writer.put(problem)
         }
         return writer.finished
     }
@@ -81,6 +84,7 @@ package enum HostFrame: Hashable, Sendable {
         case 7: self = .zones(try reader.texts())
         case 8: self = .links(try reader.links())
         case 9: self = .elsewhere(node: try reader.text(), try reader.guest())
+        case 10: self = .listening(problem: try reader.text())
         default: throw .malformed
         }
         guard reader.isAtEnd else { throw .malformed }

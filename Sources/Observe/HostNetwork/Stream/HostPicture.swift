@@ -14,6 +14,8 @@ package struct HostPicture: Hashable, Sendable {
     package private(set) var links: HostLinks?
     /// What keeps the observer from seeing everything; `nil` when nothing does.
     package private(set) var problem: String?
+    /// Why a port is not listened on; `nil` if all are that the agent asked for.
+    package private(set) var listeningProblem: String?
     /// The first picture is complete. Before, a guest that is missing here may exist.
     package private(set) var isWhole = false
 
@@ -37,6 +39,7 @@ package struct HostPicture: Hashable, Sendable {
             return vmid
         case .elsewhere: break
         case .complete: isWhole = true
+        case .listening(let problem): listeningProblem = problem.isEmpty ? nil : problem
         case .heartbeat(let problem): self.problem = problem.isEmpty ? nil : problem
         }
         return nil

@@ -11,6 +11,7 @@ extension FrameWriter {
             writer.put(number)
             writer.put(link.master ?? "")
             writer.put(link.below ?? "")
+            writer.put(link.addresses) { $0.put($1) }
         }
     }
 }
@@ -24,9 +25,11 @@ extension FrameReader {
             guard let kind = HostLink.Kind(code: try reader.u8(), number: try reader.u32()) else {
                 throw FrameError.malformed
             }
-            return HostLink(
+            var link = HostLink(
                 name: name, kind: kind, master: try reader.optionalText(),
                 below: try reader.optionalText())
+            link.addresses = try reader.list { reader throws(FrameError) in try reader.address() }
+            return link
         }
         return HostLinks(node: node, links: links, hasPendingChanges: hasPendingChanges)
     }

@@ -1,5 +1,6 @@
 import CSystemCalls
 import Glibc
+import Synchronization
 import Threads
 
 /// What the observer sends only if it was asked, and the octet that asks for it.
@@ -8,6 +9,12 @@ package enum HostRequest: UInt8, Sendable {
     case others = 1
     /// Virtual machines' addresses from the host's neighbour table.
     case neighbours = 2
+    /// Listen on the ports of these virtual machines, and of no others. A count and the VMIDs
+    /// follow.
+    case listen = 3
+
+    /// The most VMIDs in one request.
+    static let maximumListened = 100_000
 }
 
 /// Listens to the observer, on a thread of its own, and connects again whenever the stream breaks.
@@ -26,8 +33,15 @@ package final class ObserverConnection: Sendable {
     private static let retryMilliseconds: Int32 = 1_000
     private static let readOctets = 256 << 10
 
-    /// One end of a pipe. The thread polls the other one, and stops when this is closed.
+    /// One end of a pipe. The thread polls the other one, and stops when this is closed. An
+    /// octet tells it that `listened` has changed.
     private let stopEnd: Int32
+    private let listened = Listened()
+
+    /// The virtual machines to listen to; `nil` before they are known.
+    private final class Listened: Sendable {
+        let vmids = Mutex<Set<UInt32>?>(nil)
+    }
 
     /// - `path`: the observer's socket.
     /// - `requests`: what is asked for besides this host and its guests.
@@ -41,8 +55,8 @@ package final class ObserverConnection: Sendable {
         for end in ends { _ = fcntl(end, F_SETFD, FD_CLOEXEC) }
         self.stopEnd = stopEnd
         do throws(OwnThreadError) {
-            try OwnThread("pipam-host") {
-                Self.run(path, requests, until: waitEnd, take)
+            try OwnThread("pipam-host") { [listened] in
+                Self.run(path, requests, listened, until: waitEnd, take)
                 close(waitEnd)
             }.detach()
         } catch {
@@ -54,29 +68,64 @@ package final class ObserverConnection: Sendable {
 
     deinit { close(stopEnd) }
 
+    /// Has the observer listen on the ports of these virtual machines, and of no others.
+    package func listen(to vmids: Set<UInt32>) {
+        let isNew = listened.vmids.withLock { known in
+            defer { known = vmids }
+            return known != vmids
+        }
+        if isNew { _ = write(stopEnd, [UInt8(0)], 1) }
+    }
+
     private static func run(
-        _ path: String, _ requests: [HostRequest], until stop: Int32, _ take: (Event) -> Void
+        _ path: String, _ requests: [HostRequest], _ listened: Listened, until stop: Int32,
+        _ take: (Event) -> Void
     ) {
         repeat {
-            guard let reason = listen(to: path, requests, until: stop, take) else { return }
+            guard let reason = listen(to: path, requests, listened, until: stop, take) else {
+                return
+            }
             take(.ended(reason: reason))
         } while !isStopped(stop, after: retryMilliseconds)
     }
 
     private static func isStopped(_ stop: Int32, after milliseconds: Int32) -> Bool {
         var wait = pollfd(fd: stop, events: Int16(POLLIN), revents: 0)
-        return poll(&wait, 1, milliseconds) > 0
+        var octets = [UInt8](repeating: 0, count: 256)
+        return poll(&wait, 1, milliseconds) > 0 && read(stop, &octets, octets.count) <= 0
+    }
+
+    /// Returns `false` if the observer does not take the request.
+    private static func name(_ listened: Listened, to socket: Int32) -> Bool {
+        guard
+            let vmids = listened.vmids.withLock({ $0 })?.sorted().prefix(
+                HostRequest.maximumListened)
+        else { return true }
+        let numbers = [UInt32(vmids.count)] + vmids
+        var rest = ([HostRequest.listen.rawValue] + numbers.withUnsafeBytes(Array.init))[...]
+        while !rest.isEmpty {
+            var wait = pollfd(fd: socket, events: Int16(POLLOUT), revents: 0)
+            guard poll(&wait, 1, Int32(patience / .milliseconds(1))) > 0 else { return false }
+            let count = rest.withUnsafeBytes {
+                send(socket, $0.baseAddress, $0.count, Int32(MSG_NOSIGNAL))
+            }
+            guard count > 0 || errno == EAGAIN || errno == EINTR else { return false }
+            rest = rest.dropFirst(max(0, count))
+        }
+        return true
     }
 
     /// Returns why the stream ended; `nil` if the thread has to stop.
     private static func listen(
-        to path: String, _ requests: [HostRequest], until stop: Int32, _ take: (Event) -> Void
+        to path: String, _ requests: [HostRequest], _ listened: Listened, until stop: Int32,
+        _ take: (Event) -> Void
     ) -> String? {
         let socket = pipam_unix_try_connect(path)
         guard socket >= 0 else { return String(cString: strerror(-socket)) }
         defer { close(socket) }
         // Nothing was written before, so the socket's buffer has room.
         for request in requests { _ = send(socket, [request.rawValue], 1, Int32(MSG_NOSIGNAL)) }
+        guard name(listened, to: socket) else { return "it has ended" }
         var decoder = FrameDecoder()
         var buffer = [UInt8](repeating: 0, count: readOctets)
         while true {
@@ -88,7 +137,11 @@ package final class ObserverConnection: Sendable {
             guard poll(&waits, 2, milliseconds) > 0 else {
                 return "it has been silent for \(patience)"
             }
-            if waits[0].revents != 0 { return nil }
+            if waits[0].revents != 0 {
+                if isStopped(stop, after: 0) { return nil }
+                guard name(listened, to: socket) else { return "it has ended" }
+                continue
+            }
             let count = read(socket, &buffer, buffer.count)
             if count < 0, errno == EAGAIN || errno == EINTR { continue }
             guard count > 0 else { return "it has ended" }

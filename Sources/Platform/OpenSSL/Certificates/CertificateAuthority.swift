@@ -86,6 +86,34 @@ package struct CertificateAuthority: Sendable {
             ])
         return try draft.signed(by: key, issuer: certificate)
     }
+
+    /// Issues a certificate for a web server with these host names and addresses, the first of them
+    /// for people. It has no URI, so no node takes it for a member's.
+    package func issue(
+        _ publicKey: PublicKey, forServer names: [String], nowSeconds: Int64, notAfterSeconds: Int64
+    ) throws(OpenSSLError) -> Certificate {
+        var alternatives: [String] = []
+        for name in names {
+            guard
+                name.allSatisfy({ $0.isASCII && ($0.isLetter || $0.isNumber || ".-:".contains($0)) }
+                )
+            else { throw .unusable(what: "name", reason: "\(name) is no host name or address") }
+            let isAddress = name.contains(":") || name.allSatisfy { $0.isNumber || $0 == "." }
+            alternatives.append((isAddress ? "IP:" : "DNS:") + name)
+        }
+        let draft = CertificateDraft(
+            name: String((names.first ?? "").prefix(64)), publicKey: publicKey,
+            notBeforeSeconds: nowSeconds - Self.backdatedSeconds,
+            notAfterSeconds: min(notAfterSeconds, certificate.notAfterSeconds),
+            extensions: [
+                (NID_basic_constraints, "critical,CA:FALSE"),
+                (NID_key_usage, "critical,digitalSignature"),
+                (NID_ext_key_usage, "serverAuth"), (NID_subject_key_identifier, "hash"),
+                (NID_authority_key_identifier, "keyid:always"),
+                (NID_subject_alt_name, alternatives.joined(separator: ",")),
+            ])
+        return try draft.signed(by: key, issuer: certificate)
+    }
 }
 
 extension CertificateAuthority: CustomStringConvertible {
@@ -100,8 +128,8 @@ struct CertificateDraft {
     var uri: String?
     var notBeforeSeconds: Int64
     var notAfterSeconds: Int64
-    /// In the notation of OpenSSL's configuration files. Only constants may be used here, never
-    /// text from outside, since that notation can name files.
+    /// In the notation of OpenSSL's configuration files. Text from outside has to be checked
+    /// letter by letter, since that notation can name files.
     var extensions: [(identifier: Int32, value: String)]
 
     init(

@@ -53,6 +53,18 @@ struct AgentService {
         }
     }
 
+    /// Starts or stops the page's server, as the settings say.
+    func restartPage() throws(ControlError) {
+        guard
+            let result = try manager?.run(
+                ["restart", "pipam-web.service"], deadline: .seconds(60)),
+            result.status != 0
+        else { return }
+        throw .unavailable(
+            "systemctl restart pipam-web: \(result.errors)",
+            remedy: "look at journalctl -u pipam-web")
+    }
+
     private func run(_ arguments: [String]) throws(ControlError) {
         let result = try agent.run(arguments, deadline: .seconds(180))
         guard result.status == 0 else {

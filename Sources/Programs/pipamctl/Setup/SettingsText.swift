@@ -79,6 +79,13 @@ struct SettingsText {
         try scan()
     }
 
+    /// The value of a key that is `true` or `false`; `nil` for any other.
+    func flag(_ key: [String]) -> Bool? {
+        values.first { $0.path == Self.folded(key) }.flatMap { value in
+            Bool(String(decoding: octets[value.range], as: UTF8.self).filter(\.isLetter))
+        }
+    }
+
     /// Renames a table and keeps its content.
     mutating func rename(_ table: [String], to new: [String]) throws(ControlError) {
         let place = Self.folded(table)

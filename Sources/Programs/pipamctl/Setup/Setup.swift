@@ -39,6 +39,14 @@ struct Setup: AsyncParsableCommand {
         help: "On Proxmox VE 8, read the addresses inside virtual machines, with VM.Monitor.")
     var guestAgents: Bool?
 
+    @Flag(
+        inversion: .prefixedNo,
+        help: "Name virtual machines without a guest agent by what they send through their ports.")
+    var listenToGuests: Bool?
+
+    @Flag(inversion: .prefixedNo, help: "Serve the page on this host, at port 8053.")
+    var web: Bool?
+
     @Option(help: "Not on a Proxmox host: the URL of its API, such as https://pve1:8006.")
     var url: String?
 
@@ -100,6 +108,12 @@ struct Setup: AsyncParsableCommand {
                 let counts = try await approval.run(agrees: isAgreed)
                 guard counts else { throw CommonOptions.attention }
             }
+            if plan.settings.servesPage == true {
+                try StandardStreams.emit(
+                    "\nThe page is at port 8053 for whoever is logged in to Proxmox; "
+                        + "pipamctl web prints a link.\n"
+                )
+            }
             try await conclude(answers, client)
         } catch let status as ExitCode {
             throw status
@@ -146,6 +160,7 @@ struct Setup: AsyncParsableCommand {
             return place
         }
         given.readsAgents = guestAgents
+        (given.listensToGuests, given.servesPage) = (listenToGuests, web)
         given.resolver = resolver
         return given
     }
@@ -183,7 +198,11 @@ struct Setup: AsyncParsableCommand {
         if let warning = SetupWarnings.about(listen: listen ?? settings.listen, on: host) {
             StandardStreams.complain(warning)
         }
+        let listens = host.isProxmox ? try questions.listensToGuests(settings) : nil
+        let servesPage = try questions.servesPage(settings)
         try settings.map(networks, to: domain)
+        if let listens { try settings.listenToGuests(listens) }
+        if let servesPage { try settings.servePage(servesPage) }
         if let listen { try settings.answer(at: listen) }
         var commands: [AccountCommand] = []
         var token: String?
@@ -265,6 +284,7 @@ struct Setup: AsyncParsableCommand {
                 "\(error)", remedy: "the files were not changed; correct that and run this again")
         }
         try service.takeUp(isOwnFileChanged: plan.settings.own.isChanged)
+        if plan.settings.isPageChanged { try service.restartPage() }
     }
 
     /// Tests the first name, and prints how to use the names on other machines.

@@ -19,6 +19,8 @@ struct SetupQuestions {
         var networks: [Network] = []
         var listen: [ListenPlace] = []
         var readsAgents: Bool?
+        var listensToGuests: Bool?
+        var servesPage: Bool?
         /// The URL of Proxmox's API on another host.
         var url: String?
         var token: String?
@@ -110,6 +112,37 @@ struct SetupQuestions {
         return try ask("Read them", present) { answer throws(ControlError) in
             try Self.isYes(answer)
         }
+    }
+
+    /// Whether hosts listen on machines' ports; `nil` to leave it as it is. It is asked once.
+    /// Without a question, only a new cluster begins to.
+    func listensToGuests(_ settings: SetupSettings) throws -> Bool? {
+        if let answer = given.listensToGuests { return answer }
+        guard settings.listensToGuests == nil else { return nil }
+        guard isAsked else { return settings.domains.isEmpty ? true : nil }
+        try StandardStreams.emit(
+            """
+
+            Virtual machines without a guest agent can get their names from the DHCP and ARP
+            messages that they send. The hosts then listen on their ports, and send nothing.
+
+            """)
+        return try ask("Listen to them", "yes", Self.isYes)
+    }
+
+    /// Whether this host serves the page; `nil` to leave it as it is. It is asked once.
+    func servesPage(_ settings: SetupSettings) throws -> Bool? {
+        guard given.servesPage == nil, settings.servesPage == nil, isAsked else {
+            return given.servesPage
+        }
+        try StandardStreams.emit(
+            """
+
+            A page at port 8053 shows guests, networks and addresses to whoever is logged in to
+            Proxmox on this host. Terraform and Ansible can get addresses there.
+
+            """)
+        return try ask("Serve it", "yes", Self.isYes)
     }
 
     /// The resolver to print a configuration for; `nil` for none.

@@ -32,6 +32,7 @@ struct SetupSettings {
     private(set) var own: Document
     /// Set if a domain is renamed.
     private(set) var domainChange: DomainChange?
+    private(set) var isPageChanged = false
     /// The file that this host uses in place of `own`, if its settings are in YAML or JSON.
     private let foreign: String?
 
@@ -140,12 +141,35 @@ struct SetupSettings {
         try changeOwn(text)
     }
 
+    // MARK: Switches
+
+    /// `nil` if nobody has decided.
+    var listensToGuests: Bool? {
+        shared?.text.flag(["listening", "enabled"]) ?? own.text.flag(["listening", "enabled"])
+    }
+
+    mutating func listenToGuests(_ isWanted: Bool) throws(ControlError) {
+        guard isWanted != listensToGuests else { return }
+        try shared?.text.set("enabled", in: ["listening"], to: "\(isWanted)")
+    }
+
+    /// `nil` if nobody has decided.
+    var servesPage: Bool? { own.text.flag(["web", "enabled"]) }
+
+    mutating func servePage(_ isWanted: Bool) throws(ControlError) {
+        guard isWanted != servesPage else { return }
+        var text = own.text
+        try text.set("enabled", in: ["web"], to: "\(isWanted)")
+        try changeOwn(text)
+        isPageChanged = true
+    }
+
     private mutating func changeOwn(_ text: SettingsText) throws(ControlError) {
         guard text.octets != own.text.octets else { return }
         if let foreign {
             throw .conflict(
                 "this host uses \(foreign), which setup cannot change",
-                remedy: "set mapping and nameserver.listen there, see pipam.toml(5)")
+                remedy: "set mapping, nameserver.listen and web there, see pipam.toml(5)")
         }
         own.text = text
     }

@@ -6,7 +6,7 @@ import Inventory
 /// A bound UDP socket. Closed with its last owner, after the worker that reads it was joined.
 final class DatagramSocket: Sendable {
     /// A worker without queries wakes so often, to release zones that were replaced.
-    private static let wakeMilliseconds: Int32 = 1_000
+    private static let wakeMilliseconds: Int32 = 10_000
 
     let descriptor: Int32
     /// Where it is bound, with the port that the kernel chose if none was asked for.

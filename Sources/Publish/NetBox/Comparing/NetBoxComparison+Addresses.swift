@@ -34,7 +34,7 @@ extension NetBoxComparison {
             }
             guard holders[key] == guest.id else {
                 if guest.isDestroyed { continue }
-                let holder = holders[key].map { "guest \($0)" } ?? "another guest"
+                let holder = address.rival ?? holders[key].map { "guest \($0)" } ?? "another guest"
                 conflict(address, guest, "\(holder) has it too; give one of them another")
                 continue
             }

@@ -92,7 +92,7 @@ extension PHPIPAMComparison {
         let found = rows[scoped.address] ?? []
         guard holders[scoped] == guest.id else {
             if guest.isDestroyed { return }
-            let holder = holders[scoped].map { "guest \($0)" } ?? "another guest"
+            let holder = address.rival ?? holders[scoped].map { "guest \($0)" } ?? "another guest"
             return conflict(
                 address, guest, "\(holder) has it too; give one of them another", found)
         }

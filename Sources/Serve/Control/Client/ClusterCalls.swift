@@ -106,3 +106,26 @@ extension ControlCall<AddressListAnswer> {
             ["subnet": query.subnet, "routing_domain": query.routingDomain])
     }
 }
+
+extension ControlCall<NetworkListAnswer> {
+    package static var networks: Self { Self(.networks) }
+}
+
+extension ControlCall<NetworkAnswer> {
+    /// One network with its addresses and gaps.
+    package static func network(_ query: NetworkQuery) -> Self {
+        Self(
+            .network,
+            [
+                "network": query.network, "routing_domain": query.routingDomain,
+                "from": query.from, "limit": "\(query.limit)",
+            ])
+    }
+}
+
+extension ControlCall<SearchAnswer> {
+    /// Guests, addresses, networks and records that match a text.
+    package static func search(_ query: SearchQuery) -> Self {
+        Self(.search, ["text": query.text, "limit": "\(query.limit)"])
+    }
+}

@@ -1,7 +1,7 @@
 /// The body of `POST /v1/addresses/claim`. The same key gets the same address again, so the request
 /// can be repeated when its outcome is unknown.
 package struct AddressClaimRequest: Encodable, Hashable, Sendable {
-    /// The network: "10.0.0.0/24".
+    /// The network, by its prefix ("10.0.0.0/24") or its name.
     package let subnet: String
     /// Who wants the address: a MAC address, or any text of 1...128 visible ASCII characters.
     package let key: String
@@ -15,6 +15,9 @@ package struct AddressClaimRequest: Encodable, Hashable, Sendable {
     package let routingDomain: String?
     /// How long the address is kept unless it is confirmed.
     package let ttlSeconds: UInt64
+    /// The claim is confirmed while a guest shows the address, and ends ten minutes after the last
+    /// one. Missing for no, which agents of earlier versions can read.
+    package let followGuest: Bool?
 
     /// The default for `ttlSeconds`, enough to install a machine.
     package static let defaultLifeSeconds: UInt64 = 1_800
@@ -26,7 +29,7 @@ package struct AddressClaimRequest: Encodable, Hashable, Sendable {
     package init(
         subnet: String, key: String, strategy: AddressStrategy = .sequential,
         address: String? = nil, range: AddressBounds? = nil, routingDomain: String? = nil,
-        ttlSeconds: UInt64 = defaultLifeSeconds
+        ttlSeconds: UInt64 = defaultLifeSeconds, followGuest: Bool? = nil
     ) {
         self.subnet = subnet
         self.key = key
@@ -35,6 +38,7 @@ package struct AddressClaimRequest: Encodable, Hashable, Sendable {
         self.range = range
         self.routingDomain = routingDomain
         self.ttlSeconds = ttlSeconds
+        self.followGuest = followGuest
     }
 }
 
@@ -74,11 +78,14 @@ package struct AddressSettleRequest: Encodable, Hashable, Sendable {
     package let fence: UInt64?
     /// The routing domain; missing for "global".
     package let routingDomain: String?
+    /// The user of Proxmox whose key is meant; missing for the caller's own.
+    package let user: String?
 
     package init(
         subnet: String, key: String, address: String? = nil, fence: UInt64? = nil,
-        routingDomain: String? = nil
+        routingDomain: String? = nil, user: String? = nil
     ) {
+        self.user = user
         self.subnet = subnet
         self.key = key
         self.address = address
@@ -107,6 +114,10 @@ package struct AddressClaim: Codable, Hashable, Sendable {
     /// When the address becomes free unless it is confirmed, in seconds since 1970; missing once it
     /// was.
     package let expiresAt: UInt64?
+    /// `true` if it ends with its guest; otherwise missing.
+    package var followsGuest: Bool?
+    /// The user of Proxmox that it belongs to; missing if it was made on a host.
+    package var user: String?
 
     package init(
         address: String, subnet: String, routingDomain: String = "global", key: String,
@@ -143,6 +154,8 @@ package struct AddressAnswer: Codable, Hashable, Sendable {
     package let claim: AddressClaim
     /// What to check before the address is used; missing if nothing.
     package let warning: String?
+    /// What a new guest needs; missing from agents of earlier versions.
+    package var guest: GuestNetworkSettings?
 
     package init(index: UInt64, time: UInt64, claim: AddressClaim, warning: String? = nil) {
         self.index = index
@@ -175,7 +188,7 @@ package struct AddressReleaseAnswer: Codable, Hashable, Sendable {
     }
 }
 
-/// The answer of `GET /v1/addresses`: the claimed addresses.
+/// The answer of `GET /v1/addresses`.
 package struct AddressListAnswer: Codable, Hashable, Sendable {
     /// The log index of the state that this answer describes.
     package let index: UInt64
@@ -183,6 +196,8 @@ package struct AddressListAnswer: Codable, Hashable, Sendable {
     package let time: UInt64
     /// Sorted by routing domain, subnet and address.
     package let claims: [AddressClaim]
+    /// Every address with a use, claimed or not; missing from agents of earlier versions.
+    package var addresses: [AddressRow]?
 
     package init(index: UInt64, time: UInt64, claims: [AddressClaim] = []) {
         self.index = index

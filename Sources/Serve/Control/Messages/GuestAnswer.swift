@@ -16,6 +16,8 @@ package struct GuestAnswer: Codable, Hashable, Sendable {
     package let isTemplate: Bool
     /// The guest was destroyed, and its records are about to be removed.
     package let isGone: Bool
+    /// `true` if the operator hides it; otherwise missing.
+    package var isHidden: Bool?
     package let pool: String?
     package let tags: [String]
     /// The number of virtual processors.
@@ -63,7 +65,8 @@ package struct GuestAnswer: Codable, Hashable, Sendable {
 
     /// Names that survive the conversion between camel case and snake case.
     private enum CodingKeys: String, CodingKey {
-        case index, vmid, type, node, status, name, hostName, isTemplate, isGone, pool, tags
+        case index, vmid, type, node, status, name, hostName, isTemplate, isGone, isHidden, pool,
+            tags
         case virtualCPUs = "virtualCpus"
         case memoryBytes, diskBytes, interfaces, names, addresses, duplicates, problem
     }
@@ -92,6 +95,8 @@ extension GuestAnswer {
         package let trunks: [String]?
         /// How the host's network differs from the guest's configuration; missing if it does not.
         package let drift: String?
+        /// What the host heard on its port; missing if nothing.
+        package var heard: [Heard]?
 
         package init(
             key: String, name: String? = nil, mac: String? = nil, bridge: String? = nil,
@@ -108,6 +113,24 @@ extension GuestAnswer {
             self.uplinks = uplinks
             self.trunks = trunks
             self.drift = drift
+        }
+    }
+
+    /// An address in the frames that a guest sent.
+    package struct Heard: Codable, Hashable, Sendable {
+        package let address: String
+        /// What it was heard in, as a phrase.
+        package let evidence: String
+        /// When it was first heard, in seconds since 1970.
+        package let since: UInt64
+        /// Why it is not taken for the guest's; missing if it is.
+        package let reason: String?
+
+        package init(address: String, evidence: String, since: UInt64, reason: String? = nil) {
+            self.address = address
+            self.evidence = evidence
+            self.since = since
+            self.reason = reason
         }
     }
 

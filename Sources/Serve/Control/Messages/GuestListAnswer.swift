@@ -35,6 +35,13 @@ extension GuestListAnswer {
         package let reason: String?
         /// The code of the notice about it, if it runs without a name that it should have.
         package let code: String?
+        /// Missing from agents of earlier versions, as are `macs` and `unpublishedAddresses`.
+        package var tags: [String]?
+        package var pool: String?
+        /// The hardware addresses of its interfaces.
+        package var macs: [String]?
+        /// The addresses that it has and that are not published, without link-local ones.
+        package var unpublishedAddresses: [String]?
 
         package init(
             vmid: UInt32, type: String, node: String, status: String, name: String? = nil,

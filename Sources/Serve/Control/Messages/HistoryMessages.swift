@@ -151,6 +151,8 @@ package struct HistoryAnswer: Codable, Hashable, Sendable {
     package var gaps: [HistoryGap]
     /// The other hosts that were asked to fill gaps, and answered.
     package var hosts: [String]
+    /// If the query is about an address: who has it now, in each routing domain.
+    package var holders: [AddressRow]?
 
     package init(
         index: UInt64, items: [HistoryItem] = [], isCut: Bool = false, begins: UInt64? = nil,

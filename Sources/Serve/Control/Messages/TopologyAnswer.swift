@@ -27,7 +27,10 @@ extension TopologyAnswer {
         package let links: [Link]
         /// The interfaces of the host's guests, sorted by the guest's number and the interface's
         /// key.
-        package let interfaces: [Interface]
+        package var interfaces: [Interface]
+        /// How many interfaces there are on each bridge and VLAN; missing unless `per_group` was
+        /// given.
+        package var groups: [Group]?
 
         package init(
             name: String, isReported: Bool, hasPendingChanges: Bool = false, links: [Link] = [],
@@ -162,5 +165,37 @@ extension TopologyAnswer {
             self.interface = interface
             self.isRunning = isRunning
         }
+    }
+}
+
+extension TopologyAnswer {
+    /// The interfaces on one bridge and VLAN of a host.
+    package struct Group: Codable, Hashable, Sendable {
+        package let bridge: String?
+        package let vlan: Int?
+        package var count = 0
+    }
+
+    /// The answer with this many duplicates, and this many interfaces of each group at most: those
+    /// with drift first.
+    package func keeping(perGroup limit: Int) -> TopologyAnswer {
+        let hosts = hosts.map { host in
+            let groups = Dictionary(grouping: host.interfaces) {
+                Group(bridge: $0.bridge, vlan: $0.vlan)
+            }
+            .sorted {
+                ($0.key.bridge ?? "", $0.key.vlan ?? 0) < ($1.key.bridge ?? "", $1.key.vlan ?? 0)
+            }
+            var host = host
+            host.groups = groups.map {
+                Group(bridge: $0.key.bridge, vlan: $0.key.vlan, count: $0.value.count)
+            }
+            host.interfaces = groups.flatMap { _, all in
+                (all.filter { $0.drift != nil } + all.filter { $0.drift == nil }).prefix(limit)
+            }
+            return host
+        }
+        return TopologyAnswer(
+            index: index, hosts: hosts, duplicates: Array(duplicates.prefix(limit)))
     }
 }

@@ -61,6 +61,9 @@ package final class EventBuffer: Sendable {
     /// The index of the oldest event that is kept; without any, that of the next event.
     package var oldestIndex: UInt64 { state.withLock(\.oldestIndex) }
 
+    /// The index that the next event will have.
+    var nextIndex: UInt64 { state.withLock(\.nextIndex) }
+
     /// The events that are kept, from an index on.
     ///
     /// - `index`: the first event to return; 0 for the oldest that is kept.

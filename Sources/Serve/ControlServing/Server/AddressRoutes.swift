@@ -4,10 +4,33 @@ extension Route {
     static let addressRoutes = [
         Route(.addresses) { arguments, service throws(ControlError) in
             let query = AddressQuery(
-                subnet: try arguments.query.subnet()?.text,
+                subnet: try arguments.query.network("subnet")?.text,
                 routingDomain: try arguments.query.routingDomain())
             try arguments.finish()
             return try json(await service.addresses(query))
+        },
+        Route(.networks) { arguments, service throws(ControlError) in
+            try arguments.finish()
+            return try json(await service.networks())
+        },
+        Route(.network) { arguments, service throws(ControlError) in
+            let network = try arguments.query.requiredNetwork("network")
+            let query = NetworkQuery(
+                network: network.text, routingDomain: try arguments.query.routingDomain(),
+                from: try arguments.query.address("from", in: network)?.text,
+                limit: try arguments.query.limit(upTo: NetworkQuery.maximumLimit)
+                    ?? NetworkQuery.defaultLimit)
+            try arguments.finish()
+            return try json(await service.network(query))
+        },
+        Route(.search) { arguments, service throws(ControlError) in
+            let query = SearchQuery(
+                try arguments.query.phrase("text", maximumOctets: 255) ?? "",
+                limit: try arguments.query.limit(upTo: SearchQuery.maximumLimit)
+                    ?? SearchQuery.defaultLimit,
+                isForRecords: try arguments.query.flag("records"))
+            try arguments.finish()
+            return try json(await service.search(query))
         },
         Route(.provisioned) { arguments, service throws(ControlError) in
             try arguments.finish()
@@ -36,12 +59,16 @@ extension RequestFields {
         try text("routing_domain", maximumOctets: Self.maximumRoutingDomainOctets)
     }
 
+    fileprivate mutating func limit(upTo maximum: Int) throws(ControlError) -> Int? {
+        try number("limit", in: 1...UInt64(maximum)).map { Int($0) }
+    }
+
     private mutating func key() throws(ControlError) -> String {
         try requiredText("key", maximumOctets: AddressClaimRequest.maximumKeyOctets)
     }
 
     fileprivate mutating func claim() throws(ControlError) -> AddressClaimRequest {
-        let subnet = try requiredSubnet()
+        let subnet = try requiredNetwork("subnet")
         let key = try key()
         let strategy = try word("strategy", of: AddressStrategy.self) ?? .sequential
         let address = try address("address", in: subnet)
@@ -50,12 +77,15 @@ extension RequestFields {
                 "address and strategy do not fit",
                 remedy: "give an address with the strategy exact, and with no other")
         }
-        if strategy == .eui64 { try Self.checkInterfaceIdentifier(key, subnet) }
+        if strategy == .eui64, let prefix = subnet.prefix {
+            try Self.checkInterfaceIdentifier(key, prefix)
+        }
         return AddressClaimRequest(
             subnet: subnet.text, key: key, strategy: strategy, address: address?.text,
             range: try range(in: subnet), routingDomain: try routingDomain(),
             ttlSeconds: try integer("ttl_seconds", in: AddressClaimRequest.lifeSecondsBounds)
-                ?? AddressClaimRequest.defaultLifeSeconds)
+                ?? AddressClaimRequest.defaultLifeSeconds,
+            followGuest: try flagIfGiven("follow_guest"))
     }
 
     /// An address by RFC 4291 appendix A needs a prefix of 64 bits and a MAC address.
@@ -72,10 +102,11 @@ extension RequestFields {
     }
 
     fileprivate mutating func settlement() throws(ControlError) -> AddressSettleRequest {
-        let subnet = try requiredSubnet()
+        let subnet = try requiredNetwork("subnet")
         return AddressSettleRequest(
             subnet: subnet.text, key: try key(), address: try address("address", in: subnet)?.text,
             fence: try integer("fence", in: 0...UInt64(Int64.max)),
-            routingDomain: try routingDomain())
+            routingDomain: try routingDomain(),
+            user: try phrase("user", maximumOctets: AddressClaimRequest.maximumKeyOctets))
     }
 }

@@ -1,6 +1,7 @@
 import Control
 import HTTPServer
 import Logging
+import Synchronization
 
 /// Answers single requests on the control socket.
 struct ControlResponder: Sendable {
@@ -33,17 +34,28 @@ struct ControlResponder: Sendable {
     private func answer(
         _ request: ServedRequest, _ peer: SocketPeer
     ) async throws(ControlError) -> ServedResponse {
-        let (route, arguments) = try await read(request, by: peer)
-        let author = route.operation.kind == .action ? author(of: request, peer, route) : nil
-        let reply = try await ControlAuthor.$current.withValue(author) {
-            () async -> Result<Route.Reply, ControlError> in
-            do throws(ControlError) {
-                return .success(
-                    try await route.reply(to: arguments, from: service, within: settings))
-            } catch {
-                return .failure(error)
+        let (route, arguments, caller) = try await read(request, by: peer)
+        let author =
+            route.operation.kind == .action ? author(of: request, peer, route, caller) : nil
+        let result = await ControlAuthor.$current.withValue(author) {
+            await RemoteCaller.$current.withValue(caller) {
+                () async -> Result<Route.Reply, ControlError> in
+                do throws(ControlError) {
+                    return .success(
+                        try await route.reply(to: arguments, from: service, within: settings))
+                } catch {
+                    return .failure(error)
+                }
             }
-        }.get()
+        }
+        if case .failure(let error) = result, let paths = caller?.needs.withLock({ $0 }),
+            !paths.isEmpty
+        {
+            var response = ServedResponse(error)
+            response.headers.append((RemoteUser.headers.needs, paths.joined(separator: " ")))
+            return response
+        }
+        let reply = try result.get()
         switch reply {
         case .json(let octets, let status):
             return ServedResponse(octets, type: "application/json", status: status)
@@ -56,14 +68,15 @@ struct ControlResponder: Sendable {
 
     /// The author of an action. Also logs the request.
     private func author(
-        of request: ServedRequest, _ peer: SocketPeer, _ route: Route
+        of request: ServedRequest, _ peer: SocketPeer, _ route: Route, _ caller: RemoteCaller?
     ) -> ControlAuthor {
         let told = request.header(LoginNumber.header).flatMap { UInt32($0) }
-        let author = ControlAuthor(peer, told: told, route: route)
+        let author = ControlAuthor(peer, told: told, route: route, for: caller?.user)
         var metadata: Logger.Metadata = [
             "path": "\(route.operation.path)", "user": "\(peer.user)", "process": "\(peer.process)",
         ]
         if let login = author.login { metadata["login"] = "\(login.number)" }
+        if let caller { metadata["for"] = "\(caller.user.name)" }
         logger.notice("control request", metadata: metadata)
         return author
     }
@@ -72,17 +85,18 @@ struct ControlResponder: Sendable {
 
     private func read(
         _ request: ServedRequest, by peer: SocketPeer
-    ) async throws(ControlError) -> (Route, Route.Arguments) {
+    ) async throws(ControlError) -> (Route, Route.Arguments, RemoteCaller?) {
         let target = try RequestTarget(request.target)
         let (route, values) = try target.route(for: request.method)
         try access.check(route.operation, by: peer)
+        let caller = settings.isForWeb ? try RemoteCaller.admit(request, to: route.operation) : nil
         if let limit = route.operation.textLimit {
             var arguments = try Route.Arguments(path: values, query: target.query, body: [])
             arguments.text = try await body(of: request, limit: limit)
-            return (route, arguments)
+            return (route, arguments, caller)
         }
         let body = route.operation.kind == .action ? try await body(of: request) : []
-        return (route, try Route.Arguments(path: values, query: target.query, body: body))
+        return (route, try Route.Arguments(path: values, query: target.query, body: body), caller)
     }
 
     private func body(

@@ -26,7 +26,8 @@ package struct ControlServer: Service {
     /// the socket. Throws `ControlError.cannotListen`.
     package func run() async throws {
         let access = try SocketAccess(groupName: settings.group)
-        let socket = try ControlSocket(settings.socketPath, access: access)
+        let socket = try ControlSocket(
+            settings.socketPath, access: access, sharesDirectory: settings.isForWeb)
         let responder = ControlResponder(
             service: service, settings: settings, access: access, logger: logger)
         let listener = HTTPListener(

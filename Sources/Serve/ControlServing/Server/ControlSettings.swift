@@ -7,6 +7,9 @@ package struct ControlSettings: Hashable, Sendable {
     /// The group whose members may use the socket, besides root and the agent's own user; `nil` for
     /// no group.
     package var group: String? = Self.packageGroup
+    /// The socket is that of `pipam web`: every request is a remote user's, and gets only the
+    /// operations that are open to these. Its directory is the group's too.
+    package var isForWeb = false
     /// How long a question may take. Default 30 s.
     package var questionDeadline: Duration = .seconds(30)
     /// How long an action may take. Default 10 min.

@@ -69,3 +69,19 @@ struct SubnetText: Sendable {
         address.bitWidth == base.bitWidth && address.masked(to: bits) == base
     }
 }
+
+/// A network in a request: its prefix, or a name that only the agent can look up.
+struct NetworkReference: Sendable {
+    let text: String
+    /// `nil` for a name.
+    let prefix: SubnetText?
+
+    /// `nil` if the text is neither.
+    init?(_ text: String) {
+        prefix = SubnetText(text)
+        self.text = prefix?.text ?? text.lowercased()
+        guard prefix != nil || text.wholeMatch(of: #/[A-Za-z][A-Za-z0-9._\-]*/#) != nil else {
+            return nil
+        }
+    }
+}

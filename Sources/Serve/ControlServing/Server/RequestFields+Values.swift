@@ -6,8 +6,8 @@ extension RequestFields {
     static let maximumNodeOctets = 255
     /// The longest name of a routing domain.
     static let maximumRoutingDomainOctets = 64
-    /// The longest network, in octets: IPv6 that ends as IPv4, and a prefix length.
-    static let maximumSubnetOctets = 49
+    /// The longest prefix or name of a network, in octets.
+    static let maximumNetworkOctets = 64
     /// The longest address, in octets.
     static let maximumAddressOctets = 45
 
@@ -36,23 +36,24 @@ extension RequestFields {
         return node
     }
 
-    /// A network; `nil` if it is missing.
-    mutating func subnet() throws(ControlError) -> SubnetText? {
-        guard let text = try text("subnet", maximumOctets: Self.maximumSubnetOctets) else {
+    /// A network by its prefix or name; `nil` if it is missing.
+    mutating func network(_ name: String) throws(ControlError) -> NetworkReference? {
+        guard let text = try text(name, maximumOctets: Self.maximumNetworkOctets) else {
             return nil
         }
-        guard let subnet = SubnetText(text) else {
+        guard let network = NetworkReference(text) else {
             throw .invalid(
-                "subnet is not a network such as 10.0.0.0/24 or 2001:db8::/64",
+                "\(name) is not a network such as 10.0.0.0/24 or 2001:db8::/64, "
+                    + "nor the name of one",
                 remedy: "correct it; bits behind the prefix are zero")
         }
-        return subnet
+        return network
     }
 
-    /// A network; throws if it is missing.
-    mutating func requiredSubnet() throws(ControlError) -> SubnetText {
-        guard let subnet = try subnet() else { throw Self.missing("subnet") }
-        return subnet
+    /// The same; throws if it is missing.
+    mutating func requiredNetwork(_ name: String) throws(ControlError) -> NetworkReference {
+        guard let network = try network(name) else { throw Self.missing(name) }
+        return network
     }
 
     /// An address; `nil` if it is missing.
@@ -68,17 +69,17 @@ extension RequestFields {
 
     /// An address, which has to be in the network; `nil` if it is missing.
     mutating func address(
-        _ name: String, in subnet: SubnetText
+        _ name: String, in subnet: NetworkReference
     ) throws(ControlError) -> AddressOctets? {
         guard let address = try address(name) else { return nil }
-        guard subnet.contains(address) else {
+        guard subnet.prefix?.contains(address) ?? true else {
             throw .invalid("\(name) does not lie in \(subnet.text)", remedy: "correct it")
         }
         return address
     }
 
     /// A range of addresses in a network; `nil` if it is missing.
-    mutating func range(in subnet: SubnetText) throws(ControlError) -> AddressBounds? {
+    mutating func range(in subnet: NetworkReference) throws(ControlError) -> AddressBounds? {
         guard var fields = try object("range") else { return nil }
         guard let first = try fields.address("first", in: subnet),
             let last = try fields.address("last", in: subnet)

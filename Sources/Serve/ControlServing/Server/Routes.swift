@@ -20,9 +20,10 @@ extension Route {
             let health = try await service.health()
             return try json(health, status: health.isHealthy ? 200 : 503)
         },
-        Route(.events) { arguments, _ throws(ControlError) in
+        Route(.events) { arguments, service throws(ControlError) in
+            let first = try arguments.query.flag("new") ? service.events.nextIndex : 0
             let query = EventQuery(
-                from: try arguments.query.number("from", in: 0...UInt64(Int64.max)) ?? 0,
+                from: try arguments.query.number("from", in: 0...UInt64(Int64.max)) ?? first,
                 follows: try arguments.query.flag("follow"),
                 limit: try arguments.query.number("limit", in: 1...maximumEventLimit))
             try arguments.finish()
@@ -47,8 +48,28 @@ extension Route {
         },
         Route(.topology) { arguments, service throws(ControlError) in
             let node = try arguments.query.text("node", maximumOctets: 63)
+            let limit = try arguments.query.number("per_group", in: 1...10_000)
             try arguments.finish()
-            return try json(await service.topology(of: node))
+            let topology = try await service.topology(of: node)
+            return try json(limit.map { topology.keeping(perGroup: Int($0)) } ?? topology)
+        },
+        Route(.hosts) { arguments, service throws(ControlError) in
+            try arguments.finish()
+            return try json(await service.hosts())
+        },
+        Route(.inventory) { arguments, service throws(ControlError) in
+            let choice = try arguments.query.guestChoice()
+            try arguments.finish()
+            return try json(AnsibleInventory(await service.namedGuests(choice)))
+        },
+        Route(.targets) { arguments, service throws(ControlError) in
+            let choice = try arguments.query.guestChoice()
+            guard let port = try arguments.query.number("port", in: 1...65_535) else {
+                throw .invalid("port is missing", remedy: "give that of the exporter: ?port=9100")
+            }
+            try arguments.finish()
+            let running = try await service.namedGuests(choice).filter { $0.status == "running" }
+            return try json(running.map { PrometheusTarget($0, port: UInt16(port)) })
         },
     ]
 
@@ -113,6 +134,15 @@ extension Route {
     ]
 
     private static let actions = [
+        Route(.makeLink) { arguments, service throws(ControlError) in
+            try arguments.finish()
+            return try json(await service.makeLink())
+        },
+        Route(.redeemLink) { arguments, service throws(ControlError) in
+            let code = try arguments.body.requiredText("code", maximumOctets: 128)
+            try arguments.finish()
+            return try json(await service.redeemLink(code))
+        },
         Route(.collect) { arguments, service throws(ControlError) in
             try arguments.finish()
             return try json(await service.collect())
@@ -161,6 +191,11 @@ extension Route.Arguments {
 }
 
 extension RequestFields {
+    fileprivate mutating func guestChoice() throws(ControlError) -> GuestChoice {
+        GuestChoice(
+            tag: try text("tag", maximumOctets: 255), pool: try text("pool", maximumOctets: 255))
+    }
+
     fileprivate mutating func provider() throws(ControlError) -> String? {
         try text("provider", maximumOctets: Self.maximumProviderOctets)
     }

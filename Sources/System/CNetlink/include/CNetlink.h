@@ -30,3 +30,33 @@ int pipam_netlink_send(int socket, const void *message, size_t octets);
    its length, which is more than `capacity` if the rest was cut off, and 0 if the kernel did not
    send it. */
 long pipam_netlink_receive(int socket, void *buffer, size_t capacity, int32_t *name_space);
+
+/* One instruction of a classic BPF program, as struct sock_filter has it. */
+typedef struct {
+    uint16_t code;
+    uint8_t if_true;
+    uint8_t if_false;
+    uint32_t value;
+} pipam_filter_step;
+
+/* Makes a non-blocking socket that receives the frames of one link which pass the filter
+   (packet(7)). Nothing is ever sent through it. */
+int pipam_port_open(int32_t link, const pipam_filter_step *filter, uint16_t count);
+
+/* Replaces the filter. Returns 0. */
+int pipam_port_filter(int socket, const pipam_filter_step *filter, uint16_t count);
+
+/* Chooses whether frames to the guest are received too. Returns 0. */
+int pipam_port_hear_outgoing(int socket, bool wanted);
+
+/* Receives one frame, and returns its length up to `capacity`. */
+long pipam_port_receive(int socket, void *buffer, size_t capacity, bool *is_outgoing);
+
+/* Makes a set of sockets, which is readable when one of them is (epoll(7)). */
+int pipam_ports_open(void);
+
+/* Adds a socket to the set or removes it. Returns 0. */
+int pipam_ports_watch(int set, int socket, bool wanted);
+
+/* Writes up to 64 readable sockets of the set, without waiting, and returns their number. */
+int pipam_ports_ready(int set, int sockets[64]);

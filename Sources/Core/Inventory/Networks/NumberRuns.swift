@@ -32,6 +32,19 @@ package struct NumberRuns: Sendable {
         return run.upperBound == .max ? nil : run.upperBound + 1
     }
 
+    /// The parts of a range that are in the set, in order.
+    package func runs(in range: ClosedRange<UInt128>) -> [ClosedRange<UInt128>] {
+        let start = place(of: range.lowerBound) ?? (0, 0)
+        var found: [ClosedRange<UInt128>] = []
+        for block in start.block..<blocks.count {
+            for run in blocks[block].dropFirst(block == start.block ? start.run : 0) {
+                guard run.lowerBound <= range.upperBound else { return found }
+                if run.overlaps(range) { found.append(run.clamped(to: range)) }
+            }
+        }
+        return found
+    }
+
     /// Puts a number in, if it is not there.
     package mutating func insert(_ number: UInt128) {
         guard !contains(number) else { return }
@@ -85,12 +98,30 @@ package struct NumberRuns: Sendable {
 extension Array {
     /// The index of the first element that does not meet a condition, by binary search. All
     /// elements before it must meet the condition, and none after it.
-    fileprivate func firstIndex(after holds: (Element) -> Bool) -> Int {
+    func firstIndex(after holds: (Element) -> Bool) -> Int {
         var (low, high) = (0, count)
         while low < high {
             let middle = (low + high) / 2
             if holds(self[middle]) { low = middle + 1 } else { high = middle }
         }
         return low
+    }
+}
+
+extension [ClosedRange<UInt128>] {
+    /// The parts that lie within bounds, in order; those that touch or overlap are joined.
+    package func joined(within bounds: ClosedRange<UInt128>) -> Self {
+        var joined: Self = []
+        let inside = filter(bounds.overlaps).map { $0.clamped(to: bounds) }
+        for run in inside.sorted(by: { $0.lowerBound < $1.lowerBound }) {
+            guard let last = joined.last,
+                run.lowerBound == 0 || run.lowerBound - 1 <= last.upperBound
+            else {
+                joined.append(run)
+                continue
+            }
+            joined[joined.count - 1] = last.lowerBound...Swift.max(last.upperBound, run.upperBound)
+        }
+        return joined
     }
 }

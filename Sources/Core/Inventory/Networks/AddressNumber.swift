@@ -1,22 +1,21 @@
-package import Inventory
-
 /// The IPv4 or the IPv6 addresses of one routing domain. Only numbers of one space are compared.
-struct AddressSpace: Hashable, Sendable {
-    let routingDomain: RoutingDomain
+package struct AddressSpace: Hashable, Sendable {
+    package let routingDomain: RoutingDomain
     /// 32 or 128.
-    let bitWidth: Int
+    package let bitWidth: Int
 
-    init(_ routingDomain: RoutingDomain, bitWidth: Int) {
+    package init(_ routingDomain: RoutingDomain, bitWidth: Int) {
         self.routingDomain = routingDomain
         self.bitWidth = bitWidth
     }
 
-    init(_ address: ScopedAddress) {
+    /// The space that the address is in.
+    package init(_ address: ScopedAddress) {
         self.init(address.routingDomain, bitWidth: address.address.bitWidth)
     }
 
     /// The address that a number stands for.
-    func address(_ number: UInt128) -> IPAddress {
+    package func address(_ number: UInt128) -> IPAddress {
         bitWidth == 32
             ? .v4(IPv4Address(bits: UInt32(truncatingIfNeeded: number)))
             : .v6(
@@ -28,7 +27,7 @@ struct AddressSpace: Hashable, Sendable {
 
 extension IPAddress {
     /// The address as a number, within its family.
-    var number: UInt128 {
+    package var number: UInt128 {
         switch self {
         case .v4(let address): UInt128(address.bits)
         case .v6(let address): UInt128(address.high) << 64 | UInt128(address.low)
@@ -36,13 +35,9 @@ extension IPAddress {
     }
 }
 
-extension AddressRange {
-    var numbers: ClosedRange<UInt128> { first.number...last.number }
-}
-
 extension CIDR {
     /// Every number of the network.
-    var numbers: ClosedRange<UInt128> {
+    package var numbers: ClosedRange<UInt128> {
         let bits = network.bitWidth - prefixLength
         let size = bits == 128 ? UInt128.max : (UInt128(1) << UInt128(bits)) - 1
         return network.number...network.number + size
@@ -51,27 +46,9 @@ extension CIDR {
     /// The numbers that hosts may have. For IPv4 the network's own and the broadcast address are
     /// left out, except in a /31 (RFC 3021) and a /32; for IPv6 the routers' anycast address (RFC
     /// 4291 section 2.6.1), except in a /127 (RFC 6164) and a /128.
-    var hostNumbers: ClosedRange<UInt128> {
+    package var hostNumbers: ClosedRange<UInt128> {
         let all = numbers
         guard network.bitWidth - prefixLength > 1 else { return all }
         return all.lowerBound + 1...all.upperBound - (network.bitWidth == 32 ? 1 : 0)
-    }
-}
-
-extension ClaimPool {
-    /// The first and the last address that a host may have: where most networks have their router.
-    package var ends: [IPAddress] {
-        let (hosts, space) = (
-            subnet.hostNumbers, AddressSpace(routingDomain, bitWidth: subnet.network.bitWidth)
-        )
-        return [space.address(hosts.lowerBound), space.address(hosts.upperBound)]
-    }
-}
-
-extension UInt64 {
-    /// The sum, or the largest number if it would overflow: times come from other nodes.
-    func adding(_ other: UInt64) -> UInt64 {
-        let (sum, isOver) = addingReportingOverflow(other)
-        return isOver ? .max : sum
     }
 }

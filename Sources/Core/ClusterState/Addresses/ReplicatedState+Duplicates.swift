@@ -43,7 +43,13 @@ extension ReplicatedState {
     /// router's virtual address (VRRP) is there to be shared: neither counts.
     package var duplicateAddresses: [DuplicateAddress] {
         var holders: [DuplicateAddress.Subject: Set<DuplicateHolder>] = [:]
-        for entry in guests.values where entry.goneAtSeconds == nil && !entry.guest.isTemplate {
+        let index = guestAddresses.living
+        let sharing = Set(index.shared.flatMap { index[$0] })
+            .union(guestsByMAC.values.lazy.filter { $0.count > 1 }.joined())
+        for id in sharing {
+            guard let entry = guests[id], entry.goneAtSeconds == nil, !entry.guest.isTemplate else {
+                continue
+            }
             entry.guest.collectSubjects(into: &holders)
         }
         return holders.filter { Set($0.value.map(\.guest)).count > 1 }

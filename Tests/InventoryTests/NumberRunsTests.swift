@@ -1,4 +1,4 @@
-import ClusterState
+import Inventory
 import TestSupport
 import Testing
 

@@ -1,0 +1,138 @@
+import ConfigurationKeys
+import Documents
+import Inventory
+
+/// `[network.NAME]`.
+extension ConfigurationDecoder {
+    /// The longest name, description, domain, group or bridge.
+    private static let networkTextOctets = 255
+
+    /// Sorted by routing domain and prefix.
+    mutating func decodeNetworks(_ section: ConfigurationSection) -> [Network] {
+        guard section.entries.count <= Network.limit else {
+            report(section, "", "has more than \(Network.limit) networks; declare fewer")
+            return []
+        }
+        var networks: [Network] = []
+        for entry in section.entries where entry.node.isTable {
+            let part = ConfigurationSection(entry.node, path: section.path + [entry.key])
+            guard let network = network(entry.key, part, line: entry.line) else { continue }
+            let same = networks.first { other in
+                (other.prefix, other.routingDomain) == (network.prefix, network.routingDomain)
+                    || other.name != nil && other.name == network.name
+            }
+            if let same {
+                let other = same.name ?? "\(same.prefix)"
+                report(part, "", line: entry.line, "is declared as \(other) already; join the two")
+            } else {
+                networks.append(network)
+            }
+        }
+        return networks.sorted { ($0.routingDomain, $0.prefix) < ($1.routingDomain, $1.prefix) }
+    }
+
+    private mutating func network(
+        _ name: String, _ section: ConfigurationSection, line: Int
+    ) -> Network? {
+        guard let text = section.text("prefix") ?? CIDR(name).map(\.description) else {
+            reportMissing(section, "prefix", line: line, "give a network such as 10.0.5.0/24")
+            return nil
+        }
+        guard let prefix = CIDR(DocumentNode.network(text)) else {
+            report(section, "prefix", "found \"\(text)\", wanted a network such as 10.0.5.0/24")
+            return nil
+        }
+        var network = Network(prefix)
+        if CIDR(name) == nil {
+            network.name = name.asciiLowercased
+            if RoutingDomain(name) == nil || name.utf8.first?.isDigit ?? true {
+                let wanted = "a letter and up to 63 letters, digits, '-', '_' and '.'"
+                report(section, "", line: line, "is no name of a network; wanted \(wanted)")
+            }
+        }
+        if let text = section.text("routing_domain") {
+            let domain = RoutingDomain(spelled: text)
+            if domain == nil { report(section, "routing_domain", "wanted 1 to 64 characters") }
+            network.routingDomain = domain ?? .global
+        }
+        // A gateway may be outside: link-local, or as routed hosting has it.
+        network.gateways = hostAddresses(section, "gateway", in: nil)
+        if network.gateways.contains(where: { $0.bitWidth != prefix.network.bitWidth }) {
+            report(section, "gateway", "is of another family than \(prefix)")
+        }
+        network.nameServers = hostAddresses(section, "name_servers", in: nil)
+        network.ranges = ranges(section, "ranges", in: prefix)
+        network.dhcpRanges = ranges(section, "dhcp", in: prefix)
+        network.reservedRanges = ranges(section, "reserved", in: prefix)
+        network.vlan = section.integer("vlan").flatMap { VLANID($0) }
+        network.bridges = words(section, "bridge")
+        network.zone = words(section, "sdn_zone").first
+        network.domain = shortText(section, "domain")
+        network.group = shortText(section, "group")
+        network.summary = shortText(section, "description") ?? ""
+        return network
+    }
+
+    private mutating func shortText(_ section: ConfigurationSection, _ key: String) -> String? {
+        guard let text = section.text(key) else { return nil }
+        if text.utf8.count > Self.networkTextOctets {
+            report(section, key, "is longer than \(Self.networkTextOctets) octets; shorten it")
+        }
+        return text
+    }
+
+    /// Names of bridges or zones, which become parts of paths in Proxmox.
+    private mutating func words(_ section: ConfigurationSection, _ key: String) -> [String] {
+        let words = section.elements(key)?.compactMap(\.text) ?? []
+        for word in words where RoutingDomain(word) == nil {
+            report(section, key, "found \"\(word)\", wanted a name as Proxmox has it")
+        }
+        return Array(words.prefix(Network.rangeLimit))
+    }
+
+    private mutating func ranges(
+        _ section: ConfigurationSection, _ key: String, in prefix: CIDR
+    ) -> [AddressRange] {
+        var ranges: [AddressRange] = []
+        for element in section.elements(key) ?? [] {
+            guard let text = element.text else { continue }
+            guard let range = AddressRange(text: text), prefix.contains(range.first),
+                prefix.contains(range.last)
+            else {
+                report(
+                    section, key, line: element.line,
+                    "found \"\(text)\", wanted FIRST-LAST with two whole addresses in \(prefix)")
+                continue
+            }
+            ranges.append(range)
+        }
+        if ranges.count > Network.rangeLimit {
+            report(section, key, "has more than \(Network.rangeLimit) ranges; join some")
+        }
+        if key != "reserved", ranges.count == 2, ranges.allSatisfy({ $0.first == $0.last }) {
+            warn(
+                section, key,
+                "names two single addresses; for all between them write "
+                    + "\"\(ranges[0])-\(ranges[1])\"")
+        }
+        return ranges
+    }
+
+    mutating func hostAddresses(
+        _ section: ConfigurationSection, _ key: String, in network: CIDR?
+    ) -> [IPAddress] {
+        var addresses: [IPAddress] = []
+        for element in section.elements(key) ?? [] {
+            guard let text = element.text else { continue }
+            guard let address = IPAddress(text), network?.contains(address) ?? true else {
+                report(
+                    section, key, line: element.line,
+                    "found \"\(text)\", wanted an address"
+                        + (network.map { " in \($0)" } ?? ""))
+                continue
+            }
+            addresses.append(address)
+        }
+        return addresses
+    }
+}

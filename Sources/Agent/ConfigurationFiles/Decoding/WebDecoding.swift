@@ -1,0 +1,38 @@
+import Documents
+import Inventory
+
+/// `[web]`.
+extension ConfigurationDecoder {
+    /// `nil` if it is off; its settings are checked all the same.
+    mutating func decodeWeb(_ section: ConfigurationSection) -> Configuration.Web? {
+        var web = Configuration.Web()
+        if let text = section.text("listen") {
+            if let endpoint = Endpoint(text, defaultPort: web.port) {
+                (web.address, web.port) = (endpoint.address, endpoint.port)
+            } else {
+                report(
+                    section, "listen", "found \"\(text)\", wanted an address such as 192.0.2.1:8053"
+                )
+            }
+        }
+        for text in section.elements("names")?.compactMap(\.text) ?? [] {
+            let labels = text.split(separator: ".")
+            if let address = IPAddress(text) {
+                web.names.append("\(address)")
+            } else if !labels.isEmpty, labels.allSatisfy({ HostLabel(String($0)) != nil }) {
+                web.names.append(labels.joined(separator: ".").asciiLowercased)
+            } else {
+                report(section, "names", "found \"\(text)\", wanted a host name or an address")
+            }
+        }
+        web.certificateFile = section.text("certificate_file").map(absolutePath)
+        web.keyFile = section.text("key_file").map(absolutePath)
+        if (web.certificateFile == nil) != (web.keyFile == nil) {
+            reportMissing(
+                section, web.keyFile == nil ? "key_file" : "certificate_file",
+                "a certificate and its key go together")
+        }
+        web.socket = absolutePath(section, "socket") ?? web.socket
+        return section.boolean("enabled") ?? false ? web : nil
+    }
+}

@@ -1,0 +1,81 @@
+package import ClusterState
+package import Control
+package import Inventory
+
+/// What goes with a claim in one network: the addresses that this agent knows to spare and the
+/// replicated state does not, what a person should check, and what a new guest needs.
+package struct AddressAdvice: Sendable {
+    /// Routers of this host, and what only its own file declares.
+    package let spared: [AddressRange]
+    /// Where to choose, if only this host's file says so.
+    package let range: AddressRange?
+
+    private let known: KnownNetwork
+    private let gateway: IPAddress?
+
+    /// How many host bits a network needs to have room for a router.
+    private static let leastHostBits = 3
+
+    /// - `routers`: all routers that this host knows, in any network.
+    /// - `own`: the networks that only this host's file declares.
+    package init(
+        _ pool: ClaimPool, knowing routers: [IPAddress], own: [Network],
+        in state: borrowing ReplicatedState
+    ) {
+        known = state.knownNetwork(pool, besides: own)
+        let near = routers.filter { pool.routingDomain == .global && pool.subnet.contains($0) }
+        gateway = known.network.gateways.first ?? near.first
+        let local = own.first {
+            $0.pool == pool && !state.settings.networks.contains { $0.pool == pool }
+        }
+        range = local?.ranges.first
+        let unused = (near + (local?.gateways ?? []) + (local?.nameServers ?? [])).filter {
+            state.guests(using: ScopedAddress($0, in: pool.routingDomain)).isEmpty
+        }
+        spared = unused.prefix(ClaimRequest.excludedLimit).map { AddressRange($0) }
+    }
+
+    /// What a person should check before using an address that was chosen here; `nil` if nothing.
+    ///
+    /// - `hasRange`: the request named a range.
+    package func warning(of claim: Claim, hasRange: Bool) -> String? {
+        // A confirmed claim was checked before.
+        guard claim.expiresAtSeconds != nil else { return nil }
+        let (network, pool) = (known.network, claim.pool)
+        var parts: [String] = []
+        if !known.isMapped, !known.isDeclared {
+            parts.append("no mapping names \(pool), so check that it is the network you mean")
+        }
+        let hasRoom = pool.subnet.network.bitWidth - pool.subnet.prefixLength >= Self.leastHostBits
+        if gateway == nil, hasRoom, pool.ends.contains(claim.address) {
+            parts.append(
+                "many networks have their router at \(claim.address), and this host knows none "
+                    + "in \(pool): if it is there, free the address with pipamctl address "
+                    + "release, and claim another one with --range")
+        }
+        if !hasRange, network.ranges.isEmpty, network.dhcpRanges.isEmpty {
+            parts.append(
+                "\(pool) has no declared range, so a DHCP server may use the same addresses: set "
+                    + "ranges or dhcp in [network.NAME]")
+        }
+        return parts.isEmpty ? nil : parts.joined(separator: "; ")
+    }
+
+    /// What a new guest needs, also as Proxmox takes it.
+    package func settings(for claim: Claim) -> GuestNetworkSettings {
+        let (network, length) = (known.network, claim.pool.subnet.prefixLength)
+        var guest = GuestNetworkSettings(
+            address: "\(claim.address)/\(length)", prefixLength: length)
+        guest.gateway = gateway?.description
+        guest.nameServers = network.nameServers.map(\.description)
+        guest.domain = network.domain
+        guest.bridge = network.bridges.first
+        guest.vlan = network.vlan.map { Int($0.number) }
+        let six = claim.address.bitWidth == 128 ? "6" : ""
+        guest.ipconfig = "ip\(six)=\(guest.address)" + (gateway.map { ",gw\(six)=\($0)" } ?? "")
+        let place = [guest.bridge.map { "bridge=\($0)" }, guest.vlan.map { "tag=\($0)" }]
+        guest.net = (["name=eth0"] + place.compactMap(\.self) + [guest.ipconfig]).joined(
+            separator: ",")
+        return guest
+    }
+}

@@ -1,0 +1,128 @@
+package import ClusterState
+package import Control
+import ControlServing
+import Inventory
+import Records
+import Zones
+
+// The address table as the API shows it.
+
+extension AddressRow {
+    /// One address of the table.
+    package init(_ entry: AddressEntry, in state: ReplicatedState) {
+        let address = entry.address
+        self.init(address: "\(address.address)", routingDomain: address.routingDomain.name)
+        holder = entry.holder.map { AddressHolder($0, at: address, in: state) }
+        others = entry.others.prefix(Self.maximumOthers).map {
+            AddressHolder($0, at: address, in: state)
+        }
+        isConflict = entry.isConflict
+    }
+
+    init(_ row: NetworkUsage.Row, of network: Network, in state: ReplicatedState) {
+        switch row {
+        case .address(let address):
+            self.init(state.entry(of: address), in: state)
+            // Only this host's file knows why it is used.
+            guard holder == nil, others.isEmpty else { return }
+            let kind: AddressHolder.Kind =
+                network.gateways.contains(address.address) ? .gateway : .nameServer
+            holder = AddressHolder(kind, name: "", evidence: "declared in [smart_proxy]")
+        case .gap(let range, let kept):
+            let first = ScopedAddress(range.first, in: network.routingDomain)
+            self.init(address: "\(range.first)", routingDomain: network.routingDomain.name)
+            last = "\(range.last)"
+            count = UInt64(shown: min(range.last.number - range.first.number, .max - 1) + 1)
+            holder = kept.map { AddressHolder($0, at: first, in: state) }
+        }
+    }
+}
+
+extension AddressHolder {
+    fileprivate init(_ use: AddressUse, at address: ScopedAddress, in state: ReplicatedState) {
+        switch use.user {
+        case .host(let name): self.init(.host, name: name, evidence: "a Proxmox host")
+        case .guest(let id, let key, let mac, let origin):
+            let entry = state.guests[id]
+            self.init(
+                .guest, name: entry.map { $0.guest.name ?? $0.guest.syntheticName } ?? "\(id)",
+                evidence: origin.sentence)
+            (vmid, interface, self.mac) = (id.vmid, key, mac?.description)
+            status = entry?.goneAtSeconds == nil ? entry?.guest.runState.rawValue : "destroyed"
+            dnsName = state.zones.name(of: state.published(address), for: id)?.description
+        case .reservation(let reservation):
+            self.init(
+                .reservation, name: reservation.option("hostname") ?? "\(reservation.key)",
+                evidence: "reserved by \(reservation.requester)")
+            mac = reservation.key.mac?.description
+        case .claim(let claim):
+            self.init(.claim, name: claim.key.shownText ?? "", evidence: claim.evidence)
+            mac = claim.key.mac?.description
+        case .gateway(let evidence): self.init(.gateway, name: "", evidence: evidence.phrase)
+        case .record(let key, let isProvisioned):
+            let target = state.zones.set(key)?.presentations.first
+            self.init(
+                .record, name: (key.type == .ptr ? target : nil) ?? "\(key.owner)",
+                evidence: "\(isProvisioned ? "Foreman's" : "your own") \(key.type) record")
+        case .nameServer: self.init(.nameServer, name: "", evidence: "named in the settings")
+        case .range(let range, let isDHCP):
+            self.init(isDHCP ? .dhcp : .reserved, name: "\(range)", evidence: "declared")
+        }
+        since = use.sinceSeconds
+    }
+}
+
+extension ClaimKey {
+    /// The key, if the caller may read it: of a user's keys, others see nothing.
+    package var shownText: String? {
+        guard let user, let caller = RemoteCaller.current else { return text }
+        return caller.user.name == user ? text : nil
+    }
+}
+
+extension Claim {
+    fileprivate var evidence: String {
+        let state =
+            switch (expiresAtSeconds, followsGuest) {
+            case (nil, true): "claimed for as long as its guest"
+            case (nil, false): "claimed for good"
+            case (let end?, _): "\(isOffer ? "offered" : "claimed") until \(UTCText.minute(end))"
+            }
+        return state + (key.user.map { " by \($0)" } ?? "")
+    }
+}
+
+extension AddressUse.GatewayEvidence {
+    fileprivate var phrase: String {
+        switch self {
+        case .declared: "declared"
+        case .guests(let count): "in the configuration of \(count) guest\(count == 1 ? "" : "s")"
+        case .host(let name): "\(name) routes through it"
+        }
+    }
+}
+
+extension NetworkSummary {
+    /// - `conflicts`: those of all networks.
+    init(_ known: KnownNetwork, _ usage: NetworkUsage, conflicts: [AddressEntry]) {
+        let network = known.network
+        self.init(prefix: "\(network.prefix)", routingDomain: network.routingDomain.name)
+        (name, isDeclared, bridges) = (network.name, known.isDeclared, network.bridges)
+        description = network.summary.isEmpty ? nil : network.summary
+        vlan = network.vlan.map { Int($0.number) }
+        domain = network.domain
+        gateway = network.gateways.first?.description
+        nameServers = network.nameServers.map(\.description)
+        ranges = network.ranges.map { AddressBounds(first: "\($0.first)", last: "\($0.last)") }
+        size = UInt64(shown: usage.size)
+        used = UInt64(shown: usage.usedCount)
+        available = UInt64(shown: usage.availableCount)
+        self.conflicts = conflicts.count { network.contains($0.address) }
+    }
+}
+
+extension UInt64 {
+    fileprivate init(shown count: UInt128) {
+        self = Swift.min(UInt64(clamping: count), NetworkSummary.largestCount)
+    }
+}

@@ -1,0 +1,66 @@
+package import ClusterState
+package import Control
+package import Inventory
+import StateStorage
+import Threads
+
+extension AgentControl {
+    package func networks() async throws(ControlError) -> NetworkListAnswer {
+        await stateStore.read { [ownNetworks] state in
+            NetworkListAnswer(
+                index: state.index,
+                networks: state.summaries(of: state.knownNetworks(besides: ownNetworks)))
+        }
+    }
+
+    package func network(_ query: NetworkQuery) async throws(ControlError) -> NetworkAnswer {
+        let pool = try await pool(query.network, query.routingDomain)
+        let from = query.from.flatMap { IPAddress($0) }
+        guard from.map(pool.subnet.contains) ?? true else {
+            throw .invalid("from does not lie in \(pool.subnet)", remedy: "correct it")
+        }
+        return await stateStore.read { [ownNetworks] state in
+            let state = copy state
+            let known = state.knownNetwork(pool, besides: ownNetworks)
+            let usage = NetworkUsage(of: known.network, in: state)
+            let conflicts = state.conflictingAddresses.filter { known.network.contains($0.address) }
+            let (rows, next) = usage.rows(from: from, limit: query.limit)
+            return NetworkAnswer(
+                index: state.index, time: WallClock.nowSeconds(),
+                network: NetworkSummary(known, usage, conflicts: conflicts),
+                conflicts: conflicts.prefix(query.limit).map { AddressRow($0, in: state) },
+                rows: rows.map { AddressRow($0, of: known.network, in: state) },
+                next: next?.description)
+        }
+    }
+
+    /// The network with this prefix or name.
+    package func pool(_ text: String, _ domain: String?) async throws(ControlError) -> ClaimPool {
+        let routingDomain = try domain.map(Self.routingDomain)
+        if let prefix = CIDR(text) { return ClaimPool(prefix, in: routingDomain ?? .global) }
+        let network = await stateStore.read { $0.settings.networks.first { $0.name == text } }
+        guard let network, routingDomain ?? network.routingDomain == network.routingDomain else {
+            throw .notFound(
+                "no network is named \(text)",
+                remedy: "pipamctl network list shows the names; [network.\(text)] declares one")
+        }
+        return network.pool
+    }
+
+    /// Throws for a text that names none.
+    package static func routingDomain(_ text: String) throws(ControlError) -> RoutingDomain {
+        guard let domain = RoutingDomain(spelled: text) else {
+            throw .invalid("routing_domain: \"\(text)\" is none", remedy: "correct it")
+        }
+        return domain
+    }
+}
+
+extension ReplicatedState {
+    func summaries(of networks: some Collection<KnownNetwork>) -> [NetworkSummary] {
+        let conflicts = networks.isEmpty ? [] : conflictingAddresses
+        return networks.map {
+            NetworkSummary($0, NetworkUsage(of: $0.network, in: self), conflicts: conflicts)
+        }
+    }
+}

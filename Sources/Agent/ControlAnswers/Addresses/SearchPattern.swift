@@ -1,0 +1,107 @@
+import Inventory
+
+/// A text to search for, in each of the forms that it can stand for.
+struct SearchPattern: Sendable {
+    /// How well something matches, the best first.
+    enum Match: Int, Comparable {
+        case whole, part
+
+        static func < (left: Self, right: Self) -> Bool { left.rawValue < right.rawValue }
+    }
+
+    /// In lower case, without blanks around it and a dot at the end of a name.
+    let octets: [UInt8]
+    let vmid: UInt32?
+    let address: IPAddress?
+    let network: CIDR?
+    /// The hexadecimal digits of a hardware address or a part of one: their value, and how many.
+    private var macDigits: (value: UInt64, count: Int)?
+    /// The text can be a part of an address of these families.
+    private let families: (four: Bool, six: Bool)
+
+    init(_ given: String) {
+        var text = given.asciiLowercased.drop(while: \.isWhitespace)
+        while text.last?.isWhitespace ?? false { text.removeLast() }
+        if text.hasSuffix("."), text.contains(where: \.isLetter) { text.removeLast() }
+        octets = Array(text.utf8)
+        vmid = UInt32(text)
+        address = IPAddress(text)
+        network = CIDR(text)
+        families = (
+            text.contains(".") && text.allSatisfy { $0 == "." || $0.isASCII && $0.isNumber },
+            text.contains(":") && text.allSatisfy { $0 == ":" || $0.isHexDigit }
+        )
+        let groups = text.split { ":-. ".contains($0) }
+        // Some programs leave out the leading zero of an octet.
+        let digits = groups.map { groups.count == 6 && $0.count == 1 ? "0" + $0 : $0 }.joined()
+        let isOther = address != nil || (families.four || vmid != nil) && digits.count != 12
+        if !isOther, (4...12).contains(digits.count), digits.allSatisfy(\.isHexDigit) {
+            macDigits = UInt64(digits, radix: 16).map { ($0, digits.count) }
+        }
+    }
+
+    /// It can match addresses.
+    var isAboutAddresses: Bool { network != nil || address != nil || families.four || families.six }
+
+    func match(_ text: String) -> Match? {
+        var text = text
+        return text.withUTF8 { match(octets: $0) }
+    }
+
+    /// Matches a name in wire form, where a length stands in the place of each dot.
+    func match(_ name: DomainName) -> Match? {
+        let wire = name.wire
+        return withUnsafeTemporaryAllocation(of: UInt8.self, capacity: wire.count) { dotted in
+            _ = dotted.initialize(fromContentsOf: wire)
+            var place = 0
+            while place < wire.count {
+                dotted[place] = UInt8(ascii: ".")
+                place += Int(wire[place]) + 1
+            }
+            return match(octets: UnsafeBufferPointer(rebasing: dotted.dropFirst().dropLast()))
+        }
+    }
+
+    private func match(octets text: UnsafeBufferPointer<UInt8>) -> Match? {
+        guard text.count >= octets.count else { return nil }
+        for start in 0...text.count - octets.count {
+            let isThere = octets.indices.allSatisfy { offset in
+                let octet = text[start + offset]
+                return octets[offset] == (octet &- 65 < 26 ? octet | 32 : octet)
+            }
+            if isThere { return text.count == octets.count ? .whole : .part }
+        }
+        return nil
+    }
+
+    func match(_ candidate: IPAddress) -> Match? {
+        if let network { return network.contains(candidate) ? .part : nil }
+        if candidate == address { return .whole }
+        guard case .v4(let four) = candidate else {
+            return families.six && address == nil && !candidate.isLinkLocal
+                ? match("\(candidate)") : nil
+        }
+        guard families.four else { return nil }
+        // Without a string, which would take most of the time of a search.
+        return withUnsafeTemporaryAllocation(of: UInt8.self, capacity: 16) { text in
+            var count = 0
+            for shift in stride(from: 24, through: 0, by: -8) {
+                let octet = UInt8(truncatingIfNeeded: four.bits >> UInt32(shift))
+                for power: UInt8 in [100, 10, 1] where octet >= power || power == 1 {
+                    text[count] = UInt8(ascii: "0") + octet / power % 10
+                    count += 1
+                }
+                text[count] = UInt8(ascii: ".")
+                count += 1
+            }
+            return match(octets: UnsafeBufferPointer(rebasing: text[..<(count - 1)]))
+        }
+    }
+
+    func match(_ mac: MACAddress) -> Match? {
+        guard let (value, count) = macDigits else { return nil }
+        let mask = UInt64.max >> UInt64(64 - 4 * count)
+        let isThere = (0...12 - count).contains { mac.bits >> UInt64(4 * $0) & mask == value }
+        return isThere ? count == 12 ? .whole : .part : nil
+    }
+}

@@ -1,0 +1,158 @@
+import AgentStatus
+import ConfigurationFiles
+import Control
+import Glibc
+import GuardedFiles
+import Inventory
+import Logging
+import NodeEnrolment
+import OpenSSL
+import ServiceLifecycle
+import Threads
+import UnixSignals
+import WebServing
+
+/// `pipam web prepare`: root gives the page's server its settings and its certificate. They do not
+/// come from the agent, which could otherwise have tickets sent to itself.
+package enum WebPreparation {
+    /// The user and the group of the page's server in the package.
+    static let user = "pipam-web"
+    /// Browsers refuse certificates that last longer than 398 days.
+    private static let lifeSeconds: Int64 = 397 * 86_400
+
+    /// Returns `false` if the page is off.
+    package static func run(path: String?, environment: [String: String], into folder: String)
+        throws -> Bool
+    {
+        let configuration = try ConfigurationFile.load(
+            path: path, environment: environment, for: .enrolment
+        ).configuration
+        guard let web = configuration.web else { return false }
+        // The directory is root's, so that the server's user can replace nothing that root opens.
+        let open = try GuardedDirectory.make(path: folder)
+        guard chmod(folder, 0o755) == 0 else {
+            throw OperationError("changing the mode of", folder)
+        }
+        var manner = GuardedDirectory.Manner()
+        manner.owner = getpwnam(user).map {
+            .init(user: $0.pointee.pw_uid, group: $0.pointee.pw_gid)
+        }
+        let own = try GuardedDirectory.make(path: folder, manner: geteuid() == 0 ? manner : .init())
+        if let identity = try identity(web, configuration, in: open) {
+            let chain = try identity.chain.map { try $0.pem }.joined()
+            try own.replace(
+                WebSettings.identityName, with: Array((identity.key.pem + chain).utf8),
+                mode: 0o400)
+        }
+        var settings = WebSettings(
+            address: web.address?.description, port: web.port, agentSocket: web.socket)
+        settings.proxmox = try proxmox(configuration.proxmox, in: open)
+        try open.replace(WebSettings.fileName, with: try JSONText.encode(settings), mode: 0o644)
+        return true
+    }
+
+    /// `nil` if the certificate that is there will do.
+    private static func identity(
+        _ web: Configuration.Web, _ configuration: Configuration, in directory: GuardedDirectory
+    ) throws -> ServerIdentity? {
+        let note = "names"
+        if let certificate = web.certificateFile, let key = web.keyFile {
+            try directory.remove(note)
+            return try ServerCertificateFiles(certificate: certificate, key: key).load()
+        }
+        guard let authority = try Enrolment.authority(configuration) else {
+            throw OperationError.refused(
+                reason: "this host does not have the key of the cluster's authority",
+                remedy: "start the agent first, or set web.certificate_file and web.key_file")
+        }
+        try directory.replace("ca.crt", with: Array(authority.certificate.pem.utf8), mode: 0o644)
+        // People accept a certificate in their browser once, so it stays as long as it can.
+        let names = Array(web.allNames.joined(separator: "\n").utf8)
+        let now = Int64(WallClock.nowSeconds())
+        if let present = try? WebSettings.identity(in: directory.path).leaf,
+            try directory.read(note, maximumOctets: 1 << 20)?.octets == names,
+            present.isIssued(by: authority.certificate), present.notBeforeSeconds <= now,
+            present.notAfterSeconds > now + 2 * WebSettings.renewalSeconds
+        {
+            return nil
+        }
+        let key = try PrivateKey.generate()
+        let leaf = try authority.issue(
+            try key.publicKey, forServer: web.allNames, nowSeconds: now,
+            notAfterSeconds: now + lifeSeconds)
+        try directory.remove(WebSettings.identityName)
+        try directory.replace(note, with: names, mode: 0o644)
+        return try ServerIdentity(chain: [leaf], key: key)
+    }
+
+    /// The API that the configuration names, else this host's; `nil` if there is neither.
+    private static func proxmox(
+        _ proxmox: Configuration.Proxmox, in directory: GuardedDirectory
+    ) throws -> WebSettings.Proxmox? {
+        let root = Configuration.Cluster.proxmoxRoot
+        let read = { (path: String) in try? FileContent(path: path, maximumOctets: 1 << 20).octets }
+        let own = ClusterAccess.hostCertificateNames.compactMap { read("\(root)/local/\($0)") }
+        guard !proxmox.urls.isEmpty || FileContent.exists(root) else { return nil }
+        var access = WebSettings.Proxmox(
+            urls: proxmox.urls.isEmpty ? ClusterAccess.urls : proxmox.urls)
+        access.isInsecure = proxmox.isInsecure
+        access.fingerprints =
+            proxmox.fingerprint.map { [$0.hexadecimal] }
+            ?? own.compactMap { try? Certificate.chain(in: $0).first?.fingerprint.description }
+        if let authority = read(proxmox.certificateAuthorityFile ?? "\(root)/pve-root-ca.pem") {
+            try directory.replace("proxmox-ca.crt", with: authority, mode: 0o644)
+            access.authorityFile = "\(directory.path)/proxmox-ca.crt"
+        }
+        access.isOnThisHost = proxmox.urls.isEmpty
+        return access
+    }
+
+    /// `pipam web serve`: serves until SIGTERM or SIGINT.
+    package static func serve(from folder: String, page: String, environment: [String: String])
+        async throws
+    {
+        let isJournal = JournalStream.isStandardError(environment)
+        let logger = Logger(label: "pipam") { _ in
+            StandardErrorLog(level: .info, isJournal: isJournal)
+        }
+        try await ServiceGroup(
+            services: [try WebServer(directory: folder, page: page, logger: logger)],
+            gracefulShutdownSignals: [.sigterm, .sigint],
+            logger: Logger(label: "lifecycle") { _ in SwiftLogNoOpLogHandler() }
+        ).run()
+    }
+}
+
+extension Configuration.Web {
+    /// The page, by the name that people most likely use for Proxmox: only then does their browser
+    /// send its ticket here.
+    var url: String {
+        let host =
+            names.first ?? ownAddress ?? allNames.first { IPAddress($0) != nil } ?? LocalHost.name()
+        return "https://\(host.contains(":") ? "[\(host)]" : host):\(port)/"
+    }
+
+    private var ownAddress: String? {
+        address.flatMap { $0.octets.allSatisfy { $0 == 0 } ? nil : "\($0)" }
+    }
+
+    /// Every name and address by which this host may be asked for.
+    fileprivate var allNames: [String] {
+        let host = LocalHost.name()
+        let file = try? FileContent(path: "/etc/hosts", maximumOctets: 1 << 20)
+        let full = String(decoding: file?.octets ?? [], as: UTF8.self).split(
+            whereSeparator: \.isWhitespace
+        )
+        .filter { $0.hasPrefix(host + ".") }.map(String.init)
+        let usable = (full + [host]).filter {
+            $0.split(separator: ".").allSatisfy { HostLabel(String($0)) != nil }
+        }
+        let addresses = ((try? LocalHost.managementAddresses()) ?? []).map(\.description)
+        var seen: Set<String> = []
+        return
+            (names + usable + [ownAddress].compactMap(\.self) + addresses + [
+                "localhost", "127.0.0.1", "::1",
+            ])
+            .filter { seen.insert($0).inserted }
+    }
+}

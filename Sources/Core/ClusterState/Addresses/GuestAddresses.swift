@@ -1,0 +1,87 @@
+import Inventory
+
+/// The guests' part of the address table: their addresses, and the networks and gateways that
+/// their interfaces show.
+struct GuestAddresses: Sendable {
+    /// A network as one interface has it.
+    struct Sighting: Hashable, Sendable {
+        let pool: ClaimPool
+        let bridge: String?
+        let vlan: VLANID?
+        let gateway: IPAddress?
+    }
+
+    private(set) var living = AddressIndex<GuestID>()
+    /// Destroyed guests, until their grace time is over.
+    private(set) var destroyed = AddressIndex<GuestID>()
+    /// What was heard on the ports of living guests, whether it counts or not.
+    private(set) var heard = AddressIndex<GuestID>()
+    /// How many interfaces of living guests show each.
+    private(set) var sightings: [Sighting: Int] = [:]
+    /// How many of them have each gateway.
+    private(set) var gateways: [ScopedAddress: Int] = [:]
+    /// The addresses of the guests that changed since the address table was last settled.
+    var touched: Set<ScopedAddress> = []
+    /// Those of them that a guest has given up.
+    var left: Set<ScopedAddress> = []
+
+    /// Living and destroyed guests that have an address, sorted.
+    subscript(address: ScopedAddress) -> [GuestID] {
+        let gone = destroyed[address]
+        return gone.isEmpty ? living[address] : (living[address] + gone).sorted()
+    }
+
+    /// Records that a guest came, changed or was removed.
+    mutating func replace(_ former: GuestEntry?, with entry: GuestEntry?, as id: GuestID) {
+        let (before, after) = (former?.usedAddresses ?? [], entry?.usedAddresses ?? [])
+        let (wasGone, isGone) = (former?.goneAtSeconds != nil, entry?.goneAtSeconds != nil)
+        touched.formUnion(before)
+        touched.formUnion(after)
+        left.formUnion(before.subtracting(after))
+        guard wasGone != isGone || former?.guest.interfaces != entry?.guest.interfaces else {
+            return
+        }
+        living.move(id, from: wasGone ? [] : before, to: isGone ? [] : after)
+        destroyed.move(id, from: wasGone ? before : [], to: isGone ? after : [])
+        heard.move(id, from: former?.heardAddresses ?? [], to: entry?.heardAddresses ?? [])
+        if let former, !wasGone { count(former.guest, by: -1) }
+        if let entry, !isGone { count(entry.guest, by: 1) }
+    }
+
+    private mutating func count(_ guest: Guest, by change: Int) {
+        // Other cards may be inner networks, which are nobody else's.
+        for interface in guest.interfaces where !interface.isOtherCard {
+            for gateway in interface.gateways {
+                gateways.add(change, to: ScopedAddress(gateway, in: interface.routingDomain))
+            }
+            let shown = interface.addresses.filter {
+                $0.origin != .heard && $0.address.showsNetwork
+            }
+            for prefix in Set(shown.map(\.address.network)) {
+                let gateway = interface.gateways.first { $0.bitWidth == prefix.network.bitWidth }
+                let sighting = Sighting(
+                    pool: ClaimPool(prefix, in: interface.routingDomain), bridge: interface.bridge,
+                    vlan: interface.vlan, gateway: gateway)
+                sightings.add(change, to: sighting)
+            }
+        }
+    }
+}
+
+extension GuestEntry {
+    fileprivate var heardAddresses: Set<ScopedAddress> {
+        guard goneAtSeconds == nil else { return [] }
+        return guest.interfaces.reduce(into: []) { addresses, interface in
+            for heard in interface.heard where heard.evidence > .reply {
+                addresses.insert(ScopedAddress(heard.address, in: interface.routingDomain))
+            }
+        }
+    }
+}
+
+extension InterfaceAddress {
+    /// Its prefix is that of a network with other members.
+    var showsNetwork: Bool {
+        (8..<address.bitWidth).contains(prefixLength) && AddressClass.rejection(of: address) == nil
+    }
+}

@@ -1,0 +1,105 @@
+package import Inventory
+import Zones
+
+/// The addresses of one network, by the address table.
+package struct NetworkUsage: Sendable {
+    /// One address with a use, or addresses without one.
+    package enum Row: Hashable, Sendable {
+        case address(ScopedAddress)
+        /// `kept`: the range to keep away from that they are in; `nil` if they are in none.
+        case gap(AddressRange, kept: AddressUse?)
+    }
+
+    private let network: Network
+    /// Addresses with a use other than a range, in order.
+    private let used: [ClosedRange<UInt128>]
+    /// Those of destroyed guests, which are shown and given out.
+    private let left: [ClosedRange<UInt128>]
+    private let kept: [(range: AddressRange, use: AddressUse)]
+
+    /// Takes time for each run of neighbouring addresses in the network.
+    package init(of network: Network, in state: borrowing ReplicatedState) {
+        self.network = network
+        let (pool, all) = (network.pool, network.prefix.numbers)
+        let own = (network.gateways + network.nameServers).filter(network.prefix.contains)
+        used =
+            (state.indexes(in: pool.space).flatMap { $0.runs(in: all) }
+            + state.fixedNumbers(in: pool) + own.map { $0.number...$0.number }).joined(within: all)
+        left = state.guestAddresses.destroyed.numbers(in: pool.space).runs(in: all)
+        kept = state.declaredNetworks(overlapping: pool).flatMap(\.rangeUses)
+    }
+
+    /// How many addresses hosts may have.
+    package var size: UInt128 { Self.count([network.prefix.hostNumbers]) }
+
+    /// How many addresses have a use other than a range.
+    package var usedCount: UInt128 { Self.count(used) }
+
+    /// How many addresses claims can still get.
+    package var availableCount: UInt128 {
+        let hosts = network.prefix.hostNumbers
+        let ranges = (network.ranges.isEmpty ? [hosts] : network.ranges.map(\.numbers))
+        let taken = used + kept.map(\.range.numbers)
+        return ranges.joined(within: hosts).reduce(0) { count, range in
+            count + Self.count([range]) - Self.count(taken.joined(within: range))
+        }
+    }
+
+    /// The whole of IPv6 counts one less than it has.
+    private static func count(_ runs: [ClosedRange<UInt128>]) -> UInt128 {
+        runs.reduce(0) { $0 + min($1.upperBound - $1.lowerBound, .max - 1) + 1 }
+    }
+
+    /// The rows from an address on, in order.
+    ///
+    /// `next` is the first address of the row after `limit` rows, if there is one.
+    package func rows(from start: IPAddress?, limit: Int) -> (rows: [Row], next: IPAddress?) {
+        let (space, hosts) = (network.pool.space, network.prefix.hostNumbers)
+        var shown = (used + left).joined(within: hosts)[...]
+        var number = max(hosts.lowerBound, start?.number ?? 0)
+        var rows: [Row] = []
+        while number <= hosts.upperBound {
+            guard rows.count < limit else { return (rows, space.address(number)) }
+            shown = shown.drop { $0.upperBound < number }
+            var last = number
+            if shown.first?.contains(number) ?? false {
+                rows.append(.address(ScopedAddress(space.address(number), in: space.routingDomain)))
+            } else {
+                let inside = kept.first { $0.range.numbers.contains(number) }
+                let borders = (kept.map(\.range) + network.ranges).map(\.numbers).flatMap {
+                    [$0.lowerBound > 0 ? $0.lowerBound - 1 : .max, $0.upperBound]
+                }
+                let end = shown.first.map { $0.lowerBound - 1 } ?? hosts.upperBound
+                last = borders.filter { $0 >= number }.reduce(end, min)
+                let gap = AddressRange(first: space.address(number), last: space.address(last))
+                rows += gap.map { [.gap($0, kept: inside?.use)] } ?? []
+            }
+            guard last < hosts.upperBound else { break }
+            number = last + 1
+        }
+        return (rows, nil)
+    }
+}
+
+extension ReplicatedState {
+    /// The addresses with a use other than a range that meet a condition, sorted. Link-local ones
+    /// are left out, since every interface has one.
+    package func usedAddresses(where isWanted: (ScopedAddress) -> Bool) -> [ScopedAddress] {
+        var found: Set<ScopedAddress> = []
+        func add(_ addresses: some Sequence<ScopedAddress>) {
+            found.formUnion(addresses.lazy.filter { !$0.address.isLinkLocal }.filter(isWanted))
+        }
+        add(guestAddresses.living.all.lazy.map(\.key))
+        add(guestAddresses.destroyed.all.lazy.map(\.key))
+        add(claims.lazy.map(\.scopedAddress))
+        add(zones.statics.addresses.all.lazy.map(\.key))
+        add(zones.provisioned.addresses.all.lazy.map(\.key))
+        add(hostAddresses.keys)
+        add(guestAddresses.gateways.keys)
+        add(links.values.flatMap(\.routers).map { ScopedAddress($0) })
+        for network in settings.networks {
+            add(network.gateways.map { ScopedAddress($0, in: network.routingDomain) })
+        }
+        return found.sorted()
+    }
+}

@@ -1,0 +1,134 @@
+package import Inventory
+import Zones
+
+/// A network with everything that is known of it.
+package struct KnownNetwork: Hashable, Sendable {
+    /// What was declared; bridges, VLAN, gateway and domain also as hosts and guests show them.
+    package var network: Network
+    /// The operator declared it.
+    package var isDeclared = false
+    /// A mapping covers it, or a part of it.
+    package var isMapped = false
+    /// The bridges and tags that it was declared or seen on.
+    package var ports: Set<Port> = []
+
+    /// Where a guest is attached.
+    package struct Port: Hashable, Sendable {
+        package let bridge: String
+        package let vlan: VLANID?
+
+        package init(bridge: String, vlan: VLANID?) {
+            self.bridge = bridge
+            self.vlan = vlan
+        }
+    }
+}
+
+extension ReplicatedState {
+    /// The declared networks, and those that mappings, hosts, guests and claims show; sorted.
+    ///
+    /// - `own`: networks that only this host's file declares.
+    package func knownNetworks(besides own: [Network] = []) -> [KnownNetwork] {
+        let sightings = Dictionary(grouping: sightings, by: \.key.pool)
+        var declared: [ClaimPool: Network] = [:]
+        for network in own + settings.networks { declared[network.pool] = network }
+        let seen = Set(sightings.keys).union(declared.keys).union(claimTable.poolCounts.keys)
+        // A wide mapping is a range that holds networks, and none itself.
+        let mapped = mappedPools.filter { pool in
+            pool.subnet.isOneNetwork
+                || !seen.contains {
+                    $0.routingDomain == pool.routingDomain && pool.subnet.contains($0.subnet)
+                }
+        }
+        return seen.union(mapped).sorted().map { describe($0, declared[$0], sightings[$0] ?? []) }
+    }
+
+    /// What is known of one network, which may be nothing.
+    package func knownNetwork(_ pool: ClaimPool, besides own: [Network] = []) -> KnownNetwork {
+        describe(
+            pool, (settings.networks + own).first { $0.pool == pool },
+            sightings.filter { $0.key.pool == pool })
+    }
+
+    /// The networks of all mappings.
+    package var mappedPools: [ClaimPool] {
+        settings.naming.mappings.flatMap { mapping in
+            mapping.networks.map { ClaimPool($0, in: mapping.routingDomain) }
+        }
+    }
+
+    private typealias Sightings = [(key: GuestAddresses.Sighting, value: Int)]
+
+    /// What guests' interfaces and hosts' links show, and how many of them.
+    private var sightings: Sightings {
+        var all = Array(guestAddresses.sightings)
+        for host in links.values {
+            for link in host.links {
+                let port = link.port
+                for prefix in link.addresses.filter(\.showsNetwork).map(\.network) {
+                    let sighting = GuestAddresses.Sighting(
+                        pool: ClaimPool(prefix), bridge: port?.bridge, vlan: port?.vlan,
+                        gateway: host.routers.first(where: prefix.contains))
+                    all.append((sighting, 1))
+                }
+            }
+        }
+        return all
+    }
+
+    private func describe(
+        _ pool: ClaimPool, _ declared: Network?, _ sightings: Sightings
+    ) -> KnownNetwork {
+        var network = declared ?? Network(pool.subnet, in: pool.routingDomain)
+        var ports: [KnownNetwork.Port: Int] = [:]
+        var gateways: [IPAddress: Int] = [:]
+        for (sighting, count) in sightings {
+            if let bridge = sighting.bridge {
+                ports.add(count, to: .init(bridge: bridge, vlan: sighting.vlan))
+            }
+            if let gateway = sighting.gateway { gateways.add(count, to: gateway) }
+        }
+        if network.bridges.isEmpty {
+            // The most usual one first.
+            let order = { (port: KnownNetwork.Port) in
+                (-ports[port, default: 0], port.bridge, port.vlan?.number ?? 0)
+            }
+            let usual = ports.keys.sorted { order($0) < order($1) }
+            for port in usual where !network.bridges.contains(port.bridge) {
+                network.bridges.append(port.bridge)
+            }
+            network.vlan = network.vlan ?? usual.first?.vlan
+        } else {
+            for bridge in network.bridges { ports[.init(bridge: bridge, vlan: network.vlan)] = 1 }
+        }
+        if network.gateways.isEmpty {
+            let usual = gateways.min { (-$0.value, $0.key) < (-$1.value, $1.key) }
+            network.gateways = usual.map { [$0.key] } ?? []
+        }
+        let first = published(ScopedAddress(pool.subnet.network, in: pool.routingDomain))
+        let mapping = settings.naming.mapping(for: first)
+        network.domain = network.domain ?? mapping.map { String("\($0.domain)".dropLast()) }
+        let holdsMapping = mappedPools.contains {
+            $0.routingDomain == pool.routingDomain && pool.subnet.contains($0.subnet)
+        }
+        return KnownNetwork(
+            network: network, isDeclared: declared != nil, isMapped: mapping != nil || holdsMapping,
+            ports: Set(ports.keys))
+    }
+}
+
+extension CIDR {
+    /// It is no wider than networks on one link are.
+    package var isOneNetwork: Bool { prefixLength >= (network.bitWidth == 32 ? 16 : 64) }
+}
+
+extension HostLink {
+    /// Where guests are in the same network as the link; `nil` if that cannot be said.
+    fileprivate var port: KnownNetwork.Port? {
+        switch kind {
+        case .bridge: KnownNetwork.Port(bridge: name, vlan: nil)
+        case .vlan(let id): below.map { KnownNetwork.Port(bridge: $0, vlan: id) }
+        case .card, .bond, .vxlan, .other: nil
+        }
+    }
+}

@@ -1,0 +1,93 @@
+import CNetlink
+import Inventory
+
+/// The program that the kernel runs on each frame of a port. It passes untagged ARP, neighbour
+/// discovery and DHCP from the guest's hardware address, and DHCP answers for that address.
+struct PortFilter {
+    /// The most octets of a frame that are passed on.
+    static let frameOctets = 1_518
+    /// The octets of a sample: the headers of Ethernet and IPv4, and no content.
+    static let sampleOctets = 34
+
+    private enum Label { case untagged, other, plain, client, keep, own, drop }
+
+    private enum Line {
+        case label(Label)
+        case load32(UInt32), load16(UInt32), load8(UInt32)
+        /// Finds the end of the IPv4 header, which `udp32` and `udp16` count from.
+        case findUDP
+        case udp32(UInt32), udp16(UInt32)
+        case equals(UInt32, then: Label? = nil, else: Label? = nil)
+        case hasBits(UInt32, then: Label)
+        case pass(octets: Int)
+    }
+
+    /// What the kernel knows beside the frame (SKF_AD_OFF in linux/filter.h).
+    private static let (direction, tag, isTagged): (UInt32, UInt32, UInt32) = (
+        0xFFFF_F004, 0xFFFF_F02C, 0xFFFF_F030
+    )
+    private static let outgoing: UInt32 = 4
+
+    let steps: [pipam_filter_step]
+
+    /// - `samples`: also pass the headers of IPv4 packets that the guest made itself, as their time
+    ///   to live tells.
+    init(for mac: MACAddress, samples: Bool) {
+        let (high, low) = (UInt32(mac.bits >> 16), UInt32(mac.bits & 0xFFFF))
+        let plain: Label = samples ? .plain : .drop
+        let fromGuest: [Line] = [
+            .load32(Self.direction), .equals(Self.outgoing, then: .drop),
+            .load32(6), .equals(high, else: .drop), .load16(10), .equals(low, else: .drop),
+        ]
+        var lines: [Line] = [
+            .load32(Self.isTagged), .equals(0, then: .untagged),
+            .load32(Self.tag), .hasBits(0xFFF, then: .drop),
+            .label(.untagged), .load16(12), .equals(0x0800, else: .other),
+            .load8(23), .equals(17, else: plain), .load16(20), .hasBits(0x1FFF, then: .drop),
+            .findUDP, .udp32(0), .equals(68 << 16 | 67, then: .client),
+            .equals(67 << 16 | 68, else: plain),
+            .load32(Self.direction), .equals(Self.outgoing, else: .drop),
+            .udp32(36), .equals(high, else: .drop), .udp16(40),
+            .equals(low, then: .keep, else: .drop),
+            .label(.other), .equals(0x0806, then: .client), .equals(0x86DD, else: .drop),
+            .load8(20), .equals(58, else: .drop),
+            .load8(54), .equals(135, then: .client), .equals(136, else: .drop),
+        ]
+        lines += [.label(.client)] + fromGuest + [.label(.keep), .pass(octets: Self.frameOctets)]
+        if samples {
+            lines += [.label(.plain)] + fromGuest
+            lines += [
+                .load8(22), .equals(64, then: .own), .equals(128, then: .own),
+                .equals(255, else: .drop), .label(.own), .pass(octets: Self.sampleOctets),
+            ]
+        }
+        steps = Self.assembled(lines + [.label(.drop), .pass(octets: 0)])
+    }
+
+    private static func assembled(_ lines: [Line]) -> [pipam_filter_step] {
+        var places: [Label: Int] = [:]
+        var code: [(code: UInt16, value: UInt32, yes: Label?, no: Label?)] = []
+        for line in lines {
+            switch line {
+            case .label(let label): places[label] = code.count
+            case .load32(let offset): code.append((0x20, offset, nil, nil))
+            case .load16(let offset): code.append((0x28, offset, nil, nil))
+            case .load8(let offset): code.append((0x30, offset, nil, nil))
+            case .findUDP: code.append((0xB1, 14, nil, nil))
+            case .udp32(let offset): code.append((0x40, 14 + offset, nil, nil))
+            case .udp16(let offset): code.append((0x48, 14 + offset, nil, nil))
+            case .equals(let value, let yes, let no): code.append((0x15, value, yes, no))
+            case .hasBits(let value, let yes): code.append((0x45, value, yes, nil))
+            case .pass(let octets): code.append((0x06, UInt32(octets), nil, nil))
+            }
+        }
+        return code.enumerated().map { place, step in
+            let jump = { (label: Label?) in
+                label.flatMap { places[$0] }.map { UInt8($0 - place - 1) } ?? 0
+            }
+            return pipam_filter_step(
+                code: step.code, if_true: jump(step.yes), if_false: jump(step.no), value: step.value
+            )
+        }
+    }
+}

@@ -1,0 +1,145 @@
+package import Inventory
+
+/// What one frame on a guest's port says about its addresses. The frame is hostile, and is read by
+/// root: every read is checked, and nothing but addresses and numbers is kept.
+package enum PortFrame: Hashable, Sendable {
+    /// An ARP request for another address (RFC 826).
+    case request(sender: IPAddress)
+    case reply(sender: IPAddress)
+    /// A gratuitous ARP (RFC 5227 section 2.3).
+    case announcement(IPAddress)
+    /// The source of a packet that the guest made itself.
+    case source(IPAddress)
+    /// An address that the guest uses or checks in neighbour discovery (RFC 4861).
+    case discovery(IPAddress)
+    /// DHCPREQUEST (RFC 2131 section 4.3.2).
+    ///
+    /// - `isRenewal`: the guest has the address already.
+    /// - `isFirmware`: it is for booting over the network, and the system may get another one.
+    case leaseRequest(IPAddress, transaction: UInt32, isRenewal: Bool, isFirmware: Bool)
+    /// DHCPACK to the guest.
+    case leaseGrant(IPAddress, transaction: UInt32, prefixLength: Int?)
+    /// Any other message of the guest to DHCP servers.
+    case leaseSearch
+
+    /// `nil` for a frame that says nothing, is cut off, or is not from or for this hardware
+    /// address.
+    package init?(_ octets: ArraySlice<UInt8>, isOutgoing: Bool, of mac: MACAddress) {
+        let frame = Octets(octets)
+        guard isOutgoing || frame.number(6, 6) == mac.bits else { return nil }
+        let found: PortFrame? =
+            switch (frame.number(12, 2), isOutgoing) {
+            case (0x0806, false): Self.arp(frame.from(14), mac)
+            case (0x86DD, false): Self.ipv6(frame.from(14))
+            case (0x0800, _): Self.ipv4(frame.from(14), isOutgoing: isOutgoing, mac)
+            default: nil
+            }
+        guard let found else { return nil }
+        self = found
+    }
+
+    private static func arp(_ packet: Octets, _ mac: MACAddress) -> PortFrame? {
+        // Ethernet and IPv4, with addresses of 6 and 4 octets.
+        guard packet.number(0, 6) == 0x0001_0800_0604, packet.number(8, 6) == mac.bits,
+            let sender = packet.address(14, 4), let target = packet.number(24, 4)
+        else { return nil }
+        if packet.number(14, 4) == target { return .announcement(sender) }
+        switch packet.number(6, 2) {
+        case 1: return .request(sender: sender)
+        case 2: return .reply(sender: sender)
+        default: return nil
+        }
+    }
+
+    private static func ipv6(_ packet: Octets) -> PortFrame? {
+        guard packet.number(6, 2) == 58 << 8 | 255, packet.number(60, 4) != nil else { return nil }
+        // Without a source it checks for duplicates of the target (RFC 4862 section 5.4.2).
+        let hasSource = packet.number(8, 8) != 0
+        switch packet.number(40, 1) {
+        case 135: return packet.address(hasSource ? 8 : 48, 16).map(discovery)
+        case 136: return packet.address(48, 16).map(discovery)
+        default: return nil
+        }
+    }
+
+    private static func ipv4(_ packet: Octets, isOutgoing: Bool, _ mac: MACAddress) -> PortFrame? {
+        guard let first = packet.number(0, 1), first >> 4 == 4, first & 15 >= 5,
+            packet.number(16, 4) != nil
+        else { return nil }
+        let datagram = packet.from(Int(first & 15) * 4)
+        let isUDP = packet.number(9, 1) == 17 && packet.number(6, 2).map { $0 & 0x1FFF } == 0
+        if isUDP, datagram.number(0, 4) == (isOutgoing ? 67 << 16 | 68 : 68 << 16 | 67) {
+            return dhcp(datagram.from(8), isOutgoing: isOutgoing, mac)
+        }
+        // A router has lowered the time to live of what it forwards.
+        guard !isOutgoing, [64, 128, 255].contains(packet.number(8, 1)) else { return nil }
+        return packet.address(12, 4).map(source)
+    }
+
+    private static func dhcp(_ message: Octets, isOutgoing: Bool, _ mac: MACAddress) -> PortFrame? {
+        guard message.number(28, 6) == mac.bits, message.number(236, 4) == 0x6382_5363,
+            let transaction = message.number(4, 4).map({ UInt32(truncatingIfNeeded: $0) })
+        else { return nil }
+        let options = message.from(240)
+        let kind = options.option(53)?.number(0, 1)
+        guard !isOutgoing else {
+            guard kind == 5, let address = message.address(16, 4) else { return nil }
+            return .leaseGrant(
+                address, transaction: transaction,
+                prefixLength: options.option(1)?.number(0, 4).flatMap(prefixLength))
+        }
+        let own = message.address(12, 4)
+        guard kind == 3, let address = own ?? options.option(50)?.address(0, 4) else {
+            return .leaseSearch
+        }
+        let isFirmware = ["PXEClient", "HTTPClient"].contains { name in
+            options.option(60)?.octets.starts(with: name.utf8) ?? false
+        }
+        return .leaseRequest(
+            address, transaction: transaction, isRenewal: own != nil, isFirmware: isFirmware)
+    }
+
+    /// `nil` for a mask with holes, or one that no link has.
+    private static func prefixLength(of mask: UInt64) -> Int? {
+        let length = mask.nonzeroBitCount
+        return length >= 8 && mask.trailingZeroBitCount == 32 - length ? length : nil
+    }
+}
+
+/// A part of a frame. Offsets count from its beginning, and nothing is read past its end.
+private struct Octets {
+    let octets: ArraySlice<UInt8>
+
+    init(_ octets: ArraySlice<UInt8>) { self.octets = octets }
+
+    func from(_ offset: Int) -> Octets { Octets(octets.dropFirst(offset)) }
+
+    private func part(_ offset: Int, _ count: Int) -> ArraySlice<UInt8>? {
+        offset + count <= octets.count ? octets.dropFirst(offset).prefix(count) : nil
+    }
+
+    /// Up to 8 octets in network order.
+    func number(_ offset: Int, _ count: Int) -> UInt64? {
+        part(offset, count)?.reduce(0) { $0 << 8 | UInt64($1) }
+    }
+
+    /// `nil` also for an address that no guest can have.
+    func address(_ offset: Int, _ count: Int) -> IPAddress? {
+        part(offset, count).flatMap { IPAddress(octets: $0) }
+            .flatMap { AddressClass.rejection(of: $0) == nil ? $0 : nil }
+    }
+
+    /// The value of a DHCP option (RFC 2132 section 2).
+    func option(_ code: UInt64) -> Octets? {
+        var place = 0
+        while let found = number(place, 1), found != 255 {
+            place += 1
+            guard found != 0 else { continue }
+            guard let length = number(place, 1).map(Int.init), let value = part(place + 1, length)
+            else { return nil }
+            if found == code { return Octets(value) }
+            place += 1 + length
+        }
+        return nil
+    }
+}

@@ -1,0 +1,239 @@
+import CNetlink
+import Glibc
+import Inventory
+import Threads
+
+/// Listens on the ports of virtual machines, with one socket for each. It sends nothing. Only one
+/// thread may use it.
+final class PortListeners {
+    /// A port to listen on.
+    struct Tap: Hashable {
+        /// The interface's key in the configuration, such as `net0`.
+        let key: String
+        /// The kernel's index of the link.
+        let index: Int32
+        let mac: MACAddress
+    }
+
+    /// Readable when a port has frames.
+    let descriptor: Int32
+    /// When `turn` has something to do though no frame arrives; `nil` if never.
+    private(set) var nextTurn: ContinuousClock.Instant?
+    private var ports: [Int32: Port] = [:]
+    private var portsByGuest: [UInt32: [Port]] = [:]
+    /// Why a guest's port could not be opened.
+    private var failures: [UInt32: String] = [:]
+    private var buffer = [UInt8](repeating: 0, count: PortFilter.frameOctets)
+    private var closer: SocketCloser?
+
+    init() throws(HostNetworkError) {
+        descriptor = pipam_ports_open()
+        guard descriptor >= 0 else { throw .failed("epoll_create", descriptor) }
+    }
+
+    deinit {
+        close(descriptor)
+        for socket in ports.keys { close(socket) }
+    }
+
+    /// Why a port is not listened on; `nil` if all are.
+    var problem: String? { failures.min { $0.key < $1.key }?.value }
+
+    /// The guests whose ports should be tried again.
+    var failedGuests: [UInt32] { Array(failures.keys) }
+
+    /// What was heard of a guest, by the interface's key.
+    func heard(of vmid: UInt32) -> [String: HeardPort] {
+        let heard = (portsByGuest[vmid] ?? []).filter { !$0.told.addresses.isEmpty }
+        return Dictionary(heard.map { ($0.tap.key, $0.told) }) { $1 }
+    }
+
+    /// Listens on these ports of a guest, and on no others. Returns whether `heard` changed.
+    ///
+    /// - `isStart`: the guest has just been started.
+    func listen(
+        on taps: [Tap], of vmid: UInt32, isStart: Bool, at now: ContinuousClock.Instant
+    ) -> Bool {
+        let former = portsByGuest[vmid] ?? []
+        var kept = former.filter { taps.contains($0.tap) }
+        let ended = former.filter { !taps.contains($0.tap) }
+        for port in ended { end(port) }
+        failures[vmid] = nil
+        for tap in taps where !kept.contains(where: { $0.tap == tap }) {
+            do throws(HostNetworkError) {
+                guard let port = try Port(tap, of: vmid, in: descriptor, isStart: isStart, at: now)
+                else { continue }
+                ports[port.socket] = port
+                kept.append(port)
+                schedule(port, after: now)
+            } catch {
+                failures[vmid] = "cannot listen on \(tap.key) of machine \(vmid): \(error)"
+            }
+        }
+        portsByGuest[vmid] = kept.isEmpty ? nil : kept
+        return ended.contains { !$0.told.addresses.isEmpty }
+    }
+
+    private func end(_ port: Port) {
+        ports[port.socket] = nil
+        _ = pipam_ports_watch(descriptor, port.socket, false)
+        closer = closer ?? SocketCloser()
+        if let closer { closer.close(port.socket) } else { close(port.socket) }
+    }
+
+    /// Reads the frames that wait. Returns the guests of which something new was heard.
+    func read(at now: ContinuousClock.Instant) -> Set<UInt32> {
+        var ready = [Int32](repeating: -1, count: 64)
+        let count = max(0, Int(pipam_ports_ready(descriptor, &ready)))
+        let heard = ready.prefix(count).compactMap { ports[$0] }
+        for port in heard { port.read(into: &buffer, at: now) }
+        return review(heard, at: now)
+    }
+
+    /// Does what time alone asks for. Returns the guests of which something new is known.
+    func turn(at now: ContinuousClock.Instant) -> Set<UInt32> {
+        guard let due = nextTurn, now >= due else { return [] }
+        nextTurn = ports.values.compactMap(\.nextTurn).filter { $0 > now }.min()
+        return review(ports.values.filter { $0.nextTurn.map { $0 <= now } ?? false }, at: now)
+    }
+
+    private func review(_ ports: [Port], at now: ContinuousClock.Instant) -> Set<UInt32> {
+        var changed: Set<UInt32> = []
+        for port in ports {
+            if port.review(at: now) { changed.insert(port.vmid) }
+            schedule(port, after: now)
+        }
+        return changed
+    }
+
+    /// Ports that are due at about the same time get one turn together.
+    private func schedule(_ port: Port, after now: ContinuousClock.Instant) {
+        guard let due = port.nextTurn.map({ max($0, now + .milliseconds(500)) }) else { return }
+        nextTurn = min(nextTurn ?? due, due)
+    }
+}
+
+/// One socket, and the limits on what a guest can cause through it.
+private final class Port {
+    /// Further frames of one second stay in the kernel, which drops them when its buffer is full.
+    private static let framesPerSecond = 50
+    /// So many changes are told at once; after that, one in each `pause`.
+    private static let changes = (burst: 10, pause: Duration.seconds(10))
+
+    let tap: PortListeners.Tap
+    let vmid: UInt32
+    let socket: Int32
+    private let set: Int32
+    private var memory: PortMemory
+    /// What the agent was told.
+    private(set) var told = HeardPort()
+    private(set) var nextTurn: ContinuousClock.Instant?
+    /// When the next change may be told.
+    private var nextChange: ContinuousClock.Instant
+    private var second: (end: ContinuousClock.Instant, frames: Int)
+    private var isWatched = true
+    private var samples = true
+    private var hearsAnswers = true
+
+    /// `nil` if the link has gone meanwhile.
+    init?(
+        _ tap: PortListeners.Tap, of vmid: UInt32, in set: Int32, isStart: Bool,
+        at now: ContinuousClock.Instant
+    ) throws(HostNetworkError) {
+        let steps = PortFilter(for: tap.mac, samples: true).steps
+        let socket = pipam_port_open(tap.index, steps, UInt16(steps.count))
+        guard socket != -ENODEV else { return nil }
+        guard socket >= 0 else { throw .failed("packet socket", socket) }
+        let status = pipam_ports_watch(set, socket, true)
+        guard status == 0 else {
+            close(socket)
+            throw .failed("epoll_ctl", status)
+        }
+        (self.tap, self.vmid, self.socket, self.set) = (tap, vmid, socket, set)
+        memory = PortMemory(of: tap.mac, isStart: isStart, at: now)
+        nextTurn = memory.nextChange(after: now)
+        nextChange = now - Self.changes.pause * Self.changes.burst
+        second = (now, 0)
+    }
+
+    func read(into buffer: inout [UInt8], at now: ContinuousClock.Instant) {
+        if now >= second.end { second = (now + .seconds(1), 0) }
+        while second.frames < Self.framesPerSecond {
+            var isOutgoing = false
+            let count = pipam_port_receive(socket, &buffer, buffer.count, &isOutgoing)
+            guard count != -EAGAIN else { return }
+            // An error counts too: a port that is down gives one, and works once it is up.
+            second.frames += 1
+            guard count > 0,
+                let frame = PortFrame(buffer[..<count], isOutgoing: isOutgoing, of: tap.mac)
+            else {
+                if count == PortFilter.sampleOctets { memory.skipSample(at: now) }
+                continue
+            }
+            memory.record(frame, at: now, seconds: WallClock.nowSeconds())
+            adjust(at: now)
+        }
+    }
+
+    /// Returns whether there is something new to tell.
+    func review(at now: ContinuousClock.Instant) -> Bool {
+        memory.advance(to: now)
+        adjust(at: now)
+        let mayRead = now >= second.end || second.frames < Self.framesPerSecond
+        if mayRead != isWatched, pipam_ports_watch(set, socket, mayRead) == 0 {
+            isWatched = mayRead
+        }
+        let isTold = memory.heard != told && now >= nextChange
+        if isTold {
+            told = memory.heard
+            nextChange =
+                max(nextChange, now - Self.changes.pause * Self.changes.burst) + Self.changes.pause
+        }
+        nextTurn = [
+            memory.nextChange(after: now), isWatched ? nil : second.end,
+            memory.heard == told ? nil : nextChange,
+        ].compactMap(\.self).min()
+        return isTold
+    }
+
+    /// Lets the socket pass what is needed now, and no more.
+    private func adjust(at now: ContinuousClock.Instant) {
+        if memory.wantsAnswers(at: now) != hearsAnswers,
+            pipam_port_hear_outgoing(socket, !hearsAnswers) == 0
+        {
+            hearsAnswers.toggle()
+        }
+        guard memory.wantsSample(at: now) != samples else { return }
+        let steps = PortFilter(for: tap.mac, samples: !samples).steps
+        if pipam_port_filter(socket, steps, UInt16(steps.count)) == 0 { samples.toggle() }
+    }
+}
+
+/// Closes packet sockets on a thread of its own, since each takes 14 ms.
+private final class SocketCloser {
+    private let queue: Int32
+
+    /// `nil` if there is no thread to be had.
+    init?() {
+        var ends: [Int32] = [-1, -1]
+        guard pipe(&ends) == 0 else { return nil }
+        let output = ends[0]
+        let thread = try? OwnThread("pipam-close") {
+            var socket: Int32 = -1
+            while read(output, &socket, MemoryLayout<Int32>.size) > 0 { Glibc.close(socket) }
+            Glibc.close(output)
+        }
+        guard let thread else {
+            ends.forEach { Glibc.close($0) }
+            return nil
+        }
+        thread.detach()
+        queue = ends[1]
+    }
+
+    deinit { Glibc.close(queue) }
+
+    func close(_ socket: Int32) {
+        if write(queue, [socket], MemoryLayout<Int32>.size) < 0 { Glibc.close(socket) }
+    }
+}

@@ -1,0 +1,76 @@
+import ArgumentParser
+import Control
+import ControlText
+
+/// `pipamctl network`
+struct Networks: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "network", abstract: "Show the networks, and who has which address in them.",
+        subcommands: [List.self, Show.self])
+
+    /// `pipamctl network list`
+    struct List: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            abstract: "List the networks, and how full each is.")
+
+        @OptionGroup var common: CommonOptions
+        @OptionGroup var reading: ReadingOptions
+        @OptionGroup var table: TableOptions
+
+        func validate() throws { try table.check(NetworkListAnswer.self, common) }
+
+        func run() async throws {
+            try await common.show(reading.of(.networks), text: \.text, in: table)
+        }
+    }
+
+    /// `pipamctl network show`
+    struct Show: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            abstract: "Show every address of a network with its holder, and the gaps.",
+            discussion: "pipam does not see printers and the like: a gap may be in use.")
+
+        @OptionGroup var common: CommonOptions
+        @OptionGroup var reading: ReadingOptions
+        @OptionGroup var table: TableOptions
+
+        @Argument(help: "The network's name, or its prefix such as 10.0.0.0/24.")
+        var network: String
+
+        @Option(help: "The routing domain, where several networks use the same addresses.")
+        var routingDomain: String?
+
+        @Option(help: ArgumentHelp("Begin at this address.", valueName: "address"))
+        var from: String?
+
+        @Option(help: ArgumentHelp("Show this many rows at most.", valueName: "number"))
+        var limit = NetworkQuery.maximumLimit
+
+        func validate() throws { try table.check(NetworkAnswer.self, common) }
+
+        func run() async throws {
+            let query = NetworkQuery(
+                network: network, routingDomain: routingDomain, from: from, limit: limit)
+            try await common.show(reading.of(.network(query)), text: \.text, in: table)
+        }
+    }
+}
+
+/// `pipamctl search`
+struct Search: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        abstract: "Find guests, addresses, networks and records, published or not.")
+
+    @OptionGroup var common: CommonOptions
+    @OptionGroup var reading: ReadingOptions
+
+    @Argument(help: "Part of a name or address, a network, a MAC address, a VMID, a tag or a pool.")
+    var text: String
+
+    @Option(help: ArgumentHelp("Show this many of each kind at most.", valueName: "number"))
+    var limit = SearchQuery.defaultLimit
+
+    func run() async throws {
+        try await common.show(reading.of(.search(SearchQuery(text, limit: limit))), text: \.text)
+    }
+}

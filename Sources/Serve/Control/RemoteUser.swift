@@ -1,0 +1,38 @@
+/// A user who calls through `pipam web`, which has checked the login and tells the agent in
+/// headers. Neither ticket nor token is among them.
+package struct RemoteUser: Hashable, Sendable {
+    /// What a user may do everywhere, the least first.
+    package enum Right: String, Hashable, Sendable {
+        case nothing, look, change
+    }
+
+    /// Such as "anna@pve"; of a token, its user.
+    package let name: String
+    package let right: Right
+    /// The user came with an API token, and not with a browser.
+    package let hasToken: Bool
+    /// A path in Proxmox on which the user was found to have `SDN.Use`.
+    package var granted: String?
+
+    /// The names of the headers. With `needs`, a refusal names the paths that would do for
+    /// `granted`.
+    package static let headers = (
+        name: "Pipam-User", right: "Pipam-Right", token: "Pipam-Token", granted: "Pipam-Granted",
+        needs: "Pipam-Needs"
+    )
+
+    package init(_ name: String, right: Right, hasToken: Bool = false, granted: String? = nil) {
+        self.name = name
+        self.right = right
+        self.hasToken = hasToken
+        self.granted = granted
+    }
+
+    /// The user as the agent gets it.
+    package var fields: [(name: String, value: String)] {
+        [
+            (Self.headers.name, PercentCoding.encoded(name)), (Self.headers.right, right.rawValue),
+            (Self.headers.token, "\(hasToken)"),
+        ] + (granted.map { [(Self.headers.granted, $0)] } ?? [])
+    }
+}

@@ -1,0 +1,58 @@
+package import Control
+import HTTPServer
+import Synchronization
+
+/// The user behind a request that `pipam web` passed on, known to everything that is done for it.
+package final class RemoteCaller: Sendable {
+    /// `nil` for a request on the control socket.
+    @TaskLocal package static var current: RemoteCaller?
+
+    package let user: RemoteUser
+    /// Paths in Proxmox, of which the request needs `SDN.Use` on one.
+    let needs = Mutex<[String]>([])
+
+    package init(_ user: RemoteUser) {
+        self.user = user
+    }
+
+    /// Throws unless the user was found to have `SDN.Use` on one of the paths. `pipam web` then
+    /// asks Proxmox about them, and repeats the request.
+    package func requireUse(ofOne paths: [String]) throws(ControlError) {
+        guard !(user.granted.map(paths.contains) ?? false) else { return }
+        needs.withLock { $0 = paths }
+        throw .notPermitted(
+            "the token of \(user.name) lacks SDN.Use on \(paths.joined(separator: " or "))",
+            remedy: "give it the role PVESDNUser there, and its user too")
+    }
+}
+
+extension RemoteCaller {
+    /// The caller of an operation; `nil` if `pipam web` asks for itself. Throws if the operation is
+    /// not for that caller.
+    static func admit(
+        _ request: ServedRequest, to operation: ControlOperation
+    ) throws(ControlError) -> RemoteCaller? {
+        let headers = RemoteUser.headers
+        let name = request.header(headers.name).flatMap { URLText.decoded($0) }
+        guard operation.remote != .nobody, (operation.remote == .server) == (name == nil) else {
+            throw .notPermitted(
+                "\(operation.path) can only be used on a host", remedy: "run pipamctl there")
+        }
+        guard let name else { return nil }
+        let user = RemoteUser(
+            name, right: request.header(headers.right).flatMap(RemoteUser.Right.init) ?? .nothing,
+            hasToken: request.header(headers.token) == "true",
+            granted: request.header(headers.granted))
+        if operation.remote == .claiming, user.hasToken { return RemoteCaller(user) }
+        let isChange = operation.kind == .action
+        guard user.right == .change || user.right == .look && !isChange else {
+            let missing =
+                user.right == .look ? "Sys.Modify on /" : "Sys.Audit on / or VM.Audit on /vms"
+            throw .notPermitted(
+                "\(user.hasToken ? "the token of " : "")\(name) lacks \(missing)",
+                remedy:
+                    "give it the role \(isChange ? "Administrator" : "PVEAuditor") on / in Proxmox")
+        }
+        return RemoteCaller(user)
+    }
+}

@@ -1,0 +1,157 @@
+package import Control
+import TerminalText
+
+extension NetworkListAnswer: TabularAnswer {
+    package static let headings = [
+        "PREFIX", "NAME", "VLAN", "BRIDGES", "DOMAIN", "USED", "TO GIVE OUT",
+    ]
+
+    package var text: String {
+        networks.isEmpty
+            ? "No network is known yet; see pipamctl status.\n" : NetworkSummary.table(networks)
+    }
+}
+
+extension NetworkSummary {
+    fileprivate var place: String {
+        routingDomain == "global" ? prefix : "\(prefix)@\(routingDomain)"
+    }
+
+    fileprivate static func table(_ networks: [NetworkSummary]) -> String {
+        var table = TextTable(
+            NetworkListAnswer.headings, minor: ["DOMAIN", "BRIDGES", "VLAN"], whole: ["PREFIX"])
+        for network in networks {
+            table.append(
+                network.place, network.name ?? Wording.nothing,
+                network.vlan.map(String.init) ?? Wording.nothing, list(network.bridges),
+                network.domain ?? Wording.nothing, "\(network.used)", amount(network.available))
+        }
+        let conflicts = networks.filter { $0.conflicts > 0 }.map { network in
+            "\(Wording.count(network.conflicts, "conflict")): "
+                + "pipamctl network show \(network.prefix)\n"
+        }
+        return table.text + conflicts.joined()
+    }
+
+    fileprivate var head: String {
+        var parts = [name.map { "\($0), \(place)" } ?? place]
+        if !bridges.isEmpty { parts.append("on \(list(bridges))") }
+        if let vlan { parts.append("VLAN \(vlan)") }
+        if let gateway { parts.append("gateway \(gateway)") }
+        if let domain { parts.append("domain \(domain)") }
+        let given = ranges.map { "\($0.first)-\($0.last)" }
+        return parts.joined(separator: ", ").printable + "\n"
+            + "\(used) in use, \(amount(available)) to give out"
+            + (given.isEmpty ? "" : " from \(list(given))") + "\n"
+    }
+}
+
+extension NetworkAnswer: TabularAnswer {
+    package static let headings = ["ADDRESS", "KIND", "HOLDER", "SINCE", "KNOWN FROM"]
+
+    package var text: String {
+        network.head + section("Conflicts", conflicts.map(\.sentence)) + "\n"
+            + AddressRow.table(rows, now: time)
+            + (next.map { "There are more; --from \($0) goes on.\n" } ?? "")
+    }
+}
+
+extension SearchAnswer {
+    package var text: String {
+        var parts: [String] = []
+        if !guests.isEmpty { parts.append(guestTable) }
+        if !addresses.isEmpty { parts.append(AddressRow.table(addresses, now: time)) }
+        if !networks.isEmpty { parts.append(NetworkSummary.table(networks)) }
+        var table = TextTable("RECORD", "TYPE", "DATA")
+        for record in records { table.append(record.name, record.type, list(record.data)) }
+        if !records.isEmpty { parts.append(table.text) }
+        if isCut { parts.append("There are more; --limit shows them.\n") }
+        return parts.isEmpty ? "Nothing matches.\n" : parts.joined(separator: "\n")
+    }
+
+    private var guestTable: String {
+        var table = TextTable(
+            ["VMID", "NAME", "STATUS", "NODE", "PUBLISHED NAME", "ADDRESSES", "MAC", "TAGS"],
+            minor: ["NODE", "TAGS", "MAC", "STATUS"], whole: ["VMID"])
+        for guest in guests {
+            table.append(
+                "\(guest.vmid)", guest.name ?? Wording.nothing,
+                guest.isGone ? "destroyed" : guest.status, guest.node,
+                guest.names.first ?? Wording.nothing,
+                list(guest.addresses + (guest.unpublishedAddresses ?? [])), list(guest.macs ?? []),
+                list(guest.tags ?? []))
+        }
+        return table.text
+    }
+}
+
+extension AddressRow {
+    /// We do not see printers, so no address is ever called free.
+    private static let unused = "not known to be in use"
+
+    var place: String {
+        (last == nil || last == address ? address : "\(address)-\(last ?? "")")
+            + (routingDomain == "global" ? "" : "@\(routingDomain)")
+    }
+
+    /// The address and its users, without a full stop.
+    var sentence: String {
+        let rest = others.map(\.words).joined(separator: ", ")
+        guard let holder else {
+            return others.isEmpty ? "\(place) is \(Self.unused)" : "\(place) is disputed by \(rest)"
+        }
+        let since = holder.since.map { " since \(Wording.time($0))" } ?? ""
+        return "\(place) is held by \(holder.words)\(since)"
+            + (others.isEmpty ? "" : "; also \(rest)")
+    }
+
+    /// A line for each use. Ranges are named in gaps alone.
+    static func table(_ rows: [AddressRow], now: UInt64) -> String {
+        var table = TextTable(
+            NetworkAnswer.headings, minor: ["KNOWN FROM", "SINCE"], whole: ["ADDRESS"])
+        for row in rows {
+            let uses = [row.holder].compactMap(\.self) + row.others.filter { !$0.isRange }
+            if row.last != nil || uses.isEmpty {
+                let count =
+                    row.count == 1
+                    ? "1 address"
+                    : "\(amount(row.count))\(row.count > 1 << 32 ? " of" : "") addresses"
+                table.append(
+                    row.place, row.holder.map { Wording.words($0.kind) } ?? Wording.nothing,
+                    "\(count), \(unused)", Wording.nothing, Wording.nothing)
+                continue
+            }
+            for (line, use) in uses.enumerated() {
+                table.append(
+                    line == 0 ? row.place : row.isConflict ? "  conflict" : "  also",
+                    Wording.words(use.kind), use.label,
+                    use.since == nil ? Wording.nothing : Wording.past(use.since, now: now),
+                    use.evidence)
+            }
+        }
+        return table.text
+    }
+}
+
+extension AddressHolder {
+    var isRange: Bool { kind == .dhcp || kind == .reserved }
+
+    /// Such as "101 web (stopped)".
+    var label: String {
+        let state = status.flatMap { $0 == "running" ? nil : " (\($0))" } ?? ""
+        return name.isEmpty ? Wording.nothing : (vmid.map { "\($0) " } ?? "") + name + state
+    }
+
+    fileprivate var words: String {
+        let kind =
+            isRange ? "the \(kind == .dhcp ? "DHCP" : "reserved") range" : Wording.words(kind)
+        return name.isEmpty ? "a \(kind)" : "\(kind) \(label)"
+    }
+}
+
+private func list(_ texts: [String]) -> String {
+    texts.isEmpty ? Wording.nothing : texts.joined(separator: ", ")
+}
+
+/// Nobody reads the digits of what an IPv6 network has.
+private func amount(_ count: UInt64) -> String { count > 1 << 32 ? "billions" : "\(count)" }

@@ -1,0 +1,73 @@
+import Control
+import HTTPClient
+import HTTPServer
+
+/// Passes requests on to the agent, which decides who may do what. Of a request's headers none is
+/// passed on, and so no login.
+struct AgentProxy: Sendable {
+    private static let deadline = (question: Duration.seconds(660), stream: Duration.seconds(60))
+    private static let maximumAnswerOctets = 256 << 20
+
+    private let socket: String
+    private let client: HTTPClient
+
+    init(socket: String) throws(HTTPError) {
+        self.socket = socket
+        var settings = HTTPClient.Settings()
+        // As many as the agent serves at a time.
+        settings.maximumConnections = 64
+        client = try HTTPClient(settings)
+    }
+
+    /// - `body`: `nil` for a question.
+    /// - `user`: `nil` if this server asks for itself.
+    func send(_ target: String, body: [UInt8]?, for user: RemoteUser?) async -> Result<
+        HTTPResponse, ControlError
+    > {
+        do {
+            return .success(
+                try await client.send(request(target, body, user, Self.deadline.question)))
+        } catch {
+            let remedy = "try again; on the host, see systemctl status pipam"
+            if case .unreachable = error {
+                return .failure(.unavailable("the agent does not answer", remedy: remedy))
+            }
+            return .failure(
+                body == nil
+                    ? .unavailable("the agent did not answer", remedy: remedy)
+                    : .unknownOutcome(
+                        "the agent did not answer: the change may still take effect", remedy: remedy
+                    ))
+        }
+    }
+
+    /// Follows the events. The stream ends after a minute, so that the login is checked again.
+    func stream(_ target: String, for user: RemoteUser) -> ServedResponse {
+        let request = request(target, nil, user, Self.deadline.stream)
+        return ServedResponse(type: "application/x-ndjson", endsWithClient: true) { writer in
+            // Without a first octet, clients would wait for the headers.
+            try await writer.write([UInt8(ascii: "\n")])
+            let (parts, feed) = AsyncStream.makeStream(
+                of: [UInt8].self, bufferingPolicy: .bufferingOldest(64))
+            // A client that falls behind loses the stream, and no part of it.
+            async let _: Void = {
+                let response = try? await client.receive(request) { part in
+                    if case .enqueued = feed.yield(part) { true } else { false }
+                }
+                if let response, !response.isSuccess { feed.yield(response.body) }
+                feed.finish()
+            }()
+            for await part in parts { try await writer.write(part) }
+        }
+    }
+
+    private func request(
+        _ target: String, _ body: [UInt8]?, _ user: RemoteUser?, _ deadline: Duration
+    ) -> HTTPRequest {
+        HTTPRequest(
+            body == nil ? .get : .post, "http://localhost\(target)",
+            headers: [("Content-Type", "application/json"), ("Connection", "close")]
+                + (user?.fields ?? []), body: body,
+            deadline: deadline, maximumResponseOctets: Self.maximumAnswerOctets, unixSocket: socket)
+    }
+}

@@ -1,0 +1,198 @@
+import Control
+import Glibc
+import HTTPClient
+import HTTPServer
+import OpenSSL
+
+/// Answers single requests: for the page's files, about the login, and for the control API.
+struct WebResponder: Sendable {
+    /// The answer of `GET /session`.
+    private struct Session: Encodable {
+        let user: String
+        let mayLook: Bool
+        let mayChange: Bool
+    }
+
+    private static let sessionCookie = "__Host-pipam"
+    /// The page sends it with each change. A form cannot, nor can a script of another origin.
+    private static let pageHeader = "Pipam-Page"
+    private static let maximumBodyOctets = 64 << 10
+    /// Scripts of the page could read Proxmox's ticket, so none runs but the page's own files.
+    private static let guards = [
+        (
+            "Content-Security-Policy",
+            "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; "
+                + "connect-src 'self'; base-uri 'none'; form-action 'none'; "
+                + "frame-ancestors 'none'; "
+                + "require-trusted-types-for 'script'"
+        ),
+        ("X-Content-Type-Options", "nosniff"), ("Referrer-Policy", "same-origin"),
+        ("Cross-Origin-Resource-Policy", "same-origin"),
+        ("Cross-Origin-Opener-Policy", "same-origin"),
+        ("Cache-Control", "no-store"),
+    ]
+
+    let files: PageFiles
+    let logins: Logins
+    let agent: AgentProxy
+    let proxmox: WebSettings.Proxmox?
+
+    /// The answer; errors become answers too.
+    @Sendable func respond(to request: ServedRequest) async -> ServedResponse {
+        var response: ServedResponse
+        do throws(WebRefusal) {
+            response = try await answer(request)
+        } catch {
+            var refusal = error
+            if refusal.status == 401, let proxmox {
+                (refusal.loginPort, refusal.loginUrl) =
+                    proxmox.isOnThisHost ? (8006, nil) : (nil, proxmox.urls.first)
+            }
+            response = refusal.response
+        }
+        response.headers += Self.guards
+        return response
+    }
+
+    private func answer(_ request: ServedRequest) async throws(WebRefusal) -> ServedResponse {
+        let path = request.target.prefix { $0 != "?" }
+        switch (request.method, path) {
+        case ("GET", "/session"):
+            let user = try await identify(request).user
+            return ServedResponse(
+                json: Session(
+                    user: user.name, mayLook: user.right != .nothing,
+                    mayChange: user.right == .change))
+        case ("POST", "/session"): return try await redeem(request)
+        case ("GET", _) where path.hasPrefix("/v1/"), ("POST", _) where path.hasPrefix("/v1/"):
+            return try await pass(request, isStream: path == ControlOperation.events.path)
+        case ("GET", _), ("HEAD", _):
+            return files[path]
+                ?? ServedResponse(.notFound("there is no such page", remedy: "open /"))
+        default:
+            return ServedResponse(.methodNotAllowed("only GET and POST are answered", remedy: ""))
+        }
+    }
+
+    // MARK: Who asks
+
+    /// A token goes before cookies, and a link's session before a ticket.
+    private func identify(_ request: ServedRequest) async throws(WebRefusal) -> (
+        user: RemoteUser, credential: Credential?
+    ) {
+        if let text = request.header("Authorization") {
+            guard let token = Credential(authorization: text) else {
+                throw .unauthenticated(
+                    "the header Authorization has no API token",
+                    remedy: "give it as PVEAPIToken=user@realm!name=secret")
+            }
+            return (try await logins.user(of: token, from: request.clientKey), token)
+        }
+        if request.method == "POST" { try Self.checkOrigin(of: request) }
+        if let cookie = request.cookie(Self.sessionCookie),
+            let user = await logins.user(ofSession: cookie)
+        {
+            return (user, nil)
+        }
+        guard let ticket = request.cookie("PVEAuthCookie").flatMap(Credential.init(cookie:)) else {
+            throw .unauthenticated(
+                "you are not logged in",
+                remedy: "log in to Proxmox on this host, or open a link from pipamctl web")
+        }
+        return (try await logins.user(of: ticket, from: request.clientKey), ticket)
+    }
+
+    /// Guests have names beside the hosts', so their pages are the same site, and browsers send
+    /// cookies with their forms.
+    private static func checkOrigin(of request: ServedRequest) throws(WebRefusal) {
+        guard let host = request.authority, request.header("Origin") == "https://\(host)",
+            request.header(pageHeader) != nil
+        else {
+            throw .forbidden(
+                "a change by cookie has to come from pipam's own page",
+                remedy: "programs use an API token")
+        }
+    }
+
+    private func redeem(_ request: ServedRequest) async throws(WebRefusal) -> ServedResponse {
+        try Self.checkOrigin(of: request)
+        let body = try await body(of: request)
+        let digest = SHA256Digest.of(body)
+        try await logins.begin(digest, from: request.clientKey)
+        guard
+            case .success(let answer) = await agent.send(
+                ControlOperation.redeemLink.path, body: body, for: nil)
+        else {
+            throw .unavailable(
+                "the agent does not answer", remedy: "on the host, see systemctl status pipam")
+        }
+        guard answer.isSuccess, let owner = try? JSONText.decode(LinkOwner.self, from: answer.body)
+        else {
+            throw .unauthenticated(
+                "the link was used or has expired", remedy: "pipamctl web prints a new one")
+        }
+        await logins.forgive(digest, from: request.clientKey)
+        let cookie = await logins.openSession(for: owner.user)
+        var response = ServedResponse(
+            json: Session(user: owner.user, mayLook: true, mayChange: true))
+        response.headers.append(
+            (
+                "Set-Cookie",
+                "\(Self.sessionCookie)=\(cookie); Path=/; Secure; HttpOnly; SameSite=Lax"
+            ))
+        return response
+    }
+
+    // MARK: The control API
+
+    private func pass(_ request: ServedRequest, isStream: Bool) async throws(WebRefusal)
+        -> ServedResponse
+    {
+        let (known, credential) = try await identify(request)
+        var user = known
+        if isStream, request.method == "GET", user.right != .nothing {
+            return agent.stream(request.target, for: user)
+        }
+        let body = request.method == "POST" ? try await body(of: request) : nil
+        var result = await agent.send(request.target, body: body, for: user)
+        if let credential, let needed = try? result.get().header(RemoteUser.headers.needs) {
+            for path in needed.split(separator: " ").map(String.init) where user.granted == nil {
+                let privileges = try await logins.privileges(
+                    of: credential, on: path, from: request.clientKey)
+                if privileges.contains("SDN.Use") { user.granted = path }
+            }
+            if user.granted != nil {
+                result = await agent.send(request.target, body: body, for: user)
+            }
+        }
+        switch result {
+        case .failure(let error): return ServedResponse(error)
+        case .success(let answer):
+            // Whatever the agent says, a browser takes none of it for a page or a script.
+            let isJSON = answer.header("Content-Type") == "application/json"
+            return ServedResponse(
+                answer.body, type: isJSON ? "application/json" : "text/plain; charset=utf-8",
+                status: answer.status)
+        }
+    }
+
+    private func body(of request: ServedRequest) async throws(WebRefusal) -> [UInt8] {
+        do {
+            return try await request.body(upTo: Self.maximumBodyOctets)
+        } catch {
+            throw WebRefusal(
+                status: 413, code: "too_large",
+                error: "the body broke off, or is longer than \(Self.maximumBodyOctets) octets",
+                remedy: "send less")
+        }
+    }
+}
+
+extension ServedRequest {
+    /// The client as failures are counted: its address, or its /64 of IPv6.
+    fileprivate var clientKey: String {
+        var octets = [UInt8](repeating: 0, count: 16)
+        let address = client.address ?? ""
+        return inet_pton(AF_INET6, address, &octets) == 1 ? "\(octets.prefix(8))" : address
+    }
+}

@@ -1,0 +1,62 @@
+import Control
+import GuardedFiles
+package import OpenSSL
+
+/// All that the page's server knows of the configuration. Root writes it, beside the certificate.
+package struct WebSettings: Codable, Hashable, Sendable {
+    /// The API that checks logins.
+    package struct Proxmox: Codable, Hashable, Sendable {
+        /// Tried in this order.
+        package let urls: [String]
+        /// `nil` for the system's authorities.
+        package var authorityFile: String?
+        /// Certificates that are accepted whoever issued them.
+        package var fingerprints: [String] = []
+        package var isInsecure = false
+        /// Proxmox's own page is on port 8006 of the host that the browser asked.
+        package var isOnThisHost = false
+
+        package init(urls: [String]) {
+            self.urls = urls
+        }
+    }
+
+    /// `nil` for all addresses.
+    package let address: String?
+    package let port: UInt16
+    package let agentSocket: String
+    /// `nil` if only links let people in.
+    package var proxmox: Proxmox?
+
+    /// The file with these settings.
+    package static let fileName = "settings.json"
+    /// The file with the key and the certificates.
+    package static let identityName = "server.pem"
+    /// A certificate that ends sooner is replaced.
+    package static let renewalSeconds: Int64 = 20 * 86_400
+
+    package init(address: String?, port: UInt16, agentSocket: String) {
+        self.address = address
+        self.port = port
+        self.agentSocket = agentSocket
+    }
+
+    init(in directory: String) throws {
+        self = try JSONText.decode(Self.self, from: try Self.read("\(directory)/\(Self.fileName)"))
+    }
+
+    /// The server's key and certificates.
+    package static func identity(in directory: String) throws -> ServerIdentity {
+        let octets = try read("\(directory)/\(identityName)")
+        return try ServerIdentity(
+            chain: try Certificate.chain(in: octets), key: try PrivateKey(anyKindIn: octets))
+    }
+
+    private static func read(_ path: String) throws(ControlError) -> [UInt8] {
+        do {
+            return try FileContent(path: path, maximumOctets: 1 << 20).octets
+        } catch {
+            throw .broken("\(path): \(error.reason)", remedy: "run pipam web prepare as root")
+        }
+    }
+}

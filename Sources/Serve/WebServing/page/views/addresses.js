@@ -1,0 +1,163 @@
+// Addresses with their holders: as a list with its gaps, and as a grid.
+
+import {
+  ago,
+  amount,
+  aside,
+  badge,
+  button,
+  copyable,
+  element,
+  line,
+  sentence,
+  table,
+  undotted,
+} from '../dom.js';
+
+/** @typedef {import('../types.js').Row} Row */
+/** @typedef {import('../types.js').Holder} Holder */
+
+/** The word and the mark of each kind of holder. */
+const KINDS = new Map([
+  ['guest', ['Guest', 'G']],
+  ['host', ['Host', 'H']],
+  ['gateway', ['Gateway', '↑']],
+  ['name_server', ['Name server', 'N']],
+  ['record', ['Record', 'R']],
+  ['claim', ['Claim', 'C']],
+  ['reservation', ['Foreman', 'F']],
+  ['dhcp', ['DHCP', '~']],
+  ['reserved', ['Reserved', '×']],
+  ['conflict', ['Conflict', '!']],
+]);
+const UNUSED = 'Not known to be in use';
+
+/** @param {string} kind */
+const wordsOf = (kind) => KINDS.get(kind) || [kind, '?'];
+
+/** @param {Row} row */
+const usesOf = (row) => [
+  ...(row.holder ? [row.holder] : []),
+  ...row.others.filter((use) => !['dhcp', 'reserved'].includes(use.kind)),
+];
+
+/** @param {Holder} use */
+function holderLine(use) {
+  const name = undotted(use.name);
+  return line(
+    badge(wordsOf(use.kind)[0], use.kind),
+    ' ',
+    use.vmid ? element('a', { class: 'strong', href: `#/guests/${use.vmid}` }, name) : name,
+    use.status && use.status !== 'running' && element('span', { class: 'muted' }, ` ${use.status}`),
+  );
+}
+
+/**
+ * @param {Row[]} rows
+ * @param {((address: string) => void) | false} [use] Called for the first address of a gap.
+ */
+export function addressTable(rows, use) {
+  return table(
+    ['Address', 'Holder', 'Known from|minor', 'Since|minor whole end'],
+    rows.map((row) => {
+      const uses = usesOf(row);
+      if (row.last || !uses.length) {
+        const span = row.count > 1 ? `${row.address} – ${row.last}` : row.address;
+        const action =
+          use &&
+          !row.holder &&
+          button('Use', () => use(row.address), 'small', `Use ${row.address}`);
+        return [
+          element('span', { class: 'mono muted' }, span),
+          aside(
+            row.holder && [badge(wordsOf(row.holder.kind)[0], row.holder.kind), ' '],
+            `${sentence(amount(row.count, 'address', 'addresses'))} `,
+            action,
+          ),
+          aside(UNUSED),
+          null,
+        ];
+      }
+      return [
+        [
+          copyable(row.address),
+          row.routing_domain !== 'global' && aside(row.routing_domain),
+          row.is_conflict && line(badge('Conflict', 'conflict')),
+        ],
+        uses.map(holderLine),
+        uses.map((one) => aside(sentence(one.evidence))),
+        aside(ago(uses[0].since)),
+      ];
+    }),
+  );
+}
+
+/**
+ * One cell for each address of an IPv4 network. Arrow keys move in it.
+ *
+ * @param {Row[]} rows All of the network.
+ * @param {(address: string, row: Row) => void} choose
+ */
+export function addressGrid(rows, choose) {
+  const kinds = new Set();
+  const cells = rows.flatMap((row) =>
+    Array.from({ length: row.count }, (_, offset) => {
+      const number =
+        row.address.split('.').reduce((sum, part) => sum * 256 + Number(part), 0) + offset;
+      const address = [24, 16, 8, 0].map((shift) => (number >>> shift) & 255).join('.');
+      const [first] = usesOf(row);
+      const kind = row.is_conflict ? 'conflict' : first && first.kind;
+      const words = usesOf(row)
+        .map((use) => `${wordsOf(use.kind)[0]} ${undotted(use.name)}`.trim())
+        .join(', ');
+      const holders = row.is_conflict ? `conflict of ${words}` : words;
+      const label = `${address}: ${holders || UNUSED.toLowerCase()}`;
+      kinds.add(kind);
+      return element(
+        'button',
+        {
+          type: 'button',
+          class: kind ? `cell is-${kind}${row.last ? '' : ' is-used'}` : 'cell',
+          tabindex: '-1',
+          title: label,
+          'aria-label': label,
+          click: () => choose(address, row),
+        },
+        kind && element('b', {}, wordsOf(kind)[1]),
+        number & 255,
+      );
+    }),
+  );
+  if (cells.length) cells[0].tabIndex = 0;
+  const grid = element(
+    'div',
+    {
+      class: 'grid',
+      role: 'group',
+      'aria-label': 'Addresses; arrow keys move between them',
+      keydown,
+    },
+    // The network's own address, so that rows begin at round numbers.
+    cells.length > 2 && element('span'),
+    cells,
+  );
+
+  /** @param {KeyboardEvent} event */
+  function keydown(event) {
+    const columns = getComputedStyle(grid).gridTemplateColumns.split(' ').length;
+    const step = { ArrowLeft: -1, ArrowRight: 1, ArrowUp: -columns, ArrowDown: columns }[event.key];
+    const next = step && cells[cells.findIndex((cell) => cell === event.target) + step];
+    if (!next) return;
+    event.preventDefault();
+    cells.forEach((cell) => cell.setAttribute('tabindex', cell === next ? '0' : '-1'));
+    next.focus();
+  }
+
+  const legend = [...KINDS]
+    .filter(([kind]) => kinds.has(kind))
+    .map(([kind, [word, mark]]) => element('li', {}, badge(mark, kind), word));
+  return [
+    grid,
+    element('ul', { class: 'legend' }, legend, element('li', {}, `Blank: ${UNUSED.toLowerCase()}`)),
+  ];
+}

@@ -1,0 +1,77 @@
+#include "CNetlink.h"
+
+#include <errno.h>
+#include <linux/filter.h>
+#include <linux/if_ether.h>
+#include <linux/if_packet.h>
+#include <sys/epoll.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+/* Room for about 50 ARP frames: a flood is dropped by the kernel. */
+static const int port_buffer = 16384;
+
+static int result(int status)
+{
+    return status < 0 ? -errno : status;
+}
+
+int pipam_port_filter(int socket, const pipam_filter_step *filter, uint16_t count)
+{
+    _Static_assert(sizeof(pipam_filter_step) == sizeof(struct sock_filter), "one layout");
+    struct sock_fprog program = { .len = count, .filter = (struct sock_filter *)filter };
+    return result(setsockopt(socket, SOL_SOCKET, SO_ATTACH_FILTER, &program, sizeof program));
+}
+
+int pipam_port_open(int32_t link, const pipam_filter_step *filter, uint16_t count)
+{
+    /* With protocol 0 nothing arrives before bind(), so no frame of another link gets in. */
+    int s = socket(AF_PACKET, SOCK_RAW | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+    if (s < 0)
+        return -errno;
+    struct sockaddr_ll place = {
+        .sll_family = AF_PACKET, .sll_protocol = htons(ETH_P_ALL), .sll_ifindex = link
+    };
+    if (pipam_port_filter(s, filter, count) == 0
+        && setsockopt(s, SOL_SOCKET, SO_RCVBUF, &port_buffer, sizeof port_buffer) == 0
+        && bind(s, (struct sockaddr *)&place, sizeof place) == 0)
+        return s;
+    int code = errno;
+    close(s);
+    return -code;
+}
+
+int pipam_port_hear_outgoing(int socket, bool wanted)
+{
+    int ignores = !wanted;
+    return result(setsockopt(socket, SOL_PACKET, PACKET_IGNORE_OUTGOING, &ignores, sizeof ignores));
+}
+
+long pipam_port_receive(int socket, void *buffer, size_t capacity, bool *is_outgoing)
+{
+    struct sockaddr_ll from = { 0 };
+    socklen_t length = sizeof from;
+    ssize_t count = recvfrom(socket, buffer, capacity, 0, (struct sockaddr *)&from, &length);
+    *is_outgoing = from.sll_pkttype == PACKET_OUTGOING;
+    return count < 0 ? -errno : count;
+}
+
+int pipam_ports_open(void)
+{
+    return result(epoll_create1(EPOLL_CLOEXEC));
+}
+
+int pipam_ports_watch(int set, int socket, bool wanted)
+{
+    struct epoll_event event = { .events = EPOLLIN, .data.fd = socket };
+    return result(epoll_ctl(set, wanted ? EPOLL_CTL_ADD : EPOLL_CTL_DEL, socket, &event));
+}
+
+int pipam_ports_ready(int set, int sockets[64])
+{
+    struct epoll_event events[64];
+    int count = epoll_wait(set, events, 64, 0);
+    for (int i = 0; i < count; i++)
+        sockets[i] = events[i].data.fd;
+    return result(count);
+}

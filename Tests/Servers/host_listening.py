@@ -1,0 +1,271 @@
+#!/usr/bin/env python3
+"""Machines without a guest agent, as taps that are fed with frames.
+
+    host_listening.py
+
+Each way in which frames mislead, forged frames, a flood, and restarts. Prints a line for each
+check, and ends with 1 if one fails.
+"""
+
+import json
+import pathlib
+import sys
+import tempfile
+import threading
+import time
+
+sys.dont_write_bytecode = True
+import guest_frames as frames  # noqa: E402
+import host_lab  # noqa: E402
+from guest_frames import REPLY, arp, udp  # noqa: E402
+from host_lab import ask, mac, wait_for  # noqa: E402
+
+CONFIGURATION = """\
+[cluster]
+listen = "127.0.0.1:8553"
+[nameserver]
+listen = ["127.0.0.1:5300"]
+[mapping."lab.example"]
+networks = ["10.20.0.0/16", "2001:db8::/64"]
+[network.lab]
+prefix = "10.20.0.0/16"
+gateway = "10.20.0.1"
+"""
+LISTENING = "[listening]\nenabled = true\n"
+GATEWAY, SERVER, STRANGER = "10.20.0.1", "02:00:00:00:00:01", "02:00:00:00:00:99"
+AAAA = 28
+(
+    LEASED,
+    PROXY,
+    ROUTER,
+    KEEPALIVED,
+    MACVLAN,
+    BRIDGED,
+    PROBING,
+    PRIVATE,
+    TRUNK,
+    FIREWALLED,
+    FORGER,
+    FLOODER,
+    IGNORED,
+    BOOTING,
+    FIREWALL,
+) = GUESTS = range(100, 115)
+CONTAINER = 200
+# Sources count in the second sample, and samples are ten seconds apart.
+SAMPLES_SECONDS = 12
+
+
+def own(vmid: int) -> str:
+    return f"10.20.0.{vmid}"
+
+
+def check(what: str, found, wanted) -> None:
+    if found != wanted:
+        sys.exit(f"{what}: {found}, and not {wanted}")
+    print(what, flush=True)
+
+
+class Lab:
+    """One host, a tap for each machine, and one for the DHCP server."""
+
+    def __init__(self, host: host_lab.Host):
+        self.host = host
+        host.bridge("vmbr0", "eno0")
+        self.taps = {vmid: self.start(vmid) for vmid in GUESTS}
+        self.server = frames.Tap("server")
+        host.ip("link set server master vmbr0 up")
+        host.files.put(
+            CONTAINER,
+            "lxc",
+            f"hostname: ct\nnet0: name=eth0,bridge=vmbr0,hwaddr={mac(CONTAINER)}\n",
+        )
+        host.start_container(CONTAINER, "vmbr0", own(CONTAINER) + "/16")
+        host.files.tell()
+
+    def start(self, vmid: int) -> frames.Tap:
+        notes = "#pipam%3A ignore\n" if vmid == IGNORED else ""
+        wall = ",firewall=1" if vmid == FIREWALLED else ""
+        self.host.files.put(
+            vmid, "qemu", f"{notes}name: g{vmid}\nnet0: virtio={mac(vmid)},bridge=vmbr0{wall}\n"
+        )
+        bridge = "vmbr0"
+        if wall:
+            bridge = f"fwbr{vmid}i0"
+            self.host.ip(
+                f"link add {bridge} up type bridge forward_delay 0",
+                f"link add fwln{vmid}i0 type veth peer name fwpr{vmid}p0",
+                f"link set fwln{vmid}i0 master {bridge} up",
+                f"link set fwpr{vmid}p0 master vmbr0 up",
+            )
+        self.host.start_machine(vmid, bridge)
+        return frames.Tap(f"tap{vmid}i0")
+
+    def answer(self, vmid: int, kind: int = 1):
+        return ask(f"g{vmid}.lab.example", kind=kind)
+
+    def named(self, what: str, vmid: int, address: str, kind: int = 1) -> None:
+        wait_for(lambda: self.answer(vmid, kind) == [address], what, pause=0.005)
+        print(what, flush=True)
+
+    def heard(self, vmid: int) -> dict[str, str]:
+        """By address, why it does not count."""
+        interfaces = self.host.guest(vmid).get("interfaces") or [{}]
+        return {one["address"]: one.get("reason", "") for one in interfaces[0].get("heard", [])}
+
+    def lease(self, vmid: int, address: str, more: bytes = b"") -> None:
+        self.taps[vmid].send(frames.lease_request(mac(vmid), address, more))
+        self.server.send(frames.lease_grant(SERVER, mac(vmid), address))
+
+    def speak(self, vmid: int, address: str = "") -> None:
+        self.taps[vmid].send(arp(mac(vmid), address or own(vmid), GATEWAY))
+
+
+def sockets() -> int:
+    return len(pathlib.Path("/proc/net/packet").read_text().splitlines()) - 1
+
+
+def begin(lab: Lab) -> None:
+    host = lab.host
+    host.configure(CONFIGURATION)
+    host.start_observer()
+    host.start_agent()
+    wait_for(lambda: ask("ct.lab.example"), "the container's name", pause=0.05)
+    wish = f"listening on their ports would name {len(GUESTS) - 1} machines"
+    wait_for(lambda: wish in " ".join(host.ctl("status").split()), "the proposal", pause=0.2)
+    check("nobody listens unasked", sockets(), 0)
+    host_lab.end(host.agent)
+    host.configure(CONFIGURATION + LISTENING)
+    host.start_agent()
+    wait_for(lambda: sockets() == len(GUESTS) - 1, "a socket for all but the ignored", pause=0.05)
+
+
+def leases(lab: Lab) -> None:
+    lab.server.send(frames.lease_grant(SERVER, mac(LEASED), "10.20.9.9"))
+    for address in (own(LEASED), "10.20.1.100"):
+        lab.lease(LEASED, address)
+        lab.named("a lease counts at once", LEASED, address)
+    lab.lease(FIREWALLED, own(FIREWALLED))
+    lab.named("also behind the firewall's bridge", FIREWALLED, own(FIREWALLED))
+    lab.speak(FIREWALL, "10.20.0.254")
+    lab.named("the sender of an ARP request counts", FIREWALL, "10.20.0.254")
+
+
+def misleading(lab: Lab) -> None:
+    """Frames that name nothing, for as long as two samples take."""
+    private = "2001:db8::1234:5678:9abc:def0"
+    for _ in range(SAMPLES_SECONDS):
+        sent = {
+            PROXY: [
+                arp(mac(PROXY), "10.20.7.1", GATEWAY, REPLY),
+                udp(mac(PROXY), "10.20.7.1", ttl=63),
+            ],
+            ROUTER: [udp(mac(ROUTER), "10.20.7.2", ttl=127)],
+            MACVLAN: [
+                arp(mac(MACVLAN), "10.20.7.3", GATEWAY, REPLY),
+                arp(mac(MACVLAN), "10.20.7.3", GATEWAY, inner=STRANGER),
+            ],
+            BRIDGED: [arp(STRANGER, "10.20.7.4", GATEWAY), udp(STRANGER, "10.20.7.4")],
+            PROBING: [arp(mac(PROBING), "0.0.0.0", "10.20.7.5")],
+            PRIVATE: [frames.duplicate_detection(mac(PRIVATE), private)],
+            TRUNK: [frames.tagged(arp(mac(TRUNK), "10.20.7.6", GATEWAY), 60)],
+            IGNORED: [arp(mac(IGNORED), own(IGNORED), GATEWAY)],
+            BOOTING: [frames.lease_request(mac(BOOTING), "10.20.7.7", b"\x3c\x09PXEClient")],
+        }
+        for vmid, some in sent.items():
+            lab.taps[vmid].send(*some)
+        lab.server.send(frames.lease_grant(SERVER, mac(BOOTING), "10.20.7.7"))
+        time.sleep(1)
+    named = [vmid for vmid in sent if lab.answer(vmid) or lab.answer(vmid, AAAA)]
+    check("what misleads names nothing", named, [])
+    check("guest show has the reason", "ARP replies" in lab.heard(PROXY)["10.20.7.1"], True)
+    check("silence is a notice", "ping it" in " ".join(lab.host.ctl("status").split()), True)
+    for vmid in (PROXY, ROUTER, MACVLAN, PROBING, BOOTING):
+        lab.speak(vmid)
+        lab.named(f"machine {vmid} gets its own address", vmid, own(vmid))
+    lab.taps[TRUNK].send(frames.tagged(arp(mac(TRUNK), own(TRUNK), GATEWAY), 0))
+    lab.named("tag 0 is no tag", TRUNK, own(TRUNK))
+    stable = f"2001:db8::be24:ff:fe00:{PRIVATE:x}"
+    lab.taps[PRIVATE].send(frames.duplicate_detection(mac(PRIVATE), stable))
+    lab.named("of IPv6 the address of the card counts", PRIVATE, stable, AAAA)
+    lab.speak(KEEPALIVED)
+    lab.named("a virtual router has a name", KEEPALIVED, own(KEEPALIVED))
+    lab.taps[KEEPALIVED].send(arp(mac(KEEPALIVED), "10.20.7.8", "10.20.7.8"))
+    # An address on lo, or on another card, is in requests too.
+    lab.speak(KEEPALIVED, "10.20.7.9")
+    wait_for(lambda: len(lab.heard(KEEPALIVED)) == 3, "further addresses", pause=0.05)
+    check("further addresses replace nothing", lab.answer(KEEPALIVED), [own(KEEPALIVED)])
+
+
+def forged(lab: Lab) -> None:
+    claim = json.loads(lab.host.ctl("address", "claim", "lab", "--key", "other", "--json"))
+    wanted = [own(CONTAINER), own(PROXY), claim["claim"]["address"], "192.168.1.5"]
+    for address in wanted:
+        lab.speak(FORGER, address)
+    lab.taps[FORGER].send(arp(mac(FORGER), GATEWAY, GATEWAY))
+    wait_for(lambda: len(lab.heard(FORGER)) == 5, "forged addresses", pause=0.05)
+    check("each has a reason", all(lab.heard(FORGER).values()), True)
+    answers = [lab.answer(FORGER), lab.answer(PROXY), ask("ct.lab.example")]
+    check("forged frames take nothing", answers, [[], [own(PROXY)], [own(CONTAINER)]])
+
+
+def flood(lab: Lab) -> None:
+    is_over = threading.Event()
+    many = [arp(mac(FLOODER), f"10.20.8.{number}", GATEWAY) for number in range(1, 250)]
+
+    def send() -> None:
+        while not is_over.is_set():
+            lab.taps[FLOODER].send(*many)
+            time.sleep(0.02)
+
+    flooder = threading.Thread(target=send)
+    flooder.start()
+    try:
+        lab.lease(LEASED, "10.20.2.100")
+        lab.named("a flood delays no other guest", LEASED, "10.20.2.100")
+        wait_for(lambda: lab.heard(FLOODER), "the flood", pause=0.05)
+    finally:
+        is_over.set()
+        flooder.join()
+    check("and is bounded", (len(lab.heard(FLOODER)) <= 8, len(lab.answer(FLOODER))), (True, 1))
+
+
+def reboot(lab: Lab) -> None:
+    host = lab.host
+    before = [lab.answer(vmid) for vmid in GUESTS]
+    host_lab.end(host.agent)
+    host_lab.end(host.observer)
+    host.start_observer()
+    host.start_agent()
+    wait_for(lambda: sockets() == len(GUESTS) - 1, "sockets after a restart", pause=0.05)
+    lab.lease(BRIDGED, own(BRIDGED))
+    lab.named("listening goes on after a restart", BRIDGED, own(BRIDGED))
+    before[GUESTS.index(BRIDGED)] = [own(BRIDGED)]
+    check("what was heard stays", [lab.answer(vmid) for vmid in GUESTS], before)
+    lab.taps[PROXY].close()
+    host.stop_machine(PROXY)
+    wait_for(lambda: host.guest(PROXY).get("status") == "stopped", "a stop", pause=0.05)
+    check("also while a machine is stopped", lab.answer(PROXY), [own(PROXY)])
+    host.start_machine(PROXY, "vmbr0")
+    lab.taps[PROXY] = frames.Tap(f"tap{PROXY}i0")
+    wait_for(lambda: sockets() == len(GUESTS) - 1, "a socket after a start", pause=0.05)
+    lab.speak(PROXY, "10.20.3.101")
+    lab.named("the first request after a start replaces it", PROXY, "10.20.3.101")
+
+
+def main() -> None:
+    host_lab.enter()
+    with tempfile.TemporaryDirectory(prefix="pipam-listening-") as folder:
+        lab = Lab(host_lab.Host("pve1", pathlib.Path(folder)))
+        try:
+            for step in (begin, leases, misleading, forged, flood, reboot):
+                step(lab)
+        except SystemExit:
+            print(lab.host.ctl("status"), lab.host.log()[-3000:], file=sys.stderr)
+            raise
+        finally:
+            host_lab.end(lab.host.agent)
+
+
+if __name__ == "__main__":
+    main()

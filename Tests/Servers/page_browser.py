@@ -1,0 +1,360 @@
+#!/usr/bin/env python3
+"""The page in Chromium, before a real agent and a real PowerDNS.
+
+    page_browser.py
+
+Each view and each change, markup from guests, a restart of the agent, axe, and who is refused.
+Prints a line for each check, and ends with 1 if one fails.
+"""
+
+import http.server
+import json
+import pathlib
+import ssl
+import sys
+import threading
+import urllib.parse
+import urllib.request
+
+sys.dont_write_bytecode = True
+import page_lab  # noqa: E402
+from axe_playwright_python.sync_playwright import Axe  # noqa: E402
+from page_lab import check, container, wait_for  # noqa: E402
+from playwright.sync_api import Page, expect  # noqa: E402
+
+SETTINGS = """\
+[mapping."lab.example"]
+networks = ["10.0.5.0/24", "2001:db8:5::/64"]
+[network.lan]
+prefix = "10.0.5.0/24"
+gateway = "10.0.5.1"
+dhcp = "10.0.5.200-10.0.5.254"
+[dns.powerdns]
+url = "{direct}"
+api_key = "{key}"
+"""
+MARKUP = '<img src=x id=planted onerror="document.title=1">'
+GUESTS = [
+    container(101, "web1", "10.0.5.11/24,ip6=2001:db8:5::11/64", tags="shop"),
+    container(102, "db1", "10.0.5.12/24"),
+    dict(container(103, "db1-clone", "10.0.5.12/24"), status="stopped"),
+    {
+        "vmid": 104,
+        "name": MARKUP,
+        "config": {
+            "agent": "1",
+            "net0": "virtio=BC:24:11:00:00:68,bridge=vmbr0",
+            "tags": MARKUP,
+            "description": f"```pipam\naliases = ['{MARKUP}']\n'{MARKUP}' = 1\n```",
+        },
+        "agent": {
+            "get-host-name": {"host-name": MARKUP},
+            "interfaces": [
+                {
+                    "name": MARKUP,
+                    "hardware-address": "bc:24:11:00:00:68",
+                    "ip-addresses": [
+                        {"ip-address": "10.0.5.14", "ip-address-type": "ipv4", "prefix": 24}
+                    ],
+                }
+            ],
+        },
+    },
+    {"vmid": 105, "name": "silent", "config": {"net0": "virtio=BC:24:11:00:00:69,bridge=vmbr0"}},
+]
+LOOKING = {"/": ["Sys.Audit"], "/vms": ["VM.Audit"]}
+CHANGING = {"/": ["Sys.Audit", "Sys.Modify"], "/vms": ["VM.Audit"]}
+# The path of each view, and something that it has to show.
+VIEWS = {
+    "": "of 4 running guests have a name",
+    "search?q=img": "VM 104",
+    "guests": "web1.lab.example",
+    "guests/101": "2001:db8:5::11",
+    "guests/104": MARKUP,
+    "guests/105": "no name",
+    "networks": "1 conflict",
+    "networks/10.0.5.0/24": "db1-clone",
+    "networks/2001:db8:5::/64": "web1",
+    "records": "note.lab.example",
+    "plans": "Waits for approval",
+    "topology": "vmbr0",
+}
+CLIPBOARD = ["clipboard-read", "clipboard-write"]
+RECORD = {"name": "forged.lab.example", "type": "A", "data": ["10.0.5.99"]}
+
+
+class Visit:
+    """The lab, and browsers that each have their own cookies."""
+
+    def __init__(self, lab: page_lab.Lab, browser):
+        self.lab, self.node, self.browser = lab, lab.nodes[0], browser
+        self.complaints: list[str] = []
+
+    def ticket(self, user: str, grants: dict, **more: int) -> str:
+        return self.lab.proxmox.do("login", user=user, grants=grants, **more)
+
+    def open(self, ticket: str = "", url: str = "") -> Page:
+        page = self.browser.new_page(ignore_https_errors=True, permissions=CLIPBOARD)
+        page.on("pageerror", lambda error: self.complaints.append(str(error)))
+        page.on("console", lambda line: "Policy" in line.text and self.complaints.append(line.text))
+        page.on("request", lambda sent: "127.0.0.1" in sent.url or self.complaints.append(sent.url))
+        if ticket:
+            # As Proxmox's own page sets it.
+            page.context.add_cookies(
+                [
+                    {
+                        "name": "PVEAuthCookie",
+                        "value": urllib.parse.quote(ticket),
+                        "secure": True,
+                        "domain": "127.0.0.1",
+                        "path": "/",
+                        "sameSite": "Lax",
+                    }
+                ]
+            )
+        page.goto(url or self.node.url)
+        return page
+
+    def go(self, page: Page, path: str, text: str) -> None:
+        page.goto(f"{self.node.url}/#/{path}")
+        expect(page.locator("main")).to_contain_text(text)
+
+    def records(self) -> str:
+        return self.node.ctl("zone", "show", "lab.example", "--zonefile")
+
+
+def press(page: Page, name: str, inside: str = "main") -> None:
+    page.locator(inside).get_by_role("button", name=name, exact=True).click()
+
+
+def views(visit: Visit, page: Page) -> None:
+    expect(page.locator("#search")).to_be_focused()
+    serious = []
+    for path, text in VIEWS.items():
+        visit.go(page, path, text)
+        for scheme, width in (("light", 1200), ("dark", 360)):
+            page.emulate_media(color_scheme=scheme)
+            page.set_viewport_size({"width": width, "height": 800})
+            serious += [
+                (path, scheme, one["id"], one["nodes"][0]["html"])
+                for one in Axe().run(page).response["violations"]
+                if one["impact"] in ("serious", "critical")
+            ]
+            if page.evaluate("document.documentElement.scrollWidth") > width:
+                serious.append((path, "is wider than the window"))
+        check(f"#/{path} is shown, with markup as text", page.locator("#planted").count(), 0)
+    page.set_viewport_size({"width": 1200, "height": 800})
+    check("axe finds nothing serious", serious, [])
+
+
+def search(visit: Visit, page: Page) -> None:
+    for text in ("web", "10.0.5.11", "bc24.1100.0065", "101", "shop", "10.0.5.8/30"):
+        visit.go(page, "records", "Records")
+        page.locator("#search").press_sequentially(text)
+        expect(page.locator("h1")).to_contain_text(f"“{text}”")
+        expect(page.locator("main")).to_contain_text("web1")
+    page.locator("#search").fill("web1")
+    expect(page.locator("h1")).to_contain_text("“web1”")
+    page.keyboard.press("Enter")
+    expect(page).to_have_url(f"{visit.node.url}/#/guests/101")
+    expect(page.locator("h1")).to_have_text("web1")
+    press(page, "10.0.5.11")
+    expect(page.locator("#toast")).to_contain_text("Copied")
+    check(
+        "search finds, a click copies", page.evaluate("navigator.clipboard.readText()"), "10.0.5.11"
+    )
+
+
+def changes(visit: Visit, page: Page) -> None:
+    for address, name, verb in (("10.0.5.30", "new", "Claim"), ("10.0.5.31", "tv", "Add a record")):
+        visit.go(page, "networks/10.0.5.0/24", "Map")
+        press(page, f"{address}: not known to be in use")
+        page.get_by_label("Name", exact=True).fill(name)
+        press(page, verb, "dialog")
+        if verb == "Claim":
+            expect(page.locator("dialog").last).to_contain_text("ip=10.0.5.30/24,gw=10.0.5.1")
+            press(page, "Close", "body")
+        expect(page.locator(f".cell.is-used[title^='{address}:']")).to_be_visible()
+    check(
+        "a click claims",
+        [one["key"] for one in visit.node.ask("address", "list")["claims"]],
+        ["new"],
+    )
+    visit.go(page, "records", "tv.lab.example")
+    press(page, "Add a record")
+    page.get_by_label("Name", exact=True).fill("nas.lab.example")
+    page.get_by_label("Data").fill("10.0.5.400")
+    press(page, "Add", "dialog")
+    expect(page.get_by_role("alert")).to_contain_text("10.0.5.400")
+    page.get_by_label("Data").fill("10.0.5.40")
+    press(page, "Add", "dialog")
+    press(page, "Remove tv.lab.example A")
+    expect(page.locator("dialog")).to_contain_text("10.0.5.31")
+    press(page, "Remove", "dialog")
+    expect(page.locator("main")).not_to_contain_text("tv.lab.example")
+    check(
+        "records come and go",
+        ("10.0.5.40" in visit.records(), "10.0.5.31" in visit.records()),
+        (True, False),
+    )
+    check(
+        "the history has the user", "ann@pve" in visit.node.ctl("history", "nas.lab.example"), True
+    )
+    visit.go(page, "guests/101", "web1.lab.example")
+    press(page, "Hide")
+    expect(page.locator("dialog")).to_contain_text("web1.lab.example")
+    press(page, "Hide", "dialog")
+    press(page, "Publish again")
+    check("a guest is hidden", "10.0.5.11" in visit.records(), False)
+    press(page, "Publish", "dialog")
+    wait_for(lambda: "10.0.5.11" in visit.records(), "the name again")
+
+
+def zones_at(powerdns: dict, path: str, body: dict | None = None) -> str:
+    request = urllib.request.Request(
+        f"{powerdns['direct']}/api/v1/servers/localhost/zones{path}",
+        body and json.dumps(body).encode(),
+        {"X-API-Key": powerdns["key"], "Content-Type": "application/json"},
+    )
+    with urllib.request.urlopen(request, timeout=30) as answer:
+        return answer.read().decode()
+
+
+def approval(visit: Visit, page: Page, powerdns: dict) -> None:
+    def theirs() -> str:
+        return zones_at(powerdns, "/lab.example.")
+
+    visit.go(page, "plans", "web1.lab.example")
+    check("nothing is written before", "10.0.5.11" in theirs(), False)
+    press(page, "Approve lab.example at powerdns")
+    expect(page.locator("dialog")).to_contain_text("Nothing is removed")
+    press(page, "Approve", "dialog")
+    wait_for(lambda: "10.0.5.11" in theirs(), "the approved plan")
+    print("a plan is approved")
+
+
+def restart(visit: Visit, page: Page) -> None:
+    visit.go(page, "guests", "web1")
+    visit.node.kill_agent()
+    expect(page.locator("#connection")).to_contain_text("Cut off")
+    visit.node.start_agent()
+    expect(page.locator("#connection")).to_be_empty()
+    visit.lab.proxmox.do("add", guest=container(106, "later", "10.0.5.16/24"))
+    expect(page.locator("main")).to_contain_text("later.lab.example")
+    print("the page says that it is cut off, and follows the events again")
+
+
+def refusals(visit: Visit, ticket: str) -> None:
+    node = visit.node
+    for what, cookie, text in (
+        ("no ticket", "", "Log in to Proxmox"),
+        ("an expired ticket", visit.ticket("old@pve", CHANGING, seconds=-1), "has ended"),
+        ("half a login", visit.ticket("!tfa!ann@pve", CHANGING), "not logged in"),
+        ("too few privileges", visit.ticket("bob@pve", {"/": ["Sys.Audit"]}), "VM.Audit"),
+    ):
+        page = visit.open(cookie)
+        expect(page.locator("main")).to_contain_text(text)
+        check(f"{what} is refused", "web1" in page.content(), False)
+        page.close()
+    own = {"Origin": node.url, "Pipam-Page": "1"}
+    viewer = {"Cookie": "PVEAuthCookie=" + visit.ticket("eve@pve", LOOKING), **own}
+    status, answer = node.call("/v1/records/add", viewer, RECORD)
+    check("looking is not changing", (status, "Sys.Modify" in json.dumps(answer)), (403, True))
+    admin = {"Cookie": "PVEAuthCookie=" + ticket, **own}
+    kept = ["/v1/backup", "/v1/web/link", "/v1/web/redeem", "/v1/signing/enable"]
+    check(
+        "keys and backups stay on the socket",
+        {node.call(path, admin, {})[0] for path in kept},
+        {403},
+    )
+    link = node.ctl("web").strip()
+    for text in ("running guests", "link was used"):
+        expect(visit.open(url=link).locator("main")).to_contain_text(text)
+    print("a link works once")
+    kept = [path for path in node.directory.rglob("*") if path.is_file()]
+    secret = ticket.rpartition(":")[2].encode()
+    check("no file has a ticket", [path for path in kept if secret in path.read_bytes()], [])
+
+
+def form_of_a_guest(visit: Visit, ticket: str) -> None:
+    """A guest's page is the same site as the host's, so the browser sends the ticket along."""
+    target = f"https://pve1.lab.example:{visit.node.port}/v1/records/add"
+    field = json.dumps({**RECORD, "comment": ""})[:-2]
+
+    class Guest(http.server.BaseHTTPRequestHandler):
+        def do_GET(self) -> None:
+            self.send_response(200)
+            self.send_header("Content-Type", "text/html")
+            self.end_headers()
+            self.wfile.write(
+                f"<form method=post enctype=text/plain action={target}>"
+                f"<input name='{field}' value='\"}}'><button>Go</button></form>".encode()
+            )
+
+        def log_message(self, *_) -> None:
+            pass
+
+    server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Guest)
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    context.load_cert_chain(visit.node.directory / "web/server.pem")
+    server.socket = context.wrap_socket(server.socket, True, do_handshake_on_connect=False)
+    server.handle_error = lambda *_: None
+    threading.Thread(target=server.serve_forever, daemon=True).start()
+    page = visit.browser.new_page(ignore_https_errors=True)
+    page.context.add_cookies(
+        [
+            {
+                "name": "PVEAuthCookie",
+                "value": ticket,
+                "secure": True,
+                "domain": "pve1.lab.example",
+                "path": "/",
+                "sameSite": "Lax",
+            }
+        ]
+    )
+    page.goto(f"https://web1.lab.example:{server.server_port}/")
+    with page.expect_response(target) as sent:
+        page.click("button")
+    has_ticket = ticket in sent.value.request.all_headers().get("cookie", "")
+    check(
+        "a guest's form is refused",
+        (has_ticket, sent.value.status, "forged" in visit.records()),
+        (True, 403, False),
+    )
+
+
+def guessing(visit: Visit) -> None:
+    statuses = [
+        visit.node.call("/v1/status", {"Authorization": f"PVEAPIToken=a@pve!b={n}"})[0]
+        for n in range(12)
+    ]
+    check("failed logins are limited", (statuses[0], statuses[-1]), (401, 429))
+
+
+def main() -> None:
+    expect.set_options(timeout=page_lab.DEADLINE * 1000)
+    powerdns = page_lab.Server(pathlib.Path(__file__).with_name("powerdns.py"))
+    zone = {"name": "lab.example.", "kind": "Native", "nameservers": ["ns1.lab.example."]}
+    zones_at(powerdns.facts, "", zone)
+    settings = SETTINGS.format(**powerdns.facts)
+    with page_lab.Lab(GUESTS, settings) as lab, page_lab.chromium() as browser:
+        visit = Visit(lab, browser)
+        wait_for(lambda: "10.0.5.11" in visit.records(), "the first name")
+        visit.node.ctl("record", "add", "note.lab.example", "TXT", MARKUP)
+        ticket = visit.ticket("ann@pve", CHANGING)
+        page = visit.open(ticket)
+        page.set_default_timeout(page_lab.DEADLINE * 1000)
+        for step in (views, search, changes):
+            step(visit, page)
+        approval(visit, page, powerdns.facts)
+        restart(visit, page)
+        refusals(visit, ticket)
+        form_of_a_guest(visit, ticket)
+        guessing(visit)
+        check("no error in a script, no request to elsewhere", visit.complaints, [])
+    powerdns.end()
+
+
+if __name__ == "__main__":
+    main()
