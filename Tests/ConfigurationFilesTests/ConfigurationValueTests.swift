@@ -59,67 +59,69 @@ import Testing
         #expect(try sample.load(line).configuration != sample.load("").configuration)
     }
 
+    private static let elsewhere = [
+        // The keys of PowerDNS are tested in `PowerDNSValueTests`.
+        "dns.provider", "dns.powerdns.url", "dns.powerdns.api_key",
+        "dns.powerdns.api_key_file", "dns.powerdns.server_id", "dns.powerdns.ca_file",
+        "dns.powerdns.fingerprint", "dns.powerdns.insecure", "dns.powerdns.auto_approve",
+        "dns.powerdns.create_zones", "dns.powerdns.timeout", "dns.powerdns.delay",
+        "proxmox.url", "proxmox.user", "proxmox.realm", "proxmox.token_id",
+        "proxmox.token_uuid", "proxmox.token_uuid_file", "mapping.<domain>.networks",
+        "mapping.<domain>.public",
+        // The keys of the cluster are tested in `ClusterConfigurationTests`.
+        "cluster.directory", "cluster.listen", "cluster.advertise", "cluster.role",
+        "cluster.node", "cluster.heartbeat_interval", "cluster.election_timeout",
+        "cluster.voters", "cluster.settings_file",
+        // DnstapConfigurationTests
+        "nameserver.dnstap.socket", "nameserver.dnstap.sample", "nameserver.dnstap.messages",
+        // TLSConfigurationTests
+        "nameserver.tls.certificate_file", "nameserver.tls.key_file",
+        "nameserver.tls.listen", "nameserver.tls.connections",
+        "nameserver.tls.handshake_timeout", "nameserver.transfer.tls",
+        "nameserver.secondaries.<name>.tls", "nameserver.secondaries.<name>.tls_keys",
+        "nameserver.secondaries.<name>.zones",
+        // DynamicUpdateValueTests
+        "dns.rfc2136.server", "dns.rfc2136.key", "dns.rfc2136.auto_approve",
+        "dns.rfc2136.timeout", "dns.rfc2136.delay",
+        // NetBoxValueTests
+        "ipam.provider", "ipam.netbox.url", "ipam.netbox.token", "ipam.netbox.token_file",
+        "ipam.netbox.cluster", "ipam.netbox.fields", "ipam.netbox.defaults",
+        "ipam.netbox.ca_file",
+        "ipam.netbox.fingerprint", "ipam.netbox.insecure", "ipam.netbox.auto_approve",
+        "ipam.netbox.timeout", "ipam.netbox.delay", "ipam.netbox.claim_networks",
+        // PHPIPAMValueTests
+        "ipam.phpipam.url", "ipam.phpipam.app", "ipam.phpipam.token", "ipam.phpipam.token_file",
+        "ipam.phpipam.user", "ipam.phpipam.password", "ipam.phpipam.password_file",
+        "ipam.phpipam.sections", "ipam.phpipam.fields", "ipam.phpipam.ca_file",
+        "ipam.phpipam.fingerprint", "ipam.phpipam.insecure", "ipam.phpipam.auto_approve",
+        "ipam.phpipam.timeout", "ipam.phpipam.delay", "ipam.phpipam.claim_networks",
+        // WebhookValueTests
+        "dns.webhook.<name>.url", "dns.webhook.<name>.zones", "dns.webhook.<name>.mappings",
+        "dns.webhook.<name>.only_tags", "dns.webhook.<name>.only_pools",
+        "dns.webhook.<name>.skip_tags", "dns.webhook.<name>.skip_pools",
+        "dns.webhook.<name>.ip_map", "dns.webhook.<name>.private_addresses",
+        "dns.webhook.<name>.auto_approve", "dns.webhook.<name>.timeout",
+        "dns.webhook.<name>.delay",
+        // SmartProxyDecodingTests
+        "smart_proxy.enabled", "smart_proxy.listen", "smart_proxy.http_listen",
+        "smart_proxy.certificate_file", "smart_proxy.key_file", "smart_proxy.ca_file",
+        "smart_proxy.trusted_hosts", "smart_proxy.modules", "smart_proxy.version",
+        "smart_proxy.ipam_dialect", "smart_proxy.probe", "smart_proxy.dhcp.hosts_directory",
+        "smart_proxy.dhcp.options_directory", "smart_proxy.dhcp.lease_files",
+        "smart_proxy.networks.<network>.range", "smart_proxy.networks.<network>.routers",
+        "smart_proxy.networks.<network>.name_servers",
+        "smart_proxy.networks.<network>.domain", "smart_proxy.networks.<network>.group",
+        "smart_proxy.networks.<network>.description",
+        // NetworkDecodingTests
+        "web.listen", "web.names", "web.certificate_file", "web.key_file", "web.socket",
+        // TransferConfigurationTests
+        "nameserver.transfer.keys", "nameserver.secondaries.<name>.address",
+        "nameserver.secondaries.<name>.key", "nameserver.keys.<name>.algorithm",
+        "nameserver.keys.<name>.secret", "nameserver.keys.<name>.secret_file",
+    ]
+
     @Test func everyWorkingKeyHasASample() {
-        let elsewhere = [
-            // The keys of PowerDNS are tested in `PowerDNSValueTests`.
-            "dns.provider", "dns.powerdns.url", "dns.powerdns.api_key",
-            "dns.powerdns.api_key_file", "dns.powerdns.server_id", "dns.powerdns.ca_file",
-            "dns.powerdns.fingerprint", "dns.powerdns.insecure", "dns.powerdns.auto_approve",
-            "dns.powerdns.create_zones", "dns.powerdns.timeout", "dns.powerdns.delay",
-            "proxmox.url", "proxmox.user", "proxmox.realm", "proxmox.token_id",
-            "proxmox.token_uuid", "proxmox.token_uuid_file", "mapping.<domain>.networks",
-            "mapping.<domain>.public",
-            // The keys of the cluster are tested in `ClusterConfigurationTests`.
-            "cluster.directory", "cluster.listen", "cluster.advertise", "cluster.role",
-            "cluster.node", "cluster.heartbeat_interval", "cluster.election_timeout",
-            "cluster.voters", "cluster.settings_file",
-            // DnstapConfigurationTests
-            "nameserver.dnstap.socket", "nameserver.dnstap.sample", "nameserver.dnstap.messages",
-            // TLSConfigurationTests
-            "nameserver.tls.certificate_file", "nameserver.tls.key_file",
-            "nameserver.tls.listen", "nameserver.tls.connections",
-            "nameserver.tls.handshake_timeout", "nameserver.transfer.tls",
-            "nameserver.secondaries.<name>.tls", "nameserver.secondaries.<name>.tls_keys",
-            "nameserver.secondaries.<name>.zones",
-            // DynamicUpdateValueTests
-            "dns.rfc2136.server", "dns.rfc2136.key", "dns.rfc2136.auto_approve",
-            "dns.rfc2136.timeout", "dns.rfc2136.delay",
-            // NetBoxValueTests
-            "ipam.provider", "ipam.netbox.url", "ipam.netbox.token", "ipam.netbox.token_file",
-            "ipam.netbox.cluster", "ipam.netbox.fields", "ipam.netbox.defaults",
-            "ipam.netbox.ca_file",
-            "ipam.netbox.fingerprint", "ipam.netbox.insecure", "ipam.netbox.auto_approve",
-            "ipam.netbox.timeout", "ipam.netbox.delay", "ipam.netbox.claim_networks",
-            // PHPIPAMValueTests
-            "ipam.phpipam.url", "ipam.phpipam.app", "ipam.phpipam.token", "ipam.phpipam.token_file",
-            "ipam.phpipam.user", "ipam.phpipam.password", "ipam.phpipam.password_file",
-            "ipam.phpipam.sections", "ipam.phpipam.fields", "ipam.phpipam.ca_file",
-            "ipam.phpipam.fingerprint", "ipam.phpipam.insecure", "ipam.phpipam.auto_approve",
-            "ipam.phpipam.timeout", "ipam.phpipam.delay", "ipam.phpipam.claim_networks",
-            // WebhookValueTests
-            "dns.webhook.<name>.url", "dns.webhook.<name>.zones", "dns.webhook.<name>.mappings",
-            "dns.webhook.<name>.only_tags", "dns.webhook.<name>.only_pools",
-            "dns.webhook.<name>.skip_tags", "dns.webhook.<name>.skip_pools",
-            "dns.webhook.<name>.ip_map", "dns.webhook.<name>.private_addresses",
-            "dns.webhook.<name>.auto_approve", "dns.webhook.<name>.timeout",
-            "dns.webhook.<name>.delay",
-            // SmartProxyDecodingTests
-            "smart_proxy.enabled", "smart_proxy.listen", "smart_proxy.http_listen",
-            "smart_proxy.certificate_file", "smart_proxy.key_file", "smart_proxy.ca_file",
-            "smart_proxy.trusted_hosts", "smart_proxy.modules", "smart_proxy.version",
-            "smart_proxy.ipam_dialect", "smart_proxy.probe", "smart_proxy.dhcp.hosts_directory",
-            "smart_proxy.dhcp.options_directory", "smart_proxy.dhcp.lease_files",
-            "smart_proxy.networks.<network>.range", "smart_proxy.networks.<network>.routers",
-            "smart_proxy.networks.<network>.name_servers",
-            "smart_proxy.networks.<network>.domain", "smart_proxy.networks.<network>.group",
-            "smart_proxy.networks.<network>.description",
-            // NetworkDecodingTests
-            "web.listen", "web.names", "web.certificate_file", "web.key_file", "web.socket",
-            // TransferConfigurationTests
-            "nameserver.transfer.keys", "nameserver.secondaries.<name>.address",
-            "nameserver.secondaries.<name>.key", "nameserver.keys.<name>.algorithm",
-            "nameserver.keys.<name>.secret", "nameserver.keys.<name>.secret_file",
-        ]
+        let elsewhere = Self.elsewhere
         for key in ConfigurationKey.all where key.support != .waiting {
             let prefix = key.name.replacing("<domain>", with: "\"example.com\"")
                 .replacing("<name>", with: "")
