@@ -1,13 +1,33 @@
+import Synchronization
+
 /// The moments at which everything runs that has to look again and again. Each timer of its own
 /// would wake several threads, and keep a small host's processor from sleeping.
 package enum Beat {
     /// Longer intervals should be multiples of this one.
     package static let interval = Duration.seconds(5)
 
+    private typealias Moment = (timer: Task<Void, Never>, sleepers: [Signal])
+
     private static let first = ContinuousClock.now
+    private static let moments = Mutex<[ContinuousClock.Instant: Moment]>([:])
 
     /// The next multiple of an interval, counted from the same moment for the whole process.
     package static func next(every interval: Duration = interval) -> ContinuousClock.Instant {
         first + interval * (Int((.now - first) / interval) + 1)
+    }
+
+    /// Sleeps until the next multiple, with one timer for all who do, or until it is cancelled.
+    static func wait(every interval: Duration) async {
+        let (instant, signal) = (next(every: interval), Signal())
+        moments.withLock { $0[instant, default: (timer(for: instant), [])].sleepers.append(signal) }
+        await signal.wait()
+    }
+
+    private static func timer(for instant: ContinuousClock.Instant) -> Task<Void, Never> {
+        Task.detached {
+            try? await Task.sleep(until: instant)
+            let moment = moments.withLock { $0.removeValue(forKey: instant) }
+            for sleeper in moment?.sleepers ?? [] { sleeper.send() }
+        }
     }
 }

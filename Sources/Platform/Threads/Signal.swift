@@ -35,7 +35,7 @@ package final class Signal: Sendable {
         }
     }
 
-    private func wait() async {
+    func wait() async {
         await withTaskCancellationHandler {
             await withCheckedContinuation { continuation in
                 let isAwake = state.withLock { state in
