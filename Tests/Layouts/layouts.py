@@ -337,6 +337,16 @@ def neighbours(program):
     return int(not is_right)
 
 
+def listening(program):
+    """What is heard behind a VLAN-aware bridge, with the agent that lies beside the observer."""
+    script = os.path.join(os.path.dirname(__file__), "../Servers/host_listening.py")
+    done = subprocess.run(
+        [sys.executable, script, "vlans"], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
+        env=dict(os.environ, TMPDIR="/run", PIPAM_PROGRAMS=os.path.dirname(program)))
+    print(f"{'WRONG' if done.returncode else 'ok'} listening: {done.stdout.splitlines()}")
+    return int(done.returncode != 0)
+
+
 def main():
     for kind, path in [("proc", "/proc"), ("sysfs", "/sys"), ("tmpfs", "/run")]:
         os.system(f"/bin/mount -t {kind} {kind} {path}")
@@ -351,6 +361,7 @@ def main():
             layout(host)
             wrong += host.check(f"{layout.__name__} {seed}", sys.argv[1])
         wrong += neighbours(sys.argv[1])
+        wrong += listening(sys.argv[1])
         print(f"layouts: {len(layouts)}, {wrong} wrong")
     except Exception as error:
         print(f"WRONG {error!r}")

@@ -1,14 +1,16 @@
 #!/usr/bin/env python3
 """Machines without a guest agent, as taps that are fed with frames.
 
-    host_listening.py
+    host_listening.py [vlans]
 
 Each way in which frames mislead, forged frames, a flood, and restarts. Prints a line for each
-check, and ends with 1 if one fails.
+check, and ends with 1 if one fails. With `vlans` it tries a VLAN-aware bridge instead, which not
+every kernel has.
 """
 
 import json
 import pathlib
+import subprocess
 import sys
 import tempfile
 import threading
@@ -253,12 +255,33 @@ def reboot(lab: Lab) -> None:
     lab.named("the first request after a start replaces it", PROXY, "10.20.3.101")
 
 
+def vlans(lab: Lab) -> None:
+    """Two machines get access ports in VLAN 50, one behind the firewall's bridge."""
+    lab.host.ip("link set vmbr0 type bridge vlan_filtering 1")
+    for port in (f"tap{LEASED}i0", f"fwpr{FIREWALLED}p0", "server"):
+        subprocess.run(["bridge", *f"vlan add dev {port} vid 50 pvid untagged".split()], check=True)
+    subprocess.run(["bridge", *f"vlan add dev tap{TRUNK}i0 vid 60".split()], check=True)
+    for vmid in (LEASED, TRUNK):
+        lab.taps[vmid].send(frames.tagged(arp(mac(vmid), "10.20.7.6", GATEWAY), 60))
+    for vmid in (LEASED, FIREWALLED):
+        lab.lease(vmid, own(vmid))
+        lab.named(f"machine {vmid} has its lease in VLAN 50", vmid, own(vmid))
+    lab.speak(TRUNK)
+    lab.named("a trunk has its untagged address", TRUNK, own(TRUNK))
+    check(
+        "tags name nothing",
+        [list(lab.heard(vmid)) for vmid in (LEASED, TRUNK)],
+        [[own(LEASED)], [own(TRUNK)]],
+    )
+
+
 def main() -> None:
+    steps = [vlans] if sys.argv[1:] == ["vlans"] else [leases, misleading, forged, flood, reboot]
     host_lab.enter()
     with tempfile.TemporaryDirectory(prefix="pipam-listening-") as folder:
         lab = Lab(host_lab.Host("pve1", pathlib.Path(folder)))
         try:
-            for step in (begin, leases, misleading, forged, flood, reboot):
+            for step in (begin, *steps):
                 step(lab)
         except SystemExit:
             print(lab.host.ctl("status"), lab.host.log()[-3000:], file=sys.stderr)
