@@ -98,8 +98,7 @@ class Bench:
 
     def rest(self) -> None:
         for vmid, tap in self.taps.items():
-            request = frames.arp(mac(vmid), address(vmid), "10.20.0.1")
-            tap.send(frames.octets(ROUTER) + request[6:])
+            tap.send(frames.arp(mac(vmid), address(vmid), "10.20.0.1", to=ROUTER))
         wait_for(lambda: ask(f"g{PLAIN + PORTS - 1}.lab.example"), "names", pause=0.1)
         time.sleep(REST_SECONDS)
         agent, observer = self.host.agent.pid, self.host.observer.pid

@@ -22,11 +22,18 @@ def tagged(frame: bytes, vlan: int) -> bytes:
     return frame[:12] + struct.pack("!HH", 0x8100, vlan) + frame[12:]
 
 
-def arp(mac: str, sender: str, target: str, operation: int = REQUEST, inner: str = "") -> bytes:
+def arp(
+    mac: str,
+    sender: str,
+    target: str,
+    operation: int = REQUEST,
+    inner: str = "",
+    to: str = EVERYBODY,
+) -> bytes:
     """`inner` is the sender's hardware address in the packet, if it is not the frame's."""
     body = struct.pack("!HHBBH", 1, 0x0800, 6, 4, operation) + octets(inner or mac)
     body += socket.inet_aton(sender) + bytes(6) + socket.inet_aton(target)
-    return ethernet(mac, 0x0806, body)
+    return ethernet(mac, 0x0806, body, to)
 
 
 def udp(mac: str, source: str, ports=(4000, 4000), body=bytes(20), ttl=64, to=EVERYBODY) -> bytes:

@@ -10,6 +10,7 @@ every kernel has.
 
 import json
 import pathlib
+import socket
 import subprocess
 import sys
 import tempfile
@@ -29,6 +30,9 @@ listen = "127.0.0.1:8553"
 listen = ["127.0.0.1:5300"]
 [mapping."lab.example"]
 networks = ["10.20.0.0/16", "2001:db8::/64"]
+[brake]
+count = 1000
+percent = 100
 [network.lab]
 prefix = "10.20.0.0/16"
 gateway = "10.20.0.1"
@@ -102,6 +106,23 @@ class Lab:
             )
         self.host.start_machine(vmid, bridge)
         return frames.Tap(f"tap{vmid}i0")
+
+    def reboot(self) -> None:
+        """The programs begin before the machines, with an empty neighbour table."""
+        host = self.host
+        for vmid, tap in self.taps.items():
+            tap.close()
+            host.stop_machine(vmid)
+        host_lab.end(host.agent)
+        host_lab.end(host.observer)
+        host.ip("neighbour flush dev vmbr0")
+        host.start_observer()
+        host.start_agent()
+        wait_for(lambda: host.guest(LEASED).get("status") == "stopped", "a stop", pause=0.05)
+        for vmid in GUESTS:
+            host.start_machine(vmid, f"fwbr{vmid}i0" if vmid == FIREWALLED else "vmbr0")
+            self.taps[vmid] = frames.Tap(f"tap{vmid}i0")
+        wait_for(lambda: host.guest(GUESTS[-1]).get("status") == "running", "a start", pause=0.05)
 
     def answer(self, vmid: int, kind: int = 1):
         return ask(f"g{vmid}.lab.example", kind=kind)
@@ -235,24 +256,35 @@ def flood(lab: Lab) -> None:
 def reboot(lab: Lab) -> None:
     host = lab.host
     before = [lab.answer(vmid) for vmid in GUESTS]
-    host_lab.end(host.agent)
-    host_lab.end(host.observer)
-    host.start_observer()
-    host.start_agent()
-    wait_for(lambda: sockets() == len(GUESTS) - 1, "sockets after a restart", pause=0.05)
+    lab.reboot()
+    wait_for(lambda: sockets() == len(GUESTS) - 1, "sockets after a reboot", pause=0.05)
     lab.lease(BRIDGED, own(BRIDGED))
-    lab.named("listening goes on after a restart", BRIDGED, own(BRIDGED))
+    lab.named("listening goes on after a reboot", BRIDGED, own(BRIDGED))
     before[GUESTS.index(BRIDGED)] = [own(BRIDGED)]
     check("what was heard stays", [lab.answer(vmid) for vmid in GUESTS], before)
-    lab.taps[PROXY].close()
-    host.stop_machine(PROXY)
-    wait_for(lambda: host.guest(PROXY).get("status") == "stopped", "a stop", pause=0.05)
-    check("also while a machine is stopped", lab.answer(PROXY), [own(PROXY)])
-    host.start_machine(PROXY, "vmbr0")
-    lab.taps[PROXY] = frames.Tap(f"tap{PROXY}i0")
-    wait_for(lambda: sockets() == len(GUESTS) - 1, "a socket after a start", pause=0.05)
     lab.speak(PROXY, "10.20.3.101")
     lab.named("the first request after a start replaces it", PROXY, "10.20.3.101")
+
+
+def neighbours(lab: Lab) -> None:
+    """Without listening, the host learns of a machine that asks for it."""
+    host = lab.host
+    host_lab.end(host.agent)
+    host.configure("neighbour_hints = true\n" + CONFIGURATION)
+    host.start_agent()
+    wait_for(lambda: sockets() == 0, "the end of listening", pause=0.05)
+    host.ip("address add 10.20.0.2/16 dev vmbr0")
+    with socket.socket(type=socket.SOCK_DGRAM) as asker:
+
+        def is_named() -> bool:
+            asker.sendto(b"", ("10.20.4.1", 9))
+            lab.taps[FORGER].send(arp(mac(FORGER), "10.20.4.1", "10.20.0.2", REPLY, to=bridge))
+            return lab.answer(FORGER) == ["10.20.4.1"]
+
+        bridge = json.loads(subprocess.check_output("ip -j link show vmbr0".split()))[0]["address"]
+        wait_for(is_named, "a neighbour's name", pause=0.5)
+    lab.reboot()
+    check("a neighbour's address outlasts a reboot", lab.answer(FORGER), ["10.20.4.1"])
 
 
 def vlans(lab: Lab) -> None:
@@ -276,7 +308,11 @@ def vlans(lab: Lab) -> None:
 
 
 def main() -> None:
-    steps = [vlans] if sys.argv[1:] == ["vlans"] else [leases, misleading, forged, flood, reboot]
+    steps = (
+        [vlans]
+        if sys.argv[1:] == ["vlans"]
+        else [leases, misleading, forged, flood, reboot, neighbours]
+    )
     host_lab.enter()
     with tempfile.TemporaryDirectory(prefix="pipam-listening-") as folder:
         lab = Lab(host_lab.Host("pve1", pathlib.Path(folder)))

@@ -24,6 +24,8 @@ package final class GuestProposer: Sendable {
         var merge: GuestMerge
         /// Guests whose reports the cluster has not taken yet.
         var owed: Set<UInt32> = []
+        /// The state has caught up with the cluster since the start, and since the last failure.
+        var isCurrent = false
     }
 
     /// How many guests are merged and proposed before another source has its turn.
@@ -95,6 +97,7 @@ package final class GuestProposer: Sendable {
                 outcome.problems += changes.problems
             } catch {
                 values.withLock { values in
+                    values.isCurrent = false
                     values.owed.formUnion(values.merge.abandon(vmids.dropFirst(start)))
                 }
                 throw error
@@ -103,9 +106,29 @@ package final class GuestProposer: Sendable {
         return outcome
     }
 
+    /// A report carries on what only the state knows, such as addresses that were heard. Without a
+    /// leader this takes seconds, which a stop of the agent does not wait for.
+    private func catchUp() async throws(StateStoreError) {
+        guard !values.withLock({ $0.isCurrent }) else { return }
+        let (failures, feed) = AsyncStream.makeStream(of: StateStoreError?.self)
+        let reader = Task { [stateStore] in
+            do throws(StateStoreError) {
+                try await stateStore.catchUp()
+                feed.yield(nil)
+            } catch {
+                feed.yield(error)
+            }
+        }
+        defer { reader.cancel() }
+        guard let outcome = await failures.first(where: { _ in true }) else { throw .stopped }
+        if let outcome { throw outcome }
+        values.withLock { $0.isCurrent = true }
+    }
+
     private func mergeAndPropose(
         _ vmids: [UInt32], beside findings: Findings, duty: WatchDuty
     ) async throws(StateStoreError) -> ProposedChanges {
+        try await catchUp()
         // Keep no copy of the state: the next command would have to duplicate it.
         let known = await stateStore.read { state in
             vmids.map { state.guest(numbered: $0).map { ($0.guest, $0.goneAtSeconds != nil) } }

@@ -9,6 +9,8 @@ final class HostLoop {
     private let outlet: ReplicaOutput
     private var reads = PendingReads()
     private var nextTick: ContinuousClock.Instant
+    /// The engine has made progress that the published status lacks.
+    private var hasNews = false
 
     /// After a longer pause, for example of a stopped process, the missed ticks are skipped.
     private static let maximumTicksAtOnce = 2
@@ -48,7 +50,7 @@ final class HostLoop {
             try replica.campaign()
         }
         while true {
-            let inputs = mailbox.take(within: isAlone ? Self.lonePause : nextTick - .now)
+            let inputs = mailbox.take(within: isAloneAtRest ? Self.lonePause : nextTick - .now)
             for case .stop(let cause) in inputs {
                 // This snapshot only makes the next start faster, so an error does not matter.
                 for case .wroteSnapshot(let descriptor) in inputs { try? note(descriptor) }
@@ -62,8 +64,10 @@ final class HostLoop {
         }
     }
 
-    private var isAlone: Bool {
-        guard let status = outlet.status, status.role == .leader else { return false }
+    private var isAloneAtRest: Bool {
+        guard !hasNews, reads.isEmpty, !replica.wantsSnapshot, let status = outlet.status,
+            status.role == .leader
+        else { return false }
         return status.configuration.voters == [status.id] && status.configuration.learners.isEmpty
     }
 
@@ -73,9 +77,12 @@ final class HostLoop {
         while let progress = try replica.process(send: outlet.send) {
             reads.answer(progress.reads)
             outlet.take(progress)
+            hasNews = true
             isDue = isDue || progress.changesLead || progress.changesConfiguration
         }
-        if isDue { outlet.publish(try replica.status()) }
+        guard isDue else { return }
+        outlet.publish(try replica.status())
+        hasNews = false
     }
 
     /// Advances the engine's time. Returns whether a tick passed.
@@ -208,6 +215,8 @@ struct PendingReads {
     private var waiting: [UInt64: (since: ContinuousClock.Instant, waiters: [Waiter])] = [:]
     /// The last question. Starts at random, so that no answer from before a restart matches.
     private var context = UInt64.random(in: 0 ... .max / 2)
+
+    var isEmpty: Bool { waiting.isEmpty }
 
     mutating func add(_ waiters: [Waiter]) -> UInt64 {
         context += 1
