@@ -254,7 +254,6 @@ def flood(lab: Lab) -> None:
 
 
 def reboot(lab: Lab) -> None:
-    host = lab.host
     before = [lab.answer(vmid) for vmid in GUESTS]
     lab.reboot()
     wait_for(lambda: sockets() == len(GUESTS) - 1, "sockets after a reboot", pause=0.05)
