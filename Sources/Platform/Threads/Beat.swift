@@ -24,10 +24,11 @@ package enum Beat {
     }
 
     private static func timer(for instant: ContinuousClock.Instant) -> Task<Void, Never> {
-        Task.detached {
+        let timer = Task.detached {
             try? await Task.sleep(until: instant)
             let moment = moments.withLock { $0.removeValue(forKey: instant) }
             for sleeper in moment?.sleepers ?? [] { sleeper.send() }
         }
+        return timer
     }
 }
