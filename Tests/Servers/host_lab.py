@@ -34,6 +34,8 @@ def enter():
         os.execvp('unshare', [
             'unshare', '--net', '--mount', '--propagation', 'private', '--pid', '--fork',
             '--kill-child', '--mount-proc', sys.executable, *sys.argv])
+    # Swift's test runner passes on its blocked signals, and programs would not end at SIGTERM.
+    signal.pthread_sigmask(signal.SIG_SETMASK, [])
     os.makedirs(NAMESPACES, exist_ok=True)
     subprocess.run(['mount', '-t', 'tmpfs', 'tmpfs', NAMESPACES], check=True)
     ip('link set lo up')
