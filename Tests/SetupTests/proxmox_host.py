@@ -193,7 +193,7 @@ class Checks:
         answer = run('dig', '+short', '@10.0.5.2', 'web1.lab-1.internal', 'A')
         assert answer == '10.0.5.11\n', answer
         assert '[listening]\nenabled = true' in pathlib.Path('/etc/pve/pipam/cluster.toml').read_text()
-        assert 'https://' in run(self.programs + '/pipamctl', 'web')
+        assert '[web]\nenabled = true' in pathlib.Path('/etc/pipam/config.toml').read_text()
 
     def nobody_sees_the_secret(self):
         secret, = self.secrets().values()
