@@ -200,8 +200,8 @@ struct Setup: AsyncParsableCommand {
         }
         let listens = host.isProxmox ? try questions.listensToGuests(settings) : nil
         let servesPage = try questions.servesPage(settings)
-        try settings.map(networks, to: domain)
         if let listens { try settings.listenToGuests(listens) }
+        try settings.map(networks, to: domain)
         if let servesPage { try settings.servePage(servesPage) }
         if let listen { try settings.answer(at: listen) }
         var commands: [AccountCommand] = []
