@@ -28,6 +28,8 @@ package enum WebPreparation {
             path: path, environment: environment, for: .enrolment
         ).configuration
         guard let web = configuration.web else { return false }
+        // The server's user has to read what is written here, whatever mask the unit has.
+        umask(0o022)
         // The directory is root's, so that the server's user can replace nothing that root opens.
         let open = try GuardedDirectory.make(path: folder)
         guard chmod(folder, 0o755) == 0 else {
