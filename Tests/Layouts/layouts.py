@@ -339,6 +339,7 @@ def neighbours(program):
 
 def listening(program):
     """What is heard behind a VLAN-aware bridge, with the agent that lies beside the observer."""
+    socket.sethostname("pve1")
     script = os.path.join(os.path.dirname(__file__), "../Servers/host_listening.py")
     done = subprocess.run(
         [sys.executable, script, "vlans"], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,

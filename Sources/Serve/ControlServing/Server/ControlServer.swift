@@ -26,8 +26,7 @@ package struct ControlServer: Service {
     /// the socket. Throws `ControlError.cannotListen`.
     package func run() async throws {
         let access = try SocketAccess(groupName: settings.group)
-        let socket = try ControlSocket(
-            settings.socketPath, access: access, sharesDirectory: settings.isForWeb)
+        let socket = try ControlSocket(settings.socketPath, access: access)
         let responder = ControlResponder(
             service: service, settings: settings, access: access, logger: logger)
         let listener = HTTPListener(

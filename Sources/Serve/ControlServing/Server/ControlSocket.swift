@@ -20,10 +20,8 @@ struct ControlSocket: ~Copyable {
     private let socket: Int32
 
     /// Listens. Throws `cannotListen` with the reason and the remedy.
-    ///
-    /// - `sharesDirectory`: give the directory to the group even if it exists, as systemd makes it.
-    init(_ path: String, access: SocketAccess, sharesDirectory: Bool = false) throws(ControlError) {
-        try Self.prepareDirectory(of: path, access, isShared: sharesDirectory)
+    init(_ path: String, access: SocketAccess) throws(ControlError) {
+        try Self.prepareDirectory(of: path, access)
         let lock = try Self.lock(path)
         do {
             try Self.removeLeftover(path)
@@ -53,7 +51,7 @@ struct ControlSocket: ~Copyable {
     // MARK: Steps
 
     private static func prepareDirectory(
-        of path: String, _ access: SocketAccess, isShared: Bool
+        of path: String, _ access: SocketAccess
     ) throws(ControlError) {
         guard let slash = path.lastIndex(of: "/"), path.hasPrefix("/") else {
             throw .cannotListen("\(path) is not an absolute path", remedy: "give one")
@@ -63,8 +61,6 @@ struct ControlSocket: ~Copyable {
             try give(directory, to: access.group, mode: directoryMode)
         } else if errno != EEXIST {
             throw failure(directory, "making the directory", errno)
-        } else if isShared, access.group != nil {
-            try give(directory, to: access.group, mode: directoryMode)
         }
         var status = pipam_file_status()
         guard pipam_status_of_path(directory, &status) == 0 else {
