@@ -5,6 +5,7 @@ extension ProblemCode {
     package static let all: [ProblemCode] = [
         agentStopped, nameServerDown, clockOff, memberCertificateEnded, zonesNotServed, noCluster,
         hostRemoved, logNotWritable, memberPortClosed, joinRefused, noQuorum, voterDead,
+        removedHostBack,
         statesDiffer, sharedSettingsUnusable, providersDiffer, memberCertificateEnding,
         settingsWaiting, joinWaiting, zoneWithheld, zoneDisputed, zoneDiffersElsewhere,
         configurationUnusable, apiNotConfigured, apiFailing, apiNotReadYet, tokenLacksPrivilege,
@@ -57,6 +58,11 @@ extension ProblemCode {
     package static let hostRemoved = Self(
         "host_removed", .error, .cluster, "This host was removed from the cluster.",
         remedy: "empty its data_dir and let it join again", see: "A host cannot join")
+    package static let removedHostBack = Self(
+        "removed_host_back", .error, .cluster,
+        "A host that was removed from the cluster runs with its old state.",
+        remedy: "run systemctl stop pipam on NAME; to let it join again, empty its data_dir and "
+            + "start it")
     package static let logNotWritable = Self(
         "log_not_writable", .error, .cluster, "The log cannot be written to the disk.",
         remedy: "check the disk of data_dir with df and dmesg", see: "The disk is full")

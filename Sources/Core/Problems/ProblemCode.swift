@@ -54,7 +54,8 @@ package struct ProblemCode: Sendable {
     /// Only the leader can know of it, and the other hosts ask the leader.
     package var isKnownToLeader: Bool {
         part == .provider && self != .providerAbandoned
-            || [.voterDead, .memberSilent, .zoneNotSigned, .providersDiffer].contains(self)
+            || [.voterDead, .memberSilent, .zoneNotSigned, .providersDiffer, .removedHostBack]
+                .contains(self)
     }
 
     /// Its place in `all`.
