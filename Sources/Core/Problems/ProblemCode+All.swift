@@ -3,14 +3,15 @@
 extension ProblemCode {
     /// The most urgent first: what keeps DNS from answering, then what keeps it from changing.
     package static let all: [ProblemCode] = [
-        agentStopped, nameServerDown, clockOff, memberCertificateEnded, zonesNotServed, noCluster,
+        agentStopped, nameServerDown, firewallBlocks, clockOff, memberCertificateEnded,
+        zonesNotServed, noCluster,
         hostRemoved, logNotWritable, memberPortClosed, joinRefused, noQuorum, voterDead,
         removedHostBack,
         statesDiffer, sharedSettingsUnusable, providersDiffer, memberCertificateEnding,
         settingsWaiting, joinWaiting, zoneWithheld, zoneDisputed, zoneDiffersElsewhere,
         configurationUnusable, apiNotConfigured, apiFailing, apiNotReadYet, tokenLacksPrivilege,
         apiCallFailed, proxmoxNoQuorum, proxmoxHostOffline, guestNotListed, guestTooLarge, noDomain,
-        observerDown, nameServersUnreachable, sdnGatewayTaken, tlsCertificateUnusable,
+        observerDown, unitDown, nameServersUnreachable, sdnGatewayTaken, tlsCertificateUnusable,
         tlsCertificateDates, metricsDown, smartProxyDown, smartProxyFiles, secondaryBehind,
         controlSocketDown, providerFailing, providerZoneBlocked, providerZoneUnapproved,
         providerBrake, providerZoneWarning, providerConflict, providerDrift, providerZoneLeft,
@@ -34,6 +35,9 @@ extension ProblemCode {
     package static let nameServerDown = Self(
         "name_server_down", .error, .nameServer, "The name server cannot listen.",
         remedy: "check nameserver.listen", see: "The port is taken")
+    package static let firewallBlocks = Self(
+        "firewall_blocks", .error, .network, "Proxmox's firewall blocks a port of this host.",
+        remedy: "run the pvesh commands that pipamctl status prints")
     package static let clockOff = Self(
         "clock_off", .error, .clock,
         "This host's clock differs from the cluster's or from Proxmox's.",
@@ -168,6 +172,9 @@ extension ProblemCode {
     package static let observerDown = Self(
         "observer_down", .error, .host, "pipam-observer does not report this host's guests.",
         remedy: "see systemctl status pipam-observer", see: "Guests are not read")
+    package static let unitDown = Self(
+        "unit_down", .error, .agent, "One of pipam's units should run and does not, or has failed.",
+        remedy: "run systemctl restart UNIT; journalctl -u UNIT says why it ended")
 }
 
 // MARK: - Servers of the agent
