@@ -186,7 +186,7 @@ class Checks:
     def a_person_answers_and_a_name_resolves(self):
         status, text = on_terminal(self.setup, [
             ("names [lab-1.internal]: ", ''), ('networks [1 2]: ', '1'), ('[10.0.5.2]: ', ''),
-            ('Listen to them [yes]: ', ''), ('Serve it [yes]: ', ''),
+            ('Listen to them [yes]: ', ''), ('Serve it [yes]: ', ''), ('certificate [no]: ', ''),
             ('Do this? [Y/n] ', 'yse'), ('Do this? [Y/n] ', '')])
         assert status == 0, text
         assert 'at 10.0.5.2:53 answers: web1.lab-1.internal is 10.0.5.11.' in text, text
@@ -211,12 +211,26 @@ class Checks:
         assert status == 0 and 'Everything is set up already.' in text, text
         assert self.secrets() == before
 
+    def enter_accepts_what_is_new_after_an_upgrade(self):
+        files = {pathlib.Path('/etc/pve/pipam/cluster.toml'): '[listening]\nenabled = true\n',
+                 pathlib.Path('/etc/pipam/config.toml'): '[web]\nenabled = true\n'}
+        before = {path: path.read_text() for path in files}
+        for path, lines in files.items():
+            path.write_text(before[path].replace(lines, '') + '# Ours.\n')
+        status, text = on_terminal(self.setup, [
+            (prompt, '') for prompt in ('internal]: ', 'networks [1]: ', '[10.0.5.2]: ', 'them [yes]: ',
+                                        'Serve it [yes]: ', 'certificate [no]: ', '[Y/n] ')])
+        assert status == 0, text
+        for path, lines in files.items():
+            assert lines in path.read_text() and '# Ours.' in path.read_text(), text
+            path.write_text(before[path])
+
     def what_a_person_wrote_is_changed_after_a_question(self):
         path = pathlib.Path('/etc/pve/pipam/cluster.toml')
         path.write_text('# Ours.\n' + path.read_text() + 'trust = "all"  # for now\n')
         before = path.read_text()
         words = self.setup + ['--network', '10.0.5.0/24', '--network', '10.0.6.0/24']
-        prompts = [('internal]: ', ''), ('[10.0.5.2]: ', '')]
+        prompts = [('internal]: ', ''), ('[10.0.5.2]: ', ''), ('certificate [no]: ', '')]
         status, text = on_terminal(words, prompts + [('Do this? [y/N] ', '')])
         assert status == 1 and 'nothing was changed' in text and path.read_text() == before, text
         assert '- networks = ["10.0.5.0/24"]\n' in text, text
@@ -252,7 +266,7 @@ class Checks:
 
     def names_go_only_where_somebody_agrees(self):
         words = self.setup + ['--domain', 'lab-1.internal', '--network', '10.0.5.0/24']
-        prompts = [('[10.0.5.2]: ', ''), ('Do this? [y/N] ', 'y')]
+        prompts = [('[10.0.5.2]: ', ''), ('certificate [no]: ', ''), ('Do this? [y/N] ', 'y')]
         status, text = on_terminal(words, prompts + [('Do this? [y/N] ', 'n')])
         assert status == 2 and 'and others, 42 in all' in text, text
         assert run('dig', '+short', '@10.0.5.2', 'db1.lab-1.internal') == '10.0.6.12\n'
@@ -260,7 +274,8 @@ class Checks:
     def run(self):
         for name in ('a_script_without_yes_changes_nothing', 'without_quorum_nothing_begins',
                      'a_person_answers_and_a_name_resolves', 'nobody_sees_the_secret',
-                     'a_second_run_does_nothing', 'what_a_person_wrote_is_changed_after_a_question',
+                     'a_second_run_does_nothing', 'enter_accepts_what_is_new_after_an_upgrade',
+                     'what_a_person_wrote_is_changed_after_a_question',
                      'a_new_token_takes_the_place_of_the_old_one',
                      'former_names_go_on_after_a_change_of_domain',
                      'a_change_back_makes_them_the_first_again',

@@ -56,7 +56,7 @@ struct NameCheck {
             {
                 return ask(for: name, of: guest, status)
             }
-            let problems = status.problems.map { problem in
+            let problems = status.problems.filter { !FirewallAdvice.isAbout($0) }.map { problem in
                 "\(problem.about): \(problem.message)"
                     + (problem.remedy.isEmpty ? "" : "; \(problem.remedy)")
             }

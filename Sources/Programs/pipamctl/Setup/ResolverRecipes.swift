@@ -1,5 +1,6 @@
 import Control
 import FoundationEssentials
+import GuardedFiles
 
 /// The resolvers that `pipamctl resolver` can configure. This runs the same program again.
 struct ResolverRecipes {

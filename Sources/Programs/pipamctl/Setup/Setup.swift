@@ -1,6 +1,7 @@
 import ArgumentParser
 import Control
 import Glibc
+import GuardedFiles
 import TerminalText
 
 /// `pipamctl setup`
@@ -46,6 +47,9 @@ struct Setup: AsyncParsableCommand {
 
     @Flag(inversion: .prefixedNo, help: "Serve the page on this host, at port 8053.")
     var web: Bool?
+
+    @Flag(inversion: .prefixedNo, help: "Have the page show the certificate that Proxmox shows.")
+    var proxmoxCertificate: Bool?
 
     @Option(help: "Not on a Proxmox host: the URL of its API, such as https://pve1:8006.")
     var url: String?
@@ -95,32 +99,44 @@ struct Setup: AsyncParsableCommand {
                     "a Proxmox host creates its own token",
                     remedy: "leave --url and --token-file out")
             }
-            let service = try AgentService()
-            let program = host.isProxmox ? try Self.accountProgram() : nil
-            let (plan, answers) = try prepare(host, program)
-            guard try isWanted(plan) else { throw ExitCode.failure }
-            if dryRun { return }
-            let client = ControlClient(socketPath: CommonOptions.socketPath(socket))
-            let approval = await SettingsApproval(client, plan.settings, on: host)
-            try plan.carryOut(with: program)
-            try takeUp(plan, service)
-            if try client.isAgentRunning() {
-                let counts = try await approval.run(agrees: isAgreed)
-                guard counts else { throw CommonOptions.attention }
+            guard host.isProxmox || proxmoxCertificate != true else {
+                throw ControlError.invalid(
+                    "this is not a Proxmox VE host", remedy: "leave --proxmox-certificate out")
             }
-            if plan.settings.servesPage == true {
-                try StandardStreams.emit(
-                    "\nThe page is at port 8053 for whoever is logged in to Proxmox; "
-                        + "pipamctl web prints a link.\n"
-                )
-            }
-            try await conclude(answers, client)
+            try await setUp(host)
         } catch let status as ExitCode {
             throw status
         } catch {
             StandardStreams.complain("pipamctl: \(error)")
             throw ExitCode.failure
         }
+    }
+
+    private func setUp(_ host: SetupHost) async throws {
+        let service = try AgentService()
+        let program = host.isProxmox ? try Self.accountProgram() : nil
+        let client = ControlClient(socketPath: CommonOptions.socketPath(socket))
+        let cluster = try? await client.answer(to: .clusterStatus)
+        let questions = SetupQuestions(
+            given: try given(), isAsked: isAsked && !dryRun,
+            commonLevel: cluster?.standing == .member ? cluster?.highestLevel : nil)
+        let (plan, answers) = try prepare(host, program, questions)
+        guard try isWanted(plan) else { throw ExitCode.failure }
+        if dryRun { return try StandardStreams.emit(await FirewallAdvice.text(from: client)) }
+        let approval = await SettingsApproval(client, plan.settings, on: host)
+        try plan.carryOut(with: program)
+        try takeUp(plan, service)
+        if try client.isAgentRunning() {
+            let counts = try await approval.run(agrees: isAgreed)
+            guard counts else { throw CommonOptions.attention }
+        }
+        if plan.settings.servesPage == true {
+            try StandardStreams.emit(
+                "\nThe page is at port 8053 for whoever is logged in to Proxmox; "
+                    + "pipamctl web prints a link.\n"
+            )
+        }
+        try await conclude(answers, client)
     }
 
     /// Whether questions can be asked.
@@ -161,6 +177,7 @@ struct Setup: AsyncParsableCommand {
         }
         given.readsAgents = guestAgents
         (given.listensToGuests, given.servesPage) = (listenToGuests, web)
+        given.showsProxmoxCertificate = proxmoxCertificate
         given.resolver = resolver
         return given
     }
@@ -176,9 +193,8 @@ struct Setup: AsyncParsableCommand {
     }
 
     private func prepare(
-        _ host: SetupHost, _ program: AccountProgram?
+        _ host: SetupHost, _ program: AccountProgram?, _ questions: SetupQuestions
     ) throws -> (SetupPlan, SetupQuestions.Answers) {
-        let questions = SetupQuestions(given: try given(), isAsked: isAsked && !dryRun)
         var settings = try SetupSettings(host)
         let interfaces = HostInterfaces.current()
         if questions.isAsked {
@@ -203,6 +219,9 @@ struct Setup: AsyncParsableCommand {
         if let listens { try settings.listenToGuests(listens) }
         try settings.map(networks, to: domain)
         if let servesPage { try settings.servePage(servesPage) }
+        if let shows = try questions.showsProxmoxCertificate(settings, host) {
+            try settings.showProxmoxCertificate(shows)
+        }
         if let listen { try settings.answer(at: listen) }
         var commands: [AccountCommand] = []
         var token: String?
@@ -295,10 +314,13 @@ struct Setup: AsyncParsableCommand {
         let check = NameCheck(
             client: client, domain: answers.domain, patience: .seconds(Int64(wait.seconds)))
         let outcome = await check.run()
+        let firewall = await FirewallAdvice.text(from: client)
         switch outcome {
         case .resolved(let name, let address, let server):
+            let whom = firewall.isEmpty ? "" : " on this host"
             try StandardStreams.emit(
-                "The name server at \(server) answers: \(name) is \(address).\n".printableLines)
+                "The name server at \(server) answers\(whom): \(name) is \(address).\n"
+                    .printableLines)
         case .noGuests:
             try StandardStreams.emit(
                 "There are no guests yet. New guests get names below \(answers.domain).\n")
@@ -308,6 +330,7 @@ struct Setup: AsyncParsableCommand {
                     + lines.map { "  \($0)\n" }.joined()
                     + "To change the domain or its networks, run pipamctl setup again.")
         }
+        try StandardStreams.emit(firewall)
         if answers.resolver == nil {
             try StandardStreams.emit(
                 "To use the names on other machines, configure their resolver: pipamctl resolver\n")

@@ -12,8 +12,8 @@ struct SetupPlan {
 
     var isEmpty: Bool { accounts.isEmpty && settings.changed.isEmpty && token == nil }
 
-    /// Whether no file is changed that somebody wrote.
-    var isHarmless: Bool { !settings.changed.contains(where: \.isSomebodys) }
+    /// Whether every line stays that somebody wrote, so that Enter may confirm the plan.
+    var isHarmless: Bool { settings.changed.allSatisfy(\.onlyAdds) }
 
     /// The plan as it is shown before the question.
     var text: String {
@@ -37,10 +37,18 @@ struct SetupPlan {
     /// Makes all changes. After an error the earlier ones stay, and a second run goes on.
     func carryOut(with program: AccountProgram?) throws(ControlError) {
         if let token { try keep(token) }
-        for command in accounts {
-            guard let secret = try program?.carryOut(command) else { continue }
-            try keep("\(ProxmoxAccounts.token)=\(secret)")
+        // Agents use a token as soon as it is saved, so it gets its privileges first.
+        var secret: String?
+        var failure: ControlError?
+        for command in accounts where failure == nil {
+            do {
+                secret = try program?.carryOut(command) ?? secret
+            } catch {
+                failure = error
+            }
         }
+        if let secret { try keep("\(ProxmoxAccounts.token)=\(secret)") }
+        if let failure { throw failure }
         for document in settings.changed {
             try makeFolder(of: document.file.path)
             try document.file.replace(with: document.text.octets)

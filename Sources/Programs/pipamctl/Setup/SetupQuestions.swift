@@ -21,6 +21,7 @@ struct SetupQuestions {
         var readsAgents: Bool?
         var listensToGuests: Bool?
         var servesPage: Bool?
+        var showsProxmoxCertificate: Bool?
         /// The URL of Proxmox's API on another host.
         var url: String?
         var token: String?
@@ -31,6 +32,9 @@ struct SetupQuestions {
     let given: Given
     /// Whether a person at the terminal is asked for values that the command line does not give.
     let isAsked: Bool
+    /// The highest level that every member supports; `nil` if no agent answers. Older members
+    /// refuse the shared settings if these have a key that they do not know.
+    var commonLevel: UInt32?
 
     private static let attempts = 5
 
@@ -118,7 +122,7 @@ struct SetupQuestions {
     /// Without a question, only a new cluster begins to.
     func listensToGuests(_ settings: SetupSettings) throws -> Bool? {
         if let answer = given.listensToGuests { return answer }
-        guard settings.listensToGuests == nil else { return nil }
+        guard settings.listensToGuests == nil, commonLevel ?? .max >= 3 else { return nil }
         guard isAsked else { return settings.domains.isEmpty ? true : nil }
         try StandardStreams.emit(
             """
@@ -132,7 +136,8 @@ struct SetupQuestions {
 
     /// Whether this host serves the page; `nil` to leave it as it is. It is asked once.
     func servesPage(_ settings: SetupSettings) throws -> Bool? {
-        guard given.servesPage == nil, settings.servesPage == nil, isAsked else {
+        guard given.servesPage == nil, settings.servesPage == nil, settings.canChangeOwn, isAsked
+        else {
             return given.servesPage
         }
         try StandardStreams.emit(
@@ -143,6 +148,22 @@ struct SetupQuestions {
 
             """)
         return try ask("Serve it", "yes", Self.isYes)
+    }
+
+    /// Whether the page shows Proxmox's certificate; `nil` to leave it as it is.
+    func showsProxmoxCertificate(_ settings: SetupSettings, _ host: SetupHost) throws -> Bool? {
+        guard given.showsProxmoxCertificate == nil, isAsked, host.isProxmox,
+            settings.servesPage == true, !settings.hasPageCertificate
+        else { return given.showsProxmoxCertificate }
+        try StandardStreams.emit(
+            """
+
+            The page can show the certificate that Proxmox shows, which your browser knows already.
+            Programs that trust /var/lib/pipam-web/ca.crt then have to trust that one.
+
+            """)
+        let present = settings.showsProxmoxCertificate ? "yes" : "no"
+        return try ask("Show Proxmox's certificate", present, Self.isYes)
     }
 
     /// The resolver to print a configuration for; `nil` for none.

@@ -16,8 +16,11 @@ struct SetupSettings {
 
         var isChanged: Bool { text.octets != file.before ?? [] }
 
-        /// Whether somebody wrote settings in it.
-        var isSomebodys: Bool { file.before != nil && !file.isSilent }
+        /// Whether every line of the file stays as it is.
+        var onlyAdds: Bool {
+            let lines = { (octets: [UInt8]) in octets.split(separator: UInt8(ascii: "\n")) }
+            return lines(text.octets).difference(from: lines(file.before ?? [])).removals.isEmpty
+        }
 
         /// The changes, line by line.
         var difference: String {
@@ -52,6 +55,9 @@ struct SetupSettings {
 
     /// The file that the agent of this host reads.
     var path: String { foreign ?? own.file.path }
+
+    /// False if this host's own settings are in YAML or JSON.
+    var canChangeOwn: Bool { foreign == nil }
 
     /// The files that change.
     var changed: [Document] { [shared, own].compactMap(\.self).filter(\.isChanged) }
@@ -158,8 +164,27 @@ struct SetupSettings {
 
     mutating func servePage(_ isWanted: Bool) throws(ControlError) {
         guard isWanted != servesPage else { return }
+        try setForPage("enabled", to: isWanted)
+    }
+
+    /// Whether the operator has named files with a certificate for the page.
+    var hasPageCertificate: Bool { own.text.has(["web", "certificate_file"]) }
+
+    var showsProxmoxCertificate: Bool { own.text.flag(["web", "proxmox_certificate"]) ?? false }
+
+    mutating func showProxmoxCertificate(_ isWanted: Bool) throws(ControlError) {
+        guard isWanted != showsProxmoxCertificate else { return }
+        guard !isWanted || !hasPageCertificate else {
+            throw .conflict(
+                "the page has a certificate of your own",
+                remedy: "take web.certificate_file and web.key_file out of \(path) first")
+        }
+        try setForPage("proxmox_certificate", to: isWanted)
+    }
+
+    private mutating func setForPage(_ key: String, to value: Bool) throws(ControlError) {
         var text = own.text
-        try text.set("enabled", in: ["web"], to: "\(isWanted)")
+        try text.set(key, in: ["web"], to: "\(value)")
         try changeOwn(text)
         isPageChanged = true
     }
@@ -172,14 +197,6 @@ struct SetupSettings {
                 remedy: "set mapping, nameserver.listen and web there, see pipam.toml(5)")
         }
         own.text = text
-    }
-}
-
-extension SettingsFile {
-    /// Whether it has nothing but comments.
-    fileprivate var isSilent: Bool {
-        String(decoding: before ?? [], as: UTF8.self).split(whereSeparator: \.isNewline)
-            .allSatisfy { $0.drop(while: \.isWhitespace).first.map { $0 == "#" } ?? true }
     }
 }
 

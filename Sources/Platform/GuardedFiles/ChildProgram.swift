@@ -1,16 +1,21 @@
-import Control
 import Glibc
 
 /// Another program of this host, run with exactly the given arguments and without a shell.
-struct ChildProgram {
+package struct ChildProgram: Sendable {
     /// How the program ended.
-    struct Result {
+    package struct Result: Sendable {
         /// 0 for success; more than 128 if a signal ended it.
-        let status: Int32
+        package let status: Int32
         /// Never show it to anybody: `pveum` prints secrets there.
-        let output: [UInt8]
+        package let output: [UInt8]
         /// Its standard error, without a line end at the end.
-        let errors: String
+        package let errors: String
+    }
+
+    /// The program could not be started, or did not end.
+    package struct Failure: Error {
+        package let reason: String
+        package let remedy: String
     }
 
     /// The path of the program.
@@ -21,12 +26,13 @@ struct ChildProgram {
     /// Where root's programs are; the PATH of a user who became root may lack these.
     private static let systemPath = "/usr/local/sbin:/usr/sbin:/sbin:/usr/local/bin:/usr/bin:/bin"
 
-    init(path: String) {
+    /// Runs nothing yet.
+    package init(path: String) {
         self.path = path
     }
 
     /// Searches PATH and the usual directories; `nil` if there is no such program.
-    init?(named name: String) {
+    package init?(named name: String) {
         let places = (getenv("PATH").map { String(cString: $0) + ":" } ?? "") + Self.systemPath
         let paths = places.split(separator: ":").map { "\($0)/\(name)" }
         guard let path = paths.first(where: { $0.hasPrefix("/") && access($0, X_OK) == 0 }) else {
@@ -40,23 +46,31 @@ struct ChildProgram {
 
     /// Runs it until it ends, with English messages and without input. Throws if it cannot be
     /// started or takes longer than `deadline`.
-    func run(
-        _ arguments: [String], deadline: Duration = .seconds(60)
-    ) throws(ControlError) -> Result {
+    ///
+    /// - `inheritsEnvironment`: false keeps this program's variables from it.
+    package func execute(
+        _ arguments: [String], deadline: Duration, inheritsEnvironment: Bool = true
+    ) throws(Failure) -> Result {
         let (output, errors) = (try pipe(), try pipe())
         defer { [output.read, errors.read].forEach { close($0) } }
         let process: pid_t
         do {
             defer { [output.write, errors.write].forEach { close($0) } }
-            process = try start(arguments, output: output.write, errors: errors.write)
+            // For English messages, and since Perl warns of locales that are not installed.
+            let inherited = inheritsEnvironment ? Self.environment : []
+            process = try start(
+                arguments,
+                environment: inherited.filter { !$0.hasPrefix("LC_ALL=") } + ["LC_ALL=C"],
+                output: output.write, errors: errors.write)
         }
         let texts = gather([output.read, errors.read], until: .now + deadline)
         if texts == nil { kill(process, SIGKILL) }
         var status: Int32 = 0
         while waitpid(process, &status, 0) < 0, errno == EINTR {}
         guard let texts else {
-            throw .unavailable(
-                "\(name) did not end within \(deadline)", remedy: "run it by hand to see why")
+            throw Failure(
+                reason: "\(name) did not end within \(deadline)",
+                remedy: "run it by hand to see why")
         }
         let complaint = String(decoding: texts[1], as: UTF8.self)
         return Result(
@@ -66,16 +80,22 @@ struct ChildProgram {
     }
 
     /// Runs it with this program's input and output. Returns its exit status.
-    func runInPlace(_ arguments: [String]) throws(ControlError) -> Int32 {
-        let process = try start(arguments, output: nil, errors: nil)
+    package func executeInPlace(_ arguments: [String]) throws(Failure) -> Int32 {
+        let process = try start(arguments, environment: Self.environment, output: nil, errors: nil)
         var status: Int32 = 0
         while waitpid(process, &status, 0) < 0, errno == EINTR {}
         return status & 0x7F == 0 ? status >> 8 & 0xFF : 128 + status & 0x7F
     }
 
+    private static var environment: [String] {
+        var entries: [String] = []
+        while let entry = environ[entries.count] { entries.append(String(cString: entry)) }
+        return entries
+    }
+
     private func start(
-        _ arguments: [String], output: Int32?, errors: Int32?
-    ) throws(ControlError) -> pid_t {
+        _ arguments: [String], environment: [String], output: Int32?, errors: Int32?
+    ) throws(Failure) -> pid_t {
         var actions = posix_spawn_file_actions_t()
         posix_spawn_file_actions_init(&actions)
         defer { posix_spawn_file_actions_destroy(&actions) }
@@ -83,25 +103,25 @@ struct ChildProgram {
             posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0)
             posix_spawn_file_actions_adddup2(&actions, output, STDOUT_FILENO)
             posix_spawn_file_actions_adddup2(&actions, errors, STDERR_FILENO)
-            // For English messages, and since Perl warns of locales that are not installed.
-            setenv("LC_ALL", "C", 1)
         }
         var words = ([path] + arguments).map { strdup($0) } + [nil]
-        defer { words.forEach { free($0) } }
+        var variables = environment.map { strdup($0) } + [nil]
+        defer { (words + variables).forEach { free($0) } }
         var process: pid_t = 0
-        let failure = posix_spawn(&process, path, &actions, nil, &words, environ)
+        let failure = posix_spawn(&process, path, &actions, nil, &words, &variables)
         guard failure == 0 else {
-            throw .unavailable(
-                "\(path) cannot be started: \(String(cString: strerror(failure)))",
+            throw Failure(
+                reason: "\(path) cannot be started: \(String(cString: strerror(failure)))",
                 remedy: "check that it is installed")
         }
         return process
     }
 
-    private func pipe() throws(ControlError) -> (read: Int32, write: Int32) {
+    private func pipe() throws(Failure) -> (read: Int32, write: Int32) {
         var ends: [Int32] = [-1, -1]
         guard Glibc.pipe(&ends) == 0 else {
-            throw .unavailable("no pipe: \(String(cString: strerror(errno)))", remedy: "try again")
+            throw Failure(
+                reason: "no pipe: \(String(cString: strerror(errno)))", remedy: "try again")
         }
         ends.forEach { _ = fcntl($0, F_SETFD, FD_CLOEXEC) }
         return (ends[0], ends[1])

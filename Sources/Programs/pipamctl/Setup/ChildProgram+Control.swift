@@ -1,0 +1,23 @@
+import Control
+import GuardedFiles
+
+/// Other programs, with failures as pipamctl reports them.
+extension ChildProgram {
+    func run(_ arguments: [String], deadline: Duration = .seconds(60)) throws(ControlError)
+        -> Result
+    {
+        do {
+            return try execute(arguments, deadline: deadline)
+        } catch {
+            throw .unavailable(error.reason, remedy: error.remedy)
+        }
+    }
+
+    func runInPlace(_ arguments: [String]) throws(ControlError) -> Int32 {
+        do {
+            return try executeInPlace(arguments)
+        } catch {
+            throw .unavailable(error.reason, remedy: error.remedy)
+        }
+    }
+}
