@@ -76,15 +76,6 @@ import control_fixture
         #expect(try await task.value.isEmpty)
     }
 
-    @Test func onlySoManyWait() async throws {
-        var limits = EventBuffer.Limits()
-        limits.readers = 0
-        let buffer = EventBuffer(limits)
-        await #expect(throws: ControlError.self) {
-            try await buffer.nextEvents(from: 1, limit: 10)
-        }
-    }
-
     // MARK: Over the socket
 
     @Test func followersSeeWhatWasAndWhatComes() async throws {
@@ -157,44 +148,6 @@ import control_fixture
                     return
                 }
                 #expect(oldest > 1)
-            }
-        }
-    }
-
-    /// No new event makes the server write, which would show that the reader is gone.
-    @Test func aFollowerThatLeavesGivesUpItsPlace() async throws {
-        var limits = EventBuffer.Limits()
-        limits.readers = 1
-        try await RunningServer.with(FakeService(limits: limits)) { server in
-            for _ in 0..<3 {
-                var problem: (any Error)?
-                for _ in 0..<1000 {
-                    var lines = 0
-                    do {
-                        // Ends the exchange at the second of the two events.
-                        try await server.client.events(from: 0, follow: true) { _ in
-                            lines += 1
-                            return lines < 2
-                        }
-                    } catch {
-                        problem = error
-                    }
-                    #expect(lines == 2)
-                    // The place is free once another reader can wait for new events.
-                    let probe = Task {
-                        try await server.service.events.nextEvents(from: 3, limit: 1)
-                    }
-                    try await Task.sleep(for: .milliseconds(5))
-                    probe.cancel()
-                    do {
-                        _ = try await probe.value
-                        problem = nil
-                        break
-                    } catch {
-                        problem = error
-                    }
-                }
-                if let problem { throw problem }
             }
         }
     }

@@ -40,7 +40,7 @@ import Testing
         #expect(ControlSettings.maximumTargetOctets == 8192)
         #expect(ControlSettings.maximumHeaderOctets == 64 << 10)
         #expect(ControlSettings.maximumBodyOctets == 1 << 20)
-        #expect(ControlSettings.maximumConnections == 64)
+        #expect(ControlSettings.maximumConnections == 512)
         let settings = ControlSettings()
         #expect(settings.questionDeadline == .seconds(30))
         #expect(settings.actionDeadline == .seconds(600))

@@ -153,8 +153,9 @@ import control_fixture
         try await RunningServer.with {
             // No idle connection ends by itself, however slow the test is.
             $0.idleTimeout = .seconds(3_600)
+            $0.connections = 64
         } _: { server in
-            let idle = (0..<ControlSettings.maximumConnections).map { _ in
+            let idle = (0..<server.settings.connections).map { _ in
                 pipam_unix_connect(server.settings.socketPath)
             }
             // A connection has its place once it was answered: the order of accepting differs.

@@ -11,8 +11,6 @@ package final class EventBuffer: Sendable {
         package var events = 10_000
         /// The size of all events together, about.
         package var octets = 4 << 20
-        /// How many readers may wait at a time.
-        package var readers = 32
 
         package init() {}
     }
@@ -22,7 +20,8 @@ package final class EventBuffer: Sendable {
         var octets = 0
         var nextIndex: UInt64 = 1
         var lastTicket: UInt64 = 0
-        var waiting: [UInt64: CheckedContinuation<Bool, Never>] = [:]
+        /// Bounded by `RequestShares`.
+        var waiting: [UInt64: CheckedContinuation<Void, Never>] = [:]
 
         var oldestIndex: UInt64 { events.first?.index ?? nextIndex }
     }
@@ -54,7 +53,7 @@ package final class EventBuffer: Sendable {
             state.waiting = [:]
             return (event.index, readers)
         }
-        readers.forEach { $0.resume(returning: true) }
+        readers.forEach { $0.resume() }
         return index
     }
 
@@ -94,42 +93,29 @@ package final class EventBuffer: Sendable {
         while !Task.isCancelled {
             let found = try events(from: index, limit: limit)
             guard found.isEmpty else { return found }
-            try await waitForEvent(index)
+            await waitForEvent(index)
         }
         return []
     }
 
-    private func waitForEvent(_ index: UInt64) async throws(ControlError) {
+    private func waitForEvent(_ index: UInt64) async {
         let ticket = state.withLock { state in
             state.lastTicket += 1
             return state.lastTicket
         }
-        let isAdmitted = await withTaskCancellationHandler {
+        await withTaskCancellationHandler {
             await withCheckedContinuation { continuation in
-                admit(continuation, ticket, waitingFor: index)
+                let waits = state.withLock { state in
+                    // An event or the cancellation may have come before this reader waited.
+                    guard state.nextIndex <= index, !Task.isCancelled else { return false }
+                    state.waiting[ticket] = continuation
+                    return true
+                }
+                if !waits { continuation.resume() }
             }
         } onCancel: {
-            state.withLock { $0.waiting.removeValue(forKey: ticket) }?.resume(returning: true)
+            state.withLock { $0.waiting.removeValue(forKey: ticket) }?.resume()
         }
-        guard isAdmitted else {
-            throw .unavailable(
-                "\(limits.readers) readers wait for events already",
-                remedy: "end one of them, or ask without follow")
-        }
-    }
-
-    private func admit(
-        _ continuation: CheckedContinuation<Bool, Never>, _ ticket: UInt64,
-        waitingFor index: UInt64
-    ) {
-        let isAdmitted: Bool? = state.withLock { state in
-            // An event or the cancellation may have come before this reader waited.
-            guard state.nextIndex <= index, !Task.isCancelled else { return true }
-            guard state.waiting.count < limits.readers else { return false }
-            state.waiting[ticket] = continuation
-            return nil
-        }
-        if let isAdmitted { continuation.resume(returning: isAdmitted) }
     }
 }
 

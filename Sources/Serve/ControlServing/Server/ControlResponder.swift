@@ -9,6 +9,7 @@ struct ControlResponder: Sendable {
     let settings: ControlSettings
     let access: SocketAccess
     let logger: Logger
+    let shares = RequestShares()
 
     /// The answer; errors become answers too.
     func respond(to request: ServedRequest) async -> ServedResponse {
@@ -35,6 +36,11 @@ struct ControlResponder: Sendable {
         _ request: ServedRequest, _ peer: SocketPeer
     ) async throws(ControlError) -> ServedResponse {
         let (route, arguments, caller) = try await read(request, by: peer)
+        let user: RequestShares.User = caller.map { .remote($0.user.name) } ?? .local(peer.user)
+        let place = try await withDeadline(settings.questionDeadline) { () throws(ControlError) in
+            try await shares.enter(.init(route.operation), as: user)
+        }
+        defer { withExtendedLifetime(place) {} }
         let author =
             route.operation.kind == .action ? author(of: request, peer, route, caller) : nil
         let result = await ControlAuthor.$current.withValue(author) {
@@ -62,7 +68,7 @@ struct ControlResponder: Sendable {
         case .text(let text, let type):
             return ServedResponse(Array(text.utf8), type: type)
         case .events(let query):
-            return try EventStream(query: query, events: service.events).response()
+            return try EventStream(query: query, events: service.events, place: place).response()
         }
     }
 

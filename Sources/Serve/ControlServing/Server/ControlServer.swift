@@ -31,7 +31,7 @@ package struct ControlServer: Service {
             service: service, settings: settings, access: access, logger: logger)
         let listener = HTTPListener(
             limits: HTTPListener.Limits(
-                connections: ControlSettings.maximumConnections,
+                connections: settings.connections,
                 headerOctets: ControlSettings.maximumHeaderOctets,
                 idleTimeout: settings.idleTimeout, writeDeadline: settings.questionDeadline),
             logger: logger, identify: LoginUser.peer, respond: responder.respond)

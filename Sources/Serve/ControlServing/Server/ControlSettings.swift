@@ -16,6 +16,8 @@ package struct ControlSettings: Hashable, Sendable {
     package var actionDeadline: Duration = .seconds(600)
     /// How long a connection may be silent before and between requests. Default 10 s.
     package var idleTimeout: Duration = .seconds(10)
+    /// Connections served at a time; further ones wait.
+    package var connections = Self.maximumConnections
 
     /// The path that clients use by default.
     package static let defaultSocketPath = ControlClient.defaultSocketPath
@@ -29,8 +31,8 @@ package struct ControlSettings: Hashable, Sendable {
         SocketAccess.groupNumber(name) != nil
     }
 
-    /// Connections served at a time; further ones wait.
-    package static let maximumConnections = 64
+    /// More than one user can take, see `RequestShares`.
+    package static let maximumConnections = 512
     /// The longest body of a request; operations that take text have limits of their own.
     package static let maximumBodyOctets = 1 << 20
     /// The longest path and query of a request.

@@ -8,6 +8,8 @@ struct EventStream: Sendable {
 
     let query: EventQuery
     let events: EventBuffer
+    /// Held for as long as the stream lasts.
+    let place: RequestShares.Place
 
     /// The answer. Throws if the first event is not kept any more. If later ones are lost, the
     /// stream ends with a line that contains the error.
