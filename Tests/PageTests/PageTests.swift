@@ -18,6 +18,10 @@ import Testing
         try await expectSuccess(of: "page_browser.py")
     }
 
+    @Test func barredUsersAreRefusedAndEachUserHasAShare() async throws {
+        try await expectSuccess(of: "page_access.py")
+    }
+
     @Test func ansiblePrometheusAndTheShellRunTheirExamples() async throws {
         try await expectSuccess(of: "page_examples.py")
     }

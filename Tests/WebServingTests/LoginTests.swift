@@ -17,6 +17,8 @@ import Testing
                 return path == "/" ? ["Sys.Audit"] : ["VM.Audit"]
             }
         }
+
+        func listedGuests(of credential: Credential) -> Set<UInt32> { [] }
     }
 
     private let proxmox = Proxmox()
@@ -55,6 +57,23 @@ import Testing
         #expect(try await status("good", from: "b") == 200)
         pass(.seconds(61))
         #expect(try await status("another") == 401)
+    }
+
+    @Test func aLoginThatWorkedOutlastsItsClientsFailures() async throws {
+        #expect(try await status("good") == 200)
+        for number in 0..<10 { #expect(try await status("\(number)") == 401) }
+        pass(.seconds(31))
+        #expect(try await status("another") == 429)
+        #expect(try await status("good") == 200)
+    }
+
+    /// Proxmox no longer lists a guest that was just destroyed, and still grants its path.
+    @Test(arguments: [(1, true), (256, true), (257, false)])
+    func guestsThatAreNotListedAreAskedAbout(count: UInt32, isAdmitted: Bool) async throws {
+        let token = try #require(Credential(authorization: "PVEAPIToken=ci@pve!a=good"))
+        let visibility = GuestVisibility(asking: proxmox) { Array(100..<100 + count) }
+        let seesAll = if case .seesAll = await visibility.verdict(on: token) { true } else { false }
+        #expect(seesAll == isAdmitted)
     }
 
     @Test func aLinksSessionEnds() async {

@@ -11,6 +11,8 @@ extension Configuration {
         /// PEM files of the operator's, as absolute paths: both or none.
         package var certificateFile: String?
         package var keyFile: String?
+        /// The page shows the certificate that Proxmox's own page shows.
+        package var showsProxmoxCertificate = false
         /// The agent's socket for `pipam web serve`.
         package var socket = "/run/pipam-web/agent.sock"
 

@@ -10,8 +10,11 @@ extension ConfigurationKey {
             "web.names", .texts, default: "[]",
             "Further names and addresses for its certificate. Links have the first one."),
         ConfigurationKey(
+            "web.proxmox_certificate", .boolean, default: "false",
+            "Show the certificate that Proxmox shows, and follow its changes."),
+        ConfigurationKey(
             "web.certificate_file", .text, default: "(one of the cluster's authority)",
-            "PEM file of a certificate of your own; root reads it when pipam-web starts."),
+            "PEM file of a certificate of your own; a renewed one is used within seconds."),
         ConfigurationKey("web.key_file", .text, default: "(none)", "PEM file of its key."),
         ConfigurationKey(
             "web.socket", .text, default: "\"/run/pipam-web/agent.sock\"",

@@ -22,10 +22,18 @@ struct Web: AsyncParsableCommand {
         @OptionGroup var common: CommonOptions
         @OptionGroup var place: Directory
 
+        @Flag(help: "Keep running, and write them again when a certificate changes.")
+        var follow = false
+
         func run() async throws {
             try await failing {
-                let isEnabled = try WebPreparation.run(
-                    path: common.config, environment: common.environment, into: place.directory)
+                let (path, environment) = (common.config, common.environment)
+                let isEnabled =
+                    follow
+                    ? try await WebPreparation.follow(
+                        path: path, environment: environment, into: place.directory)
+                    : try WebPreparation.run(
+                        path: path, environment: environment, into: place.directory)
                 guard isEnabled else { throw ExitCode(2) }
             }
         }
@@ -35,7 +43,7 @@ struct Web: AsyncParsableCommand {
     struct Serve: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             abstract: "Serve the page in the foreground.",
-            discussion: "It ends with status 1 when it needs to be prepared again.")
+            discussion: "It uses a newly prepared certificate without a restart.")
 
         @OptionGroup var place: Directory
 

@@ -15,7 +15,7 @@ struct AgentProxy: Sendable {
         self.socket = socket
         var settings = HTTPClient.Settings()
         // As many as the agent serves at a time.
-        settings.maximumConnections = 64
+        settings.maximumConnections = 512
         client = try HTTPClient(settings)
     }
 
@@ -39,6 +39,27 @@ struct AgentProxy: Sendable {
                         "the agent did not answer: the change may still take effect", remedy: remedy
                     ))
         }
+    }
+
+    /// The guests that the page would show, except for destroyed ones; `nil` if the agent does not
+    /// answer, or has not loaded its state.
+    func guests() async -> [UInt32]? {
+        struct Listing: Decodable {
+            struct Guest: Decodable {
+                let vmid: UInt32
+                let isGone: Bool
+            }
+            let guests: [Guest]
+        }
+        // Under a name of its own, since the user's share of requests may be used up.
+        let server = RemoteUser("pipam-web", right: .look)
+        guard
+            let answer = try? await send(ControlOperation.guests.path, body: nil, for: server)
+                .get(),
+            answer.isSuccess
+        else { return nil }
+        return (try? JSONText.decode(Listing.self, from: answer.body))?.guests
+            .filter { !$0.isGone }.map(\.vmid)
     }
 
     /// Follows the events. The stream ends after a minute, so that the login is checked again.

@@ -17,6 +17,15 @@ struct WebRefusal: Error, Encodable {
         Self(status: 401, code: "unauthenticated", error: error, remedy: remedy)
     }
 
+    /// Proxmox does not accept the login.
+    static func refused(_ credential: Credential) -> Self {
+        credential.isToken
+            ? .unauthenticated(
+                "Proxmox does not accept the token",
+                remedy: "give it as PVEAPIToken=user@realm!name=secret")
+            : .unauthenticated("your login to Proxmox has ended", remedy: "log in there again")
+    }
+
     static let tooManyAttempts = Self(
         status: 429, code: "too_many_attempts",
         error: "too many logins from this address have failed",

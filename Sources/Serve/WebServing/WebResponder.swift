@@ -34,6 +34,8 @@ struct WebResponder: Sendable {
 
     let files: PageFiles
     let logins: Logins
+    /// `nil` without Proxmox.
+    let visibility: GuestVisibility?
     let agent: AgentProxy
     let proxmox: WebSettings.Proxmox?
 
@@ -58,14 +60,14 @@ struct WebResponder: Sendable {
         let path = request.target.prefix { $0 != "?" }
         switch (request.method, path) {
         case ("GET", "/session"):
-            let user = try await identify(request).user
+            let user = try await admit(request, needsGuests: false).user
             return ServedResponse(
                 json: Session(
                     user: user.name, mayLook: user.right != .nothing,
                     mayChange: user.right == .change))
         case ("POST", "/session"): return try await redeem(request)
         case ("GET", _) where path.hasPrefix("/v1/"), ("POST", _) where path.hasPrefix("/v1/"):
-            return try await pass(request, isStream: path == ControlOperation.events.path)
+            return try await pass(request, to: String(path))
         case ("GET", _), ("HEAD", _):
             return files[path]
                 ?? ServedResponse(.notFound("there is no such page", remedy: "open /"))
@@ -102,6 +104,29 @@ struct WebResponder: Sendable {
         return (try await logins.user(of: ticket, from: request.clientKey), ticket)
     }
 
+    /// The user, who has no right to look or change unless Proxmox shows them every guest.
+    ///
+    /// - `needsGuests`: whether to refuse while the agent knows no guests to ask about.
+    private func admit(_ request: ServedRequest, needsGuests: Bool) async throws(WebRefusal) -> (
+        user: RemoteUser, credential: Credential?, barrier: WebRefusal?
+    ) {
+        let (user, credential) = try await identify(request)
+        guard let credential, let visibility, user.right != .nothing else {
+            return (user, credential, nil)
+        }
+        switch await visibility.verdict(on: credential) {
+        case .barred(let barrier):
+            let barred = RemoteUser(user.name, right: .nothing, hasToken: user.hasToken)
+            return (barred, credential, barrier)
+        case .failed(let refusal): throw refusal
+        case .noGuestsKnown where needsGuests:
+            throw .unavailable(
+                "the agent does not answer, or is starting",
+                remedy: "try again; on the host, see systemctl status pipam")
+        case .seesAll, .noGuestsKnown: return (user, credential, nil)
+        }
+    }
+
     /// Guests have names beside the hosts', so their pages are the same site, and browsers send
     /// cookies with their forms.
     private static func checkOrigin(of request: ServedRequest) throws(WebRefusal) {
@@ -118,20 +143,21 @@ struct WebResponder: Sendable {
         try Self.checkOrigin(of: request)
         let body = try await body(of: request)
         let digest = SHA256Digest.of(body)
-        try await logins.begin(digest, from: request.clientKey)
+        try await logins.requireRoom(for: digest, from: request.clientKey)
         guard
             case .success(let answer) = await agent.send(
-                ControlOperation.redeemLink.path, body: body, for: nil)
+                ControlOperation.redeemLink.path, body: body, for: nil),
+            answer.status != 503
         else {
             throw .unavailable(
                 "the agent does not answer", remedy: "on the host, see systemctl status pipam")
         }
         guard answer.isSuccess, let owner = try? JSONText.decode(LinkOwner.self, from: answer.body)
         else {
+            await logins.recordFailure(digest, from: request.clientKey)
             throw .unauthenticated(
                 "the link was used or has expired", remedy: "pipamctl web prints a new one")
         }
-        await logins.forgive(digest, from: request.clientKey)
         let cookie = await logins.openSession(for: owner.user)
         var response = ServedResponse(
             json: Session(user: owner.user, mayLook: true, mayChange: true))
@@ -145,17 +171,21 @@ struct WebResponder: Sendable {
 
     // MARK: The control API
 
-    private func pass(_ request: ServedRequest, isStream: Bool) async throws(WebRefusal)
+    private func pass(_ request: ServedRequest, to path: String) async throws(WebRefusal)
         -> ServedResponse
     {
-        let (known, credential) = try await identify(request)
+        let isAboutAgent = [ControlOperation.status, .health, .cluster].contains { $0.path == path }
+        let (known, credential, barrier) = try await admit(request, needsGuests: !isAboutAgent)
         var user = known
-        if isStream, request.method == "GET", user.right != .nothing {
+        if path == ControlOperation.events.path, request.method == "GET", user.right != .nothing {
             return agent.stream(request.target, for: user)
         }
         let body = request.method == "POST" ? try await body(of: request) : nil
         var result = await agent.send(request.target, body: body, for: user)
-        if let credential, let needed = try? result.get().header(RemoteUser.headers.needs) {
+        let needed = try? result.get().header(RemoteUser.headers.needs)
+        // A token that is barred may still claim addresses, so the agent decides.
+        if let barrier, needed == nil, (try? result.get())?.status == 403 { throw barrier }
+        if let credential, let needed {
             for path in needed.split(separator: " ").map(String.init) where user.granted == nil {
                 let privileges = try await logins.privileges(
                     of: credential, on: path, from: request.clientKey)

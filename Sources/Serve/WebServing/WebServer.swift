@@ -1,10 +1,7 @@
-import Control
 import Glibc
 import HTTPServer
 package import Logging
-import OpenSSL
 import ServiceLifecycle
-import Threads
 
 /// Serves the page over HTTPS, checks logins, and passes requests of the control API on to the
 /// agent.
@@ -12,55 +9,44 @@ import Threads
 ///     browser, Terraform ──> WebResponder ──> AgentProxy ──> the agent's socket for the page
 ///                                 └──> Logins ──> Proxmox's API
 package struct WebServer: Service {
+    private static let maximumConnections = 512
     private static let limits = HTTPListener.Limits(
-        connections: 512, headerOctets: 32 << 10, idleTimeout: .seconds(10),
+        connections: maximumConnections, headerOctets: 32 << 10, idleTimeout: .seconds(10),
         writeDeadline: .seconds(60))
-    /// The server ends no sooner after its start, so that it is not restarted again and again.
-    private static let shortestLife = Duration.seconds(60)
 
     private let settings: WebSettings
-    private let identity: ServerIdentity
+    private let prepared: PreparedFiles
     private let responder: WebResponder
-    private let distrust: Signal
     private let logger: Logger
 
     /// - `directory`: has what `pipam web prepare` wrote.
     /// - `page`: the folder with the page's files.
     package init(directory: String, page: String, logger: Logger) throws {
         settings = try WebSettings(in: directory)
-        identity = try WebSettings.identity(in: directory)
+        let prepared = try PreparedFiles(in: directory)
+        self.prepared = prepared
         self.logger = logger
-        let distrust = Signal()
-        self.distrust = distrust
-        let proxmox = try settings.proxmox.map {
-            try ProxmoxPermissions($0, whenUntrusted: distrust.send)
-        }
+        let proxmox = settings.proxmox.map { ProxmoxPermissions(urls: $0.urls, files: prepared) }
+        let agent = try AgentProxy(socket: settings.agentSocket)
         responder = WebResponder(
             files: try PageFiles(in: page), logins: Logins(asking: proxmox),
-            agent: try AgentProxy(socket: settings.agentSocket), proxmox: settings.proxmox)
+            visibility: proxmox.map { GuestVisibility(asking: $0) { await agent.guests() } },
+            agent: agent, proxmox: settings.proxmox)
     }
 
-    /// Throws if it cannot listen, and when root has to prepare it again.
+    /// Throws if it cannot listen.
     package func run() async throws {
         do {
-            try await cancelWhenGracefulShutdown {
-                try await withThrowingTaskGroup { group in
-                    group.addTask { try await listen() }
-                    group.addTask { try await watchCertificates() }
-                    defer { group.cancelAll() }
-                    try await group.next()
-                }
-            }
+            try await cancelWhenGracefulShutdown { try await listen() }
         } catch is CancellationError {
             return
         }
     }
 
     private func listen() async throws {
-        let context = try identity.context(
-            protocols: [ListenerTLS.httpProtocol], asksForCertificates: false)
         let listener = HTTPListener(
-            limits: Self.limits, tls: ListenerTLS(handshakeTimeout: .seconds(10)) { context },
+            limits: Self.limits,
+            tls: ListenerTLS(handshakeTimeout: .seconds(10)) { prepared.current.context },
             // Every browser breaks off handshakes until its user has accepted the certificate.
             logger: Logger(label: "web") { _ in SwiftLogNoOpLogHandler() },
             respond: responder.respond)
@@ -75,22 +61,6 @@ package struct WebServer: Service {
         {
             try await listener.run(
                 host: "0.0.0.0", port: Int(settings.port), whenListening: announce)
-        }
-    }
-
-    /// Only root can read Proxmox's new certificate, or issue one for the page.
-    private func watchCertificates() async throws {
-        try await Task.sleep(for: Self.shortestLife)
-        while true {
-            let due = ContinuousClock.now + .seconds(86_400)
-            await distrust.wait(until: due)
-            try Task.checkCancellation()
-            let left = identity.leaf.notAfterSeconds - Int64(WallClock.nowSeconds())
-            guard .now < due || left < WebSettings.renewalSeconds else { continue }
-            throw ControlError.unavailable(
-                .now < due
-                    ? "Proxmox shows another certificate" : "the page's certificate ends soon",
-                remedy: "systemd starts pipam-web again, which renews what it knows")
         }
     }
 }

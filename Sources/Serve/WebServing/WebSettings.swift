@@ -27,13 +27,15 @@ package struct WebSettings: Codable, Hashable, Sendable {
     package let agentSocket: String
     /// `nil` if only links let people in.
     package var proxmox: Proxmox?
+    /// The path of the configuration that these settings were made from.
+    package var configuration: String?
 
     /// The file with these settings.
     package static let fileName = "settings.json"
     /// The file with the key and the certificates.
     package static let identityName = "server.pem"
-    /// A certificate that ends sooner is replaced.
-    package static let renewalSeconds: Int64 = 20 * 86_400
+    /// The file with the CA of Proxmox's API.
+    package static let authorityName = "proxmox-ca.crt"
 
     package init(address: String?, port: UInt16, agentSocket: String) {
         self.address = address
@@ -41,7 +43,8 @@ package struct WebSettings: Codable, Hashable, Sendable {
         self.agentSocket = agentSocket
     }
 
-    init(in directory: String) throws {
+    /// Reads the settings that root wrote.
+    package init(in directory: String) throws {
         self = try JSONText.decode(Self.self, from: try Self.read("\(directory)/\(Self.fileName)"))
     }
 

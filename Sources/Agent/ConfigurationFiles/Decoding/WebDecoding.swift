@@ -32,6 +32,12 @@ extension ConfigurationDecoder {
                 section, web.keyFile == nil ? "key_file" : "certificate_file",
                 "a certificate and its key go together")
         }
+        web.showsProxmoxCertificate = section.boolean("proxmox_certificate") ?? false
+        if web.showsProxmoxCertificate, web.certificateFile != nil {
+            report(
+                section, "proxmox_certificate",
+                "found true beside web.certificate_file, wanted only one of them")
+        }
         web.socket = absolutePath(section, "socket") ?? web.socket
         return section.boolean("enabled") ?? false ? web : nil
     }

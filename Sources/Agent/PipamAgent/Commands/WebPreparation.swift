@@ -19,15 +19,34 @@ package enum WebPreparation {
     static let user = "pipam-web"
     /// Browsers refuse certificates that last longer than 398 days.
     private static let lifeSeconds: Int64 = 397 * 86_400
+    /// A certificate of the cluster's CA that ends sooner is replaced.
+    private static let renewalSeconds: Int64 = 40 * 86_400
 
     /// Returns `false` if the page is off.
     package static func run(path: String?, environment: [String: String], into folder: String)
         throws -> Bool
     {
-        let configuration = try ConfigurationFile.load(
-            path: path, environment: environment, for: .enrolment
-        ).configuration
-        guard let web = configuration.web else { return false }
+        let loaded = try ConfigurationFile.load(
+            path: path, environment: environment, for: .enrolment)
+        guard let web = loaded.configuration.web else { return false }
+        try write(web, loaded, into: folder)
+        return true
+    }
+
+    /// `pipam web prepare --follow`: the same again and again, until SIGTERM or SIGINT.
+    package static func follow(path: String?, environment: [String: String], into folder: String)
+        async throws -> Bool
+    {
+        guard let renewal = try WebRenewal(path: path, environment: environment, folder: folder)
+        else { return false }
+        try await run([renewal])
+        return true
+    }
+
+    static func write(
+        _ web: Configuration.Web, _ loaded: ConfigurationFile.Loaded, into folder: String
+    ) throws {
+        let configuration = loaded.configuration
         // The server's user has to read what is written here, whatever mask the unit has.
         umask(0o022)
         // The directory is root's, so that the server's user can replace nothing that root opens.
@@ -35,22 +54,39 @@ package enum WebPreparation {
         guard chmod(folder, 0o755) == 0 else {
             throw OperationError("changing the mode of", folder)
         }
+        // Two preparations at a time would use the same temporary files.
+        let lock = Glibc.open(folder, O_RDONLY | O_CLOEXEC)
+        defer { close(lock) }
+        guard flock(lock, LOCK_EX) == 0 else { throw OperationError("locking", folder) }
         var manner = GuardedDirectory.Manner()
         manner.owner = getpwnam(user).map {
             .init(user: $0.pointee.pw_uid, group: $0.pointee.pw_gid)
         }
         let own = try GuardedDirectory.make(path: folder, manner: geteuid() == 0 ? manner : .init())
+        var settings = WebSettings(
+            address: web.address?.description, port: web.port, agentSocket: web.socket)
+        settings.proxmox = try proxmox(configuration.proxmox, in: open)
+        settings.configuration = loaded.path
+        try open.replace(WebSettings.fileName, with: try JSONText.encode(settings), mode: 0o644)
         if let identity = try identity(web, configuration, in: open) {
             let chain = try identity.chain.map { try $0.pem }.joined()
             try own.replace(
                 WebSettings.identityName, with: Array((identity.key.pem + chain).utf8),
                 mode: 0o400)
         }
-        var settings = WebSettings(
-            address: web.address?.description, port: web.port, agentSocket: web.socket)
-        settings.proxmox = try proxmox(configuration.proxmox, in: open)
-        try open.replace(WebSettings.fileName, with: try JSONText.encode(settings), mode: 0o644)
-        return true
+    }
+
+    /// The files with the certificate that the page is to show; `nil` for one of the cluster's CA.
+    static func certificateFiles(_ web: Configuration.Web) -> (certificate: String, key: String)? {
+        if let certificate = web.certificateFile, let key = web.keyFile {
+            return (certificate, key)
+        }
+        guard web.showsProxmoxCertificate else { return nil }
+        // As pveproxy chooses: the operator's or ACME's if both files are there.
+        let local = "\(Configuration.Cluster.proxmoxRoot)/local"
+        let hasOwn = ["pem", "key"].allSatisfy { FileContent.exists("\(local)/pveproxy-ssl.\($0)") }
+        let stem = "\(local)/\(hasOwn ? "pveproxy-ssl" : "pve-ssl")"
+        return ("\(stem).pem", "\(stem).key")
     }
 
     /// `nil` if the certificate that is there will do.
@@ -58,7 +94,16 @@ package enum WebPreparation {
         _ web: Configuration.Web, _ configuration: Configuration, in directory: GuardedDirectory
     ) throws -> ServerIdentity? {
         let note = "names"
-        if let certificate = web.certificateFile, let key = web.keyFile {
+        if let (certificate, key) = certificateFiles(web) {
+            if let missing = [certificate, key].first(where: { !FileContent.exists($0) }) {
+                throw OperationError.refused(
+                    reason: "there is no \(missing) for the page",
+                    remedy: web.showsProxmoxCertificate
+                        ? "see systemctl status pve-cluster; pvecm updatecerts makes it"
+                        : "correct web.certificate_file and web.key_file; for the certificate "
+                            + "that Proxmox shows, set web.proxmox_certificate = true in their place"
+                )
+            }
             try directory.remove(note)
             return try ServerCertificateFiles(certificate: certificate, key: key).load()
         }
@@ -74,7 +119,7 @@ package enum WebPreparation {
         if let present = try? WebSettings.identity(in: directory.path).leaf,
             try directory.read(note, maximumOctets: 1 << 20)?.octets == names,
             present.isIssued(by: authority.certificate), present.notBeforeSeconds <= now,
-            present.notAfterSeconds > now + 2 * WebSettings.renewalSeconds
+            present.notAfterSeconds > now + renewalSeconds
         {
             return nil
         }
@@ -102,8 +147,8 @@ package enum WebPreparation {
             proxmox.fingerprint.map { [$0.hexadecimal] }
             ?? own.compactMap { try? Certificate.chain(in: $0).first?.fingerprint.description }
         if let authority = read(proxmox.certificateAuthorityFile ?? "\(root)/pve-root-ca.pem") {
-            try directory.replace("proxmox-ca.crt", with: authority, mode: 0o644)
-            access.authorityFile = "\(directory.path)/proxmox-ca.crt"
+            try directory.replace(WebSettings.authorityName, with: authority, mode: 0o644)
+            access.authorityFile = "\(directory.path)/\(WebSettings.authorityName)"
         }
         access.isOnThisHost = proxmox.urls.isEmpty
         return access
@@ -117,8 +162,19 @@ package enum WebPreparation {
         let logger = Logger(label: "pipam") { _ in
             StandardErrorLog(level: .info, isJournal: isJournal)
         }
+        var services: [any Service] = [try WebServer(directory: folder, page: page, logger: logger)]
+        // Started by hand, it has no unit that prepares it again.
+        if geteuid() == 0, let path = try WebSettings(in: folder).configuration,
+            let renewal = try? WebRenewal(path: path, environment: environment, folder: folder)
+        {
+            services.append(PersistentService(service: renewal, report: { _ in }, logger: logger))
+        }
+        try await run(services)
+    }
+
+    private static func run(_ services: [any Service]) async throws {
         try await ServiceGroup(
-            services: [try WebServer(directory: folder, page: page, logger: logger)],
+            services: services,
             gracefulShutdownSignals: [.sigterm, .sigint],
             logger: Logger(label: "lifecycle") { _ in SwiftLogNoOpLogHandler() }
         ).run()

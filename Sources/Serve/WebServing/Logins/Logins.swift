@@ -15,16 +15,21 @@ actor Logins {
     static let memory = Duration.seconds(30)
     /// How long a link lets its browser in.
     static let sessionLife = Duration.seconds(12 * 3_600)
-    /// So many logins of one client may fail, or be under way, within so long.
-    private static let failures = (count: 10, within: Duration.seconds(60))
+    /// So many logins of one client may fail within `failureMemory`.
+    private static let failureLimit = 10
+    private static let failureMemory = Duration.seconds(60)
+    /// For so long, a login that Proxmox accepted is checked again whatever its client's failures.
+    private static let acceptanceMemory = Duration.seconds(2 * 3_600)
     /// The most answers, clients and sessions that are remembered.
     private static let limit = 4_096
 
     private let source: (any PermissionSource)?
     private let now: @Sendable () -> ContinuousClock.Instant
     private var answers: [Question: (task: Task<Answer, Never>, end: ContinuousClock.Instant)] = [:]
-    /// The attempts of each client that did not succeed, or not yet.
-    private var attempts: [String: [(digest: [UInt8], end: ContinuousClock.Instant)]] = [:]
+    private var failures: [String: [(digest: [UInt8], end: ContinuousClock.Instant)]] = [:]
+    /// Each client's logins that are new, and are being checked.
+    private var checks: [String: [Question: Task<Answer, Never>]] = [:]
+    private var accepted: [[UInt8]: ContinuousClock.Instant] = [:]
     private var sessions: [[UInt8]: (user: String, end: ContinuousClock.Instant)] = [:]
 
     /// - `source`: `nil` without Proxmox.
@@ -59,51 +64,78 @@ actor Logins {
                 remedy: "open a link from pipamctl web")
         }
         let question = Question(digest: credential.digest, path: path)
-        var task = answers[question].flatMap { $0.end > now() ? $0.task : nil }
-        if task == nil {
-            try begin(question.digest, from: client)
-            let new = Task { () -> Answer in
-                do throws(WebRefusal) {
-                    return .success(try await source.privileges(of: credential, on: path))
-                } catch {
-                    return .failure(error)
-                }
+        // No more are checked at a time than may still fail; the others wait for their outcome.
+        while answer(to: question) == nil, !wasAccepted(question.digest) {
+            let room = try requireRoom(for: question.digest, from: client)
+            guard let running = checks[client], running.count >= room else { break }
+            _ = await running.first?.value.value
+        }
+        let task = answer(to: question) ?? ask(source, question, credential, from: client)
+        guard let privileges = try await task.value.get() else { throw .refused(credential) }
+        return privileges
+    }
+
+    private func answer(to question: Question) -> Task<Answer, Never>? {
+        answers[question].flatMap { $0.end > now() ? $0.task : nil }
+    }
+
+    private func wasAccepted(_ digest: [UInt8]) -> Bool {
+        accepted[digest].map { $0 > now() } ?? false
+    }
+
+    private func ask(
+        _ source: any PermissionSource, _ question: Question, _ credential: Credential,
+        from client: String
+    ) -> Task<Answer, Never> {
+        let task = Task { () -> Answer in
+            let answer: Answer
+            do throws(WebRefusal) {
+                answer = .success(try await source.privileges(of: credential, on: question.path))
+            } catch {
+                answer = .failure(error)
             }
-            if answers.count >= Self.limit { answers = [:] }
-            answers[question] = (new, now() + Self.memory)
-            task = new
+            record(answer, to: question, from: client)
+            return answer
         }
-        let answer = await task?.value ?? .success(nil)
-        if case .success(nil) = answer {
-            throw credential.isToken
-                ? .unauthenticated(
-                    "Proxmox does not accept the token",
-                    remedy: "give it as PVEAPIToken=user@realm!name=secret")
-                : .unauthenticated("your login to Proxmox has ended", remedy: "log in there again")
+        if answers.count >= Self.limit { answers = [:] }
+        answers[question] = (task, now() + Self.memory)
+        if !wasAccepted(question.digest) { checks[client, default: [:]][question] = task }
+        return task
+    }
+
+    private func record(_ answer: Answer, to question: Question, from client: String) {
+        checks[client]?[question] = nil
+        if checks[client]?.isEmpty ?? false { checks[client] = nil }
+        switch answer {
+        case .failure: answers[question] = nil
+        case .success(nil):
+            accepted[question.digest] = nil
+            recordFailure(question.digest, from: client)
+        case .success:
+            if accepted.count >= Self.limit { accepted = [:] }
+            accepted[question.digest] = now() + Self.acceptanceMemory
         }
-        forgive(question.digest, from: client)
-        if case .failure = answer, answers[question]?.task == task { answers[question] = nil }
-        return try answer.get() ?? []
     }
 
     // MARK: Failures
 
-    /// Counts an attempt as failed until it is forgiven. The same login counts once.
-    func begin(_ digest: [UInt8], from client: String) throws(WebRefusal) {
+    /// How many more logins of the client may fail. Throws if none may.
+    @discardableResult
+    func requireRoom(for digest: [UInt8], from client: String) throws(WebRefusal) -> Int {
         let now = now()
-        if attempts.count >= Self.limit {
-            attempts = attempts.filter { $0.value.contains { $0.end > now } }
+        if failures.count >= Self.limit {
+            failures = failures.filter { $0.value.contains { $0.end > now } }
         }
-        let others = (attempts[client] ?? []).filter { $0.end > now && $0.digest != digest }
-        guard others.count < Self.failures.count, attempts.count < Self.limit else {
-            throw .tooManyAttempts
-        }
-        attempts[client] = others + [(digest, now + Self.failures.within)]
+        let count = (failures[client] ?? []).count { $0.end > now && $0.digest != digest }
+        guard count < Self.failureLimit, failures.count < Self.limit else { throw .tooManyAttempts }
+        return Self.failureLimit - count
     }
 
-    func forgive(_ digest: [UInt8], from client: String) {
-        attempts[client]?.removeAll { $0.digest == digest }
-        if attempts[client]?.isEmpty ?? false { attempts[client] = nil }
+    /// The same login counts once.
+    func recordFailure(_ digest: [UInt8], from client: String) {
+        let now = now()
+        let others = (failures[client] ?? []).filter { $0.end > now && $0.digest != digest }
+        failures[client] = others.suffix(Self.failureLimit) + [(digest, now + Self.failureMemory)]
     }
 
     // MARK: Links

@@ -1,5 +1,6 @@
 import Control
 import HTTPClient
+import Threads
 
 /// Tells which privileges a login has on a path.
 protocol PermissionSource: Sendable {
@@ -7,6 +8,9 @@ protocol PermissionSource: Sendable {
     func privileges(of credential: Credential, on path: String) async throws(WebRefusal) -> Set<
         String
     >?
+
+    /// The guests that Proxmox lists to the login; none if it does not answer.
+    func listedGuests(of credential: Credential) async -> Set<UInt32>
 }
 
 /// Asks Proxmox's API, with the login itself. A check of the ticket's signature would miss disabled
@@ -14,50 +18,64 @@ protocol PermissionSource: Sendable {
 struct ProxmoxPermissions: PermissionSource {
     /// Proxmox delays each refusal by three seconds.
     private static let deadline = Duration.seconds(10)
+    /// How long root may take to hand over a certificate that Proxmox has begun to show.
+    private static let renewalTime = Duration.seconds(8)
 
-    private let urls: [String]
-    private let client: HTTPClient
-    private let whenUntrusted: @Sendable () -> Void
-
-    /// - `whenUntrusted`: called if the API shows a certificate that is not known.
-    init(_ proxmox: WebSettings.Proxmox, whenUntrusted: @escaping @Sendable () -> Void)
-        throws(HTTPError)
-    {
-        var settings = HTTPClient.Settings()
-        settings.trust = HTTPTrust(
-            authorityFile: proxmox.authorityFile,
-            includesSystemRoots: proxmox.authorityFile == nil && proxmox.fingerprints.isEmpty,
-            fingerprints: proxmox.fingerprints, acceptsAnyServer: proxmox.isInsecure)
-        settings.maximumConnections = 64
-        client = try HTTPClient(settings)
-        urls = proxmox.urls
-        self.whenUntrusted = whenUntrusted
-    }
+    let urls: [String]
+    let files: PreparedFiles
 
     func privileges(of credential: Credential, on path: String) async throws(WebRefusal) -> Set<
         String
     >? {
-        var reasons: [String] = []
-        for url in urls {
-            let request = HTTPRequest(
-                .get, "\(url)/api2/json/access/permissions?path=\(PercentCoding.encoded(path))",
-                headers: [credential.header], deadline: Self.deadline,
-                maximumResponseOctets: 1 << 20)
-            do throws(HTTPError) {
-                let response = try await client.send(request)
-                if response.status == 401 { return nil }
-                if response.isSuccess,
-                    let paths = (try? JSONValue(parsing: response.body))?["data"]?.members
-                {
-                    // The values only say whether a privilege is passed on.
-                    return Set(paths.values.flatMap { ($0.members ?? [:]).keys })
-                }
-                reasons.append("\(url) answers with status \(response.status)")
-            } catch {
-                if case .untrusted = error { whenUntrusted() }
-                reasons.append(error.problem)
+        let target = "/access/permissions?path=\(PercentCoding.encoded(path))"
+        return try await get(target, as: credential, upTo: 1 << 20) { body in
+            // The values only say whether a privilege is passed on.
+            (try? JSONValue(parsing: body))?["data"]?.members.map { paths in
+                Set(paths.values.flatMap { ($0.members ?? [:]).keys })
             }
         }
+    }
+
+    func listedGuests(of credential: Credential) async -> Set<UInt32> {
+        struct Listing: Decodable {
+            struct Guest: Decodable {
+                let vmid: UInt32?
+            }
+            let data: [Guest]
+        }
+        let listing = try? await get("/cluster/resources?type=vm", as: credential, upTo: 128 << 20)
+        {
+            try? JSONText.decode(Listing.self, from: $0)
+        }
+        return Set(listing?.data.compactMap(\.vmid) ?? [])
+    }
+
+    /// `nil` if the login is not valid.
+    private func get<Value>(
+        _ target: String, as credential: Credential, upTo limitOctets: Int,
+        parse: ([UInt8]) -> Value?
+    ) async throws(WebRefusal) -> Value? {
+        let end = ContinuousClock.now + Self.renewalTime
+        var reasons: [String] = []
+        var isUntrusted = false
+        repeat {
+            if isUntrusted { await Task.pause(for: PreparedFiles.interval) }
+            (reasons, isUntrusted) = ([], false)
+            for url in urls {
+                let request = HTTPRequest(
+                    .get, "\(url)/api2/json\(target)", headers: [credential.header],
+                    deadline: Self.deadline, maximumResponseOctets: limitOctets)
+                do throws(HTTPError) {
+                    let response = try await files.current.client.send(request)
+                    if response.status == 401 { return nil }
+                    if response.isSuccess, let value = parse(response.body) { return value }
+                    reasons.append("\(url) answers with status \(response.status)")
+                } catch {
+                    if case .untrusted = error { isUntrusted = true }
+                    reasons.append(error.problem)
+                }
+            }
+        } while isUntrusted && .now < end && !Task.isCancelled
         throw .unavailable(
             "Proxmox cannot check the login: \(reasons.first ?? "")",
             remedy: "try again, or open a link from pipamctl web")

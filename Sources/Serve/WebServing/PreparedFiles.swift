@@ -1,0 +1,66 @@
+import GuardedFiles
+import HTTPClient
+import HTTPServer
+import OpenSSL
+import Synchronization
+
+/// The page's certificate, and what is trusted of Proxmox's API, as root prepared them last. The
+/// files are read again when they are needed, so a renewal takes no restart and drops no request.
+final class PreparedFiles: Sendable {
+    /// What is made of the files.
+    struct Content: Sendable {
+        let context: TLSContext
+        /// For Proxmox's API.
+        let client: HTTPClient
+        fileprivate let fingerprints: [String]
+        fileprivate let formerFingerprints: [String]
+        fileprivate let octets: [[UInt8]?]
+    }
+
+    /// The least time between two readings.
+    static let interval = Duration.milliseconds(500)
+
+    private let directory: String
+    private let state: Mutex<(content: Content, readAt: ContinuousClock.Instant)>
+
+    /// Throws if the files cannot be used.
+    init(in directory: String) throws {
+        self.directory = directory
+        state = Mutex((try Self.load(directory, after: nil), .now))
+    }
+
+    /// While the files cannot be used, what they had before.
+    var current: Content {
+        state.withLock { state in
+            guard .now >= state.readAt + Self.interval else { return state.content }
+            state = ((try? Self.load(directory, after: state.content)) ?? state.content, .now)
+            return state.content
+        }
+    }
+
+    private static func load(_ directory: String, after former: Content?) throws -> Content {
+        let octets = [WebSettings.identityName, WebSettings.fileName, WebSettings.authorityName].map
+        {
+            try? FileContent(path: "\(directory)/\($0)", maximumOctets: 1 << 20).octets
+        }
+        if let former, former.octets == octets { return former }
+        let proxmox = try WebSettings(in: directory).proxmox ?? .init(urls: [])
+        // pveproxy shows its former certificate until it is restarted.
+        let kept = former.map {
+            $0.fingerprints == proxmox.fingerprints ? $0.formerFingerprints : $0.fingerprints
+        }
+        let formerFingerprints = proxmox.isOnThisHost ? kept ?? [] : []
+        var settings = HTTPClient.Settings()
+        settings.trust = HTTPTrust(
+            authorityFile: proxmox.authorityFile,
+            includesSystemRoots: proxmox.authorityFile == nil && proxmox.fingerprints.isEmpty,
+            fingerprints: proxmox.fingerprints + formerFingerprints,
+            acceptsAnyServer: proxmox.isInsecure)
+        settings.maximumConnections = 64
+        return Content(
+            context: try WebSettings.identity(in: directory).context(
+                protocols: [ListenerTLS.httpProtocol], asksForCertificates: false),
+            client: try HTTPClient(settings), fingerprints: proxmox.fingerprints,
+            formerFingerprints: formerFingerprints, octets: octets)
+    }
+}
