@@ -34,6 +34,22 @@ import Testing
         #expect(!depths.contains(.due))
     }
 
+    @Test func aStandingProblemIsCheckedAgainWhileTheHostTells() {
+        var schedule = schedule()
+        func isFull(at seconds: Int) -> Bool {
+            schedule.next(
+                at: start + .seconds(seconds), in: mine, isAskedFor: false, isQuiet: true
+            ) { false } == .full
+        }
+        #expect(isFull(at: 0))
+        schedule.take(Self.ended())
+        schedule.hasProblem = true
+        #expect(!isFull(at: 6) && isFull(at: 8))
+        schedule.take(Self.ended())
+        schedule.hasProblem = false
+        #expect(!isFull(at: 100))
+    }
+
     @Test func aGuestThatVanishedIsLookedIntoAtOnceAndOnce() {
         var schedule = schedule()
         #expect(schedule.next(at: start, in: mine, isAskedFor: false) { false } == .full)

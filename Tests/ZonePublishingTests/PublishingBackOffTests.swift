@@ -10,10 +10,10 @@ import Testing
             + Double(pause.components.attoseconds) / 1_000_000_000_000_000_000
     }
 
-    @Test func itDoublesUpToAMinute() {
+    @Test func itDoublesUpToEightSeconds() {
         var backOff = PublishingBackOff()
         let pauses = (0..<9).map { _ in seconds(&backOff) }
-        #expect(pauses == [1, 2, 4, 8, 16, 32, 60, 60, 60])
+        #expect(pauses == [1, 2, 4, 8, 8, 8, 8, 8, 8])
     }
 
     @Test func itIsAHalfMoreOrLess() {
@@ -25,14 +25,14 @@ import Testing
             _ = low.next(random: 0)
             _ = high.next(random: 0)
         }
-        #expect(seconds(&low, random: 0) == 30)
-        #expect(seconds(&high, random: 0.999) == 89.94)
+        #expect(seconds(&low, random: 0) == 4)
+        #expect(seconds(&high, random: 0.999) == 11.992)
     }
 
     @Test func failuresWithoutEndAreNoTrouble() {
         var backOff = PublishingBackOff()
         for _ in 0..<100_000 { _ = backOff.next(random: 0.5) }
-        #expect(seconds(&backOff) == 60)
+        #expect(seconds(&backOff) == 8)
     }
 
     @Test func successBeginsAnew() {

@@ -22,6 +22,8 @@ package actor ProxmoxSource {
     private var isCollecting = false
     /// The first full collection waits for all guests.
     private var hasCollectedInFull = false
+    /// The token's privileges at the last `selfTest` that succeeded.
+    private var testedPermissions: Permissions?
     /// When the full collection that continues beside others has to end.
     private var fullDeadline = ContinuousClock.now
 
@@ -47,6 +49,7 @@ package actor ProxmoxSource {
         let version = try await api.get(.version).get()["version"]?.text ?? ""
         collector.setBaseline(permissions)
         let status = try await visibleStatus()
+        testedPermissions = permissions
         return PrivilegeCheck(
             version: version.bounded(to: Bounds.text), clusterName: status?.name,
             nodes: status?.nodes.keys.sorted() ?? [],
@@ -54,6 +57,9 @@ package actor ProxmoxSource {
             notes: await notes(permissions),
             isTokenOfSetup: settings.token.id == ProxmoxError.tokenOfSetup)
     }
+
+    /// A full collection has found other privileges than the last `selfTest`.
+    package var hasUntestedPermissions: Bool { collector.permissions != testedPermissions }
 
     /// The hosts of the cluster, each with the address of its name; empty if the token may not see
     /// them. Throws if the API cannot be reached.

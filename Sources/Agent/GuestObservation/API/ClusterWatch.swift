@@ -98,6 +98,8 @@ package struct ClusterWatch: Sendable {
             if depth == .full { progress.waiting += requests.take() }
             let failure = await collect(depth, duty, &progress)
             if failure != nil { progress.schedule.fail() }
+            progress.schedule.hasProblem = parts.current.problems.problems(of: .api)
+                .contains(where: \.isError)
             if !progress.schedule.isCollectingInFull {
                 progress.waiting.forEach { $0.resume(returning: failure) }
                 progress.waiting = []
@@ -132,6 +134,15 @@ package struct ClusterWatch: Sendable {
         }
     }
 
+    /// Privileges may have been granted or withdrawn since the last test.
+    private func isTokenTestDue(_ progress: Progress) async -> Bool {
+        let known = parts.current.source
+        guard progress.isTokenTested, known.gaps.isEmpty, known.cautions.isEmpty else {
+            return true
+        }
+        return await source.hasUntestedPermissions
+    }
+
     /// Returns why the collection failed; `nil` if it succeeded.
     private func collect(
         _ depth: CollectionDepth, _ duty: WatchDuty, _ progress: inout Progress
@@ -158,9 +169,7 @@ package struct ClusterWatch: Sendable {
                 await progress.findings.report(on: stateStore, lookingAt: touched)
             }
             progress.memory.collected(inFull: isFull, changed: touched.count)
-            // Missing privileges may have been granted since.
-            let isWell = progress.isTokenTested && parts.current.source.gaps.isEmpty
-            if isFull, !isWell { await testToken(&progress) }
+            if isFull, await isTokenTestDue(progress) { await testToken(&progress) }
             return nil
         } catch let error as ProxmoxError {
             return report(error, &progress)

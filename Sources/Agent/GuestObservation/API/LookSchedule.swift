@@ -13,6 +13,9 @@ struct LookSchedule {
     static let listOctetsPerSecond = 2.0 * 1024 * 1024
     /// How much later a full collection may come while the host reports all guests in scope.
     static let quietPause = Duration.seconds(600)
+    /// The longest time between two full collections while a problem stands: only these show that
+    /// it is over.
+    static let recheckInterval = Duration.seconds(8)
     /// How often results are taken over while calls are under way.
     static let busyInterval = Duration.seconds(2)
 
@@ -20,18 +23,23 @@ struct LookSchedule {
     private let fullInterval: Duration
     private var nextFull: ContinuousClock.Instant
     private var nextList: ContinuousClock.Instant
+    /// When the last full collection began.
+    private var lastFull: ContinuousClock.Instant
     private var scope: CollectionScope?
     private var fullBegan: ContinuousClock.Instant?
     private var listOctets = 0
     private var isBusy = false
     /// A guest is missing in the list, and its successor may wait for proof that it is gone.
     private var missesGuests = false
+    /// The API has a problem that fails `pipam health`.
+    var hasProblem = false
 
     init(quickInterval: Duration, fullInterval: Duration, now: ContinuousClock.Instant) {
         self.quickInterval = quickInterval
         self.fullInterval = fullInterval
         nextFull = now
         nextList = now
+        lastFull = now
     }
 
     /// Whether a full collection is under way.
@@ -40,6 +48,12 @@ struct LookSchedule {
     /// How long to wait after the list of guests was read before it is read again.
     var listInterval: Duration {
         max(quickInterval, .seconds(1) * (Double(listOctets) / Self.listOctetsPerSecond))
+    }
+
+    /// When a standing problem is checked again; `nil` without one.
+    private var nextRecheck: ContinuousClock.Instant? {
+        let reading = Duration.seconds(1) * (Double(listOctets) / Self.listOctetsPerSecond)
+        return hasProblem ? min(nextFull, lastFull + max(Self.recheckInterval, reading)) : nil
     }
 
     /// What to read now.
@@ -53,9 +67,9 @@ struct LookSchedule {
         isQuiet: Bool = false, isListLeft: () -> Bool
     ) -> CollectionDepth {
         defer { self.scope = scope }
-        let isFullDue = now >= (isQuiet ? nextFull + Self.quietPause : nextFull)
+        let isFullDue = now >= nextRecheck ?? (isQuiet ? nextFull + Self.quietPause : nextFull)
         if fullBegan == nil, isFullDue || isAskedFor || missesGuests {
-            fullBegan = now
+            (fullBegan, lastFull) = (now, now)
             missesGuests = false
             nextList = now + listInterval
             return .full
@@ -98,6 +112,9 @@ struct LookSchedule {
         // If the list is due shortly after the next collection, that collection is put off until
         // then.
         let isListNext = nextList > time + interval && nextList < time + interval * 1.5
-        return isListNext ? nextList : time + interval
+        let usual = isListNext ? nextList : time + interval
+        guard let nextRecheck, !isCollectingInFull else { return usual }
+        // After a failure the check is overdue, and is not repeated faster than this.
+        return min(usual, nextRecheck > time ? nextRecheck : time + Self.recheckInterval)
     }
 }

@@ -1,6 +1,7 @@
 package import AgentStatus
 import ClusterState
 import Planning
+import Problems
 package import StateStorage
 package import Threads
 
@@ -17,10 +18,15 @@ package struct ReconcilerLoop: Sendable {
         var fullReconcile: Duration?
         /// When to try again what could not be written.
         var secondLook = Duration.seconds(60)
+        /// The time between two checks while a problem stands that somebody may mend at the server.
+        var recheck = Duration.seconds(8)
     }
 
     /// The pause after a request that ended since another node leads, or this one again.
     private static let electionPause = Duration.seconds(1)
+
+    /// Checks of a standing problem pause for at least so many times as long as the last one took.
+    private static let recheckThrift = 5
 
     /// The reconciler of the provider.
     package let reconciler: any Reconciler
@@ -49,8 +55,9 @@ package struct ReconcilerLoop: Sendable {
         var nextLook = clock.now
         // A first comparison at once, so that a provider that cannot be reached is noticed early.
         var nextCheck = clock.now
+        var last = clock.now..<clock.now
         while !Task.isCancelled {
-            await signal.wait(until: min(nextLook, nextCheck))
+            await signal.wait(until: min(nextLook, nextCheck, nextRecheck(after: last) ?? nextLook))
             if Task.isCancelled { return }
             guard await stateStore.lead.isOurs else {
                 // A new leader compares everything first; `signal` is sent when the leader changes.
@@ -61,17 +68,24 @@ package struct ReconcilerLoop: Sendable {
             guard await !stateStore.read({ $0.isPublishingPaused }) else {
                 nextLook = clock.now + schedule.secondLook
                 nextCheck = max(nextCheck, nextLook)
+                last = clock.now..<clock.now
                 continue
             }
             let now = clock.now
             let isCheck = now >= nextCheck
-            let request = isCheck ? check : await task(looksAgain: now >= nextLook)
+            var request = isCheck ? check : await task(looksAgain: now >= nextLook)
+            if request == nil, let due = nextRecheck(after: last), now >= due {
+                request = await recheck()
+            }
             guard let request else {
                 nextLook = now + schedule.secondLook
                 continue
             }
             nextLook = clock.now + schedule.secondLook
-            if let pause = await attempt(request, &backOff) {
+            let began = clock.now
+            let pause = await attempt(request, &backOff)
+            last = began..<clock.now
+            if let pause {
                 // Changes do not shorten this pause.
                 try? await Task.sleep(for: pause)
                 nextLook = clock.now
@@ -86,6 +100,35 @@ package struct ReconcilerLoop: Sendable {
     /// The request that compares everything.
     private var check: PublishingRequest {
         PublishingRequest(schedule.fullReconcile == nil ? .show : .write)
+    }
+
+    /// When the provider's problems are checked again; `nil` if it has none but those that wait for
+    /// an approval.
+    ///
+    /// - `last`: when the last request ran.
+    private func nextRecheck(
+        after last: Range<ContinuousClock.Instant>
+    ) -> ContinuousClock.Instant? {
+        let problems = (parts.current.providers[reconciler.name]?.problems ?? []).filter {
+            ![.providerZoneUnapproved, .providerBrake].contains($0.code)
+        }
+        guard !problems.isEmpty else { return nil }
+        // What is only a notice may be meant to stay.
+        let interval = problems.contains(where: \.isError) ? schedule.recheck : schedule.secondLook
+        let took = last.upperBound - last.lowerBound
+        return last.upperBound + max(interval, min(took * Self.recheckThrift, schedule.driftCheck))
+    }
+
+    /// The request that shows whether the provider's problems still stand.
+    private func recheck() async -> PublishingRequest {
+        await reconciler.retryEverything()
+        let status = parts.current.providers[reconciler.name]
+        // Only a comparison of everything sees these.
+        let needsAll =
+            status.map { $0.count(.drifted) > 0 || !$0.missingPermissions.isEmpty } ?? false
+        let hasWork = await reconciler.hasWork()
+        let isOwed = status?.failure != nil || hasWork && !needsAll
+        return isOwed ? PublishingRequest(.write, .owed) : PublishingRequest(.show)
     }
 
     /// The request that is due between two comparisons; `nil` if none is.
@@ -122,9 +165,9 @@ package struct ReconcilerLoop: Sendable {
     }
 }
 
-/// The pauses after failures: 1 s, doubled up to a minute, then varied by up to a half.
+/// The pauses after failures: 1 s, doubled up to 8 s, then varied by up to a half.
 struct PublishingBackOff {
-    private static let longestSeconds = 60.0
+    private static let longestSeconds = 8.0
     private var failures = 0
 
     /// The next pause; `random` is in 0..<1.

@@ -15,7 +15,7 @@ struct HostSupervisor {
 
     /// The pause before the next attempt doubles from the shortest to the longest.
     private static let shortestPause = Duration.seconds(1)
-    private static let longestPause = Duration.seconds(60)
+    private static let longestPause = Duration.seconds(10)
 
     init(settings: HostSettings, mailbox: Mailbox, outlet: ReplicaOutput) {
         self.settings = settings
