@@ -94,7 +94,7 @@ private struct GuestView {
             diskBytes: guest.diskBytes,
             interfaces: interfaces, names: names, addresses: addresses,
             duplicates: duplicates.isEmpty ? nil : duplicates,
-            problem: state.namelessness(of: guest.id)?.notice(about: guest, listening: listening)
+            problem: Problem(nameless: guest, in: state, listening: listening)
                 .map {
                     ReportedProblem($0)
                 })

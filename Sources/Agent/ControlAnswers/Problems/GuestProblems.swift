@@ -16,6 +16,7 @@ struct NamelessGuests: Sendable {
 
     init(_ state: borrowing ReplicatedState, listening: ListeningChoice = .declined) {
         var groups: [Namelessness.Cause: [GuestID]] = [:]
+        var waiting: [GuestID] = []
         for (id, entry) in state.guests
         where entry.guest.runState == .running && entry.goneAtSeconds == nil {
             count.running += 1
@@ -23,8 +24,13 @@ struct NamelessGuests: Sendable {
                 count.named += 1
                 continue
             }
+            if cause != .chosen, state.isNamedAfterUpgrade(id) {
+                waiting.append(id)
+                continue
+            }
             groups[cause, default: []].append(id)
         }
+        if !waiting.isEmpty { notices.append(Problem(awaitingUpgrade: waiting.sorted())) }
         count.leftOut = groups[.chosen]?.count ?? 0
         for cause in Namelessness.Cause.allCases {
             guard let code = cause.code, let ids = groups[cause]?.sorted() else { continue }

@@ -1,0 +1,32 @@
+import ClusterState
+import Inventory
+import Problems
+
+extension Problem {
+    private static let shownGuests = 3
+    private static let upgradeRemedy =
+        "upgrade the other hosts; pipamctl cluster members shows their versions"
+
+    /// The notice about guests that get their names when the last host is upgraded.
+    init(awaitingUpgrade ids: [GuestID]) {
+        let shown = ids.prefix(Self.shownGuests).map { "\($0)" }.joined(separator: ", ")
+        let more = ids.count > Self.shownGuests ? " and \(ids.count - Self.shownGuests) more" : ""
+        self.init(
+            .guestNameWithheld, .guests,
+            "\(ids.count) without a name until every host is upgraded: \(shown)\(more)",
+            remedy: Self.upgradeRemedy)
+    }
+
+    /// The notice about a guest without a name; `nil` if it has one, or somebody chose that.
+    init?(nameless guest: Guest, in state: borrowing ReplicatedState, listening: ListeningChoice) {
+        guard
+            let notice = state.namelessness(of: guest.id)?.notice(
+                about: guest, listening: listening)
+        else { return nil }
+        self =
+            state.isNamedAfterUpgrade(guest.id)
+            ? Problem(
+                .guestNameWithheld, notice.subject, "no name until every host is upgraded",
+                remedy: Self.upgradeRemedy) : notice
+    }
+}
