@@ -10,6 +10,7 @@ final class ImmediateLog: CommandLog {
     private struct State {
         var index: UInt64 = 0
         var isLosing = false
+        var obstacle: StateStoreError?
         var lead = Lead(term: 1, leader: ReplicaID(1), isOurs: true, isAlone: true)
         /// Applies the newest entry.
         var applying: Task<Void, Never>?
@@ -28,6 +29,13 @@ final class ImmediateLog: CommandLog {
         get { state.withLock { $0.lead } }
         set { state.withLock { $0.lead = newValue } }
     }
+
+    var obstacle: StateStoreError? {
+        get { state.withLock { $0.obstacle } }
+        set { state.withLock { $0.obstacle = newValue } }
+    }
+
+    func awaitClearance() async -> Bool { true }
 
     func propose(_ octets: [UInt8]) async { await append(.command(octets)) }
 

@@ -17,6 +17,8 @@ struct ModelReconciler: Reconciler {
 
     func perform(_ request: PublishingRequest) async -> PublishingReport { report }
 
+    func probe() async -> PublishingReport? { report }
+
     func hasWork() async -> Bool { false }
 
     func retryEverything() async {}

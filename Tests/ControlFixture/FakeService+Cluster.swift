@@ -4,6 +4,8 @@ import Synchronization
 
 /// A cluster of three, of which the third is down.
 extension FakeService {
+    package func awaitState() async throws(ControlError) {}
+
     package func catchUp() async throws(ControlError) {
         catchUps.withLock { $0 += 1 }
         if ControlForwarding.isUnderWay { forwardedCatchUps.withLock { $0 += 1 } }

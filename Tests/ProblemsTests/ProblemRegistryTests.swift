@@ -33,10 +33,10 @@ import Testing
 
     @Test mutating func whatTwoOwnersRaiseIsOneProblemUntilBothHaveClearedIt() {
         _ = registry.set([silent], of: .relayed, atSeconds: 1)
-        #expect(registry.set([silent], of: .probe, atSeconds: 2).raised.isEmpty)
+        #expect(registry.set([silent], of: .digests, atSeconds: 2).raised.isEmpty)
         #expect(registry.all.count == 1)
         #expect(registry.set([], of: .relayed, atSeconds: 3).cleared.isEmpty)
-        #expect(registry.set([], of: .probe, atSeconds: 4).cleared.count == 1)
+        #expect(registry.set([], of: .digests, atSeconds: 4).cleared.count == 1)
     }
 
     @Test func aSemicolonInAMessageIsOnlyText() {

@@ -201,6 +201,16 @@ import Zones
         #expect(await alone.stateStore.confirmedTerm() == nil)
     }
 
+    @Test(arguments: [StateStoreError.removed, .notWritable(reason: "no room")])
+    func whatHoldsThisNodeBackIsNamed(obstacle: StateStoreError) async throws {
+        let alone = try await alone()
+        alone.log.obstacle = obstacle
+        await #expect(throws: obstacle) {
+            try await alone.stateStore.propose(try reports(), atSeconds: cluster.seconds + 1)
+        }
+        #expect(await alone.stateStore.state.guests.isEmpty)
+    }
+
     /// The former leader may not know yet that it has been replaced.
     @Test func aNewLeaderWaitsForWhatIsUnderWayElsewhere() async throws {
         let alone = try await alone()

@@ -53,6 +53,8 @@ import Threads
             return report
         }
 
+        func probe() async -> PublishingReport? { nil }
+
         func hasWork() async -> Bool { state.withLock { $0.isOwing } }
 
         func retryEverything() async {}

@@ -15,6 +15,9 @@ package enum FileCopies {
     /// Copies are made every two seconds. For so long after a change, the former copy counts.
     private static let patienceSeconds: Int64 = 15
 
+    /// How long a reader waits for a copy that is due.
+    private static let copySeconds = 6
+
     /// The path of the copy of `path`; `nil` if there is none, or if the file changed some time ago
     /// and was not copied.
     static func copy(
@@ -38,6 +41,26 @@ package enum FileCopies {
     package static func isAwaited(_ path: String, in directory: String = directory) -> Bool {
         access(path, R_OK) != 0 && errno == EACCES && FileContent.exists(directory)
             && copy(of: path, in: directory) == nil
+    }
+
+    /// Waits until the shared settings are copied, if they were written a moment ago. Whoever wrote
+    /// them may have the agent read them at once, as `pipamctl setup` does.
+    ///
+    /// - `path`: `nil` for the usual place.
+    package static func awaitSharedSettings(at path: String? = nil) async {
+        let path = path ?? "\(Configuration.Cluster.proxmoxRoot)/\(SharedSettings.proxmoxName)"
+        let deadline = ContinuousClock.now + .seconds(copySeconds)
+        while isBeingCopied(path), .now < deadline, !Task.isCancelled {
+            await Task.pause(for: .milliseconds(100))
+        }
+    }
+
+    private static func isBeingCopied(_ path: String) -> Bool {
+        guard access(path, R_OK) != 0, errno == EACCES, FileContent.exists(directory),
+            let name = path.split(separator: "/").last, let original = Stamp(path)
+        else { return false }
+        return abs(Int64(WallClock.nowSeconds()) - original.changedSeconds) < patienceSeconds
+            && original != Stamp("\(directory)/\(name)")
     }
 
     /// Why such a file cannot be read, with the remedy.

@@ -13,7 +13,7 @@ import Threads
 extension AgentControl {
     package func clusterStatus() async throws(ControlError) -> ClusterStatusAnswer {
         let now = WallClock.nowSeconds()
-        let status = await cluster?.current?.host.currentStatus()
+        let status = await cluster?.replicaStatus()
         let view = await stateStore.read { ClusterFacts($0) }
         let node = ownNode(view)
         let own = view.members[cluster?.identity.node ?? NodeID(high: 0, low: 0)]
@@ -55,7 +55,7 @@ extension AgentControl {
 
     /// The members as this node knows them.
     private func ownMembers() async -> ClusterMembersAnswer {
-        let status = await cluster?.current?.host.currentStatus()
+        let status = await cluster?.replicaStatus()
         let view = await stateStore.read { ClusterFacts($0) }
         let now = WallClock.nowSeconds()
         let members = view.list.map { entry(of: $0, status, nowSeconds: now) }
@@ -82,9 +82,9 @@ extension AgentControl {
     }
 
     private func membership(_ own: Member?) -> ClusterStatusAnswer.Membership {
+        if cluster?.wasRemoved == true { return .removed }
         if own != nil { return .member }
         guard let cluster, cluster.current != nil else { return .unjoined }
-        if cluster.wasRemoved { return .removed }
         return cluster.joinReply?.state == .waiting ? .awaitingReplace : .joining
     }
 

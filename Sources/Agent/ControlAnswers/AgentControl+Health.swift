@@ -8,8 +8,9 @@ import ZonePublishing
 
 extension AgentControl {
     package func health() async throws(ControlError) -> HealthAnswer {
-        await probeProviders()
-        let overview = await overview()
+        let findings = await probeProviders()
+        var overview = await overview()
+        overview.findings = findings
         return HealthAnswer(
             isHealthy: overview.errors.isEmpty, checks: checks(overview),
             problems: overview.reportedErrors, notices: overview.reportedNotices)

@@ -23,6 +23,7 @@ extension AgentControl {
         let lead = await stateStore.lead
         guard !lead.isOurs else { return try await here() }
         guard let leader = lead.leader else {
+            if let obstacle = await stateStore.obstacle { throw ControlError(obstacle) }
             throw .unavailable(
                 "the cluster has no leader now",
                 remedy: "pipamctl cluster members --stale lists the voters")
@@ -44,6 +45,16 @@ extension AgentControl {
                 "the leader did not answer: \(error)", remedy: "check the state, then try again")
         }
         return try call.answer(from: try ForwardedAnswer(octets: octets))
+    }
+
+    package func awaitState() async throws(ControlError) {
+        guard let cluster, await !cluster.loading.wait(within: ClusterRuntime.loadingTimeout) else {
+            return
+        }
+        if cluster.start.decision == nil { _ = try member() }
+        throw .unavailable(
+            "this host has not loaded the cluster's state yet",
+            remedy: "try again; pipamctl status says what it waits for")
     }
 
     package func catchUp() async throws(ControlError) {

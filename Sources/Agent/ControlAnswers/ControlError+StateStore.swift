@@ -9,13 +9,17 @@ extension ControlError {
         case .unknown:
             self = .unknownOutcome(
                 "\(error)", remedy: "try again; nothing is done twice")
+        case .interrupted:
+            self = .unknownOutcome("\(error)", remedy: "then try again; nothing is done twice")
+        case .removed:
+            self = .unavailable("\(error)", remedy: "run this on a member; see pipamctl status")
         case .expired:
             self = .unavailable(
                 "\(error)", remedy: "pipamctl cluster members --stale lists the voters")
         case .refused, .left, .unreachable:
             self = .unavailable("\(error)", remedy: "pipamctl cluster status")
         // These errors name a remedy themselves, or have none.
-        case .busy, .tooLarge, .stopped:
+        case .busy, .tooLarge, .stopped, .notWritable:
             self = .unavailable("\(error)", remedy: "")
         case .unreadable:
             self = .invalid("\(error)", remedy: "")

@@ -45,11 +45,11 @@ package struct EventFeed: Sendable {
         }
     }
 
-    /// Records problems that began or ended. Those of the brake and of providers are logged too;
-    /// the other parts log their own.
+    /// Records problems that began or ended. Those of the brake, of providers and of removed
+    /// hosts are logged too; the other parts log their own.
     package func record(_ changes: ProblemRegistry.Changes, of owner: ProblemRegistry.Owner) {
         let isLogged = { (problem: Problem) in
-            problem.code == .zoneBrake
+            [.zoneBrake, .removedHostBack].contains(problem.code)
                 || owner == .leader && problem.code != .providerConflict
                     && problem.code != .zoneNotSigned
         }

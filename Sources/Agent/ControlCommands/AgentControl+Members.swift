@@ -44,12 +44,12 @@ extension AgentControl {
         do {
             let answer = try await remove(
                 ClusterRemoveRequest(node: "\(own.node)", force: request.force))
-            cluster.markRemoved()
+            cluster.removals.markLeft()
             return answer
         } catch {
             // A removed node is disconnected, often before it gets the answer.
             guard case .unknownOutcome = error, await cluster.isTakenOut() else { throw error }
-            cluster.markRemoved()
+            cluster.removals.markLeft()
             let others = view.list.filter { $0.node != own.node }
             return MembershipAnswer(
                 index: view.index, node: ClusterNode(own), voters: others.count(where: \.isVoter),

@@ -21,6 +21,11 @@ extension AgentControl {
             throw .conflict(
                 "\(node.name) leads: the majority is there", remedy: "pipamctl cluster status")
         }
+        if let name = await cluster.removals.successor() {
+            throw .conflict(
+                "\(name) has removed this host, and goes on without it",
+                remedy: "stop this agent, empty its data_dir and let it join again")
+        }
         do {
             try await cluster.goOnAlone()
         } catch {

@@ -69,6 +69,7 @@ package struct Agent: Sendable {
     package init(path: String?, environment: [String: String]) async throws {
         self.path = path
         self.environment = environment
+        await FileCopies.awaitSharedSettings()
         loaded = try ConfigurationFile.load(path: path, environment: environment, for: .start)
         let configuration = loaded.configuration
         addressServers = AddressServers(
@@ -103,6 +104,7 @@ package struct Agent: Sendable {
     package func run() async throws {
         let configuration = loaded.configuration
         let readAgain: @Sendable () async throws -> Void = {
+            await FileCopies.awaitSharedSettings(at: files.loaded.shared?.file.path)
             try await take(try ConfigurationFile.load(path: path, environment: environment))
         }
         var services: [any Service] =
@@ -188,8 +190,8 @@ package struct Agent: Sendable {
 
     private var smartProxy: SmartProxyServices {
         SmartProxyServices(
-            stateStore: stateStore, addressServers: addressServers, parts: parts, log: proxyLog,
-            reservationsChanged: reservationsChanged, logger: logger)
+            stateStore: stateStore, loading: cluster.loading, addressServers: addressServers,
+            parts: parts, log: proxyLog, reservationsChanged: reservationsChanged, logger: logger)
     }
 
     private var zoneGuard: ZoneGuard {
@@ -390,7 +392,11 @@ package struct Agent: Sendable {
 
     private static func log(_ loaded: ConfigurationFile.Loaded, to logger: Logger) {
         for warning in loaded.warnings {
-            logger.warning("\(warning)")
+            if warning.key == "mapping", loaded.awaitsSetup {
+                logger.notice("no domain is set yet; run pipamctl setup")
+            } else {
+                logger.warning("\(warning)")
+            }
         }
     }
 }
@@ -412,6 +418,11 @@ extension Configuration {
 }
 
 extension ConfigurationFile.Loaded {
+    /// The host is as the package leaves it: nobody has written settings for it yet.
+    fileprivate var awaitsSetup: Bool {
+        configuration.mappings.isEmpty && (shared?.sight == .absent || sourceProblem != nil)
+    }
+
     /// What is wrong with a configuration that can be used.
     fileprivate var problems: [Problem] {
         guard sourceProblem != nil else { return [] }

@@ -22,6 +22,8 @@ package struct DHCPHostFiles: Service {
     /// The directory of dnsmasq's `dhcp-optsdir`; `nil` if no host boots over the network.
     let optionsDirectory: String?
     let stateStore: StateStore
+    /// Opens when the state is loaded. Before that, every file would be removed.
+    let loading: Latch
     /// Sent when reservations may have changed.
     let changed: Signal
     /// Called with the problem after a failure, and with `nil` after a success.
@@ -30,12 +32,13 @@ package struct DHCPHostFiles: Service {
 
     /// Writes nothing before `run`.
     package init(
-        hostsDirectory: String, optionsDirectory: String?, stateStore: StateStore, changed: Signal,
-        report: @escaping @Sendable ((any Error)?) -> Void, logger: Logger
+        hostsDirectory: String, optionsDirectory: String?, stateStore: StateStore, loading: Latch,
+        changed: Signal, report: @escaping @Sendable ((any Error)?) -> Void, logger: Logger
     ) {
         self.hostsDirectory = hostsDirectory
         self.optionsDirectory = optionsDirectory
         self.stateStore = stateStore
+        self.loading = loading
         self.changed = changed
         self.report = report
         self.logger = logger
@@ -43,6 +46,7 @@ package struct DHCPHostFiles: Service {
 
     package func run() async throws {
         await cancelWhenGracefulShutdown {
+            guard await loading.wait() else { return }
             var schedule: DHCPHostSchedule?
             var servers = BootServers()
             while !Task.isCancelled {

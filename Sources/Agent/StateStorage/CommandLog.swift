@@ -12,6 +12,13 @@ package protocol CommandLog: Sendable {
 
     /// The leader as far as this node knows.
     var lead: Lead { get }
+
+    /// Why this node can change nothing, whatever the others do; `nil` if there is no such reason.
+    var obstacle: StateStoreError? { get }
+
+    /// Waits while a starting node checks that it is still a member. Returns whether it may
+    /// propose.
+    func awaitClearance() async -> Bool
 }
 
 /// What a node knows of the cluster's leader.

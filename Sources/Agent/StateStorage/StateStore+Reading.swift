@@ -9,7 +9,7 @@ extension StateStore {
         guard let log, !isStopped else { throw .stopped }
         guard readers.count < Self.maximumReaders else { throw .busy }
         let index: UInt64
-        do { index = try await log.readIndex() } catch { throw .unreachable(error) }
+        do { index = try await log.readIndex() } catch { throw log.obstacle ?? .unreachable(error) }
         guard state.index < index else { return }
         guard !isStopped else { throw .stopped }
         let isThere = await withCheckedContinuation { readers.append((index, $0)) }
@@ -62,6 +62,9 @@ extension StateStore {
     package func plausibleSeconds() -> UInt64 {
         max(WallClock.nowSeconds(), state.advancedSeconds)
     }
+
+    /// Why this node can change nothing, whatever the others do; `nil` if there is no such reason.
+    package var obstacle: StateStoreError? { log?.obstacle }
 
     /// The leader as far as this node knows.
     package var lead: Lead { log?.lead ?? Lead() }

@@ -18,8 +18,7 @@ extension StateStore {
         let commands = bodies.map {
             Command($0, atSeconds: seconds, term: term, covering: covered, author: author)
         }
-        // Without a leader nothing is proposed, so it is certain that nothing was done.
-        guard await waitForLead(), !isStopped else { throw isStopped ? .stopped : .expired }
+        try await waitUntilWritable()
         let encoded = try encode(commands)
         lastTicket += 1
         let ticket = lastTicket
@@ -35,8 +34,10 @@ extension StateStore {
         switch resolution {
         case .applied(let index, let outcomes): return Receipt(index: index, outcomes: outcomes)
         case .refused(let refusal): throw .left(refusal)
-        case .unknown: throw .unknown
-        case .expired: throw .expired
+        case .unknown:
+            guard case .notWritable(let reason)? = log?.obstacle else { throw .unknown }
+            throw .interrupted(reason: reason)
+        case .expired: throw log?.obstacle ?? .expired
         }
     }
 
@@ -50,6 +51,14 @@ extension StateStore {
         }
         guard encoded.octets.count <= Self.maximumOctets else { throw .tooLarge }
         return encoded
+    }
+
+    /// Nothing is proposed before this returns, so after an error nothing was done.
+    private func waitUntilWritable() async throws(StateStoreError) {
+        if let obstacle = log?.obstacle { throw obstacle }
+        guard await waitForLead(), await log?.awaitClearance() == true, !isStopped else {
+            throw isStopped ? .stopped : log?.obstacle ?? .expired
+        }
     }
 
     /// Waits for a leader. Returns `false` if there is none in time.

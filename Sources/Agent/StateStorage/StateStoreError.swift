@@ -11,6 +11,12 @@ package enum StateStoreError: Error, Hashable, Sendable {
     case unknown
     /// There was no leader in time, and nothing was proposed.
     case expired
+    /// This node's disk cannot be written, for this reason, and nothing was proposed.
+    case notWritable(reason: String)
+    /// The same after the commands were proposed: they may still be applied.
+    case interrupted(reason: String)
+    /// This node was removed from the cluster, and nothing was proposed.
+    case removed
     /// There is no quorum.
     case unreachable(ConsensusError)
     /// Too many submissions or readers are waiting.
@@ -34,6 +40,10 @@ extension StateStoreError: CustomStringConvertible {
             "the cluster did not answer in time: the change may still take effect"
         case .expired:
             "changes need a majority of the voters"
+        case .notWritable(let reason): "this host cannot write its log: \(reason)"
+        case .interrupted(let reason):
+            "the change may still take effect, but this host cannot write its log: \(reason)"
+        case .removed: "this host was removed from the cluster"
         case .unreachable(let error): "\(error)"
         case .busy: "the cluster is busy; try again"
         case .tooLarge: "too large for one step"

@@ -191,11 +191,20 @@ package final class PeerNetwork: PeerTransport {
     package func request(
         address: String, identity: String, _ octets: [UInt8], within patience: Duration
     ) async throws(PeerError) -> [UInt8] {
+        try await request(address: address, identity: identity, octets, within: patience) { _ in }
+    }
+
+    /// The same; `greeted` gets the replica number that the node gives as its own.
+    package func request(
+        address: String, identity: String, _ octets: [UInt8], within patience: Duration,
+        greeted: @escaping @Sendable (ReplicaID?) -> Void
+    ) async throws(PeerError) -> [UInt8] {
         try await exchange(octets) { hub, promise in
             hub.dial(
                 .init(address: address, identity: identity, replica: nil), purpose: .question,
                 events: DialledConnection.Events(
-                    opened: { connection, _ in
+                    opened: { connection, welcome in
+                        greeted(welcome.replica)
                         connection.ask(octets, within: patience.amount, promise: promise)
                         let bound = NIOLoopBound(connection, eventLoop: hub.loop)
                         promise.futureResult.whenComplete { _ in bound.value.retire() }

@@ -52,7 +52,9 @@ final class PeerLog: Sendable {
             return state.told[refusal]?.suppressed ?? 0
         }
         guard let suppressed else { return }
-        logger.warning(
+        // Connections are replaced whenever a member restarts or renews its certificate.
+        logger.log(
+            level: refusal == .replaced ? .debug : .warning,
             "connection between nodes refused or cut",
             metadata: [
                 "peer": "\(peer)", "kind": "\(refusal)", "reason": "\(reason)",

@@ -14,8 +14,6 @@ package struct ProblemRegistry: Sendable {
         case leader
         /// On other hosts: asks the leader for those.
         case relayed
-        /// Asks the providers for `pipam health`.
-        case probe
         /// Compares the members' states for `pipamctl cluster status`.
         case digests
         /// On the leader: compares the members' settings of providers.

@@ -106,6 +106,8 @@ struct CheckConfig: AsyncParsableCommand {
 
     func run() async throws {
         try await failing {
+            // The unit runs this at a reload, as the agent's user.
+            await FileCopies.awaitSharedSettings()
             let (path, warnings) = try OneShot.check(
                 path: common.config, environment: common.environment)
             warnings.forEach(StandardStreams.complain)

@@ -106,6 +106,10 @@ package protocol ControlService: Sendable {
 
     // MARK: The cluster
 
+    /// Throws `unavailable` while a starting agent has not loaded its state. The server calls it
+    /// before every request but those for status, health and the cluster.
+    func awaitState() async throws(ControlError)
+
     /// Waits until this node's state includes everything that was agreed before the call (Raft's
     /// ReadIndex), so that what is read after it is linearizable. The server calls it before every
     /// question for which `stale` is false. Throws `unavailable` without a quorum.

@@ -8,6 +8,8 @@ struct ProxyResponder: Sendable {
     let settings: SmartProxySettings
     let log: RequestLog
     let logger: Logger
+    /// Whether the agent has loaded its state; may wait a moment for that.
+    var isReady: @Sendable () async -> Bool = { true }
 
     func respond(to request: ServedRequest) async -> ServedResponse {
         let path = request.target.prefix { $0 != "?" }
@@ -33,6 +35,9 @@ struct ProxyResponder: Sendable {
     ) async throws(ProxyFailure) -> ProxyReply {
         guard request.target.utf8.count <= SmartProxySettings.maximumTargetOctets else {
             throw ProxyFailure(414, "The URL is too long")
+        }
+        guard await isReady() else {
+            throw ProxyFailure(503, "The agent has not loaded its state yet; try again")
         }
         let isRead = request.method == "GET" || request.method == "HEAD"
         if path == "/features", isRead { return .json(features) }

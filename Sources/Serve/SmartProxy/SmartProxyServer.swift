@@ -31,15 +31,17 @@ package struct SmartProxyServer: Service {
     /// - `service`: carries out the requests.
     /// - `tls`: our certificate for HTTPS, and the authorities of clients.
     /// - `log`: keeps the last requests.
+    /// - `isReady`: asked before each request, which gets 503 unless the agent has its state.
     /// - `holder`: the name of the program that listens at a port; `nil` if it cannot be found out.
     /// - `whenListening`: called for each endpoint when clients can connect.
     package init(
         service: any ProvisioningService, settings: SmartProxySettings, tls: ListenerTLS,
-        log: RequestLog, logger: Logger,
+        log: RequestLog, logger: Logger, isReady: @escaping @Sendable () async -> Bool = { true },
         holder: @escaping @Sendable (UInt16) -> String? = { _ in nil },
         whenListening: @escaping @Sendable (Endpoint, _ isTLS: Bool) -> Void
     ) {
-        responder = ProxyResponder(service: service, settings: settings, log: log, logger: logger)
+        responder = ProxyResponder(
+            service: service, settings: settings, log: log, logger: logger, isReady: isReady)
         self.tls = tls
         endpoints =
             settings.httpsEndpoints.map { (place: $0, isTLS: true) }

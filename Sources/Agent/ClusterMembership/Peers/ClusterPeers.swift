@@ -13,6 +13,8 @@ final class ClusterPeers: PeerHandler {
     /// The parts that handle them. They do not exist before the log is open.
     struct Parts: Sendable {
         let host: ReplicaHost
+        /// Whether the engine may get messages now.
+        let acceptsMessages: @Sendable () -> Bool
         let joins: JoinHandler
         /// Answers a request of the control API, as the leader.
         let control: @Sendable ([UInt8]) async -> [UInt8]
@@ -26,6 +28,8 @@ final class ClusterPeers: PeerHandler {
         let presence: @Sendable (Presence, ReplicaID) async -> Bool
         /// What this host's configuration says of providers.
         let providers: @Sendable () -> ProviderDigests
+        /// Answers a node that asks whether it is still a member; `nil` if that is not known yet.
+        let membership: @Sendable (MembershipReport, NodeID) async -> MembershipReport?
     }
 
     private let enrolment: EnrolmentHandler
@@ -46,7 +50,8 @@ final class ClusterPeers: PeerHandler {
     // MARK: The engine
 
     func received(message: [UInt8], from replica: ReplicaID) {
-        parts.withLock { $0 }?.host.received(message, from: replica)
+        guard let parts = parts.withLock({ $0 }), parts.acceptsMessages() else { return }
+        parts.host.received(message, from: replica)
     }
 
     func beginSnapshot(
@@ -107,8 +112,18 @@ final class ClusterPeers: PeerHandler {
             await parts.withLock { $0 }?.introduced(contacts, identity)
             return [1]
         case (.introduction, .member): return [1]
+        case (.membership(let question), .member(_, let identity)),
+            (.membership(let question), .certified(let identity)):
+            return await answer(question, of: identity)
         case (_, .anonymous), (_, .certified): return []
         }
+    }
+
+    private func answer(_ question: MembershipReport, of identity: String) async -> [UInt8] {
+        guard let node = MemberURI(identity)?.node,
+            let report = await parts.withLock({ $0 })?.membership(question, node)
+        else { return [] }
+        return PeerJSON.encode(report)
     }
 
     private func enrolmentCaller(_ caller: PeerCaller) async -> EnrolmentHandler.Caller {

@@ -27,6 +27,8 @@ package enum PeerQuestion: Hashable, Sendable {
     case presence(Presence)
     /// Asks for the `ProviderDigests` of a member's configuration.
     case providers
+    /// Asks whether the sender is still a member. A node before 0.4.0 answers with no octets.
+    case membership(MembershipReport)
 
     package var octets: [UInt8] {
         switch self {
@@ -39,6 +41,7 @@ package enum PeerQuestion: Hashable, Sendable {
         case .list(let notice): [7] + PeerJSON.encode(notice)
         case .presence(let presence): [8] + PeerJSON.encode(presence)
         case .providers: [9]
+        case .membership(let report): [10] + PeerJSON.encode(report)
         }
     }
 
@@ -68,6 +71,9 @@ package enum PeerQuestion: Hashable, Sendable {
             guard let presence = PeerJSON.decode(Presence.self, rest) else { return nil }
             self = .presence(presence)
         case 9 where rest.isEmpty: self = .providers
+        case 10:
+            guard let report = PeerJSON.decode(MembershipReport.self, rest) else { return nil }
+            self = .membership(report)
         default: return nil
         }
     }

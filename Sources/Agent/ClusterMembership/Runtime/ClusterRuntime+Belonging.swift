@@ -19,25 +19,53 @@ extension ClusterRuntime {
     {
         // With a log, the node starts with the state that it has, even if no other member answers.
         if decision == .resume { ready.yield() }
+        // An empty state would make a member ask to join, and take a refusal for its removal.
+        guard await restoration.wait() else { return }
         if view.bootstrapNode == identity.node { await found(view) }
         // Hosts that share a directory are of one installation.
         let isByToken =
             configuration.cluster.directory == .none && configuration.cluster.role == .full
         var installation: ProxmoxInstallation?
-        while !Task.isCancelled, await !isMember() {
+        while !Task.isCancelled, !handle.isFenced, await !isMember() {
             if isByToken, installation == nil { installation = await handlers.installation() }
             await askToJoin(view, reading: installation)
-            if joinReply?.state == .refused { markRemoved() }
+            let isDenied = joinReply?.state == .refused
+            isRefused.withLock { $0 = isDenied }
+            if isDenied { current?.network.update(peers: []) }
             await Task.pause(for: .seconds(2))
         }
         ready.yield()
+        // A cluster that was recovered without knowing this node would let it in with its old log.
+        _ = await removals.firstRound.wait()
         var nextRenewal = ContinuousClock.now
         while !Task.isCancelled {
-            await reportMyself()
-            if .now >= nextRenewal {
+            if !handle.isFenced { await reportMyself() }
+            if .now >= nextRenewal, !handle.isFenced {
                 nextRenewal = .now + (await CertificateRenewal(self).perform())
             }
             await Task.pause(untilBeat: .seconds(10))
+        }
+    }
+
+    /// Follows whether this node has become a member, and whether it still is one, until it ends.
+    func watchMembership() async {
+        defer { handle.clearance.abandon() }
+        guard await restoration.wait() else { return }
+        // Cancelled when this scope is left.
+        async let _ = awaitState()
+        await removals.run()
+    }
+
+    /// Opens `loading` once the state is the cluster's: a joining node first has to get it.
+    private func awaitState() async {
+        let node = identity.node
+        while !Task.isCancelled {
+            let isLoaded = await stateStore.wait(within: .seconds(3_600)) { state in
+                state.cluster != nil
+                    && (state.members[node] != nil || state.formerMembers.contains(node))
+            }
+            if isLoaded { return loading.open() }
+            await Task.pause(for: .seconds(1))
         }
     }
 
@@ -117,7 +145,7 @@ extension ClusterRuntime {
         defer { lastJoinReply.withLock { $0 = reply } }
         switch reply.state {
         case .member, .joining:
-            network.update(peers: reply.contacts.compactMap(\.peer))
+            if !handle.isFenced { network.update(peers: reply.contacts.compactMap(\.peer)) }
         case .waiting, .refused:
             if joinReply?.reason != reply.reason {
                 logger.error("joining the cluster: \(reply.reason)")
@@ -152,7 +180,9 @@ extension ClusterRuntime {
         }
         guard !isTold else { return }
         // A leader that does not reach this node at its new address takes it from this question.
-        if let view = start.view, await stateStore.lead.leader == nil {
+        if let view = start.view, await stateStore.lead.leader == nil,
+            await stateStore.read({ $0.members.count > 1 })
+        {
             return await askToJoin(view)
         }
         let report = MemberReport(
@@ -168,7 +198,7 @@ extension ClusterRuntime {
         guard let view = start.view else { return false }
         for _ in 0..<5 {
             await askToJoin(view)
-            if joinReply?.state == .refused { return true }
+            if joinReply?.state == .refused || handle.isFenced { return true }
             try? await Task.sleep(for: .seconds(1))
         }
         return false

@@ -24,7 +24,10 @@ extension ClusterRuntime {
                 logger.notice(
                     "leader changed",
                     metadata: ["leader": "\(name ?? "nobody")", "term": "\(status.term)"])
-                if last != nil { await stateStore.proposeAgain() }
+                if last != nil {
+                    joinObstacle.withLock { $0 = nil }
+                    await stateStore.proposeAgain()
+                }
             }
             leadChanged()
         }

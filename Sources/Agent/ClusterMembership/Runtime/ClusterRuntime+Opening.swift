@@ -28,16 +28,21 @@ extension ClusterRuntime {
             transport: network,
             logger: logger)
         handle.attach(host)
+        removals.attach(network, of: view.cluster)
         peers.attach(
             ClusterPeers.Parts(
-                host: host,
+                host: host, acceptsMessages: { [handle] in handle.acceptsMessages },
                 joins: JoinHandler(
                     cluster: view.cluster, stateStore: stateStore, replica: handle, logger: logger),
                 control: handlers.answerForwarded,
                 ask: { [self] in try? await ask($0, $1, within: .seconds(5)) },
                 introduced: { [self] in await take($0, from: $1) },
                 listed: handlers.listRead, presence: { [self] in await follow($0, of: $1) },
-                providers: handlers.providers))
+                providers: handlers.providers,
+                membership: { [self] question, node in
+                    guard await restoration.wait(within: .seconds(3)) else { return nil }
+                    return await removals.answer(question, of: node)
+                }))
         return Membership(cluster: view.cluster, name: view.name, network: network, host: host)
     }
 
@@ -56,7 +61,7 @@ extension ClusterRuntime {
                 timeSeconds: WallClock.nowSeconds(), member: try start.member(configuration))
             settings.bootstrap = [FirstMember(id: id, context: founder.encoded())]
         }
-        settings.restored = { [restoration] in restoration.yield() }
+        settings.restored = { [restoration] in restoration.open() }
         if !start.isCounted {
             let start = StartCount(identity: identity, dataDirectory: configuration.dataDirectory)
             settings.prepare = { () throws(ConsensusError) in try start.write() }
@@ -76,7 +81,9 @@ extension ClusterRuntime {
             credentials: CredentialsReader(
                 credentials: try NodeCredentials(dataDirectory: configuration.dataDirectory)),
             handler: peers, logger: logger)
-        network.update(peers: view.nodes.compactMap { $0.peer(in: view.cluster) })
+        if !wasRemoved {
+            network.update(peers: view.nodes.compactMap { $0.peer(in: view.cluster) })
+        }
         return network
     }
 

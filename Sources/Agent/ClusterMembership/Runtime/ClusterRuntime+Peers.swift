@@ -30,7 +30,7 @@ extension ClusterRuntime {
 
     /// Connects to the members of the state, and disconnects from former ones.
     func updatePeers() async {
-        guard let current else { return }
+        guard let current, !handle.isFenced else { return }
         let cluster = current.cluster
         let (contacts, members, former) = await stateStore.read { state in
             (
@@ -52,7 +52,9 @@ extension ClusterRuntime {
     func introduceMyself() async {
         while !Task.isCancelled {
             await Task.pause(untilBeat: Self.introductionInterval)
-            guard !Task.isCancelled, let current, await isMember() else { continue }
+            guard !Task.isCancelled, let current, !handle.isFenced, await isMember() else {
+                continue
+            }
             let reachable = Set(await current.network.reachable().map(\.number))
             let cluster = current.cluster
             let contacts = await stateStore.read { JoinReply.everybody($0, in: cluster) }
@@ -76,6 +78,11 @@ extension ClusterRuntime {
     /// from that node's certificate, which an authority of the cluster has issued.
     func take(_ contacts: [JoinReply.Contact], from identity: String) async {
         guard let current else { return }
+        if let node = MemberURI(identity)?.node {
+            // A removed host before 0.4.0 shows itself only by its introductions.
+            let name = start.view?.nodes.first { $0.node == node }?.name
+            await removals.recordCall(of: node, name: name, isFenced: false)
+        }
         let own = (node: self.identity.node, replica: self.identity.replica.number)
         let patience = configuration.cluster.electionTimeout * Self.elections
         let hasLeader = leaderless.withLock { $0.map { .now - $0 < patience } ?? true }

@@ -45,6 +45,7 @@ extension ClusterRuntime {
         logger.warning(
             "this host goes on alone; the former members must join again as new members",
             metadata: ["index": "\(index)"])
+        try await removals.recordRecovery(as: replica.number, in: current.cluster)
         // The number first: if interrupted, the old log is refused as another's, and kept.
         try identity.write(in: data)
         try RecoveryFiles.rename(

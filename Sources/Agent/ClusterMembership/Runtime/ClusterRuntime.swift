@@ -28,6 +28,8 @@ package final class ClusterRuntime: Sendable {
         package let host: ReplicaHost
     }
 
+    /// How long a request waits for the state of a starting agent, before it is refused.
+    package static let loadingTimeout = Duration.seconds(3)
     /// How long a leader waits for another one before it stops.
     private static let handOverPatience = Duration.seconds(2)
     /// How long a stopping node waits for its last snapshot, which makes the next start faster.
@@ -39,7 +41,11 @@ package final class ClusterRuntime: Sendable {
     package let stateStore: StateStore
     /// The history: who changed what.
     package let history: HistoryLog
-    let handle = LogHandle()
+    let handle: LogHandle
+    /// Knows whether this node was removed, and which removed hosts are back.
+    package let removals: RemovalWatch
+    /// Opens when the state is the cluster's: read from the disk, or received after joining.
+    package let loading = Latch()
     /// Makes tokens, and answers hosts that join with one.
     package let enrolment: EnrolmentHandler
     /// This node's identity at the agent's start.
@@ -73,10 +79,12 @@ package final class ClusterRuntime: Sendable {
     private let recovery: AsyncStream<Void>.Continuation
     private let readiness: AsyncStream<Void>
     let ready: AsyncStream<Void>.Continuation
-    private let restorations: AsyncStream<Void>
-    let restoration: AsyncStream<Void>.Continuation
+    /// Opens when this node has applied everything that it knew when it last ran.
+    let restoration = Latch()
     /// Why no member accepted this node's request to join; `nil` if one did or none was asked.
     let joinObstacle = Mutex<String?>(nil)
+    /// The members refuse for good to let this node in.
+    let isRefused = Mutex(false)
     let lastJoinReply = Mutex<JoinReply?>(nil)
     /// An unanswered request to join, repeated unchanged: a token is good for one request.
     package let openJoin = Mutex<(token: String, pending: TokenEnrolment.Pending)?>(nil)
@@ -84,7 +92,6 @@ package final class ClusterRuntime: Sendable {
     let openRenewal = Mutex<TokenEnrolment.Pending?>(nil)
     /// The user who let this node join by a token, if that was since the agent's start.
     package let joinAuthor = Mutex<ControlAuthor?>(nil)
-    private let removed = Mutex(false)
 
     /// Reads or makes this node's identity, and locks its data. Nothing listens before `run`.
     package init(
@@ -108,6 +115,10 @@ package final class ClusterRuntime: Sendable {
         stateStore = StateStore(
             node: start.identity.node, incarnation: start.identity.incarnation,
             keepJournals: keepJournals, publish: publish)
+        handle = LogHandle()
+        removals = try RemovalWatch(
+            identity: start.identity, configuration: configuration, stateStore: stateStore,
+            handle: handle, logger: logger)
         history = HistoryLog(
             directory: "\(configuration.dataDirectory)/history",
             keptSeconds: UInt64(configuration.historyDays) * 86_400, logger: logger)
@@ -119,7 +130,6 @@ package final class ClusterRuntime: Sendable {
         (endings, ending) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
         (recoveries, recovery) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
         (readiness, ready) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
-        (restorations, restoration) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
         await stateStore.attach(handle)
         await stateStore.record(in: history)
     }
@@ -141,24 +151,21 @@ package final class ClusterRuntime: Sendable {
 
     /// Waits until this node has applied everything that it knew when it last ran, so that DNS is
     /// not answered from an older state. Returns at once on a host without a log.
-    package func restored() async {
-        for await _ in restorations { return }
-    }
+    package func restored() async { _ = await restoration.wait() }
 
     /// This host's name among the nodes.
     package var nodeName: String { configuration.cluster.node ?? LocalHost.name() }
 
-    /// This node was removed from the cluster, or left it.
-    package var wasRemoved: Bool { removed.withLock { $0 } }
+    /// This node was removed from the cluster, left it, or was refused when it asked to join.
+    package var wasRemoved: Bool {
+        handle.isFenced || isRefused.withLock { $0 }
+    }
+
+    /// The replica's status; `nil` if it does not run. A removed node neither leads nor follows.
+    package func replicaStatus() async -> ReplicaStatus? { try? await handle.status() }
 
     /// Ends the agent, which has to be started again with the new log.
     func endForRecovery() { recovery.yield() }
-
-    /// Called when this node left or was removed. The others would refuse its connections.
-    package func markRemoved() {
-        removed.withLock { $0 = true }
-        current?.network.update(peers: [])
-    }
 
     /// The log's disk space, in octets.
     package func logOctets() -> UInt64 {
@@ -190,7 +197,7 @@ package final class ClusterRuntime: Sendable {
         try await withGracefulShutdownHandler { [self] in
             var start = start
             if start.decision == nil {
-                restoration.yield()
+                restoration.open()
                 logger.notice(
                     """
                     this host belongs to no cluster yet; run pipam enroll as root, or pipamctl \
@@ -225,6 +232,7 @@ package final class ClusterRuntime: Sendable {
                 for await _ in memberChanges { await updatePeers() }
             }
             group.addTask { [self] in await introduceMyself() }
+            group.addTask { [self] in await watchMembership() }
             group.addTask { [self] in await duties().run() }
             if let duty = secretDuty() { group.addTask { await duty.run() } }
             group.addTask { [self] in await keepCredentials(membership.network) }

@@ -4,15 +4,35 @@ import Synchronization
 
 /// Gives other parts access to this node's replica. It exists before the log is open, since a node
 /// may have to wait for its cluster.
+///
+/// Whatever commits or writes to a provider passes here, so this is where a node is held back that
+/// was removed, or still has to check that.
 final class LogHandle: CommandLog, ReplicaControl {
     private let host = Mutex<ReplicaHost?>(nil)
     private let last = Mutex(Lead())
+    private let removed = Mutex(false)
+    /// Opens when the node has checked at its start that it is still a member.
+    let clearance = Latch()
 
     /// Without a replica, commands are dropped and questions fail.
     init() {}
 
     /// Uses this replica from now on.
     func attach(_ new: ReplicaHost) { host.withLock { $0 = new } }
+
+    /// From now on this node has no leader, and changes nothing.
+    func fence() {
+        removed.withLock { $0 = true }
+        clearance.abandon()
+    }
+
+    var isFenced: Bool { removed.withLock { $0 } }
+
+    /// A lone voter's engine would commit what learners forward to it, without asking anybody.
+    var acceptsMessages: Bool {
+        guard !isFenced else { return false }
+        return clearance.isOpen || !lead.isAlone
+    }
 
     private var current: ReplicaHost? { host.withLock { $0 } }
 
@@ -22,17 +42,25 @@ final class LogHandle: CommandLog, ReplicaControl {
     // MARK: CommandLog
 
     func propose(_ octets: [UInt8]) async {
+        guard !isFenced else { return }
         // The state store repeats a command until it is applied.
         _ = await current?.propose(octets)
     }
 
     func readIndex() async throws(ConsensusError) -> UInt64 {
         guard let current else { throw Self.missing }
+        guard await awaitClearance() else { throw .stopped }
         return try await current.readIndex()
     }
 
+    var obstacle: StateStoreError? {
+        isFenced ? .removed : current?.problem.map { .notWritable(reason: $0) }
+    }
+
+    func awaitClearance() async -> Bool { await clearance.wait() && !isFenced }
+
     var lead: Lead {
-        guard let status = current?.status else { return Lead() }
+        guard let status = current?.status, !isFenced else { return Lead() }
         return last.withLock { last in
             var now = Lead(status)
             now.since = last.since
@@ -48,11 +76,12 @@ final class LogHandle: CommandLog, ReplicaControl {
 
     func status() async throws(ConsensusError) -> ReplicaStatus {
         guard let status = await current?.currentStatus() else { throw Self.missing }
-        return status
+        return isFenced ? status.withoutLead : status
     }
 
     func propose(_ change: ConfigurationChange, context: [UInt8]) async -> ChangeOutcome {
-        await current?.change(change, context: context) ?? .notLeader
+        guard clearance.isOpen, !isFenced else { return .notLeader }
+        return await current?.change(change, context: context) ?? .notLeader
     }
 
     func transferLeadership(to successor: ReplicaID) { current?.transfer(to: successor) }

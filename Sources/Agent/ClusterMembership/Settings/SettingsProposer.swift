@@ -43,7 +43,7 @@ package final class SettingsProposer: Sendable {
     /// The time between two checks of a shared file: Proxmox's file system does not report changes.
     private static let interval = Duration.seconds(5)
     /// The time between two attempts to read an invalid file that does not change.
-    private static let patience = Duration.seconds(60)
+    private static let patience = Duration.seconds(8)
 
     /// - `load`: reads the configuration again.
     package init(
@@ -88,6 +88,9 @@ package final class SettingsProposer: Sendable {
         var told = ""
         var failed: (sight: SharedSettingsFile.Sight?, retryAt: ContinuousClock.Instant)?
         while !Task.isCancelled {
+            if let file = loaded.shared?.file {
+                await FileCopies.awaitSharedSettings(at: file.path)
+            }
             let sight = loaded.shared?.file.look()
             if failed == nil || failed?.sight != sight || .now >= failed?.retryAt ?? .now {
                 do {

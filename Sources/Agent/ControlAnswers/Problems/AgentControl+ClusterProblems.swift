@@ -26,7 +26,7 @@ extension AgentControl {
             }
         }
         return [await obstacle(facts), certificateProblem(nowSeconds), settings].compactMap(\.self)
-            + facts.problems
+            + facts.problems + (cluster?.removals.returnedHosts.map(\.problem) ?? [])
     }
 
     /// The members that do not answer the leader.
@@ -65,7 +65,11 @@ extension AgentControl {
                     .hostRemoved, .agent, "the cluster does not let this host in: \(reply.reason)",
                     remedy: "see docs/CLUSTER.md")
             }
-            return Problem(.hostRemoved, .agent, "this host was removed from the cluster")
+            return Problem(
+                .hostRemoved, .agent,
+                "this host was removed from the cluster"
+                    + (cluster.removals.toldBy.map { ", as \($0) says" } ?? "")
+                    + ": it changes nothing, and answers DNS with old records")
         }
         if let reason = cluster.diskProblem {
             return Problem(
@@ -106,6 +110,18 @@ extension AgentControl {
     /// are reported by the parts that use them.
     func memberCertificateExpiry(_ cluster: ClusterRuntime) -> Int64? {
         CredentialFiles.expirySeconds(inDirectory: cluster.configuration.dataDirectory)
+    }
+}
+
+extension ReturnedHost {
+    fileprivate var problem: Problem {
+        Problem(
+            .removedHostBack, .host(name),
+            "\(name) was removed from the cluster, and runs with its old state: it "
+                + (isFenced
+                    ? "answers DNS with old records"
+                    : "may give out addresses twice and write to providers"),
+            remedy: ProblemCode.removedHostBack.remedy.replacing("NAME", with: name))
     }
 }
 

@@ -21,8 +21,16 @@ struct Overview: Sendable {
     /// As the leader knows them; empty if it does not answer.
     let providers: [StatusAnswer.Provider]
     let nowSeconds: UInt64
+    /// Errors that only this view has found.
+    var findings: [Problem] = []
 
-    var errors: [Problem] { parts.problems.all.filter(\.isError) }
+    var errors: [Problem] {
+        let known = parts.problems.all.filter(\.isError)
+        return known
+            + findings.filter { found in
+                !known.contains { $0.code == found.code && $0.subject == found.subject }
+            }
+    }
     var reportedErrors: [ReportedProblem] { errors.map { ReportedProblem($0) } }
     var reportedNotices: [ReportedProblem] {
         parts.problems.all.filter { !$0.isError }.map { ReportedProblem($0) }
@@ -72,31 +80,43 @@ extension AgentControl {
     /// sees whether those are over that were found on request.
     package func repeatProbes() async {
         await compareProviderSettings()
-        let registry = parts.current.problems
-        if !registry.problems(of: .probe).isEmpty { await probeProviders() }
-        if !registry.problems(of: .digests).isEmpty {
+        if !parts.current.problems.problems(of: .digests).isEmpty {
             _ = await compareDigests(await stateStore.read { ClusterFacts($0) })
         }
     }
 
-    /// Asks every provider now, with this host's configuration.
-    func probeProviders() async {
-        let isLeader = await isLeading
-        var problems: [Problem] = []
-        for reconciler in reconcilers.current {
-            let subject = Problem.Subject.provider(reconciler.name)
-            let report = await firstOf(within: .seconds(Self.providerPatienceSeconds)) {
-                await reconciler.perform(PublishingRequest(.show, .owed))
+    /// Asks every provider now, with this host's configuration, and returns those that fail. The
+    /// registry gets none of this, but the leader's status of a provider says whether it answered.
+    func probeProviders() async -> [Problem] {
+        guard cluster?.wasRemoved != true else { return [] }
+        return await withTaskGroup(of: Problem?.self) { group in
+            for reconciler in reconcilers.current {
+                group.addTask { await probe(reconciler) }
             }
-            if report == nil {
-                let message = "does not answer within \(Self.providerPatienceSeconds) s"
-                problems.append(Problem(.providerFailing, subject, message))
-            } else if !isLeader, let failure = report?.failure {
-                // The leader has it in the provider's status.
-                problems.append(Problem(.providerFailing, subject, error: failure))
-            }
+            return await group.reduce(into: [Problem]()) { $0 += [$1].compactMap(\.self) }.sorted()
         }
-        parts.set(problems, of: .probe)
+    }
+
+    private func probe(_ reconciler: any Reconciler) async -> Problem? {
+        let subject = Problem.Subject.provider(reconciler.name)
+        let outcome = await firstOf(within: .seconds(Self.providerPatienceSeconds)) {
+            await reconciler.probe()
+        }
+        guard let outcome else {
+            let message = "does not answer within \(Self.providerPatienceSeconds) s"
+            return Problem(.providerFailing, subject, message)
+        }
+        guard let report = outcome, report.failure?.kind != .cancelled else { return nil }
+        if await isLeading {
+            let now = WallClock.nowSeconds()
+            parts.update {
+                $0.providers[report.provider]?
+                    .take(report, for: PublishingRequest(.show, .owed), atSeconds: now)
+            }
+            // So that the provider's loop sees when the failure is over.
+            if report.failure != nil { reconcilers.wake() }
+        }
+        return report.failure.map { Problem(.providerFailing, subject, error: $0) }
     }
 
     // MARK: This host

@@ -27,8 +27,10 @@ struct LocalAgent: Sendable {
     /// Opens the log, which no agent may have open, and runs a command. Throws on a host with other
     /// members: its state may be out of date, and it could change nothing alone. A process of
     /// root's becomes the owner of the data directory first.
+    ///
+    /// - `appliesSettings`: the file's settings are put into force first.
     static func run<Answer: Sendable>(
-        _ loaded: ConfigurationFile.Loaded, logger: Logger,
+        _ loaded: ConfigurationFile.Loaded, appliesSettings: Bool, logger: Logger,
         _ verb: @escaping @Sendable (LocalAgent) async throws -> Answer
     ) async throws -> Answer {
         try DataDirectory.becomeOwner(of: loaded.configuration.dataDirectory)
@@ -41,7 +43,7 @@ struct LocalAgent: Sendable {
             }
             group.addTask {
                 guard await runtime.isReady() else { return nil }
-                let note = try await settle(runtime, loaded)
+                let note = try await settle(runtime, loaded, applies: appliesSettings)
                 return try await verb(try await LocalAgent(runtime, loaded, logger, note))
             }
             defer { group.cancelAll() }
@@ -55,7 +57,7 @@ struct LocalAgent: Sendable {
     /// Waits until the state is current, and puts the file's settings into force, as a starting
     /// agent does. Returns `settingsNote`.
     private static func settle(
-        _ runtime: ClusterRuntime, _ loaded: ConfigurationFile.Loaded
+        _ runtime: ClusterRuntime, _ loaded: ConfigurationFile.Loaded, applies: Bool
     ) async throws -> String? {
         let members = await runtime.stateStore.read(\.members.count)
         guard members <= 1 else {
@@ -75,14 +77,18 @@ struct LocalAgent: Sendable {
             (whole.readable(by: state.rules), state.settings, state.settingsVersion)
         }
         guard settings != former else { return nil }
-        try await runtime.stateStore.propose(
-            [.configure(settings)], atSeconds: WallClock.nowSeconds())
+        if applies {
+            try await runtime.stateStore.propose(
+                [.configure(settings)], atSeconds: WallClock.nowSeconds())
+        }
         // Before the first version there was nothing to differ from.
         guard version > 0 else { return nil }
         let keys = settings.differences(from: former).map(\.key).joined(separator: ", ")
         let isInForce = await runtime.stateStore.read { $0.settings == settings }
         let path = loaded.sharedPath ?? loaded.path
-        return "\(path) differs from the settings that the cluster agreed on: \(keys); "
+        let difference = "\(path) differs from the settings that the cluster agreed on: \(keys); "
+        guard applies else { return difference + "the agent takes the file's when it starts" }
+        return difference
             + (isInForce
                 ? "the file's are in force now"
                 : "the cluster's stay in force, since published names would disappear: start the "

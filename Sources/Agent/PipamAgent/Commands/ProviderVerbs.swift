@@ -68,7 +68,7 @@ package enum ProviderVerbs {
         let loaded = try load(path, environment, warn)
         if let client = try runningAgent(loaded) { return try await client.answer(to: .health) }
         do {
-            let answer = try await runLocally(loaded, warn) { agent in
+            let answer = try await runLocally(loaded, warn, appliesSettings: false) { agent in
                 await agent.probe()
                 return try await agent.control.health()
             }
@@ -81,11 +81,13 @@ package enum ProviderVerbs {
 
     /// Runs a command without an agent, and says which settings count.
     private static func runLocally<Answer: Sendable>(
-        _ loaded: ConfigurationFile.Loaded, _ warn: (String) -> Void,
+        _ loaded: ConfigurationFile.Loaded, _ warn: (String) -> Void, appliesSettings: Bool = true,
         _ verb: @escaping @Sendable (LocalAgent) async throws -> Answer
     ) async throws -> Answer {
         typealias Outcome = (note: String?, result: Result<Answer, any Error>)
-        let outcome = try await LocalAgent.run(loaded, logger: logger) { agent -> Outcome in
+        let outcome = try await LocalAgent.run(
+            loaded, appliesSettings: appliesSettings, logger: logger
+        ) { agent -> Outcome in
             do {
                 return (agent.settingsNote, .success(try await verb(agent)))
             } catch {

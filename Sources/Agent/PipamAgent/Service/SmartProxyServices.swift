@@ -1,5 +1,6 @@
 import AddressAllocation
 import AgentStatus
+import ClusterMembership
 import ConfigurationFiles
 import ControlAnswers
 import HTTPServer
@@ -15,6 +16,8 @@ import Threads
 /// The services for Foreman on this host.
 struct SmartProxyServices {
     let stateStore: StateStore
+    /// Opens when the state is loaded.
+    let loading: Latch
     let addressServers: AddressServers
     let parts: PartStatus
     /// Counts the requests, for metrics.
@@ -46,7 +49,7 @@ struct SmartProxyServices {
             services.append(
                 DHCPHostFiles(
                     hostsDirectory: directory, optionsDirectory: proxy.optionsDirectory,
-                    stateStore: stateStore, changed: reservationsChanged,
+                    stateStore: stateStore, loading: loading, changed: reservationsChanged,
                     report: reporter(of: .dhcpFiles, "DHCP"), logger: logger))
         }
         return services
@@ -62,7 +65,9 @@ struct SmartProxyServices {
         let noTLS = ListenerTLS(handshakeTimeout: .zero) { nil }
         let server = SmartProxyServer(
             service: provisioning, settings: settings, tls: certificates?.tls ?? noTLS, log: log,
-            logger: logger, holder: { PortHolder.name(ofTCPPort: $0) }
+            logger: logger,
+            isReady: { [loading] in await loading.wait(within: ClusterRuntime.loadingTimeout) },
+            holder: { PortHolder.name(ofTCPPort: $0) }
         ) { endpoint, isTLS in
             let place = "\(isTLS ? "https" : "http")://\(endpoint)"
             parts.update { $0.smartProxy?.endpoints.append(place) }

@@ -46,6 +46,15 @@ package actor GuestReconciler<P: IPAMProvider>: Reconciler {
         }
     }
 
+    /// Asks the server about no guest, which tests the login.
+    package func probe() async -> PublishingReport? {
+        var question = IPAMQuestion(.bringIntoStep, guests: [:])
+        question.only = []
+        return await requests.probe { () throws(ProviderError) in
+            _ = try await provider.plan(question)
+        }
+    }
+
     /// Whether guests are owed that can be written now.
     package func hasWork() async -> Bool {
         let (name, parked) = (name, parked)

@@ -9,6 +9,10 @@ package protocol Reconciler: Sendable {
     /// Carries out requests one after the other. Errors are part of the report.
     func perform(_ request: PublishingRequest) async -> PublishingReport
 
+    /// Checks on any host that the server answers. Changes neither the server, the state nor the
+    /// provider's status. `nil` while a request is under way, whose report will tell.
+    func probe() async -> PublishingReport?
+
     /// Whether something is owed that can be written now.
     func hasWork() async -> Bool
 

@@ -52,6 +52,13 @@ where P.Key == RecordSetKey, P.Content == RecordSet {
         }
     }
 
+    /// Asks the server for its zones.
+    package func probe() async -> PublishingReport? {
+        await requests.probe { () throws(ProviderError) in
+            _ = try await provider.survey([RecordSetKey]())
+        }
+    }
+
     /// Whether records are owed that can be written now.
     package func hasWork() async -> Bool {
         let name = provider.name

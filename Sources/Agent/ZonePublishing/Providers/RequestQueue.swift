@@ -10,6 +10,8 @@ actor RequestQueue {
     private let provider: String
     private let tell: @Sendable (PublishingReport, PublishingRequest) -> Void
     private var isBusy = false
+    /// How many requests run or wait, without probes.
+    private var requestCount = 0
     /// The signals of the requests that wait, each sent when it is the request's turn.
     private var waiting: [Signal] = []
 
@@ -26,6 +28,27 @@ actor RequestQueue {
         _ request: PublishingRequest,
         _ body: (inout PublishingReport) async throws(ProviderError) -> Void
     ) async -> PublishingReport {
+        await count(1)
+        let report = await run(body) { tell($0, request) }
+        await count(-1)
+        return report
+    }
+
+    /// The same for a probe, whose report nobody else gets. `nil` if it would have to wait for a
+    /// request, which may take long although the server is well.
+    nonisolated func probe(
+        _ body: () async throws(ProviderError) -> Void
+    ) async -> PublishingReport? {
+        guard await requestCount == 0 else { return nil }
+        return await run({ _ throws(ProviderError) in try await body() }, finished: { _ in })
+    }
+
+    private func count(_ change: Int) { requestCount += change }
+
+    private nonisolated func run(
+        _ body: (inout PublishingReport) async throws(ProviderError) -> Void,
+        finished: (PublishingReport) -> Void
+    ) async -> PublishingReport {
         var report = PublishingReport(provider: provider)
         do throws(ProviderError) {
             try await begin()
@@ -38,7 +61,7 @@ actor RequestQueue {
         } catch {
             report.failure = error
         }
-        tell(report, request)
+        finished(report)
         await end()
         return report
     }

@@ -142,8 +142,8 @@ final class ReplicaOutput: Sendable {
 }
 
 extension ReplicaStatus {
-    /// The status without a leader, for a replica that cannot write its log.
-    fileprivate var withoutLead: ReplicaStatus {
+    /// The status without a leader, for a replica that takes no part in its cluster.
+    package var withoutLead: ReplicaStatus {
         ReplicaStatus(
             id: id, term: term, role: .follower, leader: nil, successor: nil, commit: commit,
             applied: applied, first: first, last: last, configuration: configuration, progress: [:])

@@ -30,6 +30,12 @@ struct Route: Sendable {
 
     var method: String { operation.kind == .question ? "GET" : "POST" }
 
+    /// An empty state would give wrong answers. The other routes show why it is empty, or end that.
+    var needsState: Bool {
+        ![.status, .health].contains(operation)
+            && !operation.path.hasPrefix(ControlOperation.cluster.path)
+    }
+
     init(_ operation: ControlOperation, _ handler: @escaping Handler) {
         self.operation = operation
         path = PathTemplate(operation.path)
@@ -41,6 +47,7 @@ struct Route: Sendable {
     func reply(
         to arguments: Arguments, from service: any ControlService
     ) async throws(ControlError) -> Reply {
+        if needsState { try await service.awaitState() }
         var arguments = arguments
         if let reading = operation.reading {
             let isStale = try arguments.query.flagIfGiven("stale") ?? (reading == .stale)

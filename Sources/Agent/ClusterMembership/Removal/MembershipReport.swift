@@ -1,0 +1,55 @@
+import ClusterState
+import NodeEnrolment
+
+/// What two nodes tell each other to find out whether one of them was removed. Question and answer
+/// have this form, so both learn from one exchange.
+package struct MembershipReport: Codable, Hashable, Sendable {
+    /// The sender's name.
+    var name: String
+    /// The receiver is a former member in the sender's state.
+    var hasRemovedReceiver = false
+    /// The sender knows that it was removed itself.
+    var isRemoved = false
+    /// The sender's replica numbers before its recoveries.
+    var formerReplicas: [UInt64] = []
+    /// The time of the last of these, in seconds since 1970.
+    var recoveredSeconds: UInt64?
+    /// For a receiver that was removed: the present members, so that it can tell them that it runs.
+    var members: [JoinReply.Contact] = []
+}
+
+/// What a node knows of its cluster, and whose word of its removal it believes.
+struct MembershipKnowledge: Sendable {
+    let own: NodeID
+    /// The replica numbers of the members in its state.
+    let members: [NodeID: UInt64]
+    let recovery: RecoveryRecord?
+
+    /// Whether a report shows that this node was removed. `sender` is from a certificate.
+    ///
+    /// A reinstalled host is another node, and is neither a member nor a lost one. If two hosts
+    /// were recovered, each has removed the other, and the later recovery counts. It does not end a
+    /// cluster that others have joined since: these would go on without this node.
+    func isRemoved(by report: MembershipReport, of sender: NodeID) -> Bool {
+        guard sender != own else { return false }
+        if let replica = members[sender] {
+            // A member whose log was behind may never have heard of this node.
+            return report.hasRemovedReceiver || report.formerReplicas.contains(replica)
+        }
+        guard members.count == 1, let recovery, lost(sender) != nil, report.hasRemovedReceiver,
+            !report.isRemoved, let seconds = report.recoveredSeconds
+        else { return false }
+        return (seconds, sender) > (recovery.atSeconds, own)
+    }
+
+    /// The same for a node before 0.4.0, which sends no report. Only a recovery changes a member's
+    /// number, and it removes all others.
+    func isRemoved(byNumber replica: UInt64, of sender: NodeID) -> Bool {
+        members[sender].map { $0 != replica } ?? false
+    }
+
+    /// `nil` unless a recovery of this node left that one behind.
+    func lost(_ node: NodeID) -> RecoveryRecord.Lost? {
+        recovery?.lost.first { MemberURI($0.contact.identity)?.node == node }
+    }
+}

@@ -1,0 +1,41 @@
+import GuardedFiles
+
+/// `removed.json` in the data directory: this node is no member any more, whatever its log says.
+struct RemovalRecord: Equatable, Sendable {
+    private static let fileName = "removed.json"
+
+    let version: Int
+    /// The number under which it was removed. A recovery gives it another, and so ends the removal.
+    let replica: UInt64
+    /// The name of the member that said so; `nil` if this node left by itself.
+    let toldBy: String?
+    /// The time of that member's last recovery, in seconds since 1970.
+    let recoveredSeconds: UInt64?
+
+    init(replica: UInt64, toldBy: String?, recoveredSeconds: UInt64? = nil) {
+        version = Self.version
+        self.replica = replica
+        self.toldBy = toldBy
+        self.recoveredSeconds = recoveredSeconds
+    }
+
+    /// `nil` if the node was not removed under this number.
+    static func read(
+        for replica: UInt64, in directory: GuardedDirectory
+    ) throws(OperationError) -> RemovalRecord? {
+        let record = try read(
+            fileName, in: directory, remedy: "empty data_dir and join again as a new member")
+        return record?.replica == replica ? record : nil
+    }
+
+    func write(in directory: GuardedDirectory) throws(OperationError) {
+        try directory.replace(Self.fileName, with: octets)
+    }
+}
+
+extension RemovalRecord: VersionedDocument {
+    static let version = 1
+    static let maximumOctets = 4_096
+
+    var objection: String? { nil }
+}
