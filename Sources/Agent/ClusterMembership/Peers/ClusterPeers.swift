@@ -22,6 +22,8 @@ final class ClusterPeers: PeerHandler {
         let ask: @Sendable (ReplicaID, [UInt8]) async -> [UInt8]?
         /// Called when a node that is no member here sends its list of members.
         let introduced: @Sendable ([JoinReply.Contact], String) async -> Void
+        /// Called when a member tells its addresses while nobody leads.
+        let moved: @Sendable (ReplicaID, [String]) async -> Void
         /// Called when the leader has read the list of guests.
         let listed: @Sendable (ListNotice) -> Void
         /// Called when a member leaves or is back; `false` if it should ask again.
@@ -91,9 +93,12 @@ final class ClusterPeers: PeerHandler {
         case (.join(let wish), .certified(let identity)):
             guard MemberURI(identity)?.node.description == wish.node else { return [] }
             return PeerJSON.encode(await answer(wish, mayAskLeader: true))
-        case (.join(let wish), .member(_, let identity)):
+        case (.join(let wish), .member(let replica, let identity)):
             // A member asks for itself, or passes on another node's request.
             let isItself = MemberURI(identity)?.node.description == wish.node
+            if isItself, await stateStore.lead.leader == nil {
+                await parts.withLock { $0 }?.moved(replica, wish.addresses)
+            }
             return PeerJSON.encode(await answer(wish, mayAskLeader: isItself))
         case (.control(let octets), .member):
             return await parts.withLock { $0 }?.control(octets) ?? []

@@ -37,6 +37,7 @@ extension ClusterRuntime {
                 control: handlers.answerForwarded,
                 ask: { [self] in try? await ask($0, $1, within: .seconds(5)) },
                 introduced: { [self] in await take($0, from: $1) },
+                moved: { [self] in await reach($0, at: $1) },
                 listed: handlers.listRead, presence: { [self] in await follow($0, of: $1) },
                 providers: handlers.providers,
                 membership: { [self] question, node in

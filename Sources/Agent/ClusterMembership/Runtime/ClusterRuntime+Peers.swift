@@ -38,13 +38,23 @@ extension ClusterRuntime {
                 Set(state.formerMembers)
             )
         }
-        let peers = contacts.compactMap(\.peer)
+        let peers = movedMembers.withLock { $0.apply(to: contacts) }.compactMap(\.peer)
         // Until this node is a member, it stays connected to those that are letting it in.
         guard peers.contains(where: { $0.replica.number == identity.replica.number }) else {
             return
         }
         let told = introductions.withLock { $0.left(members: members, former: former) }
         current.network.update(peers: peers + told)
+    }
+
+    /// Connects to a member at the addresses that it has told, while no leader can record them.
+    func reach(_ replica: ReplicaID, at addresses: [String]) async {
+        guard let cluster = current?.cluster,
+            let contact = await stateStore.read({ JoinReply.everybody($0, in: cluster) })
+                .first(where: { $0.replica == replica.number }),
+            movedMembers.withLock({ $0.record(addresses, of: contact) })
+        else { return }
+        await updatePeers()
     }
 
     /// Regularly sends the list of members to those that cannot be reached. One that was away for

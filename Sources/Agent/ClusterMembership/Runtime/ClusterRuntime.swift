@@ -67,6 +67,7 @@ package final class ClusterRuntime: Sendable {
     /// When members said that their hosts are being shut down, by their numbers in the log.
     let departures = Mutex<[UInt64: ContinuousClock.Instant]>([:])
     let introductions = Mutex(PeerIntroductions())
+    let movedMembers = Mutex(MovedMembers())
     /// Since when there has been no leader; `nil` while there is one.
     let leaderless = Mutex<ContinuousClock.Instant?>(.now)
     private let joined: AsyncStream<ClusterStart>
