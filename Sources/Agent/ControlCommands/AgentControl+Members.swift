@@ -183,7 +183,9 @@ extension AgentControl {
             switch await host.change(change, context: context.encoded()) {
             case .accepted, .busy: break
             case .notLeader:
-                throw .unavailable("another node leads now", remedy: "ask again")
+                throw .unavailable(
+                    "this host leads no longer",
+                    remedy: "try again; if no majority is left, pipamctl status says what to do")
             case .impossible:
                 throw .conflict("no voter would be left", remedy: "pipamctl cluster members")
             }

@@ -70,8 +70,7 @@ extension ComparisonResults.ZoneResult {
                 .zoneDisputed, zone,
                 "hosts have different content at serial \(serial.number), and no majority says "
                     + "what is right",
-                remedy: "compare pipamctl zone show --zonefile \(apex) on the hosts, and restart "
-                    + "the agent of the one that is wrong")
+                remedy: ProblemCode.zoneDisputed.remedy.replacing("ZONE", with: "\(apex)"))
         }
         let elsewhere = Problem(
             .zoneDiffersElsewhere, zone,

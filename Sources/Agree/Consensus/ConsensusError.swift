@@ -42,8 +42,9 @@ extension ConsensusError: CustomStringConvertible {
             "message from replica \(from) refused: \(reason)"
         case .logDamaged(let reason):
             "the replicated log is damaged: \(reason); move data_dir away and start the agent; if "
-                + "there are other members, run pipamctl cluster replace on one of them; a host "
-                + "without others starts anew, and pipamctl restore brings back the last backup"
+                + "there are other members, pipamctl status on one of them says how to let this "
+                + "host in; a host without others starts anew, and pipamctl restore FILE brings "
+                + "back the last backup"
         case .logForeign(let path, let reason):
             "the log in \(path) belongs to somebody else: \(reason)"
         case .logLocked(let path):

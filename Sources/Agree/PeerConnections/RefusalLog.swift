@@ -80,7 +80,7 @@ final class PeerLog: Sendable {
         refused(
             .membership, peer: peer,
             reason: "\(reason); if it was removed, empty its data_dir; if this host was away while "
-                + "all others were replaced, run pipamctl cluster remove there, then empty "
+                + "all others were replaced, run pipamctl cluster remove NAME there, then empty "
                 + "data_dir here and start the agent")
     }
 

@@ -57,11 +57,13 @@ extension ProblemCode {
         remedy: "run systemctl restart pipam")
     package static let noCluster = Self(
         "no_cluster", .error, .cluster, "This host belongs to no cluster yet.",
-        remedy: "run pipam enroll as root, or pipamctl cluster join with a token",
+        remedy: "run pipam enroll as root; outside Proxmox, run pipamctl cluster join - and "
+            + "paste what pipamctl cluster token prints on a member",
         see: "A host cannot join")
     package static let hostRemoved = Self(
         "host_removed", .error, .cluster, "This host was removed from the cluster.",
-        remedy: "empty its data_dir and let it join again", see: "A host cannot join")
+        remedy: "to let it join again, run systemctl stop pipam && find DATA_DIR -mindepth 1 "
+            + "-delete && systemctl start pipam", see: "A host cannot join")
     package static let removedHostBack = Self(
         "removed_host_back", .error, .cluster,
         "A host that was removed from the cluster runs with its old state.",
@@ -105,7 +107,8 @@ extension ProblemCode {
     package static let settingsWaiting = Self(
         "settings_waiting", .error, .cluster,
         "New settings would remove names, and wait for approval.",
-        remedy: "see pipamctl plan show, then run pipamctl plan apply or pipamctl config withdraw",
+        remedy: "see pipamctl plan show, then run pipamctl plan apply --provider settings or "
+            + "pipamctl config withdraw",
         see: "Settings wait")
     package static let joinWaiting = Self(
         "join_waiting", .error, .cluster, "A host wants to join under the name of a member.",
@@ -113,12 +116,13 @@ extension ProblemCode {
         see: "A host cannot join")
     package static let zoneWithheld = Self(
         "zone_withheld", .error, .zones, "This host has other content in a zone than most voters.",
-        remedy: "restart the agent; if it stays, take this host out with pipamctl cluster "
-            + "remove, empty its data_dir, and let it join again", see: "A zone is withheld")
+        remedy: "run systemctl restart pipam; if it stays, run pipamctl cluster leave, and "
+            + "pipamctl status says how to join again", see: "A zone is withheld")
     package static let zoneDisputed = Self(
         "zone_disputed", .error, .zones, "Hosts have different content in a zone, and no majority.",
-        remedy: "compare pipamctl zone show --zonefile ZONE on the hosts, and restart the agent "
-            + "of the one that is wrong", see: "A zone is withheld")
+        remedy: "compare pipamctl zone show --zonefile ZONE on the hosts; on the one that is "
+            + "wrong, run systemctl restart pipam; if it stays, run pipamctl cluster leave there, "
+            + "and pipamctl status says how to join again", see: "A zone is withheld")
     package static let zoneDiffersElsewhere = Self(
         "zone_differs_elsewhere", .error, .zones,
         "Another host has other content in a zone than most voters.",
@@ -171,7 +175,8 @@ extension ProblemCode {
         remedy: "run pipamctl setup")
     package static let observerDown = Self(
         "observer_down", .error, .host, "pipam-observer does not report this host's guests.",
-        remedy: "see systemctl status pipam-observer", see: "Guests are not read")
+        remedy: "run systemctl restart pipam-observer; journalctl -u pipam-observer says why it "
+            + "ended", see: "Guests are not read")
     package static let unitDown = Self(
         "unit_down", .error, .agent, "One of pipam's units should run and does not, or has failed.",
         remedy: "run systemctl restart UNIT; journalctl -u UNIT says why it ended")
@@ -250,7 +255,8 @@ extension ProblemCode {
     package static let providerZoneLeft = Self(
         "provider_zone_left", .error, .provider,
         "A zone left dns.zones, and pipam's records are still at the provider.",
-        remedy: "add it to dns.zones again, or run pipam clean to remove all of pipam's records")
+        remedy: "add it to dns.zones again; or run pipam clean, which removes all of pipam's "
+            + "records, then pipamctl publish resume, which writes the other zones again")
     package static let providerAbandoned = Self(
         "provider_abandoned", .error, .provider,
         "A provider left the configuration, and pipam's records are still there.",

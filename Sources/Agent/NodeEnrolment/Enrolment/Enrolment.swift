@@ -164,8 +164,8 @@ package struct Enrolment: Sendable {
         for node in namesakes {
             report.warnings.append(
                 "\(node.name) was enrolled before as \(node.node); if that one is gone, tell the "
-                    + "cluster with pipamctl cluster replace and run pipam enroll --forget "
-                    + "\(node.node)")
+                    + "cluster with pipamctl cluster replace \(node.name) and run pipam enroll "
+                    + "--forget \(node.node)")
         }
     }
 

@@ -83,8 +83,8 @@ struct FormerRecords: Service {
             .recordsLeftBehind, .file(path),
             "before it joined this cluster, this host had \(Wording.count(lines.count, "record")) "
                 + "of your own, such as \(names.joined(separator: ", "))",
-            remedy: "bring those along that you need, with pipamctl record add or pipamctl zone "
-                + "import; then remove \(path), which lists them")
+            remedy: "bring those along that you need, with pipamctl zone import \(path) --zone "
+                + "ZONE for each zone; then run rm \(path)")
         return (path, problem)
     }
 }
