@@ -43,7 +43,9 @@ def token(lab: Lab, name: str, grants: dict) -> dict[str, str]:
 def begin(node: Node, path: str, headers: dict[str, str]) -> http.client.HTTPSConnection:
     """Sends a request, and leaves its answer unread."""
     trust = ssl.create_default_context(cafile=node.authority)
-    connection = http.client.HTTPSConnection("127.0.0.1", node.port, timeout=DEADLINE, context=trust)
+    connection = http.client.HTTPSConnection(
+        "127.0.0.1", node.port, timeout=DEADLINE, context=trust
+    )
     connection.request("GET", path, headers=headers)
     return connection
 
