@@ -75,8 +75,7 @@ def night(evening, morning, confirmed):
         time.sleep(3 * ELECTION_MILLISECONDS / 1000)
     for agent in early:
         remedy = status(agent)['no_quorum']['remedy']
-        expect('it names the last voter',
-               f'pve{last.node}' in remedy and 'cluster recover' in remedy, remedy)
+        expect('it names the last voter', f'pve{last.node}' in remedy, remedy)
     for agent in morning[len(early):]:
         agent.start()
         add(agent, confirmed)

@@ -10,12 +10,36 @@ package enum KernelRoutes {
 
     /// The routers' addresses, sorted. A table that cannot be read is left out.
     package static func routers() -> [IPAddress] {
-        let text = { (name: String) -> String in
-            let path = "/proc/self/net/\(name)"
-            let file = try? FileContent(path: path, maximumOctets: maximumOctets)
-            return String(decoding: file?.octets ?? [], as: UTF8.self)
+        Set(routers(ipv4: table("route")) + routers(ipv6: table("ipv6_route"))).sorted()
+    }
+
+    /// The networks that this host reaches without a router.
+    static func attachedNetworks() -> [CIDR] {
+        let rows = { (name: String) in
+            table(name).split(separator: "\n").map { $0.split(whereSeparator: \.isWhitespace) }
         }
-        return Set(routers(ipv4: text("route")) + routers(ipv6: text("ipv6_route"))).sorted()
+        let ipv4 = rows("route").compactMap { fields -> CIDR? in
+            guard fields.count > 7, !leadsOverRouter(fields[3]),
+                let memory = UInt32(fields[1], radix: 16), let mask = UInt32(fields[7], radix: 16)
+            else { return nil }
+            return CIDR(
+                .v4(IPv4Address(bits: UInt32(bigEndian: memory))),
+                prefixLength: mask.nonzeroBitCount)
+        }
+        let ipv6 = rows("ipv6_route").compactMap { fields -> CIDR? in
+            guard fields.count > 8, !leadsOverRouter(fields[8]),
+                let high = UInt64(fields[0].prefix(16), radix: 16),
+                let low = UInt64(fields[0].suffix(16), radix: 16),
+                let length = Int(fields[1], radix: 16)
+            else { return nil }
+            return CIDR(.v6(IPv6Address(high: high, low: low)), prefixLength: length)
+        }
+        return (ipv4 + ipv6).filter { (1..<$0.network.bitWidth).contains($0.prefixLength) }
+    }
+
+    private static func table(_ name: String) -> String {
+        let file = try? FileContent(path: "/proc/self/net/\(name)", maximumOctets: maximumOctets)
+        return String(decoding: file?.octets ?? [], as: UTF8.self)
     }
 
     /// - `ipv4`: /proc/net/route: interface, destination, router, flags; addresses in memory order.

@@ -27,6 +27,25 @@ package struct ProxmoxFileSystem {
     /// mount point is an empty directory, or gives errors.
     package var isMounted: Bool { FileContent.presence(of: "\(root)/.members") == .there }
 
+    /// The hosts of the Proxmox cluster, each with whether it is online; `nil` if that cannot be
+    /// read. The agent's user reads a copy.
+    package static func hosts(root: String = Configuration.Cluster.proxmoxRoot) -> [String: Bool]? {
+        struct Document: Decodable {
+            struct Node: Decodable {
+                let online: Int?
+            }
+            let nodelist: [String: Node]?
+        }
+        guard Self(root: root).isMounted else { return nil }
+        let file = [root, FileCopies.directory].lazy.compactMap {
+            try? FileContent(path: "\($0)/.members", maximumOctets: maximumOctets)
+        }.first
+        let document = file.flatMap {
+            try? JSONDecoder().decode(Document.self, from: Data($0.octets))
+        }
+        return document?.nodelist?.mapValues { $0.online == 1 }
+    }
+
     /// Reads `.members`, which exists as long as the file system is mounted. While it is not, the
     /// mount point is an empty directory, which must not be taken for a host without a cluster.
     package func members() throws(OperationError) -> Members {

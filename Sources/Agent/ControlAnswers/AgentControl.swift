@@ -56,6 +56,8 @@ package struct AgentControl: Sendable {
     package var webLinks: WebLinks?
     /// The SDN zone of a vnet, as this host's files have it.
     package var zoneOfVNet: @Sendable (String) -> String? = { _ in nil }
+    /// The names of the hosts that Proxmox sees online.
+    package var onlineHosts: @Sendable () async -> Set<String> = { [] }
     /// This host's name.
     package let host: String
 

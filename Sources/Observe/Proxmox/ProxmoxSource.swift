@@ -69,6 +69,11 @@ package actor ProxmoxSource {
         } ?? []
     }
 
+    /// The names of the hosts that are online. Throws if the API cannot be reached.
+    package func onlineHosts() async throws(ProxmoxError) -> [String] {
+        try await visibleStatus()?.nodes.filter(\.value.isOnline).map(\.key) ?? []
+    }
+
     /// `nil` if the token may not see it; the gaps name the missing privilege.
     private func visibleStatus() async throws(ProxmoxError) -> ClusterStatus? {
         switch await api.get(.clusterStatus) {

@@ -25,17 +25,18 @@ extension AgentControl {
                 )
             }
         }
-        return [await obstacle(facts), certificateProblem(nowSeconds), settings].compactMap(\.self)
+        return [
+            await obstacle(facts), certificateProblem(nowSeconds), settings, firewallProblem(facts),
+        ].compactMap(\.self)
             + facts.problems + (cluster?.removals.returnedHosts.map(\.problem) ?? [])
     }
 
     /// The members that do not answer the leader.
-    func silentMembers(_ facts: ClusterFacts, nowSeconds: UInt64) -> [Problem] {
-        let silent = cluster?.silentMembers ?? [:]
+    func silentMembers(_ facts: ClusterFacts, nowSeconds: UInt64) async -> [Problem] {
+        let silent = (cluster?.silentMembers ?? [:]).filter { $0.value >= Self.notedSilence }
+        let online = silent.isEmpty ? [] : await onlineHosts()
         return facts.list.compactMap { member in
-            guard let silence = silent[member.node], silence >= Self.notedSilence else {
-                return nil
-            }
+            guard let silence = silent[member.node] else { return nil }
             let name = member.name
             let isDeleted =
                 member.kind == .full && !facts.hosts.isEmpty && !facts.hosts.contains(name)
@@ -43,8 +44,10 @@ extension AgentControl {
                 member.isVoter ? .voterDead : .memberSilent, .host(name),
                 "\(name), a \(member.isVoter ? "voter" : "member"), does not answer"
                     + (isDeleted ? ", and is no host of Proxmox's cluster" : ""),
-                remedy: "bring \(name) back; if it is gone for good, pipamctl cluster "
-                    + "remove \(name)")
+                remedy: (online.contains(name)
+                    ? "\(networkRemedy(for: [member])); if pipam was removed there"
+                    : "bring \(name) back; if it is gone for good")
+                    + ", pipamctl cluster remove \(name)")
             problem.sinceSeconds = nowSeconds - min(nowSeconds, UInt64(silence.components.seconds))
             return problem
         }
@@ -86,11 +89,7 @@ extension AgentControl {
         let message = "no quorum: changes are not possible, DNS still answers"
         let others = facts.list.filter { $0.isVoter && $0.node != cluster.identity.node }
         guard !others.isEmpty else { return Problem(.noQuorum, .agent, message) }
-        let names = others.map(\.name).joined(separator: ", ")
-        return Problem(
-            .noQuorum, .agent, message,
-            remedy: "start the other voters: \(names); pipamctl cluster members --stale lists "
-                + "all. If they are lost for good, see pipamctl cluster recover")
+        return Problem(.noQuorum, .agent, message, remedy: await quorumRemedy(others))
     }
 
     private func certificateProblem(_ nowSeconds: UInt64) -> Problem? {

@@ -199,7 +199,7 @@ extension AgentControl {
         }
         let current = parts.current
         parts.set(
-            silentMembers(facts, nowSeconds: nowSeconds) + view.providerProblems(current)
+            await silentMembers(facts, nowSeconds: nowSeconds) + view.providerProblems(current)
                 + unsigned,
             of: .leader)
         parts.set([], of: .relayed)
