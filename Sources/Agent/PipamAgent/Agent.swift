@@ -40,6 +40,7 @@ package struct Agent: Sendable {
     private let problemsChanged = Signal()
     private let requests = CollectionRequests()
     private let host = HostView()
+    private let presence = ProxmoxPresence()
     private let reconcilers = Reconcilers()
     private let statistics = StatisticsSource()
     private let feed: EventFeed
@@ -121,6 +122,7 @@ package struct Agent: Sendable {
                     dataDirectory: configuration.dataDirectory, logger: logger, reload: readAgain),
                 RestoredMarksWatch(changed: marks, logger: logger, reload: readAgain),
                 ProblemWatch(control: control, changed: problemsChanged),
+                UnitWatch(servesPage: configuration.web != nil, parts: parts),
             ]
         if configuration.cluster.role == .full {
             services =
@@ -164,6 +166,9 @@ package struct Agent: Sendable {
         control.ownNetworks = loaded.configuration.smartProxy?.networks ?? []
         control.probe = loaded.configuration.smartProxy?.probe
         control.zoneOfVNet = { [host] in host.zone(of: $0) }
+        control.onlineHosts = {
+            await presence.onlineHosts(files.loaded, cluster: cluster.current?.cluster)
+        }
         return control
     }
 

@@ -20,6 +20,8 @@ package struct ProblemRegistry: Sendable {
         case providerSettings
         /// Looks at what is left of the cluster that this host had before.
         case formerCluster
+        /// Asks systemd about the other units.
+        case units
     }
 
     /// The problems that began and ended with one call.

@@ -1,0 +1,112 @@
+import AgentStatus
+import Glibc
+import GuardedFiles
+import Problems
+import ServiceLifecycle
+import Threads
+
+/// Reports the package's units that should run and do not. The observer has a problem of its own,
+/// which also tells when it hangs.
+struct UnitWatch: Service {
+    /// What `systemctl show` says of a unit, by property.
+    private typealias Unit = [Substring: Substring]
+
+    private static let interval = Duration.seconds(10)
+    private static let purposes = [
+        "pipam-files.service": "changes in /etc/pve do not reach the agent",
+        "pipam-web.service": "the page is not served",
+        "pipam-web-renew.service": "the page's certificates are not renewed",
+        "pipam-shutdown.service": "DNS may end before the guests at the next shutdown",
+        "pipam-enroll.timer": "this host's member certificate is not renewed",
+        "pipam-enroll.service": "this host's member certificate is not renewed",
+        "pipam-backup.timer": "no backups are made",
+        "pipam-backup.service": "the last backup was not made",
+    ]
+
+    let servesPage: Bool
+    let parts: PartStatus
+
+    func run() async throws {
+        await cancelWhenGracefulShutdown {
+            guard FileContent.exists("/run/systemd/system"),
+                let program = ChildProgram(named: "systemctl")
+            else { return }
+            var suspects: [String: Problem] = [:]
+            while !Task.isCancelled {
+                await Task.pause(untilBeat: suspects.isEmpty ? Self.interval : Beat.interval)
+                guard !Task.isCancelled, let units = await Self.units(program) else { continue }
+                let found = problems(in: units, former: suspects)
+                // What is down at one check alone may have been restarted just then.
+                parts.set(found.filter { suspects[$0.key] != nil }.values.sorted(), of: .units)
+                suspects = found
+            }
+        }
+        // A service that ends before the agent would end the agent.
+        try? await gracefulShutdown()
+    }
+
+    private func problems(in units: [String: Unit], former: [String: Problem]) -> [String: Problem]
+    {
+        // Not if the agent was started by hand, nor while it starts or the host shuts down.
+        guard let agent = units["pipam.service"], agent["MainPID"] == "\(getpid())",
+            !Self.hasJob(agent)
+        else { return [:] }
+        var problems: [String: Problem] = [:]
+        for (name, purpose) in Self.purposes {
+            guard let unit = units[name], unit["LoadState"] != "not-found" else { continue }
+            if Self.hasJob(unit) {
+                problems[name] = former[name]
+            } else if unit["ActiveState"] != "active", shouldRun(name, unit, among: units) {
+                let isMasked = unit["LoadState"] == "masked"
+                let verb = unit["UnitFileState"] == "disabled" ? "enable --now" : "restart"
+                problems[name] = Problem(
+                    .unitDown, .file(name), "\(name) does not run, so \(purpose)",
+                    remedy: "run " + (isMasked ? "systemctl unmask \(name) && " : "")
+                        + "systemctl \(verb) \(name); journalctl -u \(name) says why it ended")
+            }
+        }
+        return problems
+    }
+
+    private func shouldRun(_ name: String, _ unit: Unit, among units: [String: Unit]) -> Bool {
+        switch name {
+        case "pipam-files.service": units["pve-cluster.service"]?["LoadState"] == "loaded"
+        // The unit reads the configuration anew, and skips its start if the page is off by now.
+        case "pipam-web.service": servesPage && unit["Result"] != "exec-condition"
+        case "pipam-web-renew.service": units["pipam-web.service"]?["ActiveState"] == "active"
+        case "pipam-backup.timer": unit["UnitFileState"] == "enabled"
+        case "pipam-enroll.service", "pipam-backup.service": unit["ActiveState"] == "failed"
+        default: true
+        }
+    }
+
+    /// Whether systemd is about to start or stop it.
+    private static func hasJob(_ unit: Unit) -> Bool { unit["Job"]?.isEmpty == false }
+
+    /// `nil` if systemd does not answer.
+    private static func units(_ program: ChildProgram) async -> [String: Unit]? {
+        let arguments =
+            ["show", "--property=Id,LoadState,ActiveState,UnitFileState,Result,Job,MainPID"]
+            + ["pipam.service", "pve-cluster.service"] + purposes.keys
+        let result: ChildProgram.Result? = await withCheckedContinuation { continuation in
+            let thread = try? OwnThread("pipam-units") {
+                // With NOTIFY_SOCKET, systemctl would report to systemd in the agent's name.
+                continuation.resume(
+                    returning: try? program.execute(
+                        arguments, deadline: .seconds(2), inheritsEnvironment: false))
+            }
+            if let thread { thread.detach() } else { continuation.resume(returning: nil) }
+        }
+        guard let result, result.status == 0 else { return nil }
+        var units: [String: Unit] = [:]
+        for block in String(decoding: result.output, as: UTF8.self).split(separator: "\n\n") {
+            var unit = Unit()
+            for line in block.split(separator: "\n") {
+                let name = line.prefix { $0 != "=" }
+                unit[name] = line.dropFirst(name.count + 1)
+            }
+            if let name = unit["Id"] { units[String(name)] = unit }
+        }
+        return units
+    }
+}
