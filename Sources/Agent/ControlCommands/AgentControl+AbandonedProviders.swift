@@ -62,8 +62,9 @@ extension AgentControl {
             throw .conflict(
                 "the key of \(name) left the configuration with it",
                 remedy:
-                    "put [dns.\(name)] back, run pipam clean --provider \(name), and take it out "
-                    + "again; or add --forget")
+                    "put [dns.\(name)] back, run pipam clean --provider \(name), take it out "
+                    + "again, and run pipamctl publish resume; then, or to leave the records, add "
+                    + "--forget")
         }
         var settings = WebhookSettings(
             name: name, baseURL: ledger.address, cluster: cluster,

@@ -255,8 +255,9 @@ extension ProblemCode {
     package static let providerZoneLeft = Self(
         "provider_zone_left", .error, .provider,
         "A zone left dns.zones, and pipam's records are still at the provider.",
-        remedy: "add it to dns.zones again; or run pipam clean, which removes all of pipam's "
-            + "records, then pipamctl publish resume, which writes the other zones again")
+        remedy: "add it to dns.zones again; or run pipam clean --provider NAME, take the provider "
+            + "out of the settings, run pipam clean --provider NAME --forget, put it back, and run "
+            + "pipamctl publish resume and pipamctl plan apply")
     package static let providerAbandoned = Self(
         "provider_abandoned", .error, .provider,
         "A provider left the configuration, and pipam's records are still there.",

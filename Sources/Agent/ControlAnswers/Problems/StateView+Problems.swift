@@ -29,7 +29,9 @@ extension StateView {
                 + (former[provider.name] ?? []).sorted().map { zone in
                     Problem(
                         .providerZoneLeft, .provider(provider.name, zone: zone),
-                        "no longer in dns.zones, but pipam's records are still there")
+                        "no longer in dns.zones, but pipam's records are still there",
+                        remedy: ProblemCode.providerZoneLeft.remedy.replacing(
+                            "NAME", with: provider.name))
                 }
         }
     }
@@ -56,8 +58,9 @@ extension StateView {
                 remedy: name.hasPrefix("webhook.")
                     ? "run pipam clean --provider \(name) to remove them, or add --forget to leave "
                         + "them"
-                    : "put [dns.\(name)] back, run pipam clean --provider \(name), and take it out "
-                        + "again; or leave it there: pipam clean --provider \(name) --forget")
+                    : "to remove them, put [dns.\(name)] back, run pipam clean --provider \(name), "
+                        + "take it out again, and run pipamctl publish resume; then, or to leave "
+                        + "them, run pipam clean --provider \(name) --forget")
         }
     }
 }
