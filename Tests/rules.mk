@@ -42,6 +42,10 @@ suite-%:
 replay-test:
 	.build/servers/bin/python Tests/Servers/host_replay.py $(ARGS)
 
+.PHONY: problem-test
+problem-test:
+	.build/servers/bin/python Tests/Servers/problems.py $(ARGS)
+
 .PHONY: test
 test: BUILD_PACKAGES += debhelper mmdebstrap $(LINTERS)
 test: dependencies ## Everything that a change must pass, with the programs of the package (root)

@@ -267,4 +267,5 @@ async def main():
         await pve.stop()
 
 
-asyncio.run(main())
+if __name__ == '__main__':
+    asyncio.run(main())

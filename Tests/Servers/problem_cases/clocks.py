@@ -1,0 +1,109 @@
+"""Wrong clocks, and what ends with time: certificates, keys and signatures."""
+
+from problem_lab import ANEW, DOMAIN, case, wait
+
+DAY = 86400
+
+
+def start(lab):
+    """Starts the cluster with clocks that can be set."""
+    for host in lab.hosts:
+        host.use_clock()
+    lab.start()
+    lab.set_up()
+
+
+def set_clocks(lab, seconds):
+    lab.proxmox.api.seconds_ahead = seconds
+    for host in lab.hosts:
+        host.set_clock(seconds)
+
+
+@case('clock_off', 'join_refused', bare=True, slow=True)
+def a_clock_is_set(lab):
+    start(lab)
+    for host in lab.both:
+        host.set_clock(3600)
+        problem = lab.see('clock_off', words='ahead of', on=[host])
+        problem.says('set the clocks')
+        host.set_clock(0)
+        problem.ends()
+        lab.settle()
+    for host in lab.both:
+        host.run('pipamctl cluster leave')
+        # The certificate that it gets has ended for the others.
+        host.set_clock(-200 * DAY)
+        host.run(ANEW)
+        problem = lab.see('join_refused', on=[host])
+        host.set_clock(0)
+        problem.type('pipam enroll', host)
+        problem.ends()
+        lab.settle()
+
+
+@case('member_certificate_ending', 'member_certificate_ended', bare=True, slow=True)
+def member_certificates_are_renewed(lab):
+    start(lab)
+    set_clocks(lab, 85 * DAY)
+    problem = lab.see('member_certificate_ending')
+    for host in lab.hosts:
+        problem.type('pipam enroll', host)
+        problem.type('systemctl status pipam-enroll.timer', host)
+    problem.ends()
+    lab.settle()
+    set_clocks(lab, 180 * DAY)
+    problem = lab.see('member_certificate_ended', on=lab.both)
+    for host in lab.hosts:
+        problem.type('pipam enroll', host)
+    problem.ends()
+    lab.change(lab.follower, 'after')
+
+
+@case('key_waits_for_parent', 'signatures_ending', bare=True, slow=True)
+def keys_are_changed_and_signatures_renewed(lab):
+    start(lab)
+    lab.leader.run(f'pipamctl zone dnssec enable {DOMAIN}')
+    wait('a key is replaced', lambda: lab.leader.run(f'pipamctl zone dnssec roll {DOMAIN}'))
+    set_clocks(lab, DAY)
+    problem = lab.see('key_waits_for_parent')
+    problem.type(problem.find(r'pipamctl zone dnssec ds-seen \S+ \d+'), lab.follower)
+    problem.ends()
+    for weeks, host in enumerate(lab.both, 1):
+        lab.settle()
+        others = [other for other in lab.hosts if other is not host]
+        lab.each('systemctl crash pipam', others)
+        set_clocks(lab, 14 * weeks * DAY)
+        problem = lab.see('signatures_ending', on=[host])
+        wait('the cause is named', lambda problem=problem, host=host: 'no quorum' in problem.type(
+            'pipamctl cluster status', host))
+        lab.each('systemctl start pipam', others)
+        lab.change(host, f'week{weeks}')
+        problem.type(f'pipamctl zone dnssec status {DOMAIN}.', host)
+        problem.ends()
+
+
+@case('keys_on_too_few_hosts', 'zone_not_signed', 'keys_not_readable', bare=True, slow=True)
+def keys_are_handed_over(lab):
+    lab.start()
+    lab.set_up()
+    lab.leader.run(f'pipamctl zone dnssec enable {DOMAIN}')
+    wait('it is signed', lambda: 'A 13 ' in lab.leader.run(
+        f'dig +short +dnssec @{lab.hosts[2].address} web1.{DOMAIN}'))
+    lab.each('systemctl stop pipam', lab.hosts)
+    lab.each('rm /var/lib/pipam/sealing.key && systemctl start pipam')
+    few = lab.see('keys_on_too_few_hosts')
+    wait('a record is added', lambda: lab.leader.run(f'pipamctl record add a.{DOMAIN} A 10.0.9.1'))
+    unsigned = lab.see('zone_not_signed')
+    unsigned.type(f'pipamctl zone dnssec status {DOMAIN}.', lab.follower)
+    assert 'down' in few.type('pipamctl cluster members', lab.follower)
+    lab.hosts[2].run('systemctl start pipam')
+    few.ends()
+    unsigned.ends()
+    lab.settle()
+    for host in lab.both:
+        lab.each('systemctl stop pipam', lab.hosts)
+        host.run('rm /var/lib/pipam/sealing.key && systemctl start pipam')
+        problem = lab.see('keys_not_readable', on=[host])
+        lab.each('systemctl start pipam', lab.hosts)
+        problem.ends()
+        lab.settle()

@@ -1,0 +1,143 @@
+"""Hosts that are not set up, or not in a cluster yet."""
+
+import hashlib
+import re
+import ssl
+
+import problem_services as services
+from cluster_network import HUB
+from problem_hosts import write
+from problem_lab import DOMAIN, NETWORK, SETUP, UNITS, case, wait
+from problem_proxmox import Files
+
+
+def token(member, *options):
+    return max(member.run(' '.join(['pipamctl cluster token', *options])).split(), key=len)
+
+
+def give_up_own_cluster(steps, host, **settings):
+    steps.says('directory = ""')
+    host.configure({'cluster': {'directory': '', **settings}})
+    for command in ('systemctl stop pipam', 'rm -r /var/lib/pipam', 'systemctl start pipam'):
+        steps.type(command, host)
+
+
+@case('no_domain', 'token_missing', bare=True)
+def setup_is_run_for_the_first_time(lab):
+    lab.start()
+    lab.proxmox.add_vm(lab.follower, 200, 'vm', agent='1')
+    lab.proxmox.start_guest_agent(200, '10.0.5.200')
+    problems = [lab.see('no_domain'), lab.see('token_missing')]
+    problems[0].type('pipamctl setup', lab.follower, answers={
+        'names [': DOMAIN, 'other networks': NETWORK})
+    problems[1].type('pipamctl setup', lab.leader)
+    for problem in problems:
+        problem.ends()
+    lab.settle()
+
+
+@case('api_not_configured', 'no_cluster', hosts=1, bare=True, slow=True)
+def hosts_outside_proxmox_are_set_up_and_joined(lab):
+    lab.start()
+    lab.set_up()
+    secret = (lab.proxmox.files.root / 'priv/pipam/proxmox-token').read_text()
+    first, second = lab.new_host('dns1'), lab.new_host('dns2')
+    lab.each('systemctl start pipam', [first, second])
+    problem = lab.see('api_not_configured', on=[first, second])
+    fingerprint = hashlib.sha256(ssl.PEM_cert_to_DER_cert(lab.proxmox.pem)).hexdigest()
+    for host in (first, second):
+        problem.type('pipamctl setup', host, answers={
+            "Proxmox's API": HUB, 'SHA-256': fingerprint, 'Paste': secret.strip(),
+            'names [': DOMAIN, 'etworks': NETWORK})
+    problem.ends()
+    give_up_own_cluster(lab.manual('Add a host'), second)
+    problem = lab.see('no_cluster', on=[second])
+    problem.type('pipamctl cluster join -', second, paste=token(first))
+    problem.ends()
+    wait('a guest has its name', lambda: second.resolve(f'web1.{DOMAIN}') == ['10.0.5.1'])
+
+    steps = lab.manual('Settings')
+    second.configure({'dns': {'ttl_guest': 120}})
+    steps.type('systemctl reload pipam', second)
+    wait('the file differs', lambda: 'dns.ttl_guest' in steps.type('pipamctl config diff', second))
+    steps.type('pipamctl config apply', second)
+    wait('it is in force', lambda: '\t120\t' in first.run(f'dig @{first.address} web1.{DOMAIN}'))
+
+
+@case('two_hosts', hosts=2, bare=True)
+def two_hosts_get_a_witness(lab):
+    lab.start()
+    lab.set_up()
+    problem = lab.see('two_hosts')
+    problem.says('add a witness')
+    steps, witness = lab.manual('Add a host'), lab.new_host('witness')
+    witness.run('systemctl start pipam')
+    steps.says('role = "witness"')
+    give_up_own_cluster(steps, witness, role='witness')
+    secret = token(lab.leader, '--witness')
+    refusal = steps.type('pipamctl cluster join -', witness, paste=secret, status=[1])
+    signer = re.search(r'run pipam enroll as root on pve(\d)', refusal)
+    assert signer, refusal
+    steps.type('pipam enroll', lab.hosts[int(signer[1]) - 1])
+    steps.type('pipamctl cluster join -', witness, paste=secret)
+    problem.ends()
+    lab.settle([*lab.hosts, witness])
+    lab.leader.run('systemctl crash pipam')
+    lab.change(lab.follower, 'after')
+
+
+@case('records_left_behind', hosts=1, bare=True, slow=True)
+def a_host_brings_its_records_into_a_cluster(lab):
+    lab.start()
+    lab.set_up()
+    host = lab.new_host()
+    alone = Files(lab.directory / 'alone', lab.proxmox.pem)
+    write(alone.root / 'pipam/cluster.toml', f'[mapping."{DOMAIN}"]\nnetworks = ["{NETWORK}"]\n')
+    write(host.directory / 'run/pve/members', '{"nodename": "pve2", "version": 0}')
+    lab.proxmox.mount(host, alone)
+    host.run(f'systemctl start {UNITS}')
+    lab.change(host, 'nas')
+    lab.proxmox.add_host(host)
+    lab.hosts.append(host)
+    lab.see('records_left_behind', on=[host])
+    lab.lead(host)
+    problem = lab.see('records_left_behind', on=[host])
+    problem.type(problem.find(r'pipamctl zone import \S+ --zone ZONE'), host, ZONE=DOMAIN)
+    problem.type(problem.find(r'rm \S+/records.txt'), host)
+    problem.ends()
+    wait('the record is there', lambda: lab.leader.resolve(f'nas.{DOMAIN}') == ['10.0.9.1'])
+    lab.settle()
+
+
+@case(bare=True)
+def a_cluster_with_every_feature_has_nothing_to_say(lab):
+    for host in lab.hosts:
+        services.certify(host)
+        for feature in (services.DNS_OVER_TLS, services.SMART_PROXY, services.SECONDARY):
+            host.configure(feature)
+    services.start_secondary(lab)
+    lab.start()
+    for host in lab.hosts:
+        host.run(f'{SETUP} --web --listen-to-guests')
+    lab.settle()
+    netbox = services.NetBox(lab)
+    lab.proxmox.configure(netbox.settings)
+    server = services.PowerDNS.of(lab, auto_approve=True)
+    lab.leader.run(f'pipamctl zone dnssec enable {DOMAIN}')
+    lab.proxmox.add_vm(lab.follower, 200, 'vm', agent='1')
+    lab.proxmox.start_guest_agent(200, '10.0.5.200')
+    lab.follower.run(f'pipamctl address claim {NETWORK} --key next')
+    wait('PowerDNS has the VM', lambda: server.addresses('vm'))
+    wait('NetBox has the VM', lambda: '10.0.5.200' in str(netbox.command(do='store')))
+    wait('the secondary has the VM, signed', lambda: '\nA 13 ' in lab.leader.run(
+        f'dig +short +dnssec @{HUB} vm.{DOMAIN}'))
+    lab.settle()
+    for host in lab.hosts:
+        host.run(f'curl --fail --silent --insecure https://{host.address}:8053/')
+        for command in ('pipam health', 'pipamctl status --exit-code', 'pipam check-config',
+                        'pipamctl cluster status --exit-code'):
+            host.run(command)
+        assert not host.problems(), 'looking has changed something'
+    said = [f'{host}: {line}' for host in lab.hosts for line in host.log().splitlines()
+            if re.match('warning|error|critical', line)]
+    assert not said, '\n'.join(said)

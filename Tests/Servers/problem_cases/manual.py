@@ -1,0 +1,141 @@
+"""The procedures of docs/CLUSTER.md, in clusters of one, two and three hosts."""
+
+from problem_hosts import write
+from problem_lab import ANEW, DOMAIN, Text, case, shown, wait
+
+UUID = r'[0-9a-f]{8}-[0-9a-f-]{27}'
+RECOVER = 'pipamctl cluster recover --yes-i-lost-the-majority'
+
+
+def begin(lab):
+    lab.start()
+    lab.set_up()
+    lab.change(lab.leader, 'before')
+
+
+def identity(host):
+    return host.ask('/v1/cluster')['node']['id']
+
+
+def is_whole(lab):
+    """Checks that all hosts work together, and have lost nothing."""
+    lab.settle()
+    lab.change(lab.hosts[-1], 'after')
+    for host in lab.hosts:
+        assert host.resolve(f'before.{DOMAIN}') == ['10.0.9.1'], host
+
+
+def forget(steps, host, node):
+    example = steps.find(f'pipam enroll --forget {UUID}')
+    steps.type(example, host, **{example.split()[-1]: node})
+
+
+def recover(lab, steps):
+    wait('there is no majority', lambda: shown(lab.leader, 'no_quorum'))
+    steps.type(RECOVER, lab.leader)
+    lab.change(lab.leader, 'alone')
+
+
+@case(hosts=(2, 3), bare=True, slow=True)
+def a_host_loses_its_disk(lab):
+    begin(lab)
+    steps, former = lab.manual('A lost host'), identity(lab.follower)
+    lab.follower.run('systemctl crash pipam')
+    steps.type(ANEW, lab.follower)
+    if len(lab.hosts) == 2:
+        recover(lab, steps)
+    else:
+        wait('it asks to join', lambda: shown(lab.leader, 'join_waiting'))
+        steps.type('pipamctl cluster replace pve2', lab.leader)
+    forget(steps, lab.leader, former)
+    is_whole(lab)
+
+
+@case(hosts=1, bare=True, slow=True)
+def the_only_host_loses_its_disk(lab):
+    begin(lab)
+    lab.leader.run('pipamctl backup /run/backup')
+    lab.leader.run(ANEW)
+    lab.settle()
+    lab.manual('The log is damaged', 'TROUBLESHOOTING.md').type(
+        'pipamctl restore FILE', lab.leader, FILE='/run/backup')
+    is_whole(lab)
+
+
+@case(hosts=(2, 3), bare=True, slow=True)
+def a_host_does_not_come_back(lab):
+    begin(lab)
+    steps, former = lab.manual('A lost host'), identity(lab.follower)
+    lab.follower.run('systemctl crash pipam')
+    lab.hosts.remove(lab.follower)
+    if len(lab.hosts) == 1:
+        recover(lab, steps)
+    else:
+        assert former in steps.type('pipamctl cluster remove pve2', lab.leader)
+    forget(steps, lab.leader, former)
+    is_whole(lab)
+
+
+@case(hosts=(2, 3), bare=True, slow=True)
+def the_majority_is_lost(lab):
+    begin(lab)
+    lab.each('systemctl crash pipam', lab.hosts[1:])
+    recover(lab, lab.manual('After the majority is lost'))
+    lab.each(ANEW, lab.hosts[1:])
+    is_whole(lab)
+
+
+@case(hosts=(1, 2, 3), bare=True, slow=True)
+def a_host_gets_another_address(lab):
+    begin(lab)
+    host = lab.leader
+    host.ip(f'address delete {host.address}/24 dev vmbr0', 'address add 10.77.0.99/24 dev vmbr0')
+    host.address = '10.77.0.99'
+    write(host.path('/etc/hosts'), f'127.0.0.1 localhost\n{host.address} {host}\n')
+    lab.proxmox.tell_members()
+    lab.manual('Another address or name').type('systemctl restart pipam', host)
+    is_whole(lab)
+
+
+@case(hosts=(1, 2, 3), bare=True, slow=True)
+def a_host_gets_another_name(lab):
+    begin(lab)
+    steps, host = lab.manual('Another address or name'), lab.follower
+    former = identity(host)
+    if host is not lab.leader:
+        assert former in steps.type('pipamctl cluster leave', host)
+    host.run('systemctl stop pipam')
+    lab.proxmox.rename(host, 'pve9')
+    if host is lab.leader:
+        assert host.attempt('systemctl start pipam').returncode
+        log = Text(lab, host.log())
+        log.type(log.find(f'pipam enroll --forget {UUID}'), host)
+        host.run('systemctl start pipam')
+    else:
+        host.run(ANEW)
+        host.run(f'{steps.find("pipam enroll --forget")} {former}')
+    is_whole(lab)
+
+
+@case(hosts=(2, 3), bare=True, slow=True)
+def the_founder_leaves_and_joins_again(lab):
+    begin(lab)
+    steps = lab.manual('Before maintenance, and for good')
+    steps.type('pipamctl cluster transfer pve2', lab.leader)
+    assert lab.follower.role() == 'leader'
+    steps.type('pipamctl cluster leave', lab.leader)
+    lab.change(lab.follower, 'between')
+    lab.leader.run(ANEW)
+    is_whole(lab)
+
+
+@case(hosts=1, bare=True, slow=True)
+def a_cluster_is_ended(lab):
+    begin(lab)
+    steps = lab.manual('Before maintenance, and for good')
+    steps.type('pipamctl cluster leave', lab.leader, status=[1])
+    steps.type('pipam clean', lab.leader)
+    lab.leader.run('systemctl stop pipam && rm -r /var/lib/pipam /etc/pve/priv/pipam')
+    lab.leader.run('systemctl start pipam')
+    lab.set_up()
+    assert not lab.leader.resolve(f'before.{DOMAIN}')

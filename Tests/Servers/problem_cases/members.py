@@ -1,0 +1,116 @@
+"""Members that fail, leave and come back."""
+
+import signal
+import subprocess
+
+import cluster_agents
+import problem_services as services
+from problem_lab import ANEW, DOMAIN, UNITS, case, wait
+
+
+@case('no_quorum', 'guests_not_recorded', slow=True)
+def the_other_voters_are_started(lab):
+    for host in lab.both:
+        lab.lead()
+        others = [other for other in lab.hosts if other is not host]
+        lab.each('systemctl crash pipam', others)
+        problem = lab.see('no_quorum', on=[host])
+        lab.proxmox.add_container(host, 110 + host.node, f'new{host.node}', f'10.0.5.1{host.node}')
+        waiting = lab.see('guests_not_recorded', on=[host])
+        assert 'no quorum' in waiting.type('pipamctl cluster status', host)
+        for other in others:
+            problem.says(other.name)
+            problem.type('systemctl start pipam', other)
+        problem.ends()
+        waiting.ends()
+        wait('the guest has its name', lambda host=host: host.resolve(f'new{host.node}.{DOMAIN}'))
+
+
+@case('member_port_closed')
+def another_program_gives_up_the_port_of_the_members(lab):
+    for host in lab.both:
+        host.run('systemctl stop pipam')
+        program = services.occupy(host, 8553)
+        host.run('systemctl start pipam')
+        problem = lab.see('member_port_closed', on=[host])
+        problem.says('stop ')
+        program.kill()
+        problem.ends()
+        lab.settle()
+
+
+@case('log_not_writable', slow=True)
+def room_is_made_on_the_disk(lab):
+    for host in lab.both:
+        host.signal(signal.SIGSTOP)
+        cluster_agents.Agent.shrink_log(host)
+        subprocess.run(['cp', '/dev/zero', host.directory / 'lib/ballast'], check=False,
+                       capture_output=True)
+        host.signal(signal.SIGCONT)
+        for number in range(30):
+            wait('a change is made', lambda name=f'n{number}.{host}.{DOMAIN}': lab.hosts[2].run(
+                f'pipamctl record add {name} TXT {"a" * 250}'))
+        problem = lab.see('log_not_writable', on=[host])
+        (host.directory / 'lib/ballast').unlink()
+        problem.ends()
+        lab.settle()
+
+
+@case('join_waiting')
+def a_reinstalled_host_takes_its_place(lab):
+    lost = lab.hosts[2]
+    former = lost.ask('/v1/cluster')['node']['id']
+    lost.run(ANEW)
+    problem = lab.see('join_waiting')
+    assert former in problem.type('pipamctl cluster replace pve3', lab.follower)
+    problem.ends()
+
+
+@case('host_removed')
+def a_removed_host_joins_again(lab):
+    for host in lab.both:
+        host.run('pipamctl cluster leave')
+        problem = lab.see('host_removed', on=[host])
+        problem.type(ANEW, host)
+        problem.ends()
+        lab.settle()
+
+
+@case('leader_silent', slow=True)
+def a_leader_answers_again(lab):
+    lab.reconfigure({'cluster': {'election_timeout': 60000}}, lab.hosts[1:])
+    lab.settle()
+    lab.leader.signal(signal.SIGSTOP)
+    problem = lab.see('leader_silent', on=[lab.follower])
+    lab.leader.signal(signal.SIGCONT)
+    problem.type('pipamctl status', lab.leader)
+    problem.ends()
+    lab.reconfigure({'cluster': {'election_timeout': 3000}}, lab.hosts[1:])
+
+
+@case('voter_dead', 'member_silent', bare=True)
+def dead_members_are_removed(lab):
+    lab.start()
+    lab.set_up()
+    voter, fourth = lab.hosts[2], lab.new_host()
+    lab.proxmox.add_host(fourth)
+    fourth.run(f'systemctl start {UNITS}')
+    wait('the fourth has joined', lambda: fourth.role() == 'learner')
+    lab.each('systemctl crash pipam', [voter, fourth])
+    lab.proxmox.set_offline(voter, fourth)
+    for code, host in (('member_silent', fourth), ('voter_dead', voter)):
+        problem = lab.see(code, words='cluster remove')
+        problem.type(f'pipamctl cluster remove {host}', lab.follower)
+        problem.ends()
+    lab.change(lab.follower, 'after')
+
+
+@case('removed_host_back', slow=True)
+def a_removed_host_that_runs_is_stopped(lab):
+    host = lab.hosts[2]
+    lab.leader.run('pipamctl cluster remove pve3')
+    problem = lab.see('removed_host_back')
+    problem.type('systemctl stop pipam', host)
+    problem.ends()
+    host.run('systemctl start pipam')
+    lab.see('host_removed', on=[host]).type(ANEW, host)

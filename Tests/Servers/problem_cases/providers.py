@@ -1,0 +1,161 @@
+"""Servers that pipam writes to."""
+
+from problem_lab import DOMAIN, case, shown, wait
+from problem_services import NetBox, PowerDNS
+
+OTHER = 'example.org'
+
+
+def configure_and_approve(lab, changes):
+    """Changes settings in a way that removes names."""
+    lab.proxmox.configure(changes)
+    wait('the settings wait', lambda: shown(lab.leader, 'settings_waiting'))
+    lab.leader.run('pipamctl plan apply --provider settings')
+
+
+def take_out(lab):
+    lab.proxmox.configure({'dns': {'powerdns': None}})
+    wait('PowerDNS has left the settings', lambda: shown(lab.leader, 'provider_abandoned'))
+
+
+@case('provider_zone_blocked', 'provider_zone_unapproved', 'provider_zone_left')
+def a_zone_is_created_approved_and_given_up(lab):
+    server = PowerDNS.of(lab)
+    lab.proxmox.add_container(lab.follower, 120, 'shop', '10.0.6.1')
+    lab.proxmox.configure({'mapping': {OTHER: {'networks': ['10.0.6.0/24'], 'reverse': False}}})
+    problem = lab.see('provider_zone_blocked')
+    problem.says('create it there')
+    server.create(OTHER)
+    problem.ends()
+    problem = lab.see('provider_zone_unapproved')
+    assert OTHER in problem.type('pipamctl plan show', lab.follower)
+    problem.type('pipamctl plan apply', lab.follower)
+    problem.ends()
+    wait('the new zone is written', lambda: server.addresses('shop', OTHER))
+    configure_and_approve(lab, {'mapping': {OTHER: None}})
+    problem = lab.see('provider_zone_left')
+    problem.type('pipam clean --provider powerdns', lab.follower)
+    assert not server.addresses('shop', OTHER)
+    take_out(lab)
+    problem.type('pipam clean --provider powerdns --forget', lab.follower)
+    lab.proxmox.configure(server.SETTINGS)
+    problem.type('pipamctl publish resume', lab.follower)
+    wait('the zones wait', lambda: shown(lab.leader, 'provider_zone_unapproved'))
+    problem.type('pipamctl plan apply', lab.follower)
+    problem.ends()
+    wait('the other zone is written again', lambda: server.addresses('web1'))
+    lab.proxmox.destroy(120)
+
+
+@case('provider_zone_warning')
+def a_zone_that_pipam_creates_is_approved(lab):
+    PowerDNS.of(lab)
+    configure_and_approve(lab, {'dns': {
+        'zones': [DOMAIN, 'example.net'], 'name_servers': {f'ns1.{DOMAIN}': [lab.leader.address]},
+        'powerdns': {'create_zones': True}}})
+    problem = lab.see('provider_zone_warning', words='it is created')
+    assert 'example.net' in problem.type('pipamctl plan show', lab.follower)
+    lab.follower.run('pipamctl plan apply')
+    problem.ends()
+
+
+@case('provider_failing')
+def a_provider_is_started(lab):
+    server = PowerDNS.of(lab)
+    server.stop()
+    lab.change(lab.follower, 'late')
+    problem = lab.see('provider_failing')
+    server.start()
+    problem.ends()
+    wait('PowerDNS has the record', lambda: server.addresses('late'))
+
+
+@case('publishing_paused')
+def publishing_is_resumed(lab):
+    PowerDNS.of(lab)
+    lab.leader.run('pipamctl publish pause')
+    problem = lab.see('publishing_paused')
+    problem.type('pipamctl publish resume', lab.follower)
+    problem.ends()
+
+
+@case('provider_conflict')
+def a_record_of_somebody_else_is_removed_or_adopted(lab):
+    server = PowerDNS.of(lab)
+    server.set('theirs', '10.0.9.9')
+    lab.change(lab.follower, 'theirs')
+    problem = lab.see('provider_conflict')
+    assert '10.0.9.9' in problem.type('pipamctl conflicts', lab.follower)
+    server.set('theirs')
+    problem.ends()
+    wait('PowerDNS has the record', lambda: server.addresses('theirs') == ['10.0.9.1'])
+    server.set('same', '10.0.9.1')
+    lab.change(lab.follower, 'same')
+    problem = lab.see('provider_conflict')
+    problem.type('pipamctl conflicts', lab.follower)
+    lab.manual('Conflicts', 'TROUBLESHOOTING.md').type(
+        'pipamctl adopt ZONE', lab.follower, ZONE=DOMAIN)
+    problem.ends()
+
+
+@case('provider_drift', slow=True)
+def a_removed_record_is_written_again(lab):
+    lab.proxmox.configure({'drift_check_interval': 60})
+    server = PowerDNS.of(lab)
+    server.set('web2')
+    problem = lab.see('provider_drift')
+    assert 'web2' in problem.type('pipamctl plan show', lab.follower)
+    problem.type('pipam reconcile', lab.follower)
+    problem.ends()
+    assert server.addresses('web2') == ['10.0.5.2']
+
+
+@case('provider_brake')
+def the_brake_at_a_provider_is_released(lab):
+    server = PowerDNS.of(lab)
+    for vmid in range(150, 158):
+        lab.proxmox.add_container(lab.follower, vmid, f'app{vmid}', f'10.0.5.{vmid}', tags='inner')
+    wait('PowerDNS has the guests', lambda: server.addresses('app157'))
+    lab.proxmox.configure({'dns': {'powerdns': {'skip_tags': ['inner']}}})
+    problem = lab.see('provider_brake')
+    assert 'app157' in problem.type('pipamctl plan show', lab.follower)
+    problem.type('pipamctl plan apply --force', lab.follower)
+    problem.ends()
+    assert not server.addresses('app157')
+
+
+@case('provider_abandoned')
+def a_former_provider_is_cleaned_and_forgotten(lab):
+    server = PowerDNS.of(lab)
+    take_out(lab)
+    problem = lab.see('provider_abandoned')
+    assert server.addresses('web1')
+    problem.says('put [dns.powerdns] back')
+    PowerDNS.of(lab)
+    problem.type('pipam clean --provider powerdns', lab.follower)
+    take_out(lab)
+    problem.type('pipamctl publish resume', lab.follower)
+    problem.type('pipam clean --provider powerdns --forget', lab.follower)
+    problem.ends()
+    assert not server.addresses('web1')
+
+
+@case('providers_differ', slow=True)
+def the_settings_of_a_provider_are_shared(lab):
+    PowerDNS.of(lab)
+    lab.hosts[2].configure({'dns': {'webhook': {'own': {'url': 'http://127.0.0.1:8888'}}}})
+    lab.hosts[2].run('systemctl reload pipam')
+    problem = lab.see('providers_differ', words='dns.webhook')
+    lab.hosts[2].configure({'dns': None})
+    lab.hosts[2].run('systemctl reload pipam')
+    problem.ends()
+
+
+@case('provider_lacks_permission', slow=True)
+def the_token_of_netbox_gets_a_permission(lab):
+    netbox = NetBox(lab)
+    netbox.command(do='forbid', permission='ipam.view_vlan')
+    lab.proxmox.configure(netbox.settings)
+    problem = lab.see('provider_lacks_permission', words='ipam.view_vlan')
+    netbox.command(do='forbid', permission='ipam.view_vlan', allow=True)
+    problem.ends()

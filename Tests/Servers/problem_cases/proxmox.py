@@ -1,0 +1,129 @@
+"""Proxmox's API, the token, and the observer."""
+
+import json
+
+from problem_hosts import write
+from problem_lab import DOMAIN, case
+
+
+def collect(lab):
+    """Hosts whose guests rest would ask the API only minutes later."""
+    for host in lab.both:
+        host.attempt('pipamctl collect')
+
+
+def change_accounts(lab, change):
+    accounts = json.loads(lab.proxmox.accounts.read_text())
+    change(accounts)
+    write(lab.proxmox.accounts, json.dumps(accounts))
+    collect(lab)
+
+
+@case('api_failing')
+def pveproxy_is_started(lab):
+    lab.each('systemctl stop pveproxy')
+    collect(lab)
+    problem = lab.see('api_failing')
+    problem.says('that the server runs')
+    entry = lab.manual('Guests are not read', 'TROUBLESHOOTING.md')
+    for host in lab.both:
+        entry.type('systemctl restart pveproxy', host)
+    problem.ends()
+
+
+@case('api_failing')
+def a_deleted_token_is_replaced(lab):
+    lab.leader.run('pveum user token remove pipam@pve cluster')
+    collect(lab)
+    problem = lab.see('api_failing')
+    problem.type('pipamctl setup --new-token', lab.follower)
+    problem.ends()
+
+
+@case('api_failing', slow=True)
+def a_token_without_rights_gets_them(lab):
+    change_accounts(lab, lambda accounts: accounts['acl'].clear())
+    problem = lab.see('api_failing')
+    problem.type(problem.find(r'pveum acl modify [^;]*|pipamctl setup'), lab.follower)
+    problem.ends()
+
+
+@case('token_lacks_privilege')
+def setup_grants_a_lost_privilege(lab):
+    change_accounts(lab, lambda accounts: accounts['roles']['Pipam'].remove('SDN.Audit'))
+    problem = lab.see('token_lacks_privilege')
+    problem.type('pipamctl setup', lab.follower)
+    problem.ends()
+
+
+@case('api_not_read_yet', slow=True)
+def the_first_collection_ends(lab):
+    lab.proxmox.api.slow_network(20)
+    lab.reconfigure({'proxmox': {'timeout': 120}})
+    problem = lab.see('api_not_read_yet')
+    problem.says('wait')
+    lab.proxmox.api.slow_network(0)
+    problem.ends()
+
+
+@case('api_call_failed')
+def a_failed_request_is_repeated(lab):
+    lab.proxmox.api.broken.add('/network')
+    collect(lab)
+    problem = lab.see('api_call_failed')
+    problem.type('journalctl -u pveproxy', lab.leader)
+    lab.proxmox.api.broken.clear()
+    problem.ends()
+
+
+@case('proxmox_no_quorum')
+def proxmox_gets_its_quorum_back(lab):
+    lab.proxmox.set_quorum(False)
+    collect(lab)
+    problem = lab.see('proxmox_no_quorum')
+    problem.says('start more of its hosts')
+    lab.proxmox.set_quorum(True)
+    problem.ends()
+
+
+@case('proxmox_host_offline')
+def a_proxmox_host_is_started(lab):
+    lab.proxmox.set_offline(lab.hosts[2])
+    collect(lab)
+    problem = lab.see('proxmox_host_offline')
+    problem.says('start the host')
+    lab.proxmox.set_offline()
+    problem.ends()
+
+
+@case('observer_down', 'guest_not_listed')
+def a_guest_is_listed_again_and_the_observer_started(lab):
+    lab.each('systemctl stop pipam-observer')
+    down = lab.see('observer_down')
+    lab.proxmox.api.unlisted.update(100 + host.node for host in lab.both)
+    collect(lab)
+    problem = lab.see('guest_not_listed')
+    assert lab.leader.resolve(f'web2.{DOMAIN}') == ['10.0.5.2']
+    lab.proxmox.api.unlisted.clear()
+    problem.ends()
+    for host in lab.both:
+        down.type('systemctl restart pipam-observer', host)
+    down.ends()
+
+
+@case('api_caution')
+def trusted_tags_are_registered(lab):
+    lab.proxmox.configure({'mapping': {DOMAIN: {'trusted_tags': ['edge']}}})
+    problem = lab.see('api_caution')
+    problem.says('Registered Tags')
+    lab.proxmox.api.options['registered-tags'] = ['edge']
+    problem.ends()
+
+
+@case('clock_off', slow=True)
+def the_clock_of_the_api_is_set(lab):
+    lab.proxmox.api.seconds_ahead = 3600
+    collect(lab)
+    problem = lab.see('clock_off', words='that of the Proxmox host')
+    lab.proxmox.api.seconds_ahead = 0
+    problem.ends()

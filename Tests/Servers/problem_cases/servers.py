@@ -1,0 +1,154 @@
+"""The agent, its servers and its settings."""
+
+import problem_services as services
+from cluster_network import HUB
+from problem_hosts import write
+from problem_lab import DOMAIN, case, wait
+
+
+@case('agent_stopped')
+def a_stopped_agent_is_started(lab):
+    for host in lab.both:
+        host.run('systemctl stop pipam')
+        problem = lab.see('agent_stopped', on=[host])
+        assert 'pipam stopped' in problem.type('journalctl -u pipam', host)
+        problem.type('systemctl start pipam', host)
+        problem.ends()
+
+
+@case('name_server_down', 'metrics_down', 'smart_proxy_down')
+def other_programs_give_up_the_ports(lab):
+    ports = {'metrics_down': (9553, '127.0.0.1'), 'name_server_down': (53,),
+             'smart_proxy_down': (8443,)}
+    programs = {code: [] for code in ports}
+    for host in lab.both:
+        services.certify(host)
+        host.configure(services.SMART_PROXY)
+        host.run('systemctl stop pipam')
+        for code, place in ports.items():
+            programs[code].append(services.occupy(host, *place))
+        host.run('systemctl start pipam')
+    for code, (port, *_) in ports.items():
+        problem = lab.see(code)
+        problem.says(f':{port}')
+        for program in programs[code]:
+            program.kill()
+        problem.ends()
+
+
+@case('control_socket_down')
+def the_folder_of_a_socket_is_closed_to_others(lab):
+    # The page's socket, since the status of an agent without its own cannot be asked for.
+    lab.each('install -d -o pipam -g pipam-web -m 0777 /run/open')
+    lab.reconfigure({'web': {'enabled': True, 'socket': '/run/open/agent.sock'}})
+    lab.each('systemctl restart pipam-web')
+    problem = lab.see('control_socket_down')
+    for host in lab.both:
+        problem.type('chmod o-w /run/open', host)
+    problem.ends()
+
+
+@case('tls_certificate_unusable', 'smart_proxy_files', 'tls_certificate_dates')
+def certificates_are_protected_and_renewed(lab):
+    for host in lab.both:
+        services.certify(host, days_before=89, days_after=1)
+        host.path(services.KEY).chmod(0o644)
+    lab.reconfigure(services.DNS_OVER_TLS | services.SMART_PROXY)
+    for problem in [lab.see('tls_certificate_unusable'), lab.see('smart_proxy_files')]:
+        for host in lab.both:
+            problem.type(f'chmod o=,g-w {services.KEY}', host)
+        problem.ends()
+    problem = lab.see('tls_certificate_dates')
+    problem.says('renew its files')
+    for host in lab.both:
+        services.certify(host)
+    problem.ends()
+
+
+@case('name_servers_unreachable')
+def name_servers_are_named_with_their_addresses(lab):
+    for host in lab.both:
+        host.ip(f'address add 10.77.1.{host.node}/24 dev vmbr0')
+    lab.reconfigure(lambda host: {'nameserver': {'listen': [f'10.77.1.{host.node}:53']}})
+    problem = lab.see('name_servers_unreachable')
+    problem.says('in dns.name_servers, such as ns1 = ["10.77.1.1"]')
+    lab.proxmox.configure({'dns': {'name_servers': {'ns1': ['10.77.1.1']}}})
+    problem.ends()
+    lab.reconfigure({'nameserver': {'listen': None}})
+
+
+@case('sdn_gateway_taken')
+def the_name_server_leaves_a_gateway_to_sdn(lab):
+    for host in lab.both:
+        host.ip('address add 10.0.8.1/24 dev lo')
+        write(host.path('/etc/dnsmasq.d/lab/10-vnet1.conf'),
+              'dhcp-option=tag:lab-10.0.8.0-24,option:router,10.0.8.1\ninterface=vnet1\n')
+    lab.reconfigure(lambda host: {'nameserver': {'listen': [f'{host.address}:53', '10.0.8.1:53']}})
+    problem = lab.see('sdn_gateway_taken')
+    problem.says('take that address out of nameserver.listen, restart pipam')
+    lab.reconfigure(lambda host: {'nameserver': {'listen': [f'{host.address}:53']}})
+    problem.ends()
+
+
+@case('configuration_unusable')
+def a_mistake_in_the_own_file_is_corrected(lab):
+    for host in lab.both:
+        host.configure({'colect_interval': 5})
+        assert host.attempt('systemctl reload pipam').returncode
+    problem = lab.see('configuration_unusable', words='colect_interval')
+    for host in lab.both:
+        host.configure({'colect_interval': None})
+        problem.type('systemctl reload pipam', host)
+    problem.ends()
+
+
+@case('shared_settings_unusable')
+def a_mistake_in_the_shared_file_is_corrected(lab):
+    lab.proxmox.configure({'dns': {'ttl_guest': 'long'}})
+    problem = lab.see('shared_settings_unusable')
+    assert 'dns.ttl_guest' in problem.type('pipam check-config', lab.follower, status=[1, 2, 78])
+    lab.proxmox.configure({'dns': {'ttl_guest': None}})
+    problem.ends()
+
+
+@case('shared_settings_unusable', slow=True)
+def proxmox_files_are_mounted_again(lab):
+    lab.each('systemctl stop pve-cluster')
+    problem = lab.see('shared_settings_unusable', words='not mounted')
+    entry = lab.manual('The shared settings cannot be seen', 'TROUBLESHOOTING.md')
+    for host in lab.both:
+        problem.type('systemctl status pve-cluster', host, status=[3])
+        entry.type('systemctl restart pve-cluster', host)
+    problem.ends()
+
+
+@case('secondary_behind', slow=True)
+def a_secondary_is_started(lab):
+    lab.reconfigure(services.SECONDARY)
+    lab.change(lab.leader, 'notified')
+    problem = lab.see('secondary_behind')
+    problem.says('check that it runs')
+    services.start_secondary(lab)
+    problem.ends()
+    wait('it has the record', lambda: '10.0.9.1' in lab.leader.run(
+        f'dig +short @{HUB} notified.{DOMAIN}'))
+
+
+@case('firewall_blocks')
+def the_firewall_gets_its_rules(lab):
+    write(lab.proxmox.files.root / 'firewall/cluster.fw', '[OPTIONS]\nenable: 1\n', mode=0o640)
+    problem = lab.see('firewall_blocks')
+    for host in lab.both:
+        own = problem.on(host)
+        own.type(own.find('pvesh create [^;]*'), host)
+    problem.ends()
+    (lab.proxmox.files.root / 'firewall/cluster.fw').unlink()
+
+
+@case('unit_down')
+def a_timer_is_started(lab):
+    lab.each('systemctl stop pipam-enroll.timer')
+    problem = lab.see('unit_down')
+    for host in lab.both:
+        problem.type('systemctl restart pipam-enroll.timer', host)
+    problem.ends()

@@ -1,0 +1,50 @@
+"""A disk that has changed a record without anybody noticing."""
+
+import cluster_runbook
+from problem_lab import ANEW, DOMAIN, case, wait
+
+
+def falsify(lab, host):
+    """Changes an address in the snapshot that the agent writes when it stops."""
+    lab.change(host, 'www')
+    host.run('systemctl stop pipam')
+    cluster_runbook.falsify(cluster_runbook.snapshot(host))
+    host.run('systemctl start pipam')
+
+
+def join_anew(lab, problem, host):
+    """A restart does not help, since the fault is on the disk."""
+    problem.type('systemctl restart pipam', host)
+    problem = lab.see(problem.code, on=[host])
+    problem.type('pipamctl cluster leave', host)
+    removal = lab.see('host_removed', on=[host])
+    removal.type(ANEW, host)
+
+
+@case('zone_withheld', 'zone_differs_elsewhere', 'states_differ', slow=True)
+def a_host_with_a_wrong_zone_joins_anew(lab):
+    for host in lab.both:
+        others = [other for other in lab.hosts if other is not host]
+        falsify(lab, host)
+        elsewhere = lab.see('zone_differs_elsewhere', on=others)
+        withheld = lab.see('zone_withheld', on=[host])
+        wait('the states are compared', lambda: [
+            one.run('pipamctl cluster status') for one in lab.hosts])
+        states = lab.see('states_differ', on=others)
+        states.type('pipamctl cluster status', others[0])
+        assert 'most voters' in elsewhere.type('pipamctl status', host)
+        join_anew(lab, withheld, host)
+        for problem in (withheld, elsewhere, states):
+            problem.ends()
+        lab.settle()
+
+
+@case('zone_disputed', hosts=2, slow=True)
+def two_hosts_find_out_which_is_wrong(lab):
+    falsify(lab, lab.follower)
+    problem = lab.see('zone_disputed')
+    right, wrong = (problem.type(f'pipamctl zone show --zonefile {DOMAIN}.', host)
+                    for host in lab.both)
+    assert '10.0.9.1' in right and '10.0.9.9' in wrong
+    join_anew(lab, problem, lab.follower)
+    problem.ends()

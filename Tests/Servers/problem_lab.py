@@ -1,0 +1,246 @@
+"""A cluster in which problems are brought about, seen, and ended by their remedies."""
+
+import dataclasses
+import json
+import os
+import re
+import time
+
+import cluster_network
+import cluster_scenario
+from problem_hosts import ROOT, Host
+from problem_proxmox import Proxmox
+
+DOMAIN = 'example.com'
+NETWORK = '10.0.5.0/24'
+SETUP = f'pipamctl setup --yes --domain {DOMAIN} --network {NETWORK}'
+# The command with which a host gives up its state, as remedies have it.
+ANEW = 'systemctl stop pipam && find /var/lib/pipam -mindepth 1 -delete && systemctl start pipam'
+UNITS = 'pveproxy pipam-files pipam-observer pipam'
+# Shorter than the defaults, and long enough for a busy machine.
+TIMERS = {'collect_interval': 2, 'quick_interval': 1,
+          'cluster': {'heartbeat_interval': 200, 'election_timeout': 3000}}
+NODES = range(1, 6)
+PATIENCE_SECONDS = int(os.environ.get('DEADLINE', '150'))
+PAUSE_SECONDS = 0.3
+COMMAND = re.compile(r'\b(pipamctl|systemctl|journalctl|pveum|pvesh|pdnsutil|qm|pct|chmod) '
+                     r'|\bpipam (enroll|clean|reconcile|check-config)')
+CASES = []
+
+
+@dataclasses.dataclass
+class Case:
+    name: str
+    function: object
+    codes: tuple
+    hosts: int
+    is_slow: bool
+    is_bare: bool
+    needs_old: bool
+
+
+def case(*codes, hosts=3, slow=False, bare=False, old=False):
+    """Declares a function of a `Lab` that has to see these codes begin and end.
+
+    The cases of a file that ask for as many `hosts` share a cluster, which each leaves healthy.
+    With several numbers, the case runs for each. `slow` is for `make test-long`. A `bare` case gets
+    hosts of its own, on which nothing is started yet. `old` needs the programs of release 0.2.0.
+    """
+    def declare(function):
+        counts = hosts if isinstance(hosts, tuple) else (hosts,)
+        for count in counts:
+            name = function.__name__ + (f'_of_{count}' if len(counts) > 1 else '')
+            CASES.append(Case(name, function, codes, count, slow, bare, old))
+        return function
+    return declare
+
+
+def wait(what, condition, seconds=PATIENCE_SECONDS):
+    """Waits until `condition` returns something true; returns that."""
+    def paced():
+        try:
+            return condition()
+        finally:
+            time.sleep(PAUSE_SECONDS)
+    return cluster_scenario.wait(what, paced, seconds)
+
+
+class Text:
+    """Advice to an operator, whose commands can be typed."""
+
+    def __init__(self, lab, text):
+        self.lab, self.text = lab, ' '.join(text.split())
+        self.typed = []
+
+    def says(self, words):
+        """Checks that the advice has these words, before a case does what they say."""
+        assert words in self.text, f'"{words}" is not in: {self.text}'
+
+    def type(self, command, host, answers=None, status=(0,), paste='', **placeholders):
+        """Types a command of the advice on a host. Only `placeholders`, such as VMID, are filled
+        in. Returns what it printed."""
+        assert re.search(rf'(?<![\w-]){re.escape(command)}(?![\w-]| --)', self.text), (
+            f'"{command}" is not in: {self.text}')
+        for name, value in placeholders.items():
+            command = command.replace(name, str(value))
+        self.typed.append(command)
+        if command.startswith(('qm ', 'pct ')):
+            return self.lab.proxmox.type(command)
+        return host.type(command, answers, status, paste)
+
+    def find(self, pattern):
+        """The part of the advice that matches, for a command with a number or name in it."""
+        found = re.search(pattern, self.text)
+        assert found, f'"{pattern}" is not in: {self.text}'
+        return found[0]
+
+
+class Shown(Text):
+    """A problem that hosts show. Its text is the message and the remedy of the first one."""
+
+    def __init__(self, lab, code, problems):
+        self.code, self.problems = code, problems
+        first = next(iter(problems.values()))
+        super().__init__(lab, f'{first["message"]}; {first["remedy"]}')
+
+    def on(self, host):
+        """The same with the text of this host."""
+        own = Shown(self.lab, self.code, {host: self.problems[host]})
+        own.typed = self.typed
+        return own
+
+    def ends(self):
+        """Waits until none of the hosts shows it."""
+        # What follows a condition is for other causes.
+        advice = self.text.split('; if ')[0]
+        assert self.typed or not COMMAND.search(advice), f'not typed: {self.text}'
+        for host in self.problems:
+            wait(f'{self.code} ends on {host}', lambda host=host: not shown(host, self.code))
+        self.lab.ended.add(self.code)
+
+
+def shown(host, code, words=''):
+    """The host's problem with this code, if it has one."""
+    return next((problem for problem in host.problems()
+                 if problem.get('code') == code
+                 and words in '{message}; {remedy}'.format(**problem)), None)
+
+
+def is_in_every_view(host, problem):
+    """Checks that people and monitoring are told the same as the status."""
+    code, is_error = problem['code'], problem['severity'] == 'error'
+    health = host.attempt('pipam health --json')
+    answer = json.loads(health.stdout)
+    assert code in [one['code'] for one in answer['problems' if is_error else 'notices']], answer
+    assert health.returncode == (2 if answer['problems'] else 0), health
+    if code == 'agent_stopped':
+        return True
+    status = host.attempt('pipamctl status --exit-code')
+    assert problem['remedy'] in ' '.join(status.stdout.split()), status
+    assert status.returncode == 2 or not is_error, status
+    for command in ('pipamctl cluster status --json', 'pipamctl events --json'):
+        assert re.search(f'"code" ?: ?"{code}"', host.run(command)), f'{command} lacks it'
+    if code != 'metrics_down':
+        metrics = host.run('curl --silent http://127.0.0.1:9553/metrics')
+        assert f'pipam_problems{{code="{code}"' in metrics, 'the metrics lack it'
+    return True
+
+
+class Lab:
+    """Proxmox hosts. `leader` is made to lead, and `follower` is another one, if there is one."""
+
+    def __init__(self, directory, programs, old, count):
+        self.directory, self.programs, self.old = directory, programs, old
+        self.network = cluster_network.Network(NODES)
+        self.proxmox = Proxmox(directory)
+        self.machines = []
+        for _ in range(count):
+            self.proxmox.add_host(self.new_host())
+        self.hosts = list(self.machines)
+        self.leader, self.follower = self.hosts[0], self.hosts[:2][-1]
+        self.both = self.hosts[:2]
+        # Servers of others that cases have started, by name.
+        self.servers = {}
+        self.ended = set()
+
+    def new_host(self, name=None):
+        """A further machine, which is no Proxmox host yet."""
+        node = len(self.machines) + 1
+        name = name or f'pve{node}'
+        self.machines.append(Host(node, name, self.directory / name, self.programs,
+                                  {'PVEUM_STATE': str(self.proxmox.accounts)}))
+        return self.machines[-1]
+
+    def start(self):
+        """Installs pipam on each host, which has one container."""
+        for host in self.hosts:
+            host.configure(TIMERS)
+            self.proxmox.add_container(
+                host, 100 + host.node, f'web{host.node}', f'10.0.5.{host.node}')
+            host.run(f'systemctl start {UNITS}')
+        self.lead()
+
+    def set_up(self):
+        """Gives the guests their names, as `pipamctl setup` does in a script."""
+        self.leader.run(f'{SETUP} --no-web --no-listen-to-guests')
+        self.settle()
+
+    def lead(self, host=None):
+        """Makes a host the leader."""
+        host = host or self.leader
+        wait(f'{host} leads', lambda: host.role() == 'leader' or not host.run(
+            f'pipamctl cluster transfer {host}'))
+
+    def settle(self, hosts=None):
+        """Waits until the hosts vote, have no problem, and answer for a guest."""
+        hosts = hosts or self.hosts
+        expected = ['two_hosts'] if len(hosts) == 2 else []
+
+        def is_well(host):
+            problems = host.problems()
+            assert [problem['code'] for problem in problems] == expected, problems
+            members = host.ask('/v1/cluster/members?stale=true')['members']
+            assert [member['is_voter'] for member in members] == [True] * len(hosts), members
+            assert host.ask('/v1/cluster')['standing'] == 'member'
+            return host not in self.hosts or host.resolve(f'web1.{DOMAIN}') == ['10.0.5.1']
+        for host in hosts:
+            wait(f'{host} is well', lambda host=host: is_well(host))
+        self.lead(hosts[0])
+
+    def each(self, command, hosts=None):
+        """Runs a command on the leader and the follower, or on these hosts."""
+        for host in hosts or self.both:
+            host.run(command)
+
+    def reconfigure(self, changes, hosts=None):
+        """Changes the own files of hosts, and restarts their agents. `changes` may be a function of
+        the host."""
+        for host in hosts or self.both:
+            host.configure(changes(host) if callable(changes) else changes)
+            host.run('systemctl restart pipam')
+
+    def see(self, code, on=None, words=''):
+        """Waits until the leader and the follower show a code, in every view.
+
+        `on` names other hosts, for a problem with which no host can lead. `words` have to be in the
+        message or the remedy.
+        """
+        def look(host):
+            if not on:
+                self.lead()
+            problem = shown(host, code, words)
+            assert problem, host.problems()
+            return is_in_every_view(host, problem) and problem
+        return Shown(self, code, {host: wait(f'{host} shows {code}', lambda host=host: look(host))
+                                  for host in on or self.both})
+
+    def manual(self, title, page='CLUSTER.md'):
+        """A section of the manual."""
+        document = (ROOT / 'docs' / page).read_text()
+        return Text(self, document.split(f'\n## {title}\n')[1].split('\n## ')[0])
+
+    def change(self, host, label):
+        """Checks that the cluster makes changes: a record that is added is answered."""
+        name = f'{label}.{DOMAIN}'
+        wait(f'{host} adds {name}', lambda: host.run(f'pipamctl record add {name} A 10.0.9.1'))
+        wait(f'{host} answers {name}', lambda: host.resolve(name) == ['10.0.9.1'])

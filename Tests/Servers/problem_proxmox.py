@@ -1,0 +1,249 @@
+"""A Proxmox cluster for the hosts of problem_hosts.py: /etc/pve, the API and guests that agree."""
+
+import asyncio
+import datetime
+import ipaddress
+import json
+import shlex
+import threading
+
+from aiohttp import web
+from cryptography import x509
+from cryptography.hazmat.primitives import hashes, serialization
+from cryptography.hazmat.primitives.asymmetric import ec
+
+import cluster_network
+import host_lab
+from fakepve_cluster import Cluster, add_guest
+from problem_hosts import edit, write
+
+
+def certificate(days_before=400, days_after=400):
+    """A self-signed certificate for this host and its key, in PEM."""
+    key = ec.generate_private_key(ec.SECP256R1())
+    name = x509.Name([x509.NameAttribute(x509.NameOID.COMMON_NAME, 'lab')])
+    now, day = datetime.datetime.now(datetime.UTC), datetime.timedelta(days=1)
+    names = [x509.DNSName('localhost')] + [
+        x509.IPAddress(ipaddress.ip_address(text)) for text in ('127.0.0.1', cluster_network.HUB)]
+    made = x509.CertificateBuilder(
+        name, name, key.public_key(), x509.random_serial_number(),
+        (now - days_before * day).replace(tzinfo=None),
+        (now + days_after * day).replace(tzinfo=None),
+    ).add_extension(x509.SubjectAlternativeName(names), False).sign(key, hashes.SHA256())
+    pem = serialization.Encoding.PEM
+    return made.public_bytes(pem).decode(), key.private_bytes(
+        pem, serialization.PrivateFormat.PKCS8, serialization.NoEncryption()).decode()
+
+
+class API(Cluster):
+    """fakepve with the lab's addresses, and the tokens and privileges that pveum has made."""
+
+    def __init__(self, accounts):
+        super().__init__(cluster_network.HUB, 8006)
+        self.accounts = accounts
+        # Endings of paths that are answered with status 500.
+        self.broken = set()
+        # Guests that the cluster's list leaves out.
+        self.unlisted = set()
+        self.options = {}
+        self.addresses = {}
+
+    def _authenticate(self, request):
+        state = json.loads(self.accounts.read_text())
+        self.apitokens, self.acl = dict(state.get('secrets', {})), {}
+        for entry in state.get('acl', []):
+            self.grant(entry['ugid'], entry['path'], *state['roles'][entry['roleid']])
+        return super()._authenticate(request)
+
+    async def _answer(self, request, handler, generic, path_node):
+        self.paths.clear()
+        if request.path.endswith(tuple(self.broken)):
+            return web.json_response({'data': None}, status=500, reason='Internal Server Error')
+        response = await super()._answer(request, handler, generic, path_node)
+        if response.status != 200 or '/cluster/' not in request.path:
+            return response
+        data = json.loads(response.text)['data']
+        if request.path.endswith('/options'):
+            data = self.options
+        elif request.path.endswith('/resources'):
+            data = [item for item in data if item.get('vmid') not in self.unlisted]
+        elif request.path.endswith('/status'):
+            for item in data:
+                if 'ip' in item:
+                    item['ip'] = self.addresses[item['name']]
+        return web.json_response({'data': data})
+
+
+class Files(host_lab.Files):
+    """/etc/pve, which all hosts of a Proxmox cluster share. Each mounts its own .members."""
+
+    def __init__(self, root, pem):
+        super().__init__(root, None)
+        (self.root / 'priv').mkdir(mode=0o700)
+        for name, text in (('.members', ''), ('pve-root-ca.pem', pem), ('local/pve-ssl.pem', pem)):
+            self.write(self.root / name, text)
+        self.tell()
+
+    def write(self, path, text):
+        write(path, text, mode=0o640)
+
+    def tell(self):
+        self.version += 1
+        listed = {'ids': self.guests} if self.guests else {}
+        self.write(self.root / '.vmlist', json.dumps({'version': self.version, **listed}))
+        self.write(self.root / '.version', json.dumps(
+            {'starttime': 1, 'clinfo': self.version, 'vmlist': self.version}))
+
+
+class Proxmox:
+    """The cluster. `api` is fakepve, for faults of the API alone."""
+
+    def __init__(self, directory):
+        self.pem, key = certificate()
+        write(directory / 'api.pem', self.pem + key)
+        self.accounts = directory / 'pveum.json'
+        self.accounts.write_text('{}')
+        self.files = Files(directory / 'pmxcfs', self.pem)
+        self.settings = self.files.root / 'pipam/cluster.toml'
+        self.api = API(self.accounts)
+        self.hosts = []
+        self.guests = {}
+        loop = asyncio.new_event_loop()
+        loop.run_until_complete(self.api.start(directory / 'api.pem', directory / 'api.pem'))
+        threading.Thread(target=loop.run_forever, daemon=True).start()
+
+    def configure(self, changes):
+        """Changes keys of the shared settings."""
+        edit(self.settings, changes, mode=0o640)
+
+    def add_host(self, host):
+        """As `pvecm add`: the host's /etc/pve becomes the cluster's."""
+        if host.name not in self.api.nodes:
+            self.api.add_node(host.name)
+        self.hosts.append(host)
+        self.set_quorum(True)
+        self.mount(host, self.files)
+
+    def rename(self, host, name):
+        """Gives a host another name; its guests stay on it."""
+        self.api.add_node(name)
+        self.api.addresses[name] = host.address
+        del self.api.nodes[host.name]
+        host.name = name
+        host.run(f'hostname {name} && echo {host.address} {name} >> /etc/hosts')
+        for vmid, (place, *_) in self.guests.items():
+            if place is host:
+                self.api.guest(vmid).node = name
+                self.files.move(vmid, name)
+        self.tell_members()
+        host.run('systemctl restart pipam-observer')
+
+    def mount(self, host, files):
+        host.run(f'systemctl stop pve-cluster && mkdir -p /etc/pve && '
+                 f'mount --bind {files.root} /run/pve/store && systemctl start pve-cluster')
+
+    def set_quorum(self, is_held):
+        self.api.quorate = is_held
+        self.tell_members()
+
+    def set_offline(self, *hosts):
+        """From now on Proxmox takes these hosts for offline, and all others for online."""
+        for host in self.hosts:
+            self.api.set_node_offline(host.name, host in hosts)
+        self.tell_members()
+
+    def tell_members(self):
+        nodes = {host.name: {'id': host.node, 'online': int(self.api.nodes[host.name]['online']),
+                             'ip': host.address} for host in self.hosts}
+        cluster = {'name': 'lab', 'version': len(nodes), 'nodes': len(nodes),
+                   'quorate': int(self.api.quorate)}
+        for host in self.hosts:
+            self.api.addresses[host.name] = host.address
+            self.api.networks[host.name] = [{
+                'iface': 'vmbr0', 'type': 'bridge', 'active': 1, 'bridge_ports': 'eth0',
+                'address': host.address, 'netmask': '24', 'cidr': host.address + '/24'}]
+            text = json.dumps(
+                {'nodename': host.name, 'version': 2, 'cluster': cluster, 'nodelist': nodes})
+            # In place and of one length, since it is mounted and read meanwhile.
+            (host.directory / 'run/pve/members').touch(0o640)
+            with open(host.directory / 'run/pve/members', 'r+') as file:
+                file.write(text.ljust(1024))
+        self.files.tell()
+
+    # Guests
+
+    def add_container(self, host, vmid, name, address=None, **config):
+        """Makes and starts a container; without an address it waits for DHCP."""
+        net0 = f'name=eth0,bridge=vmbr0,hwaddr={host_lab.mac(vmid).upper()},ip='
+        self._add(host, vmid, 'lxc', {
+            'hostname': name, 'net0': net0 + (f'{address}/24' if address else 'dhcp'), **config})
+        host.start_container(vmid, 'vmbr0', *([f'{address}/24'] if address else []))
+
+    def add_vm(self, host, vmid, name, **config):
+        """Makes and starts a VM, in which no guest agent runs."""
+        net0 = f'virtio={host_lab.mac(vmid).upper()},bridge=vmbr0'
+        self._add(host, vmid, 'qemu', {'name': name, 'net0': net0, **config})
+        host.start_machine(vmid, 'vmbr0')
+
+    def _add(self, host, vmid, kind, config):
+        self.guests[vmid] = (host, kind, {})
+        add_guest(self.api, {'vmid': vmid, 'type': kind, 'node': host.name,
+                             'name': config.get('name') or config['hostname']})
+        self.set(vmid, **config)
+
+    def set(self, vmid, **changes):
+        """Changes a guest's configuration; None removes a key."""
+        host, kind, config = self.guests[vmid]
+        guest = self.api.guest(vmid)
+        for key, value in changes.items():
+            if key == 'lock':
+                guest.lock = value
+            elif key == 'name':
+                guest.name = value
+            for table in (config, guest.config):
+                table.pop(key, None) if value is None else table.update({key: value})
+        lines = [f'#{value}' if key == 'description' else f'{key}: {value}'
+                 for key, value in config.items()]
+        self.files.put(vmid, kind, '\n'.join(lines) + '\n', host.name)
+        self.files.tell()
+
+    def set_address(self, vmid, address):
+        """Gives a running container another address."""
+        net0 = self.guests[vmid][2]['net0']
+        self.set(vmid, net0=f'{net0.split(",ip=")[0]},ip={address}/24')
+        host_lab.ip('address flush dev eth0', f'address add {address}/24 dev eth0',
+                    inside=f'ct{vmid}')
+
+    def start_guest_agent(self, vmid, *addresses):
+        """A guest agent in the VM answers from now on."""
+        self.api.guest(vmid).agent = {'interfaces': [{
+            'name': 'eth0', 'hardware-address': host_lab.mac(vmid), 'ip-addresses': [
+                {'ip-address': address, 'ip-address-type': 'ipv4', 'prefix': 24}
+                for address in addresses]}]}
+
+    def restart_vm(self, vmid):
+        host = self.guests[vmid][0]
+        host.stop_machine(vmid)
+        host.start_machine(vmid, 'vmbr0')
+
+    def destroy(self, *vmids):
+        for vmid in vmids:
+            host, kind, _ = self.guests.pop(vmid)
+            (host.stop_container if kind == 'lxc' else host.stop_machine)(vmid)
+            (self.api.cts if kind == 'lxc' else self.api.vms).remove(self.api.guest(vmid))
+            self.files.remove(vmid)
+        self.files.tell()
+
+    def type(self, command):
+        """Stands in for the commands of qm and pct that remedies name."""
+        program, verb, vmid, *rest = shlex.split(command)
+        kind = self.guests[int(vmid)][1]
+        assert program == {'qemu': 'qm', 'lxc': 'pct'}[kind], f'{command}: it is a {kind} guest'
+        match verb, rest:
+            case 'unlock', []:
+                return self.set(int(vmid), lock=None)
+            case 'set', ['--agent', value]:
+                return self.set(int(vmid), agent=value)
+            case 'agent', ['network-get-interfaces']:
+                return json.dumps(self.api.guest(int(vmid)).agent['interfaces'])
+        raise AssertionError(f'no stand-in for {command}')
