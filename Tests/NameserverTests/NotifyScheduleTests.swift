@@ -54,9 +54,7 @@ import Testing
         }
         #expect(
             told.prefix(5) == [2_000, 3_000, 5_000, 9_000, 17_000])
-        #expect(told.count < 20)
-        // Notices are repeated at least every five minutes.
-        #expect(zip(told, told.dropFirst()).allSatisfy { $1 - $0 <= 300_500 })
+        #expect(zip(told, told.dropFirst()).dropFirst(4).allSatisfy { $1 - $0 == 10_000 })
         let old = try #require(first)
         let isOldHeard = isHeard("example.com", 0, old.id)
         #expect(!isOldHeard)
@@ -90,7 +88,7 @@ import Testing
         let zone = name("example.com")
         schedule.take([zone: soa("example.com", serial: 1)], now: 0)
         var told: [Int64] = []
-        for now in stride(from: Int64(0), through: 7_200_000, by: 1_000) {
+        for now in stride(from: Int64(0), through: 72_000, by: 1_000) {
             if now > 0, now % 10_000 == 0 {
                 schedule.take([zone: soa("example.com", serial: UInt32(now))], now: now)
             }
@@ -102,7 +100,7 @@ import Testing
                 #expect(now < 10_000 || notice.authority != soa("example.com", serial: 1))
             }
         }
-        #expect(told.prefix(4) == [2_000, 62_000, 182_000, 422_000])
+        #expect(told.prefix(4) == [2_000, 12_000, 22_000, 32_000])
         #expect(told.count == 8)
     }
 

@@ -53,7 +53,7 @@ package struct ProblemCode: Sendable {
 
     /// Only the leader can know of it, and the other hosts ask the leader.
     package var isKnownToLeader: Bool {
-        part == .provider && self != .providerAbandoned
+        part == .provider && self != .providerAbandoned || self == .proxmoxHostOffline
             || [.voterDead, .memberSilent, .zoneNotSigned, .providersDiffer, .removedHostBack]
                 .contains(self)
     }

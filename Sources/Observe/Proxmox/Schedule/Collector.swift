@@ -216,6 +216,7 @@ struct Collector {
     private mutating func beginSurvey(_ departures: MissingGuests, now: ContinuousClock.Instant) {
         survey = Survey(departures: departures)
         for call: Call in [.clusterStatus, .vnets, .zones, .permissions] { queue.add(call) }
+        for guest in guests.values { guest.recheckIfCrowded(now: now) }
         stretch = max(1, routineCalls / settings.maximumRoutineCalls)
         // The oldest share, so that a full round takes `configurationInterval` at most.
         let ratio = settings.collectInterval / (settings.configurationInterval * stretch)

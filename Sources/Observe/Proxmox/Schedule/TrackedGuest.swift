@@ -88,7 +88,7 @@ final class TrackedGuest {
         // A node that has been silent lists no uptime.
         if new.runState != .unknown { uptime = newUptime }
         if isStarted || isRestarted || new.runState == .stopped { observation = nil }
-        if new.runState == .stopped { lookDue = nil }
+        if new.runState == .stopped { (lookDue, isCrowded) = (nil, false) }
         if new.runState == .running, isStarted || isRestarted || hasMoved || lookDue == nil {
             lookDue = now
             pace.stir(at: now)
@@ -150,6 +150,11 @@ final class TrackedGuest {
 
     /// No call is left that is urgent.
     func rest() { isUrgent = false }
+
+    /// Only another answer shows that it has fewer addresses again.
+    func recheckIfCrowded(now: ContinuousClock.Instant) {
+        if isCrowded, entry.runState == .running { lookDue = now }
+    }
 
     /// Its configuration was read, and has to be read again.
     var isReadAgain: Bool { wantsConfiguration && configurationReadAt != nil }

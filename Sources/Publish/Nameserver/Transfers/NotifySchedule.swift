@@ -34,12 +34,9 @@ struct NotifySchedule {
 
     /// The first pause; each is twice the one before.
     private static let firstPause: Int64 = 1_000
-    /// The longest pause.
-    private static let longestPause: Int64 = 300_000
-    /// How long a secondary that refused is left alone; each pause is twice the one before.
-    private static let firstRefusalPause: Int64 = 60_000
-    /// The longest such pause.
-    private static let longestRefusalPause: Int64 = 1_800_000
+    /// The longest pause, and that after a refusal. Only a notice shows that a secondary's problem
+    /// is over.
+    private static let longestPause: Int64 = 10_000
     /// The most notices at one time: at the start every secondary gets one for every zone.
     static let burst = 64
 
@@ -118,10 +115,9 @@ struct NotifySchedule {
     ) -> Bool {
         let key = Key(secondary: secondary, apex: apex)
         guard var entry = entries[key], entry.id == id else { return false }
-        let pause = Self.firstRefusalPause << Int64(min(entry.refusals, 16))
         entry.id = nil
         entry.refusals += 1
-        entry.dueMilliseconds = now + min(pause, Self.longestRefusalPause)
+        entry.dueMilliseconds = now + Self.longestPause
         entries[key] = entry
         return true
     }

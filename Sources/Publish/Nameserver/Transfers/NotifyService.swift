@@ -73,7 +73,7 @@ final class NotifyService: Sendable {
 /// The schedule, its clock and its sockets. Belongs to one event loop.
 private final class NotifyCore {
     /// How often secondaries that are ahead are asked for their serials.
-    private static let serialInterval = TimeAmount.minutes(1)
+    private static let serialInterval = TimeAmount.seconds(10)
 
     private let secondaries: [TransferSettings.Secondary]
     private let admission: TransferAdmission
