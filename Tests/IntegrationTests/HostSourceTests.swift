@@ -37,6 +37,11 @@ struct HostSourceTests {
         #expect(outcome.output.contains("wrong_answers=0\n"))
     }
 
+    @Test func mendedProblemsEndBeforeTheNextFullCollection() async throws {
+        let outcome = try await run("Tests/Servers/host_mending.py")
+        #expect(outcome.status == 0, "\(outcome)")
+    }
+
     @Test func machinesAreNamedByTheirFrames() async throws {
         let outcome = try await run("Tests/Servers/host_listening.py")
         #expect(outcome.status == 0, "\(outcome)")

@@ -19,6 +19,11 @@ import Testing
         try run(Self.folder.appendingPathComponent("three_hosts"))
     }
 
+    @Test(.enabled(if: geteuid() == 0, "namespaces need root"), .timeLimit(.minutes(10)))
+    func aFirstSetupLogsNoWarning() async throws {
+        try run(Programs.python, Self.folder.appendingPathComponent("first_setup.py").path)
+    }
+
     private func run(_ program: URL, _ arguments: String...) throws {
         let process = Process()
         process.executableURL = program
