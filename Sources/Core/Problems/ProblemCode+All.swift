@@ -64,11 +64,6 @@ extension ProblemCode {
         "host_removed", .error, .cluster, "This host was removed from the cluster.",
         remedy: "to let it join again, run systemctl stop pipam && find DATA_DIR -mindepth 1 "
             + "-delete && systemctl start pipam", see: "A host cannot join")
-    package static let removedHostBack = Self(
-        "removed_host_back", .error, .cluster,
-        "A host that was removed from the cluster runs with its old state.",
-        remedy: "run systemctl stop pipam on NAME; to let it join again, empty its data_dir and "
-            + "start it")
     package static let logNotWritable = Self(
         "log_not_writable", .error, .cluster, "The log cannot be written to the disk.",
         remedy: "check the disk of data_dir with df and dmesg", see: "The disk is full")
@@ -85,6 +80,11 @@ extension ProblemCode {
         "voter_dead", .error, .cluster, "A voter has not answered for 30 seconds.",
         remedy: "start it; if it is gone for good, run pipamctl cluster remove NAME",
         see: "No majority")
+    package static let removedHostBack = Self(
+        "removed_host_back", .error, .cluster,
+        "A host that was removed from the cluster runs with its old state.",
+        remedy: "run systemctl stop pipam on NAME; to let it join again, empty its data_dir and "
+            + "start it")
     package static let statesDiffer = Self(
         "states_differ", .error, .cluster,
         "Members have different states at the same place in the log.",
