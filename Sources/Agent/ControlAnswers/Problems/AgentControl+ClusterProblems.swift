@@ -72,7 +72,9 @@ extension AgentControl {
                 .hostRemoved, .agent,
                 "this host was removed from the cluster"
                     + (cluster.removals.toldBy.map { ", as \($0) says" } ?? "")
-                    + ": it changes nothing, and answers DNS with old records")
+                    + ": it changes nothing, and answers DNS with old records",
+                remedy: ProblemCode.hostRemoved.remedy.replacing(
+                    "DATA_DIR", with: Self.shellWord(cluster.configuration.dataDirectory)))
         }
         if let reason = cluster.diskProblem {
             return Problem(
@@ -90,6 +92,12 @@ extension AgentControl {
         let others = facts.list.filter { $0.isVoter && $0.node != cluster.identity.node }
         guard !others.isEmpty else { return Problem(.noQuorum, .agent, message) }
         return Problem(.noQuorum, .agent, message, remedy: await quorumRemedy(others))
+    }
+
+    /// A path as a shell has to be given it.
+    private static func shellWord(_ path: String) -> String {
+        let isPlain = path.allSatisfy { $0.isLetter || $0.isNumber || "/._-".contains($0) }
+        return isPlain ? path : "'\(path.replacing("'", with: "'\\''"))'"
     }
 
     private func certificateProblem(_ nowSeconds: UInt64) -> Problem? {
