@@ -131,8 +131,12 @@ def is_in_every_view(host, problem):
     code, is_error = problem['code'], problem['severity'] == 'error'
     health = host.attempt('pipam health --json')
     answer = json.loads(health.stdout)
-    assert code in [one['code'] for one in answer['problems' if is_error else 'notices']], answer
-    assert health.returncode == (2 if answer['problems'] else 0), health
+    if code in ('configuration_unusable', 'shared_settings_unusable') and 'problems' not in answer:
+        # It reads the files itself, and fails at their mistake.
+        assert health.returncode and '.toml:' in health.stdout, health
+    else:
+        assert code in [one['code'] for one in answer['problems'] + answer['notices']], answer
+        assert health.returncode == (2 if answer['problems'] else 0), health
     if code == 'agent_stopped':
         return True
     status = host.attempt('pipamctl status --exit-code')

@@ -130,12 +130,14 @@ class PowerDNS:
 class NetBox:
     """The fake of netbox.py, with pipam's custom fields."""
 
+    TOKEN = 'a' * 40
+
     def __init__(self, lab):
         self.process = subprocess.Popen(
             [sys.executable, HERE / 'netbox.py', '--host', HUB],
             stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
         self.ready = json.loads(self.process.stdout.readline())
-        share_secret(lab, 'netbox-token', 'a' * 40)
+        share_secret(lab, 'netbox-token', self.TOKEN)
         self.settings = {'ipam': {'netbox': {
             'url': self.ready['url'], 'insecure': True, 'delay': 0, 'timeout': 5,
             'auto_approve': True}}}
@@ -143,6 +145,13 @@ class NetBox:
         edit(lab.leader.path('/run/netbox.toml'), self.settings)
         lab.leader.run(f'PIPAM_NETBOX_TOKEN=$(cat {token}) pipam setup netbox --yes '
                        f'--config /run/netbox.toml --admin-token-file {token}')
+
+    def addresses(self):
+        """The list of addresses, as text."""
+        request = urllib.request.Request(f'{self.ready["url"]}/api/ipam/ip-addresses/',
+                                         headers={'Authorization': f'Token {self.TOKEN}'})
+        with urllib.request.urlopen(request, timeout=30) as answer:
+            return answer.read().decode()
 
     def command(self, **fields):
         print(json.dumps(fields), file=self.process.stdin, flush=True)

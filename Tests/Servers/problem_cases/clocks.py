@@ -1,6 +1,6 @@
 """Wrong clocks, and what ends with time: certificates, keys and signatures."""
 
-from problem_lab import ANEW, DOMAIN, case, wait
+from problem_lab import DOMAIN, case, wait
 
 DAY = 86400
 
@@ -13,13 +13,13 @@ def start(lab):
     lab.set_up()
 
 
-def set_clocks(lab, seconds):
+def set_clocks(lab, seconds, hosts=None):
     lab.proxmox.api.seconds_ahead = seconds
-    for host in lab.hosts:
+    for host in hosts or lab.hosts:
         host.set_clock(seconds)
 
 
-@case('clock_off', 'join_refused', bare=True, slow=True)
+@case('clock_off', bare=True, slow=True)
 def a_clock_is_set(lab):
     start(lab)
     for host in lab.both:
@@ -29,13 +29,23 @@ def a_clock_is_set(lab):
         host.set_clock(0)
         problem.ends()
         lab.settle()
-    for host in lab.both:
-        host.run('pipamctl cluster leave')
-        # The certificate that it gets has ended for the others.
-        host.set_clock(-200 * DAY)
-        host.run(ANEW)
+
+
+@case('join_refused', bare=True, slow=True)
+def a_host_that_slept_for_months_is_enrolled_again(lab):
+    start(lab)
+    for turn, host in enumerate(lab.both, 1):
+        others = [other for other in lab.hosts if other is not host]
+        lab.network.part([host.node], [other.node for other in others])
+        now = turn * 100 * DAY
+        # Its certificate has ended, though not by its own clock.
+        set_clocks(lab, now, others)
+        host.set_clock(now - 90 * DAY)
+        lab.each('systemctl restart pipam', others)
+        lab.network.heal()
         problem = lab.see('join_refused', on=[host])
-        host.set_clock(0)
+        problem.says('clocks')
+        host.set_clock(now)
         problem.type('pipam enroll', host)
         problem.ends()
         lab.settle()

@@ -128,7 +128,7 @@ def a_cluster_with_every_feature_has_nothing_to_say(lab):
     lab.proxmox.start_guest_agent(200, '10.0.5.200')
     lab.follower.run(f'pipamctl address claim {NETWORK} --key next')
     wait('PowerDNS has the VM', lambda: server.addresses('vm'))
-    wait('NetBox has the VM', lambda: '10.0.5.200' in str(netbox.command(do='store')))
+    wait('NetBox has the VM', lambda: '10.0.5.200' in netbox.addresses())
     wait('the secondary has the VM, signed', lambda: '\nA 13 ' in lab.leader.run(
         f'dig +short +dnssec @{HUB} vm.{DOMAIN}'))
     lab.settle()

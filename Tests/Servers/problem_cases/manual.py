@@ -31,7 +31,7 @@ def forget(steps, host, node):
 
 
 def recover(lab, steps):
-    wait('there is no majority', lambda: shown(lab.leader, 'no_quorum'))
+    wait('there is no majority', lambda: shown(lab.leader, 'no_quorum', 'A lost host'))
     steps.type(RECOVER, lab.leader)
     lab.change(lab.leader, 'alone')
 

@@ -50,9 +50,11 @@ def a_zone_is_created_approved_and_given_up(lab):
 @case('provider_zone_warning')
 def a_zone_that_pipam_creates_is_approved(lab):
     PowerDNS.of(lab)
-    configure_and_approve(lab, {'dns': {
-        'zones': [DOMAIN, 'example.net'], 'name_servers': {f'ns1.{DOMAIN}': [lab.leader.address]},
-        'powerdns': {'create_zones': True}}})
+    lab.proxmox.add_container(lab.follower, 121, 'blog', '10.0.7.1')
+    configure_and_approve(lab, {
+        'mapping': {'example.net': {'networks': ['10.0.7.0/24'], 'reverse': False}},
+        'dns': {'name_servers': {f'ns1.{DOMAIN}': [lab.leader.address]},
+                'powerdns': {'create_zones': True}}})
     problem = lab.see('provider_zone_warning', words='it is created')
     assert 'example.net' in problem.type('pipamctl plan show', lab.follower)
     lab.follower.run('pipamctl plan apply')
@@ -154,8 +156,8 @@ def the_settings_of_a_provider_are_shared(lab):
 @case('provider_lacks_permission', slow=True)
 def the_token_of_netbox_gets_a_permission(lab):
     netbox = NetBox(lab)
-    netbox.command(do='forbid', permission='ipam.view_vlan')
+    netbox.command(do='forbid', permission='dcim.view_device')
     lab.proxmox.configure(netbox.settings)
-    problem = lab.see('provider_lacks_permission', words='ipam.view_vlan')
-    netbox.command(do='forbid', permission='ipam.view_vlan', allow=True)
+    problem = lab.see('provider_lacks_permission', words='dcim.view_device')
+    netbox.command(do='forbid', permission='dcim.view_device', allow=True)
     problem.ends()
