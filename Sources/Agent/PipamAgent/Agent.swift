@@ -104,10 +104,7 @@ package struct Agent: Sendable {
     /// Runs until SIGTERM or SIGINT. SIGHUP reads the configuration again.
     package func run() async throws {
         let configuration = loaded.configuration
-        let readAgain: @Sendable () async throws -> Void = {
-            await FileCopies.awaitSharedSettings(at: files.loaded.shared?.file.path)
-            try await take(try ConfigurationFile.load(path: path, environment: environment))
-        }
+        let readAgain: @Sendable () async throws -> Void = { try await reload(isAskedFor: false) }
         var services: [any Service] =
             control.services(configuration, logger: logger) + [
                 ClusterService(cluster: cluster, handlers: clusterHandlers),
@@ -117,7 +114,7 @@ package struct Agent: Sendable {
                     dataDirectory: configuration.dataDirectory, parts: parts, logger: logger),
                 ReloadService(
                     path: loaded.path, parts: parts, manager: manager, logger: logger,
-                    reload: readAgain),
+                    reload: { try await reload(isAskedFor: true) }),
                 ClusterAccessWatch(
                     dataDirectory: configuration.dataDirectory, logger: logger, reload: readAgain),
                 RestoredMarksWatch(changed: marks, logger: logger, reload: readAgain),
@@ -366,15 +363,28 @@ package struct Agent: Sendable {
         return [Host(name: LocalHost.name(), addresses: Set(addresses).sorted())]
     }
 
+    private func reload(isAskedFor: Bool) async throws {
+        await FileCopies.awaitSharedSettings(at: files.loaded.shared?.file.path)
+        let new = try ConfigurationFile.load(path: path, environment: environment)
+        try await take(new, isAskedFor: isAskedFor)
+    }
+
     /// Puts a new configuration into force. Throws, and keeps the old one, if it cannot be used.
-    private func take(_ new: ConfigurationFile.Loaded) async throws {
+    ///
+    /// - `isAskedFor`: by a person. Otherwise the restart that a change needs may be on its way, as
+    ///   it is during `pipamctl setup`.
+    private func take(_ new: ConfigurationFile.Loaded, isAskedFor: Bool = false) async throws {
         try ClusterChangeWatch(cluster: cluster).check()
         _ = try ClusterSettings(new.configuration).resolvedZones()
         Self.log(new, to: logger)
         let waiting = new.configuration.changesNeedingRestart(since: loaded.configuration)
         if !waiting.isEmpty {
             let keys = waiting.joined(separator: ", ")
-            logger.warning("\(keys): these change with a restart, ignoring until then")
+            if isAskedFor {
+                logger.warning("\(keys): these change with a restart, ignoring until then")
+            } else {
+                logger.notice("\(keys): these change with the next restart")
+            }
         }
         if cluster.current != nil, loaded.configuration.cluster.role == .full {
             let activity = try await activity(for: new)
