@@ -53,7 +53,7 @@ test: dependencies ## Everything that a change must pass, with the programs of t
 	@rm -f $(REPEATED)
 	@$(MAKE) --no-print-directory check $(PROGRAMS)
 	@$(submake) --keep-going --jobs=$(SUITE_JOBS) \
-	    $(addprefix suite-,$(SLOW) $(filter-out $(QUICK) $(SLOW),$(SUITES))) replay-test \
+	    $(addprefix suite-,$(SLOW) $(filter-out $(QUICK) $(SLOW),$(SUITES))) problem-test replay-test \
 	    $(if $(filter shipped,$(PROGRAMS)),install-test) 2>&1 | tee $(TEST_LOG); \
 	status=$${PIPESTATUS[0]}; \
 	grep -aE '^(failed|FAILED|the tests ended|make.*: \*\*\* |[a-z-]+ WRONG: )' $(TEST_LOG); \
@@ -61,9 +61,10 @@ test: dependencies ## Everything that a change must pass, with the programs of t
 
 .PHONY: test-long
 test-long: BUILD_PACKAGES += debhelper user-mode-linux
-test-long: servers tests $(PROGRAMS) ## The rest: 600 simulations, more mutated inputs, recordings with pauses, user-mode Linux, fuzzers
+test-long: servers tests $(PROGRAMS) ## The rest: 600 simulations, slow problems, more mutated inputs, recordings with pauses, user-mode Linux, fuzzers
 	@Tests/again --filter '$(call filter_of,$(LONG))'
 	.build/servers/bin/python Tests/Servers/mutated_inputs.py --programs $(PIPAM_PROGRAMS) --rounds 10
+	@$(submake) problem-test ARGS=--slow
 	@$(submake) replay-test ARGS=--pauses
 	@LAYOUTS=optional Tests/Layouts/run $(PIPAM_PROGRAMS)/pipam-observer
 	@$(submake) --jobs=2 fuzz SECONDS=30

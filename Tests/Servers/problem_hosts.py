@@ -180,7 +180,7 @@ class Host(host_lab.Host):
 
     def type(self, command, answers=None, status=(0,), paste=''):
         """Runs a command on a terminal, and returns what it printed. A question is answered with
-        Enter, unless it has one of the keys of `answers` in it; "Do this?" with yes. `paste`
+        Enter, unless it has one of the keys of `answers` in it; "[y/N]" with yes. `paste`
         is a line that the command reads without asking."""
         terminal, far_end = pty.openpty()
         process = subprocess.Popen(
@@ -189,7 +189,7 @@ class Host(host_lab.Host):
         os.close(far_end)
         with open(terminal, 'r+b', buffering=0) as file:
             file.write(paste.encode() + b'\n' * bool(paste))
-            text = converse(file, (answers or {}) | {'Do this?': 'y'})
+            text = converse(file, (answers or {}) | {'[y/N]': 'y'})
         assert process.wait(COMMAND_SECONDS) in status, (
             f'{self}# {command}: status {process.returncode}\n{text}')
         return text

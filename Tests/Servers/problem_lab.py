@@ -2,12 +2,12 @@
 
 import dataclasses
 import json
-import os
 import re
 import time
 
 import cluster_network
 import cluster_scenario
+import host_lab
 from problem_hosts import ROOT, Host
 from problem_proxmox import Proxmox
 
@@ -21,7 +21,7 @@ UNITS = 'pveproxy pipam-files pipam-observer pipam'
 TIMERS = {'collect_interval': 2, 'quick_interval': 1,
           'cluster': {'heartbeat_interval': 200, 'election_timeout': 3000}}
 NODES = range(1, 6)
-PATIENCE_SECONDS = int(os.environ.get('DEADLINE', '150'))
+PATIENCE_SECONDS = host_lab.DEADLINE
 PAUSE_SECONDS = 0.3
 COMMAND = re.compile(r'\b(pipamctl|systemctl|journalctl|pveum|pvesh|pdnsutil|qm|pct|chmod) '
                      r'|\bpipam (enroll|clean|reconcile|check-config)')
@@ -142,7 +142,9 @@ def is_in_every_view(host, problem):
     status = host.attempt('pipamctl status --exit-code')
     assert problem['remedy'] in ' '.join(status.stdout.split()), status
     assert status.returncode == 2 or not is_error, status
-    for command in ('pipamctl cluster status --json', 'pipamctl events --json'):
+    # Events begin with the cluster's state.
+    events = [] if code == 'no_cluster' else ['pipamctl events --json']
+    for command in ['pipamctl cluster status --json', *events]:
         assert re.search(f'"code" ?: ?"{code}"', host.run(command)), f'{command} lacks it'
     if code != 'metrics_down':
         metrics = host.run('curl --silent http://127.0.0.1:9553/metrics')

@@ -91,8 +91,15 @@ class PowerDNS:
         if cls not in lab.servers:
             lab.servers[cls] = cls(lab)
         lab.proxmox.configure({'dns': {'powerdns': cls.SETTINGS['dns']['powerdns'] | settings}})
-        wait('PowerDNS is written to', lambda: lab.leader.attempt('pipamctl plan apply')
-             and lab.servers[cls].addresses('web1'))
+
+        def is_written_to():
+            codes = {problem['code'] for problem in lab.leader.problems()}
+            if 'settings_waiting' in codes:
+                lab.leader.run('pipamctl plan apply --provider settings')
+            elif 'provider_zone_unapproved' in codes:
+                lab.leader.run('pipamctl plan apply')
+            return not codes and lab.servers[cls].addresses('web1')
+        wait('PowerDNS is written to', is_written_to)
         lab.settle()
         return lab.servers[cls]
 

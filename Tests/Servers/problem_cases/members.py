@@ -88,7 +88,7 @@ def a_leader_answers_again(lab):
     lab.reconfigure({'cluster': {'election_timeout': 3000}}, lab.hosts[1:])
 
 
-@case('voter_dead', 'member_silent', bare=True)
+@case('voter_dead', 'member_silent', bare=True, slow=True)
 def dead_members_are_removed(lab):
     lab.start()
     lab.set_up()

@@ -158,6 +158,11 @@ def the_token_of_netbox_gets_a_permission(lab):
     netbox = NetBox(lab)
     netbox.command(do='forbid', permission='dcim.view_device')
     lab.proxmox.configure(netbox.settings)
+    wait('NetBox has a guest', lambda: '10.0.5.1/' in netbox.addresses())
+    # Devices are looked for when everything is read, and the cluster is there.
+    lab.leader.run('pipam reconcile')
     problem = lab.see('provider_lacks_permission', words='dcim.view_device')
     netbox.command(do='forbid', permission='dcim.view_device', allow=True)
+    # It may be meant to stay, so pipam would look again only minutes later.
+    lab.leader.run('pipam reconcile')
     problem.ends()

@@ -42,9 +42,13 @@ def a_deleted_token_is_replaced(lab):
 
 @case('api_failing', slow=True)
 def a_token_without_rights_gets_them(lab):
-    change_accounts(lab, lambda accounts: accounts['acl'].clear())
-    problem = lab.see('api_failing')
-    problem.type(problem.find(r'pveum acl modify [^;]*|pipamctl setup'), lab.follower)
+    def revoke(accounts):
+        accounts['acl'].clear()
+        # Proxmox has this role built in.
+        accounts['roles']['PVEAuditor'] = accounts['roles']['Pipam']
+    change_accounts(lab, revoke)
+    problem = lab.see('api_failing', words='no right')
+    problem.type(problem.find(r'pveum acl modify [^;]*'), lab.follower)
     problem.ends()
 
 
