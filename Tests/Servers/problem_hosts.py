@@ -190,7 +190,9 @@ class Host(host_lab.Host):
         with open(terminal, 'r+b', buffering=0) as file:
             file.write(paste.encode() + b'\n' * bool(paste))
             text = converse(file, (answers or {}) | {'[y/N]': 'y'})
-        assert process.wait(COMMAND_SECONDS) in status, (
+            # A program that has closed its output may still run, and would be hung up on.
+            process.wait(COMMAND_SECONDS)
+        assert process.returncode in status, (
             f'{self}# {command}: status {process.returncode}\n{text}')
         return text
 
