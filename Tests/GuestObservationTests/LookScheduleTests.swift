@@ -38,7 +38,7 @@ import Testing
         var schedule = schedule()
         func isFull(at seconds: Int) -> Bool {
             schedule.next(
-                at: start + .seconds(seconds), in: mine, isAskedFor: false, isQuiet: true
+                at: start + .seconds(seconds), in: mine, isAskedFor: false, isQuiet: seconds > 0
             ) { false } == .full
         }
         #expect(isFull(at: 0))
