@@ -101,7 +101,7 @@ package enum WebPreparation {
                     remedy: web.showsProxmoxCertificate
                         ? "see systemctl status pve-cluster; pvecm updatecerts makes it"
                         : "correct web.certificate_file and web.key_file; for the certificate "
-                            + "that Proxmox shows, set web.proxmox_certificate = true in their place"
+                            + "that Proxmox shows, set web.proxmox_certificate = true instead"
                 )
             }
             try directory.remove(note)

@@ -33,7 +33,7 @@ actor GuestVisibility {
         self.knownGuests = knownGuests
     }
 
-    /// Requests that come together share one check, which counts as long as Proxmox's other answers.
+    /// Requests that come together share one check, which is remembered for a moment.
     func verdict(on credential: Credential) async -> Verdict {
         guard credential.isToken || credential.user != "root@pam" else { return .seesAll }
         let digest = credential.digest
