@@ -167,7 +167,9 @@ extension AgentControl {
             throw Self.invalid("key", text)
         }
         guard let owner = try await owner(named: user) else {
-            return MACAddress(text).map(ClaimKey.mac) ?? .token(text)
+            // Claims exist whose keys, such as 1-2-3-4-5-6, only look like a short MAC address.
+            let mac = text.count(where: \.isHexDigit) == 12 ? MACAddress(text) : nil
+            return mac.map(ClaimKey.mac) ?? .token(text)
         }
         return .owned(text, by: owner)
     }

@@ -31,9 +31,7 @@ struct SearchPattern: Sendable {
             text.contains(".") && text.allSatisfy { $0 == "." || $0.isASCII && $0.isNumber },
             text.contains(":") && text.allSatisfy { $0 == ":" || $0.isHexDigit }
         )
-        let groups = text.split { ":-. ".contains($0) }
-        // Some programs leave out the leading zero of an octet.
-        let digits = groups.map { groups.count == 6 && $0.count == 1 ? "0" + $0 : $0 }.joined()
+        let digits = (MACAddress(text)?.description ?? String(text)).filter { !":-. ".contains($0) }
         let isOther = address != nil || (families.four || vmid != nil) && digits.count != 12
         if !isOther, (4...12).contains(digits.count), digits.allSatisfy(\.isHexDigit) {
             macDigits = UInt64(digits, radix: 16).map { ($0, digits.count) }

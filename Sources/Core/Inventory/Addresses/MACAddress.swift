@@ -9,25 +9,28 @@ package struct MACAddress: Hashable, Sendable {
         self.bits = bits
     }
 
-    /// Reads the forms in use, in either case: `bc:24:11:aa:bb:01`, `BC-24-11-AA-BB-01`,
-    /// `bc24.11aa.bb01` and `bc2411aabb01`. `nil` for anything else.
+    /// Reads the forms in use, in either case: `bc:24:11:0a:bb:01`, `BC-24-11-0A-BB-01`,
+    /// `bc24.110a.bb01`, `bc24110abb01`, and without leading zeros as macOS and Solaris write it,
+    /// `bc:24:11:a:bb:1`. `nil` for anything else.
     package init?(_ text: some StringProtocol) {
-        let octets = Array(text.utf8)
-        let form: (groupLength: Int, separator: UInt8?)
-        switch octets.count {
-        case 12: form = (12, nil)
-        case 14: form = (4, UInt8(ascii: "."))
-        case 17: form = (2, octets[2] == UInt8(ascii: "-") ? octets[2] : UInt8(ascii: ":"))
+        guard text.utf8.count <= 17 else { return nil }
+        let separator = text.utf8.first { $0.hexDigitValue == nil }
+        let form: (count: Int, digits: ClosedRange<Int>)
+        switch separator {
+        case nil: form = (1, 12...12)
+        case UInt8(ascii: "."): form = (3, 4...4)
+        case UInt8(ascii: ":"), UInt8(ascii: "-"): form = (6, 1...2)
         default: return nil
         }
+        let groups = text.utf8.split(omittingEmptySubsequences: false) { $0 == separator }
+        guard groups.count == form.count else { return nil }
         var bits: UInt64 = 0
-        for (index, octet) in octets.enumerated() {
-            if index % (form.groupLength + 1) == form.groupLength {
-                guard octet == form.separator else { return nil }
-            } else {
-                guard let digit = octet.hexDigitValue else { return nil }
-                bits = bits << 4 | UInt64(digit)
+        for group in groups {
+            let digits = group.compactMap(\.hexDigitValue)
+            guard digits.count == group.count, form.digits.contains(digits.count) else {
+                return nil
             }
+            bits = bits << (4 * form.digits.upperBound) | digits.reduce(0) { $0 << 4 | UInt64($1) }
         }
         self.bits = bits
     }
