@@ -180,15 +180,13 @@ private struct GuestView {
     }
 
     private func hostOrigin(_ name: DomainName) -> String {
-        if guest.settings.name != nil { return "the name in the notes" }
-        if let hostName = guest.hostName, case .success(let given) = GivenName.read(hostName) {
-            switch given {
-            case .full(name): return "the guest's own host name"
-            case .label(let label)
-            where guest.name == nil && name.parent.flatMap(label.name) == name:
-                return "the guest's own host name"
-            case .full, .label: break
-            }
+        if case .success(let given)? = guest.settings.name.map(GivenName.read), given.gives(name) {
+            return "the name in the notes"
+        }
+        if case .success(let given)? = guest.hostName.map(GivenName.read), given.gives(name),
+            given == .full(name) || guest.name == nil
+        {
+            return "the guest's own host name"
         }
         return "the name in Proxmox"
     }
@@ -258,6 +256,16 @@ private struct GuestView {
     private var guestReason: String {
         status.findings.first { $0.subject == "guest" }?.reason.description
             ?? "no name leads to it"
+    }
+}
+
+extension GivenName {
+    /// It is this name, or its first label.
+    fileprivate func gives(_ name: DomainName) -> Bool {
+        switch self {
+        case .full(let full): full == name
+        case .label(let label): name.parent.flatMap(label.name) == name
+        }
     }
 }
 

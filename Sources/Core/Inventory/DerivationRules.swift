@@ -125,4 +125,8 @@ package struct DerivationRules: Hashable, Sendable {
 
     /// Hosts report what they hear on the ports of virtual machines.
     package var hearsGuests: Bool { level >= 3 }
+
+    /// A guest that cannot have the name or the primary MAC address in its notes is published as
+    /// if it had not asked for it.
+    package var survivesWishes: Bool { level >= 4 }
 }

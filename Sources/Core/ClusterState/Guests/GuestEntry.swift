@@ -37,7 +37,8 @@ package struct GuestEntry: Hashable, Sendable {
     package internal(set) var derivedAtSeconds: UInt64 = 0
     /// Why the operator hides it; `nil` if nobody does.
     package internal(set) var hiding: Hiding?
-    /// Somebody else has the host name that it reports, so that it claims its name in Proxmox too.
+    /// Somebody else has the name that it reports or asks for, so that it claims its name in
+    /// Proxmox too.
     var isHostNameTaken = false
     /// The rise to level 3 gave it a name, or may give it one with its next report.
     var isNamedByUpgrade = false

@@ -1,13 +1,16 @@
 extension Naming {
     /// The name to publish, and whether the guest's side chose it; `nil` if there is none.
     mutating func ownName() -> ChosenName? {
-        if let wish = guest.settings.name {
-            return read(wish, isWish: true)
-        }
-        if let hostName = guest.hostName, let chosen = trustedHostName(hostName) {
-            return chosen
-        }
-        return proxmoxName()
+        guard let wish = guest.settings.name else { return usualName() }
+        var chosen = read(wish, isWish: true)
+        guard rules.survivesWishes else { return chosen }
+        chosen?.origin = .notes
+        return chosen ?? usualName()
+    }
+
+    /// The name that the guest has unless its notes ask for another one.
+    mutating func usualName() -> ChosenName? {
+        guest.hostName.flatMap { trustedHostName($0) } ?? proxmoxName()
     }
 
     /// The guest's name in Proxmox. A dotted one outside the zones is made a single label.

@@ -31,7 +31,7 @@ package struct Naming {
     /// The names and addresses that a guest claims, and the reasons for those that are withheld.
     ///
     /// - `nowSeconds`, `firstSeen`, `hasMoved`: see `AddressSelection`.
-    /// - `isHostNameTaken`: somebody else has the host name that the guest reports.
+    /// - `isHostNameTaken`: somebody else has the name that the guest reports or asks for.
     package static func publication(
         of guest: Guest, under policy: NamingPolicy, by rules: DerivationRules = .latest,
         nowSeconds: UInt64,
@@ -41,6 +41,9 @@ package struct Naming {
         var naming = Naming(guest, policy, rules)
         if let problem = guest.settingsProblem {
             naming.find("notes", .badSettings(problem))
+        }
+        if let mac = guest.settings.primaryMAC, guest.primaryMAC(by: rules) == nil {
+            naming.find("notes", .badSettings("primary_mac \(mac) is on none of its interfaces"))
         }
         if let reason = naming.objection() {
             naming.find("guest", reason)
@@ -88,6 +91,7 @@ package struct Naming {
             let mapped = verdicts.filter { $0.isAccepted && policy.mapping(for: $0.address) != nil }
             mappedFamilies = Set(mapped.map(\.address.address.bitWidth))
         }
+        var refused: [AddressVerdict] = []
         for verdict in ordered {
             switch verdict.outcome {
             case .withheld(let reason):
@@ -95,15 +99,19 @@ package struct Naming {
             case .floating(let reason):
                 if !claimService(verdict) { note(verdict, reason) }
             case .accepted:
-                if let name { claimHost(verdict, name) }
+                if let name, !claimHost(verdict, name) { refused.append(verdict) }
                 _ = claimService(verdict)
             }
         }
         if verdicts.isEmpty {
             find("guest", .noAddress(because: guest.addressProblem))
         }
+        if name?.origin == .notes, !refused.isEmpty, var usual = usualName() {
+            usual.origin = usual.origin == .inside ? .given : usual.origin
+            for verdict in refused { claimHost(verdict, usual) }
+        }
         var target = publication.claims.first(where: \.isHost)?.name
-        if name?.origin == .inside, isHostNameTaken || target == nil {
+        if name?.origin.hasFallBack ?? false, isHostNameTaken || target == nil {
             target = fallBack(for: ordered.filter(\.isAccepted)) ?? target
         }
         claimAliases(of: target)
@@ -114,7 +122,15 @@ package struct Naming {
         guard var name = proxmoxName() else { return nil }
         name.origin = .derived
         let earlier = publication.claims.count
-        for verdict in verdicts { claimHost(verdict, name) }
+        // A guest may ask in its notes for the name that it has anyway.
+        let named = publication.claims.filter(\.isHost)
+        for verdict in verdicts {
+            let own = try? hostName(for: verdict, name).get()
+            guard !rules.survivesWishes || !named.contains(where: { $0.name == own }) else {
+                continue
+            }
+            claimHost(verdict, name)
+        }
         return publication.claims.dropFirst(earlier).first?.name
     }
 
@@ -129,7 +145,9 @@ package struct Naming {
 // MARK: - Claims
 
 extension Naming {
-    private mutating func claimHost(_ verdict: AddressVerdict, _ chosen: ChosenName) {
+    /// Returns whether the guest may have the name for this address.
+    @discardableResult
+    private mutating func claimHost(_ verdict: AddressVerdict, _ chosen: ChosenName) -> Bool {
         switch hostName(for: verdict, chosen) {
         case .success(let name):
             let mapping = policy.mapping(for: verdict.address)
@@ -138,8 +156,12 @@ extension Naming {
                     name: name, address: verdict.address,
                     hasReverse: mapping?.hasReverse ?? (verdict.address.routingDomain == .global),
                     evidence: evidence(for: verdict, chosen.origin)))
+            return true
         case .failure(let reason):
-            find(verdict.address.description, reason)
+            // The address may still get the guest's usual name.
+            let wish = chosen.origin == .notes && reason != .noMapping ? guest.settings.name : nil
+            find(wish ?? verdict.address.description, reason)
+            return false
         }
     }
 

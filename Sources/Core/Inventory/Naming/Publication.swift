@@ -3,12 +3,17 @@
 package struct Publication: Hashable, Sendable {
     /// How a guest came by a name. Always `given` before level 3.
     package enum NameOrigin: Hashable, Sendable {
-        /// It stands in Proxmox or in the notes.
+        /// It stands in Proxmox, or before level 4 in the notes.
         case given
+        /// It stands in the notes.
+        case notes
         /// It is the host name inside the guest, and differs from the name in Proxmox.
         case inside
         /// pipam made it of a name outside the zones, or fell back on it. It displaces no holder.
         case derived
+
+        /// The guest gets its name in Proxmox if somebody else has this one.
+        package var hasFallBack: Bool { self == .notes || self == .inside }
     }
 
     /// What supports a guest's claim on a name and address, when another guest claims one too.

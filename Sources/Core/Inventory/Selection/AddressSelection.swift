@@ -123,7 +123,7 @@ package struct AddressSelection {
             return .skipped(by: network)
         }
         if interface.bridge == nil, !interface.isOtherCard { return .notAttached }
-        if let primary = guest.settings.primaryMAC, interface.mac != primary {
+        if let primary = guest.primaryMAC(by: rules), interface.mac != primary {
             return .notPrimary(primary)
         }
         if candidate.origin == .heard, policy.mapping(for: scoped(candidate, on: interface)) == nil
@@ -218,5 +218,14 @@ extension GuestAddress {
     /// It was seen as a /32 or /128, without the prefix of a network.
     package var isSingle: Bool {
         origin.isObserved && address.prefixLength == address.address.bitWidth
+    }
+}
+
+extension Guest {
+    /// The MAC address of the only interface whose addresses count; `nil` if those of all do.
+    func primaryMAC(by rules: DerivationRules) -> MACAddress? {
+        settings.primaryMAC.flatMap { mac in
+            !rules.survivesWishes || interfaces.contains { $0.mac == mac } ? mac : nil
+        }
     }
 }

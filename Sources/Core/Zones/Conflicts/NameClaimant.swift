@@ -16,8 +16,8 @@ struct NameClaimant: Hashable, Sendable {
     private(set) var target: DomainName?
     /// At least one of the interfaces behind the claims is plugged in.
     private(set) var isPluggedIn = false
-    /// It is the host name inside the guest, and not its name in Proxmox.
-    private(set) var isFromInside = false
+    /// How the guest came by it, if it claims it as its own.
+    private(set) var origin = Publication.NameOrigin.given
     /// The name is derived, or has only addresses with weak evidence.
     private var isModest = true
     /// The addresses for its service, if the service has the guest's own name.
@@ -59,7 +59,7 @@ struct NameClaimant: Hashable, Sendable {
         case .host(_, _, _, let evidence):
             isHost = true
             isPluggedIn = isPluggedIn || evidence.isPluggedIn
-            isFromInside = evidence.nameOrigin == .inside
+            origin = evidence.nameOrigin
             isModest = isModest && (evidence.nameOrigin == .derived || evidence.isWeak)
         case .service: (isService, isModest) = (true, false)
         case .alias(_, let target): (self.target, isModest) = (target, false)
@@ -108,6 +108,6 @@ extension NameClaimant {
     }
 
     private var strength: (Presence, Int, UInt64, Int, GuestID) {
-        (presence, isPluggedIn ? 0 : 1, order, isFromInside ? 1 : 0, guest)
+        (presence, isPluggedIn ? 0 : 1, order, origin == .inside ? 1 : 0, guest)
     }
 }

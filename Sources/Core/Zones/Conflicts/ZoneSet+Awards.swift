@@ -154,12 +154,12 @@ extension ZoneSet {
 }
 
 extension ZoneSet {
-    /// The guests whose host name from inside was touched since the last commit, each with whether
-    /// somebody else has that name.
+    /// The guests whose name from inside or from the notes was touched since the last commit, each
+    /// with whether somebody else has that name.
     package var touchedHostNames: [GuestID: Bool] {
         var areTaken: [GuestID: Bool] = [:]
         for name in touched.claimedNames.union(touched.names) {
-            let wishing = index.claimants(of: name).filter(\.isFromInside)
+            let wishing = index.claimants(of: name).filter(\.origin.hasFallBack)
             guard !wishing.isEmpty, let holder = index.nextHolder(of: name) else { continue }
             let isBlocked = obstacle(at: name, to: .a) != nil
             for claimant in wishing {
