@@ -129,4 +129,8 @@ package struct DerivationRules: Hashable, Sendable {
     /// A guest that cannot have the name or the primary MAC address in its notes is published as
     /// if it had not asked for it.
     package var survivesWishes: Bool { level >= 4 }
+
+    /// An address that moved between running guests, which each keep another one in its network,
+    /// is a floating one, whatever its prefix.
+    package var tellsSharedAddresses: Bool { level >= 4 }
 }

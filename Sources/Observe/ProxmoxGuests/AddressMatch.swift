@@ -167,11 +167,7 @@ private struct Matches {
             if added.count < found[index].count { isCrowded = true }
             room -= added.count
             found[index] = []
-            let seen = Set(added.map(\.address.address))
-            let kept = interfaces[index].addresses.filter {
-                $0.origin.isObserved || !seen.contains($0.address.address)
-            }
-            interfaces[index].addresses = Set(kept + added).sorted()
+            interfaces[index].add(seen: added)
         }
     }
 }

@@ -178,10 +178,7 @@ extension GuestInterface {
         }
         var interface = self
         interface.guestName = guestName ?? other.guestName
-        let seen = other.addresses.filter(\.origin.isObserved)
-        let known = Set(seen.map(\.address.address))
-        interface.addresses = (seen + addresses.filter { !known.contains($0.address.address) })
-            .sorted()
+        interface.add(seen: other.addresses.filter(\.origin.isObserved))
         return interface
     }
 }

@@ -168,6 +168,7 @@ extension GuestAddress {
             origin: try Origin(message.origin), device: message.device,
             deviceMAC: message.hasDeviceMac
                 ? try FieldReading.mac(message.deviceMac, "address.device_mac") : nil)
+        (isAlsoConfigured, isGivenUp) = (message.isAlsoConfigured, message.isGivenUp)
     }
 
     var message: MessageAddress {
@@ -176,6 +177,7 @@ extension GuestAddress {
         message.origin = origin.message
         message.device = device
         if let deviceMAC { message.deviceMac = deviceMAC.bits }
+        (message.isAlsoConfigured, message.isGivenUp) = (isAlsoConfigured, isGivenUp)
         return message
     }
 }

@@ -68,9 +68,14 @@ extension ReplicatedState {
                 entry.usedAddresses, after: used,
                 untilSeconds: clockSeconds.adding(settings.graceSeconds))
         }
-        if former.hasBeenObserved { noteArrivals(at: &entry) }
+        if former.hasBeenObserved {
+            noteArrivals(at: &entry)
+            noteSharedArrivals(at: &entry)
+        }
         derive(entry, atSeconds: clockSeconds)
-        if case .observed = report.addresses { noteDepartures(from: id) }
+        guard case .observed = report.addresses else { return }
+        noteDepartures(from: id)
+        noteSharedDepartures(from: id)
     }
 
     private var awaitsAddresses: Bool { rules.awaitsAddresses && !settings.ipamServers.isEmpty }

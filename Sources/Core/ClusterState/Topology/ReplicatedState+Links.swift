@@ -17,8 +17,9 @@ extension ReplicatedState {
 
     /// The report without what members of an earlier version cannot read.
     package func readable(_ report: GuestReport) -> GuestReport {
+        guard !rules.weighsEvidence else { return report }
+        var report = report.atLevelThree
         guard !rules.believesEvidence else { return report }
-        var report = report
         report.guest = report.guest.judgedByNames
         for index in report.guest.interfaces.indices {
             report.guest.interfaces[index].gateways = []

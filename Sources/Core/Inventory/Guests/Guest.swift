@@ -134,6 +134,26 @@ package struct GuestInterface: Hashable, Sendable {
         isLinkDown = false
         addresses = []
     }
+
+    /// The guest's configuration gives the interface this address.
+    package func isConfigured(_ address: IPAddress) -> Bool {
+        addresses.contains {
+            ($0.origin.isConfigured || $0.isAlsoConfigured) && $0.address.address == address
+        }
+    }
+
+    /// Adds addresses that were seen in use. Each replaces the same address from the configuration.
+    package mutating func add(seen: some Collection<GuestAddress>) {
+        let numbers = Set(seen.map(\.address.address))
+        let configured = Set(addresses.filter(\.origin.isConfigured).map(\.address.address))
+        let kept = addresses.filter { $0.origin.isObserved || !numbers.contains($0.address.address) }
+        let marked = seen.map { found in
+            var found = found
+            found.isAlsoConfigured = configured.contains(found.address.address)
+            return found
+        }
+        addresses = Set(kept + marked).sorted()
+    }
 }
 
 /// An address found on an interface, and how it was found.
@@ -172,6 +192,12 @@ package struct GuestAddress: Hashable, Sendable {
     /// The hardware address of that interface when it differs from the configured one, as with
     /// a virtual router; `nil` otherwise.
     package var deviceMAC: MACAddress?
+    /// It was seen in use, and stands for the same address in the configuration. `false` before
+    /// level 4.
+    package var isAlsoConfigured = false
+    /// It is in the configuration, and the guest was heard to use another one in its place.
+    /// `false` before level 4.
+    package var isGivenUp = false
 
     package init(
         _ address: InterfaceAddress, origin: Origin, device: String = "",

@@ -76,12 +76,33 @@ package struct AddressSelection {
         let prefixed = Set(
             unspoilt.map(\.address).filter { $0.prefixLength < $0.address.bitWidth }
                 .map(\.address.bitWidth))
-        return candidates.map { candidate in
+        let verdicts = candidates.map { candidate in
             AddressVerdict(
                 interface: interface.key, found: candidate,
                 address: scoped(candidate, on: interface),
                 outcome: outcome(
                     of: candidate, on: interface, besidePrefixes: prefixed, grown: grown))
+        }
+        return rules.tellsSharedAddresses ? floatingShared(verdicts, on: interface) : verdicts
+    }
+
+    /// An address that has moved between guests floats, unless it is configured, or the interface
+    /// has no other one in its network.
+    private func floatingShared(
+        _ verdicts: [AddressVerdict], on interface: GuestInterface
+    ) -> [AddressVerdict] {
+        let hasMoved = { (verdict: AddressVerdict) in
+            verdict.isAccepted && self.hasMoved(verdict.address)
+                && !interface.isConfigured(verdict.found.address.address)
+        }
+        guard verdicts.contains(where: hasMoved) else { return verdicts }
+        let own = verdicts.filter { $0.isAccepted && !hasMoved($0) }.map(\.found.address.address)
+        return verdicts.map { verdict in
+            guard hasMoved(verdict), own.contains(where: verdict.found.address.network.contains)
+            else { return verdict }
+            return AddressVerdict(
+                interface: verdict.interface, found: verdict.found, address: verdict.address,
+                outcome: .floating(.movesAbout))
         }
     }
 
@@ -148,12 +169,8 @@ package struct AddressSelection {
         guard rules.believesLeases, candidate.address.address.bitWidth == 128 else {
             return .hostRoute
         }
-        let address = candidate.address.address
         guard hasMoved(scoped(candidate, on: interface)) else { return nil }
-        let isConfigured = interface.addresses.contains {
-            $0.origin.isConfigured && $0.address.address == address
-        }
-        return isConfigured ? nil : .movesAbout
+        return interface.isConfigured(candidate.address.address) ? nil : .movesAbout
     }
 
     /// The IPv6 addresses that the guest generated itself, each with the reason why it is withheld.

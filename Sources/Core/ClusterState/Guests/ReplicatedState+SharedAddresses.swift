@@ -1,0 +1,88 @@
+import Inventory
+
+// Addresses that keepalived or a Windows cluster moves between guests, and that are written with
+// the prefix of their network. Such an address looks like the guest's own until it moves: from a
+// running guest that keeps another one in that network, to a guest that had another one there
+// already. `ReplicatedState+Moves.swift` has the single addresses of IPv6.
+
+extension ReplicatedState {
+    /// Records the shared addresses that a guest has just got. Called before its claims are
+    /// derived.
+    func noteSharedArrivals(at entry: inout GuestEntry) {
+        guard rules.tellsSharedAddresses, entry.guest.runState == .running else { return }
+        let seen = entry.seenAddresses(under: settings.naming)
+        for (address, network) in seen.sorted(by: { $0.key < $1.key })
+        where entry.addressStamps[address] == nil {
+            let others = guestsByPast[address, default: []].subtracting([entry.guest.id])
+            let hasMoved = others.contains { other in
+                guests[other]?.past.moved[address] != nil || gaveAway(address, in: network, other)
+            }
+            guard hasMoved, seen.keys.contains(where: { entry.hasHad($0, in: network) }) else {
+                continue
+            }
+            entry.past.noteMove(of: address, atSeconds: clockSeconds)
+        }
+    }
+
+    /// The same for addresses that were seen on their new guest first, and only later to be gone
+    /// from this one.
+    mutating func noteSharedDepartures(from id: GuestID) {
+        guard rules.tellsSharedAddresses, let lost = guests[id]?.past.addresses else { return }
+        for (address, held) in lost.sorted(by: { $0.key < $1.key }) {
+            for other in zones.guests(having: address) where other != id {
+                guard var entry = guests[other], entry.guest.runState == .running,
+                    entry.past.moved[address] == nil, let stamp = entry.addressStamps[address],
+                    stamp.order > held.stamp.order,
+                    case let seen = entry.seenAddresses(under: settings.naming),
+                    let network = seen[address], gaveAway(address, in: network, id),
+                    seen.keys.contains(where: { entry.hasHad($0, in: network, before: stamp.order) })
+                else { continue }
+                entry.past.noteMove(of: address, atSeconds: clockSeconds)
+                derive(entry, atSeconds: clockSeconds)
+            }
+        }
+    }
+
+    /// The guest runs, has lost the address recently, and keeps another one in its network.
+    private func gaveAway(_ address: ScopedAddress, in network: CIDR, _ id: GuestID) -> Bool {
+        guard let entry = guests[id], entry.goneAtSeconds == nil, entry.guest.runState == .running,
+            entry.past.addresses[address] != nil
+        else { return false }
+        return entry.seenAddresses(under: settings.naming).keys.contains {
+            entry.hasHad($0, in: network)
+        }
+    }
+}
+
+extension GuestEntry {
+    /// A shared address stays one while the guest has it, since a pair may run for months without a
+    /// failover. One that has become the guest's only address in its network is its own.
+    mutating func reviewMoves(under policy: NamingPolicy, atSeconds now: UInt64) {
+        guard !past.moved.isEmpty else { return }
+        let seen = seenAddresses(under: policy)
+        for (address, network) in seen where past.moved[address] != nil {
+            let hasAnother = seen.keys.contains { $0 != address && network.contains($0.address) }
+            past.moved[address] = hasAnother ? now.adding(GuestPast.moveSeconds) : nil
+        }
+    }
+
+    /// The addresses that were seen in use with the prefix of a network, each with that network;
+    /// both as they are published.
+    fileprivate func seenAddresses(under policy: NamingPolicy) -> [ScopedAddress: CIDR] {
+        guest.interfaces.reduce(into: [:]) { networks, interface in
+            for found in interface.addresses
+            where found.origin.isObserved && found.address.showsNetwork {
+                let address = policy.selection.published(for: found.address.address)
+                networks[ScopedAddress(address, in: interface.routingDomain)] =
+                    InterfaceAddress(address, prefixLength: found.address.prefixLength)?.network
+            }
+        }
+    }
+
+    /// The address lies in the network, and the guest had it before this command, or before the
+    /// one of this order.
+    fileprivate func hasHad(_ address: ScopedAddress, in network: CIDR, before order: UInt64 = .max) -> Bool
+    {
+        network.contains(address.address) && addressStamps[address]?.order ?? .max < order
+    }
+}
