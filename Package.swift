@@ -324,13 +324,14 @@ let tests: [Target] = [
     suite(
         "GuestObservationTests", "Problems", "ConfigurationFiles", "StateStorage", "AgentStatus",
         "ClusterMembership", "GuestObservation", "ProxmoxGuests", "Inventory", "Records", "Zones",
-        "ClusterState", "Proxmox", "HostNetwork", "TestSupport", "AgentTestSupport", log),
+        "ClusterState", "Proxmox", "HostNetwork", "ControlAnswers", "TestSupport",
+        "AgentTestSupport", log),
     suite("ProvisioningTests", "Provisioning", "Inventory", "ClusterState", "SmartProxy"),
     suite(
         "ControlAnswersTests", "Problems", "StateStorage", "AgentStatus", "ZonePublishing",
         "ControlAnswers", "Inventory", "Planning", "Records", "Zones", "ClusterState", "Proxmox",
         "Consensus", "Nameserver", "Control", "ControlText", "ControlServing", "TerminalText",
-        "AgentTestSupport", log),
+        "ControlCommands", "AgentTestSupport", log),
     suite(
         "ControlCommandsTests", "Problems", "StateStorage", "AgentStatus", "ZonePublishing",
         "ControlAnswers", "ControlCommands", "Inventory", "Planning", "Records", "Zones",

@@ -6,7 +6,8 @@ SUITES := $(notdir $(wildcard Tests/*Tests))
 QUICK := AddressAllocationTests ClusterMembershipTests ClusterStateTests ConfigurationFilesTests \
     ControlAnswersTests DNSWireTests ForeignZonesTests InternationalNamesTests InventoryTests \
     OpenSSLTests PlanningTests ProblemsTests ProvisioningTests RecordsTests ResolverSetupTests \
-    SimulationTests TidyTests WebServingTests ZonesTests
+    SimulationTests TidyTests WebServingTests ZonesTests \
+    GuestObservationTests.AddressChoiceTests GuestObservationTests.MachineLifeTests
 # Suites that take minutes. They start first, so that the others run beside them.
 SLOW := ClusterTests IntegrationTests
 LONG := SimulationTests.LongSimulationTests

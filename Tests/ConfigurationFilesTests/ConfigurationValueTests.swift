@@ -52,7 +52,7 @@ import Testing
         "drift_check_interval = 60", "history_days = 30", "brake.count = 50", "brake.percent = 20",
         "control.socket = \"/tmp/pipam.sock\"", "control.group = \"adm\"",
         "hand_over_vote = true", "metrics.enabled = false", "metrics.listen = \"[::1]:9553\"",
-        "listening.enabled = true", "web.enabled = true",
+        "listening.enabled = true", "listening.ask = true", "web.enabled = true",
     ]
 
     @Test(arguments: samples) func theKeyMakesADifference(line: String) throws {

@@ -53,8 +53,11 @@ import Testing
         ignored.guest.settings.isIgnored = true
         stopped.guest.runState = .stopped
         let hidden = try silent(103, .agentDisabled)
-        let outside = try agent.cluster.report(104, "no_name", ["192.0.2.4/24"])
+        let outside = try agent.cluster.report(104, "no_name", ["192.0.2.4/24", "2001:db8::4/64"])
+        var settings = try agent.cluster.settings()
+        settings.naming.selection.skipped = [try #require(CIDR("192.0.2.0/24"))]
         try await agent.apply(
+            .configure(settings),
             .reportGuests([ignored, stopped, hidden, outside]),
             .hideGuest(GuestHiding(hidden.guest.id, isHidden: true)))
         let text = try await agent.control.status().text

@@ -32,6 +32,33 @@ extension FakeService {
         NetworkListAnswer(index: 42, networks: [lan])
     }
 
+    package func addNetwork(
+        _ request: NetworkRequest
+    ) async throws(ControlError) -> NetworkChangeAnswer {
+        changed(request.network, .added)
+    }
+
+    package func setNetwork(
+        _ request: NetworkRequest
+    ) async throws(ControlError) -> NetworkChangeAnswer {
+        changed(request.network, .changed)
+    }
+
+    package func removeNetwork(
+        _ request: NetworkRemoveRequest
+    ) async throws(ControlError) -> NetworkChangeAnswer {
+        changed(request.network, .removed)
+    }
+
+    private func changed(_ name: String, _ outcome: NetworkChangeAnswer.Outcome)
+        -> NetworkChangeAnswer
+    {
+        var answer = NetworkChangeAnswer(
+            index: 42, outcome: outcome, name: name, prefix: lan.prefix)
+        if outcome != .removed { (answer.network, answer.namedGuests) = (lan, 2) }
+        return answer
+    }
+
     package func network(_ query: NetworkQuery) async throws(ControlError) -> NetworkAnswer {
         guard [lan.name, lan.prefix].contains(query.network) else {
             throw .notFound("no network is named \(query.network)", remedy: "pipamctl network list")

@@ -62,6 +62,9 @@ import control_fixture
             ("/v1/restore?dry_run=true", "pipam backup 1\n"),
             ("/v1/guests/101/hide", #"{"comment": "a test"}"#), ("/v1/guests/101/unhide", nil),
             ("/v1/web/link", nil),
+            ("/v1/networks/add", #"{"network": "lan", "prefix": "10.0.0.0/24", "vlan": 5}"#),
+            ("/v1/networks/set", #"{"network": "lan", "domain": "example.com"}"#),
+            ("/v1/networks/remove", #"{"network": "lan"}"#),
         ]
         try await RunningServer.with { server in
             for (path, body) in bodies {
@@ -73,7 +76,7 @@ import control_fixture
 
     @Test func theRoutesOfThisTestAreAllThereAre() {
         #expect(Route.all.filter { $0.operation.kind == .question }.count == 27)
-        #expect(Route.all.filter { $0.operation.kind == .action }.count == 35)
+        #expect(Route.all.filter { $0.operation.kind == .action }.count == 38)
     }
 
     @Test func badQuestionsAreRefused() async throws {

@@ -84,6 +84,8 @@ private func readSwitch(_ octets: [UInt8]) {
 
 /// Frames that can be decoded are the same after they were encoded again.
 private func readFrames(_ octets: [UInt8]) {
+    var request = FrameReader(octets[...])
+    _ = try? request.contests()
     var decoder = FrameDecoder()
     decoder.take(octets)
     var number: UInt32 = 0
@@ -100,15 +102,23 @@ private func readFrames(_ octets: [UInt8]) {
 private func hear(_ octets: [UInt8]) {
     guard let mac = MACAddress(bits: 0xBC24_1100_0064) else { return }
     var now = ContinuousClock.now
-    var memory = PortMemory(of: mac, isStart: true, at: now)
+    var memory = PortMemory(of: mac, at: now)
     var rest = octets[...]
     while let high = rest.popFirst(), let low = rest.popFirst(), let manner = rest.popFirst() {
         let frame = rest.prefix(Int(high) << 8 | Int(low))
         rest = rest.dropFirst(frame.count)
         now += .seconds(manner >> 1)
-        memory.advance(to: now)
+        let moment = Moment(now, seconds: 1)
+        let known = memory.heard.addresses.map(\.address).filter { $0.bitWidth == 32 }
+        var contest = AddressContest(
+            key: "net0", tag: nil, old: known.first, rivals: Array(known.dropFirst()))
+        contest.mayAsk = true
+        memory.hold([contest])
+        for request in memory.advance(to: moment) {
+            precondition(request.frame(from: mac, to: mac).count == 60)
+        }
         guard let read = PortFrame(frame, isOutgoing: manner & 1 == 1, of: mac) else { continue }
-        memory.record(read, at: now, seconds: 1)
+        memory.record(read, at: moment)
         let heard = memory.heard.addresses.map(\.address)
         precondition(heard.count <= HeardAddress.limit)
         precondition(heard.allSatisfy { AddressClass.rejection(of: $0) == nil })

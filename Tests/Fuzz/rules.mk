@@ -139,7 +139,7 @@ FUZZ_HOST := $(addprefix Sources/Observe/HostNetwork/,HostNetworkError.swift Net
     Topology/FramePath.swift Topology/ContainerNamespace.swift Files/JSONText.swift Files/ProxmoxLists.swift \
     Guests/HostGuest.swift Stream/HostFrame.swift Stream/FrameCoding.swift \
     Stream/LinkCoding.swift Stream/HeardCoding.swift Listening/PortFrame.swift \
-    Listening/PortMemory.swift)
+    Listening/PortMemory.swift Listening/HeardList.swift Listening/HeardPort.swift Asking/*.swift)
 
 .PHONY: fuzz-host
 fuzz-host: fuzz-core

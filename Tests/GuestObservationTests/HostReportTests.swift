@@ -97,41 +97,6 @@ import Testing
         #expect(address.map(\.origin) == [.configured])
     }
 
-    /// A neighbour's address counts only if nothing else is known, and if the operator wants it.
-    @Test func aNeighbourIsAHint() {
-        var host = Self.machine
-        host.neighbours = InterfaceAddress("10.0.0.7/24").map { ["net0": $0] } ?? [:]
-        var builder = Self.builder
-        func addresses(_ known: Guest? = nil) -> [String] {
-            let report = Self.report(host, known: known, by: builder)
-            return report.guest.interfaces[0].addresses.map(\.address.description)
-        }
-        #expect(addresses() == [])
-        builder.takesNeighbours = true
-        #expect(addresses() == ["10.0.0.7/24"])
-        var observed = Self.report(host).guest
-        observed.hasBeenObserved = true
-        #expect(addresses(observed) == [])
-        host.assigned = ["net0": [InterfaceAddress("10.1.0.5/24")].compactMap(\.self)]
-        #expect(addresses() == ["10.1.0.5/24"])
-    }
-
-    /// A neighbour's address stays when its entry is gone, or when a source cannot see it.
-    @Test func aNeighbourStaysUntilMoreIsKnown() {
-        let silent = Self.report(Self.machine)
-        var known = silent.guest
-        known.interfaces[0].addresses = [InterfaceAddress("10.0.0.7/24")].compactMap(\.self)
-            .map { GuestAddress($0, origin: .neighbour) }
-        #expect(silent.keepingNeighbours(of: known).guest.interfaces == known.interfaces)
-        let told = Self.told(.running)
-        #expect(told.keepingNeighbours(of: known) == told)
-        var other = Self.machine
-        other.assigned = ["net0": [InterfaceAddress("10.1.0.5/24")].compactMap(\.self)]
-        let assigned = Self.report(other)
-        #expect(assigned.keepingNeighbours(of: known) == assigned)
-        #expect(silent.keepingNeighbours(of: nil) == silent)
-    }
-
     @Test func whatTheHostCannotSeeIsUnknown() {
         let hidden = Self.report(Self.container(inside: nil))
         #expect(hidden.addresses != .observed && hidden.guest.runState == .running)

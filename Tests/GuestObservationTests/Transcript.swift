@@ -155,7 +155,10 @@ struct Transcript {
         for vmid in vmids {
             let known = state.guest(numbered: vmid)
             let isGone = known?.goneAtSeconds != nil
-            guard let report = merge.report(of: vmid, known: known?.guest, isGone: isGone, at: now)
+            let moment = Moment(now, seconds: seconds)
+            guard
+                let draft = merge.draft(of: vmid, known: known?.guest, isGone: isGone, at: moment),
+                let report = merge.reports(of: [draft], in: state, at: now).first
             else { continue }
             try apply(.reportGuests([report]))
             // Otherwise it would be proposed again for ever.

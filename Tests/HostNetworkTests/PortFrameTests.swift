@@ -10,10 +10,11 @@ enum Frames {
     private static let everybody = [UInt8](repeating: 255, count: 6)
 
     static func arp(
-        _ operation: UInt8, from sender: [UInt8], for target: [UInt8], as mac: [UInt8] = own
+        _ operation: UInt8, from sender: [UInt8], for target: [UInt8], by source: [UInt8] = own,
+        as mac: [UInt8] = own
     ) -> [UInt8] {
         let head: [UInt8] = [8, 6, 0, 1, 8, 0, 6, 4, 0, operation]
-        return [everybody, own, head, mac, sender, zeros(6), target].flatMap(\.self)
+        return [everybody, source, head, mac, sender, zeros(6), target].flatMap(\.self)
     }
 
     static func ipv4(
@@ -68,7 +69,24 @@ enum Frames {
         }
         return [
             (Frames.arp(1, from: octets, for: [10, 0, 0, 1]), false, .request(sender: address)),
-            (Frames.arp(2, from: octets, for: [10, 0, 0, 1]), false, .reply(sender: address)),
+            (
+                Frames.arp(2, from: octets, for: [10, 0, 0, 1]), false,
+                IPAddress("10.0.0.1").map { .reply(sender: address, to: $0) }
+            ),
+            (Frames.arp(1, from: [0, 0, 0, 0], for: octets), false, .probe(address)),
+            (
+                Frames.arp(
+                    1, from: octets, for: [10, 0, 0, 1], by: Frames.other, as: Frames.other),
+                false, MACAddress("bc:24:11:00:00:65").map { .otherRequest(sender: address, $0) }
+            ),
+            (
+                Frames.dhcp(isAnswer: false, options: [53, 1, 1, 80, 0]), false,
+                .rapidSearch(transaction: 7)
+            ),
+            (
+                Frames.dhcp(isAnswer: false, own: octets, options: [53, 1, 7]), false,
+                .leaseEnd(address)
+            ),
             (Frames.arp(1, from: octets, for: octets), false, .announcement(address)),
             (Frames.ipv4(from: octets), false, .source(address)),
             (Frames.discovery, false, IPAddress("2001:db8::1").map(PortFrame.discovery)),
@@ -99,7 +117,6 @@ enum Frames {
     @Test func whatMisleadsSaysNothing() {
         let tagged = Frames.arp(1, from: octets, for: [10, 0, 0, 1])
         for frame in [
-            Frames.arp(1, from: [0, 0, 0, 0], for: octets),
             Frames.arp(1, from: [169, 254, 1, 1], for: octets),
             Frames.arp(1, from: [127, 0, 0, 1], for: octets),
             Frames.arp(1, from: [224, 0, 0, 1], for: octets),
@@ -146,11 +163,12 @@ enum Frames {
 extension PortFrame {
     fileprivate var address: IPAddress? {
         switch self {
-        case .request(let address), .reply(let address), .announcement(let address),
-            .source(let address), .discovery(let address), .leaseRequest(let address, _, _, _),
-            .leaseGrant(let address, _, _):
+        case .request(let address), .otherRequest(let address, _), .reply(let address, _, _),
+            .probe(let address), .announcement(let address), .source(let address),
+            .discovery(let address), .leaseRequest(let address, _, _, _),
+            .leaseGrant(let address, _, _), .leaseEnd(let address):
             address
-        case .leaseSearch: nil
+        case .leaseSearch, .rapidSearch: nil
         }
     }
 }

@@ -11,7 +11,7 @@ import Testing
 
     init() throws {
         memory = PortMemory(
-            of: try #require(MACAddress("bc:24:11:00:00:64")), isStart: false, at: now)
+            of: try #require(MACAddress("bc:24:11:00:00:64")), at: now)
         old = try #require(IPAddress("10.0.0.5"))
         new = try #require(IPAddress("10.0.0.6"))
     }
@@ -20,8 +20,8 @@ import Testing
 
     private mutating func hear(_ frames: PortFrame..., after seconds: Int = 0) {
         now += .seconds(seconds)
-        memory.advance(to: now)
-        for frame in frames { memory.record(frame, at: now, seconds: 1) }
+        for frame in frames { memory.record(frame, at: Moment(now, seconds: 1)) }
+        #expect(memory.advance(to: Moment(now, seconds: 1)).isEmpty)
     }
 
     private func asking(_ address: IPAddress, isFirmware: Bool = false) -> PortFrame {
@@ -34,9 +34,24 @@ import Testing
         hear(.leaseGrant(new, transaction: 7, prefixLength: 24))
         #expect(heard.isEmpty)
         hear(.leaseGrant(old, transaction: 7, prefixLength: 24))
-        #expect(heard == ["10.0.0.5 lease"] && memory.heard.newest == old)
+        #expect(heard == ["10.0.0.5 grant"])
         hear(asking(new), .leaseGrant(new, transaction: 7, prefixLength: 24))
-        #expect(heard == ["10.0.0.6 lease"] && memory.heard.newest == new)
+        #expect(heard == ["10.0.0.6 grant"])
+    }
+
+    @Test mutating func aRapidCommitIsALease() {
+        hear(.leaseSearch, .leaseGrant(old, transaction: 7, prefixLength: 24))
+        #expect(heard.isEmpty)
+        hear(.rapidSearch(transaction: 7), .leaseGrant(old, transaction: 7, prefixLength: 24))
+        #expect(heard == ["10.0.0.5 grant"])
+    }
+
+    @Test mutating func aRenewalLeavesWhatIsInUseAndANewLeaseDoesNot() {
+        hear(.request(sender: old))
+        hear(.leaseRequest(new, transaction: 7, isRenewal: true, isFirmware: false), after: 60)
+        #expect(heard == ["10.0.0.5 request", "10.0.0.6 lease"])
+        hear(asking(new), .request(sender: new))
+        #expect(heard == ["10.0.0.6 lease"])
     }
 
     @Test mutating func theLeaseOfFirmwareIsNotTheSystems() {
@@ -57,19 +72,33 @@ import Testing
         hear(after: 86_400)
         #expect(heard == ["10.0.0.5 request"])
         #expect(memory.nextChange(after: now) == nil && !memory.wantsAnswers(at: now))
+        memory.hold([AddressContest(key: "net0", tag: nil, old: old, rivals: [new])])
         hear(.request(sender: new))
         hear(after: 299)
-        #expect(heard.count == 2 && !memory.heard.isComplete)
+        #expect(heard.count == 2 && memory.heard.missing.isEmpty && memory.wantsSample(at: now))
         hear(after: 1)
-        #expect(heard == ["10.0.0.6 request"] && memory.heard.isComplete)
+        #expect(heard == ["10.0.0.6 request"] && memory.heard.missing == [old])
     }
 
     @Test mutating func anAddressInUseStaysBesideANewOne() {
-        hear(.request(sender: old))
-        hear(.request(sender: new), after: 1_000)
+        memory.hold([AddressContest(key: "net0", tag: nil, old: old, rivals: [new])])
+        hear(.request(sender: new))
+        hear(after: 60)
+        #expect(memory.heard.doubts.map(\.old) == [old])
         hear(.source(old), after: 100)
         hear(after: 200)
-        #expect(heard.count == 2)
+        #expect(heard.count == 2 && memory.heard.doubts.isEmpty && memory.heard.missing.isEmpty)
+    }
+
+    @Test mutating func manyMachinesBehindAGuestChangeNothingOnceTheListIsFull() throws {
+        let mac = try #require(MACAddress("02:00:00:00:00:99"))
+        var lists: Set<[String]> = []
+        for number in 1...50 {
+            hear(.otherRequest(sender: try #require(IPAddress("10.0.1.\(number)")), mac), after: 1)
+            lists.insert(heard)
+        }
+        hear(.request(sender: old))
+        #expect(lists.count == HeardAddress.limit && heard.first == "10.0.0.5 request")
     }
 
     @Test mutating func aFloodOfAddressesIsBoundedAndKeepsTheLease() throws {
@@ -77,6 +106,6 @@ import Testing
         for number in 1...200 {
             hear(.request(sender: try #require(IPAddress("10.0.1.\(number)"))))
         }
-        #expect(heard.count == HeardAddress.limit && heard.first == "10.0.0.5 lease")
+        #expect(heard.count == HeardAddress.limit && heard.first == "10.0.0.5 grant")
     }
 }

@@ -81,7 +81,7 @@ import Testing
 
     @Test(arguments: [
         "bc:24:11:aa:bb:01", "BC:24:11:AA:BB:01", "bc-24-11-aa-bb-01", "bc24.11aa.bb01",
-        "bc2411aabb01",
+        "bc2411aabb01", "bc:24:11:aa:bb:1", "BC-24-11-AA-BB-1",
     ])
     func everyFormOfMACIsRead(text: String) {
         #expect(MACAddress(text)?.description == "bc:24:11:aa:bb:01")

@@ -4,6 +4,7 @@ import fcntl
 import os
 import socket
 import struct
+from typing import NamedTuple
 
 EVERYBODY = "ff:ff:ff:ff:ff:ff"
 TUNSETIFF, TAP_WITHOUT_HEADER = 0x400454CA, 0x1002
@@ -66,6 +67,30 @@ def duplicate_detection(mac: str, address: str) -> bytes:
     return ethernet(mac, 0x86DD, head + message, "33:33:ff:00:00:01")
 
 
+class Question(NamedTuple):
+    """An ARP request that a guest gets."""
+
+    to: str
+    source: str
+    vlan: int
+    sender: str
+    target: str
+
+    @classmethod
+    def of(cls, frame: bytes) -> "Question | None":
+        vlan = 0
+        if frame[12:14] == b"\x81\0":
+            vlan, frame = int.from_bytes(frame[14:16], "big"), frame[:12] + frame[16:]
+        if frame[12:22] != struct.pack("!HHHBBH", 0x0806, 1, 0x0800, 6, 4, REQUEST):
+            return None
+        addresses = map(socket.inet_ntoa, (frame[28:32], frame[38:42]))
+        return cls(frame[:6].hex(":"), frame[6:12].hex(":"), vlan, *addresses)
+
+    def answer(self) -> bytes:
+        frame = arp(self.to, self.target, self.sender, REPLY, to=self.source)
+        return tagged(frame, self.vlan) if self.vlan else frame
+
+
 class Tap:
     """What QEMU holds of a tap. What is sent here comes from the guest."""
 
@@ -76,6 +101,15 @@ class Tap:
     def send(self, *frames: bytes) -> None:
         for frame in frames:
             os.write(self.file, frame)
+
+    def receive(self) -> list[bytes]:
+        """The frames that wait for the guest."""
+        frames = []
+        try:
+            while True:
+                frames.append(os.read(self.file, 2048))
+        except BlockingIOError:
+            return frames
 
     def close(self) -> None:
         os.close(self.file)

@@ -3,9 +3,9 @@
 
     host_listening.py [vlans]
 
-Each way in which frames mislead, forged frames, a flood, and restarts. Prints a line for each
-check, and ends with 1 if one fails. With `vlans` it tries a VLAN-aware bridge instead, which not
-every kernel has.
+Each way in which frames mislead, forged frames, a flood, restarts, and asking. Prints a line for
+each check, and ends with 1 if one fails. With `vlans` it tries a VLAN-aware bridge instead, which
+not every kernel has.
 """
 
 import json
@@ -191,7 +191,6 @@ def misleading(lab: Lab) -> None:
             BRIDGED: [arp(STRANGER, "10.20.7.4", GATEWAY), udp(STRANGER, "10.20.7.4")],
             PROBING: [arp(mac(PROBING), "0.0.0.0", "10.20.7.5")],
             PRIVATE: [frames.duplicate_detection(mac(PRIVATE), private)],
-            TRUNK: [frames.tagged(arp(mac(TRUNK), "10.20.7.6", GATEWAY), 60)],
             IGNORED: [arp(mac(IGNORED), own(IGNORED), GATEWAY)],
             BOOTING: [frames.lease_request(mac(BOOTING), "10.20.7.7", b"\x3c\x09PXEClient")],
         }
@@ -208,6 +207,10 @@ def misleading(lab: Lab) -> None:
         lab.named(f"machine {vmid} gets its own address", vmid, own(vmid))
     lab.taps[TRUNK].send(frames.tagged(arp(mac(TRUNK), own(TRUNK), GATEWAY), 0))
     lab.named("tag 0 is no tag", TRUNK, own(TRUNK))
+    lab.taps[TRUNK].send(frames.tagged(arp(mac(TRUNK), "10.20.7.6", GATEWAY), 60))
+    both = sorted([own(TRUNK), "10.20.7.6"])
+    wait_for(lambda: sorted(lab.answer(TRUNK)) == both, "a tagged address", pause=0.05)
+    check("another MAC address is shown", STRANGER in lab.heard(BRIDGED)["10.20.7.4"], True)
     stable = f"2001:db8::be24:ff:fe00:{PRIVATE:x}"
     lab.taps[PRIVATE].send(frames.duplicate_detection(mac(PRIVATE), stable))
     lab.named("of IPv6 the address of the card counts", PRIVATE, stable, AAAA)
@@ -262,7 +265,56 @@ def reboot(lab: Lab) -> None:
     before[GUESTS.index(BRIDGED)] = [own(BRIDGED)]
     check("what was heard stays", [lab.answer(vmid) for vmid in GUESTS], before)
     lab.speak(PROXY, "10.20.3.101")
-    lab.named("the first request after a start replaces it", PROXY, "10.20.3.101")
+    wait_for(lambda: "10.20.3.101" in lab.heard(PROXY), "another address", pause=0.05)
+    check("a new port is no reason to believe it", lab.answer(PROXY), [own(PROXY)])
+    check("nothing is sent unasked", [q for tap in lab.taps.values() for q in questions(tap)], [])
+
+
+def questions(tap: frames.Tap) -> list[frames.Question]:
+    """The ARP requests that were sent to a machine alone."""
+    found = map(frames.Question.of, tap.receive())
+    return [question for question in found if question and question.to != frames.EVERYBODY]
+
+
+def asking(lab: Lab) -> None:
+    """Machines are heard with a second address, and answer for what `has` says."""
+    host_lab.end(lab.host.agent)
+    lab.host.configure(CONFIGURATION + LISTENING + "ask = true\n")
+    lab.host.start_agent()
+    has = {
+        PROXY: ["10.20.3.101"],
+        KEEPALIVED: [own(KEEPALIVED), "10.20.3.103"],
+        TRUNK: [own(TRUNK), "10.20.3.108"],
+    }
+    lab.speak(KEEPALIVED, "10.20.3.103")
+    lab.taps[TRUNK].send(frames.tagged(arp(mac(TRUNK), "10.20.3.108", GATEWAY), 60))
+    asked: list[frames.Question] = []
+    is_over = threading.Event()
+
+    def answer() -> None:
+        while not is_over.wait(0.02):
+            for vmid, addresses in has.items():
+                for question in questions(lab.taps[vmid]):
+                    asked.append(question)
+                    if question.target in addresses:
+                        lab.taps[vmid].send(question.answer())
+
+    def is_settled() -> bool:
+        return all("question" in lab.host.guest(vmid).get("interfaces", [{}])[0] for vmid in has)
+
+    answerer = threading.Thread(target=answer)
+    answerer.start()
+    try:
+        wait_for(is_settled, "the answers", pause=0.5)
+    finally:
+        is_over.set()
+        answerer.join()
+    lab.named("an address that alone answers takes over", PROXY, "10.20.3.101")
+    check("also with a tag", sorted(lab.answer(TRUNK)), has[TRUNK])
+    check("one that still answers stays", lab.answer(KEEPALIVED), [own(KEEPALIVED)])
+    check("guest show says so", "both answered" in lab.host.ctl("guest", "show", "103"), True)
+    check("the senders are nobody's", {one.sender for one in asked}, {"192.0.0.8", "10.20.0.0"})
+    check("no other machine is asked", questions(lab.taps[LEASED]) + questions(lab.server), [])
 
 
 def neighbours(lab: Lab) -> None:
@@ -298,19 +350,16 @@ def vlans(lab: Lab) -> None:
         lab.lease(vmid, own(vmid))
         lab.named(f"machine {vmid} has its lease in VLAN 50", vmid, own(vmid))
     lab.speak(TRUNK)
-    lab.named("a trunk has its untagged address", TRUNK, own(TRUNK))
-    check(
-        "tags name nothing",
-        [list(lab.heard(vmid)) for vmid in (LEASED, TRUNK)],
-        [[own(LEASED)], [own(TRUNK)]],
-    )
+    both = sorted([own(TRUNK), "10.20.7.6"])
+    wait_for(lambda: sorted(lab.answer(TRUNK)) == both, "a trunk's addresses", pause=0.05)
+    check("an access port carries no tag", "VLAN tag 60" in lab.heard(LEASED)["10.20.7.6"], True)
 
 
 def main() -> None:
     steps = (
         [vlans]
         if sys.argv[1:] == ["vlans"]
-        else [leases, misleading, forged, flood, reboot, neighbours]
+        else [leases, misleading, forged, flood, reboot, asking, neighbours]
     )
     host_lab.enter()
     with tempfile.TemporaryDirectory(prefix="pipam-listening-") as folder:

@@ -46,6 +46,28 @@ import Testing
                 == ["10.0.20.0/24", "fd00:20::/64"])
     }
 
+    @Test func privateNetworksInWhichTheAgentSeesGuestsAreProposed() {
+        let addresses = [
+            "10.0.30.80", "10.0.31.5", "10.0.40.7", "10.0.50.7", "192.0.2.7", "10.0.60.7",
+        ]
+        let guests = addresses.enumerated().map { number, address in
+            var guest = GuestListAnswer.GuestSummary(
+                vmid: 100 + UInt32(number), type: "lxc", node: "pve1", status: "running",
+                isGone: false, unpublished: 1, code: number == 5 ? nil : "network_unmapped")
+            guest.unpublishedAddresses = [address]
+            return guest
+        }
+        var networks = ["10.0.30.0/23", "10.0.50.0/24", "192.0.2.0/24", "10.0.60.0/24"]
+            .map { NetworkSummary(prefix: $0) }
+        networks[1].noNames = true
+        let seen = GuestNetwork.seen(guests, in: networks)
+        #expect(
+            seen.map { "\($0.network) \($0.place) \($0.hasNamelessGuests)" } == [
+                "10.0.30.0/23 2 guests true", "10.0.40.0/24 a guest true",
+                "10.0.60.0/24 a guest false",
+            ])
+    }
+
     @Test func resolversAreMeantInManyWays() throws {
         let recipes = ResolverRecipes(names: ["adguard-home", "pi-hole", "powerdns", "powerdns-4"])
         #expect(try recipes.name("Pi-hole") == "pi-hole" && recipes.name("pihole") == "pi-hole")

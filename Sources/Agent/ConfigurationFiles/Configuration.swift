@@ -55,6 +55,8 @@ package struct Configuration: Equatable, Sendable {
     package var takesNeighbours = false
     /// Hosts listen on the ports of virtual machines; `nil` if nobody has decided, which means no.
     package var listensToGuests: Bool?
+    /// A host that listens may ask a VM which of two addresses it has; `nil` if nobody has decided.
+    package var asksGuests: Bool?
     /// The declared networks, sorted.
     package var networks: [Network] = []
     /// Addresses in these networks are never published.

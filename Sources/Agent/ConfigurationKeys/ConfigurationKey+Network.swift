@@ -3,7 +3,11 @@ extension ConfigurationKey {
         ConfigurationKey(
             "listening.enabled", .boolean, default: "(off; status says what it would bring)",
             "Learn the addresses of virtual machines without a guest agent from what they send "
-                + "through their ports on the host.")
+                + "through their ports on the host."),
+        ConfigurationKey(
+            "listening.ask", .boolean, default: "(off; setup proposes it)",
+            "When such a VM is heard with a second address, ask it by ARP, on its own port, "
+                + "which of the two it has."),
     ]
 
     static let network = [

@@ -31,7 +31,7 @@ extension AgentControl {
         }
         let view = GuestView(
             entry: entry, status: status, state: state, providers: recordView(of: state),
-            nowSeconds: WallClock.nowSeconds(), listening: listening)
+            nowSeconds: WallClock.nowSeconds(), problem: problem(of: entry.guest, in: state))
         var answer = view.answer
         answer.isHidden = entry.hiding == nil ? nil : true
         return answer
@@ -80,7 +80,7 @@ private struct GuestView {
     let state: ReplicatedState
     let providers: RecordView
     let nowSeconds: UInt64
-    let listening: ListeningChoice
+    let problem: Problem?
 
     private var guest: Guest { entry.guest }
 
@@ -94,10 +94,7 @@ private struct GuestView {
             diskBytes: guest.diskBytes,
             interfaces: interfaces, names: names, addresses: addresses,
             duplicates: duplicates.isEmpty ? nil : duplicates,
-            problem: Problem(nameless: guest, in: state, listening: listening)
-                .map {
-                    ReportedProblem($0)
-                })
+            problem: problem.map { ReportedProblem($0) })
     }
 
     private var interfaces: [GuestAnswer.Interface] {
@@ -109,9 +106,10 @@ private struct GuestView {
             let heard = interface.heard.map { heard in
                 GuestAnswer.Heard(
                     heard, on: interface,
-                    doubt: judge.doubt(about: heard, on: interface, of: guest.id))
+                    objection: judge.objection(to: heard, on: interface, of: guest))
             }
             shown.heard = heard.isEmpty ? nil : heard
+            shown.question = interface.question.map(GuestAnswer.Question.init)
             return shown
         }
     }
@@ -294,26 +292,5 @@ extension GuestAnswer.Interface {
             routingDomain: interface.routingDomain.name, path: attachment?.path,
             uplinks: uplinks.isEmpty ? nil : uplinks, trunks: trunks.isEmpty ? nil : trunks,
             drift: drift?.description)
-    }
-}
-
-extension GuestAnswer.Heard {
-    fileprivate init(_ heard: HeardAddress, on interface: GuestInterface, doubt: HearingDoubt?) {
-        let evidence =
-            switch heard.evidence {
-            case .lease: "a DHCP lease"
-            case .request: heard.address.bitWidth == 32 ? "ARP requests" : "neighbour discovery"
-            case .traffic: "the source of its packets"
-            case .announcement: "gratuitous ARP"
-            case .reply: "ARP replies"
-            }
-        let family = interface.addresses.filter {
-            $0.address.address.bitWidth == heard.address.bitWidth && !$0.address.address.isLinkLocal
-        }
-        let other = family.first.map { "\($0.address.address) is known from \($0.origin.sentence)" }
-        let counts = family.contains { $0.address.address == heard.address }
-        self.init(
-            address: "\(heard.address)", evidence: evidence, since: heard.sinceSeconds,
-            reason: counts ? nil : doubt?.description ?? other ?? "another address goes first")
     }
 }

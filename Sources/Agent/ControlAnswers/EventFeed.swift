@@ -84,6 +84,7 @@ package struct EventFeed: Sendable {
         switch body {
         case .found(let id, _): [("cluster \(id) founded", nil)]
         case .configure: [("settings changed", nil)]
+        case .changeNetwork(let change): [("network \(change.name) changed", nil)]
         case .reportHosts(let hosts): [("\(Wording.count(hosts.count, "host")) reported", nil)]
         case .reportGuests(let reports):
             each(reports.map(\.guest.id.vmid), "guest reported", "guests reported")

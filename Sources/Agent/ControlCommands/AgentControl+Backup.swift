@@ -94,7 +94,7 @@ extension AgentControl {
         // Such a file is proposed again by itself, and takes the place of the backup's settings.
         let file = files.flatMap { files in
             files.countsByItself(among: members)
-                && !backup.settings.differences(from: files.settings).isEmpty
+                && !backup.fileSettings.differences(from: files.settings).isEmpty
                 ? files.loaded.shared?.file.path ?? files.path : nil
         }
         return RestoreAnswer(
@@ -212,6 +212,6 @@ extension RestoreAnswer {
         guests = backup.guests.count
         provisionedRecords = backup.zones.provisioned.count
         reservations = backup.reservations.count
-        settingsFile = otherFile.map { _ in backup.settings.fileText }
+        settingsFile = otherFile.map { _ in backup.fileSettings.fileText }
     }
 }

@@ -82,7 +82,7 @@ extension AgentControl {
     }
 }
 
-/// The settings in force, and those that wait for approval.
+/// The file's settings that are in force, and those that wait for approval.
 private struct SettingsView: Sendable {
     let index: UInt64
     let rules: DerivationRules
@@ -99,8 +99,8 @@ private struct SettingsView: Sendable {
         version = state.settingsVersion
         let pending = state.pendingSettings
         latestVersion = pending?.version ?? version
-        settings = state.settings
-        pendingSettings = pending?.settings
+        settings = state.fileSettings
+        pendingSettings = pending?.settings.withoutAddedNetworks
         held = HeldSettings(in: state)
     }
 }

@@ -56,7 +56,8 @@ extension Withholding {
         case .notRoutable, .selfAssigned, .tunnel, .skipped, .notAttached, .notPrimary, .notInUse,
             .notReported, .virtualRouter, .hostRoute, .movesAbout, .maturing, .onePerPrefix,
             .noMapping, .template, .ignored, .leftOut, .inTransition, .stopped, .destroyed,
-            .noAddress, .hidden, .otherCardUnmapped, .otherCardBesideOwn, .rewritten:
+            .noAddress, .hidden, .otherCardUnmapped, .otherCardBesideOwn, .rewritten,
+            .unnamedNetwork, .givenUp, .heardInVain:
             false
         }
     }

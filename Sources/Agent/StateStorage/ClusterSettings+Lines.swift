@@ -40,6 +40,7 @@ extension ClusterSettings {
             mapping.add(to: &lines)
         }
         for network in networks { network.add(to: &lines) }
+        for network in naming.unnamed { lines["network.\(network.name).no_names"] = "true" }
         for (name, provider) in providers {
             lines["dns.\(name).url"] = provider.address
             lines["dns.\(name).auto_approve"] = "\(provider.isAutomaticallyApproved)"

@@ -463,6 +463,14 @@ package nonisolated struct MessageCommand: @unchecked Sendable {
     set {_uniqueStorage()._body = .turnClockBack(newValue)}
   }
 
+  package var changeNetwork: MessageChangeNetwork {
+    get {
+      if case .changeNetwork(let v)? = _storage._body {return v}
+      return MessageChangeNetwork()
+    }
+    set {_uniqueStorage()._body = .changeNetwork(newValue)}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package nonisolated enum OneOf_Body: Equatable, Sendable {
@@ -509,6 +517,7 @@ package nonisolated struct MessageCommand: @unchecked Sendable {
     case stageBackup(MessageBackupPart)
     case restoreBackup(MessageRestoreBackup)
     case turnClockBack(MessageTurnClockBack)
+    case changeNetwork(MessageChangeNetwork)
 
   }
 
@@ -3013,6 +3022,9 @@ package nonisolated struct MessageGuestReport: Sendable {
   /// Why the addresses are not known, if they were not observed.
   package var unknownReason: String = String()
 
+  /// Nothing that was known of the guest's addresses is added. From level 4 on.
+  package var isChosen: Bool = false
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -3339,6 +3351,26 @@ package nonisolated struct MessageInterface: @unchecked Sendable {
     set {_uniqueStorage()._heard = newValue}
   }
 
+  /// From level 4 on.
+  package var question: MessageAddressQuestion {
+    get {_storage._question ?? MessageAddressQuestion()}
+    set {_uniqueStorage()._question = newValue}
+  }
+  /// Returns true if `question` has been explicitly set.
+  package var hasQuestion: Bool {_storage._question != nil}
+  /// Clears the value of `question`. Subsequent reads from it will return its default value.
+  package mutating func clearQuestion() {_uniqueStorage()._question = nil}
+
+  /// From level 4 on.
+  package var doubt: MessageAddressDoubt {
+    get {_storage._doubt ?? MessageAddressDoubt()}
+    set {_uniqueStorage()._doubt = newValue}
+  }
+  /// Returns true if `doubt` has been explicitly set.
+  package var hasDoubt: Bool {_storage._doubt != nil}
+  /// Clears the value of `doubt`. Subsequent reads from it will return its default value.
+  package mutating func clearDoubt() {_uniqueStorage()._doubt = nil}
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -3354,7 +3386,8 @@ package nonisolated struct MessageHeardAddress: Sendable {
 
   package var address: String = String()
 
-  /// 1: ARP reply, 2: gratuitous ARP, 3: source of packets, 4: request, 5: lease.
+  /// 1: ARP reply, 2: gratuitous ARP, 3: source of packets, 4: request, 5: lease; from level 4 on
+  /// 6: a DHCP server's answer.
   package var evidence: UInt32 = 0
 
   package var prefixLength: UInt32 {
@@ -3368,11 +3401,71 @@ package nonisolated struct MessageHeardAddress: Sendable {
 
   package var sinceSeconds: UInt64 = 0
 
+  /// The guest's own VLAN tag; 0 for none. From level 4 on.
+  package var tag: UInt32 = 0
+
+  /// The sender, if it is not the interface. From level 4 on.
+  package var otherMac: UInt64 {
+    get {_otherMac ?? 0}
+    set {_otherMac = newValue}
+  }
+  /// Returns true if `otherMac` has been explicitly set.
+  package var hasOtherMac: Bool {self._otherMac != nil}
+  /// Clears the value of `otherMac`. Subsequent reads from it will return its default value.
+  package mutating func clearOtherMac() {self._otherMac = nil}
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
 
   fileprivate var _prefixLength: UInt32? = nil
+  fileprivate var _otherMac: UInt64? = nil
+}
+
+/// A virtual machine was asked which of two addresses it has.
+package nonisolated struct MessageAddressQuestion: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var old: String {
+    get {_old ?? String()}
+    set {_old = newValue}
+  }
+  /// Returns true if `old` has been explicitly set.
+  package var hasOld: Bool {self._old != nil}
+  /// Clears the value of `old`. Subsequent reads from it will return its default value.
+  package mutating func clearOld() {self._old = nil}
+
+  package var new: String = String()
+
+  /// 1: the new one, 2: the old one, 3: both, 4: unclear, 5: any address.
+  package var answer: UInt32 = 0
+
+  package var seconds: UInt64 = 0
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+
+  fileprivate var _old: String? = nil
+}
+
+/// A virtual machine is heard with a new address, and not with the old one.
+package nonisolated struct MessageAddressDoubt: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var old: String = String()
+
+  package var new: String = String()
+
+  package var sinceSeconds: UInt64 = 0
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
 }
 
 /// Where an interface is in the network, as its host's kernel forwards its frames.
@@ -3456,6 +3549,12 @@ package nonisolated struct MessageAddress: Sendable {
   package var hasDeviceMac: Bool {self._deviceMac != nil}
   /// Clears the value of `deviceMac`. Subsequent reads from it will return its default value.
   package mutating func clearDeviceMac() {self._deviceMac = nil}
+
+  /// It was seen in use, and the configuration has it too. From level 4 on.
+  package var isAlsoConfigured: Bool = false
+
+  /// It is configured, and the guest uses another one in its place. From level 4 on.
+  package var isGivenUp: Bool = false
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -3706,6 +3805,12 @@ package nonisolated struct MessageSettings: @unchecked Sendable {
     set {_uniqueStorage()._ipamServers = newValue}
   }
 
+  /// Only in snapshots. From level 4 on.
+  package var addedNetworks: [MessageAddedNetwork] {
+    get {_storage._addedNetworks}
+    set {_uniqueStorage()._addedNetworks = newValue}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package nonisolated struct Translation: Sendable {
@@ -3922,6 +4027,75 @@ package nonisolated struct MessageSettings: @unchecked Sendable {
     fileprivate var _group: String? = nil
     fileprivate var _zone: String? = nil
   }
+
+  package init() {}
+
+  fileprivate var _storage = _StorageClass.defaultInstance
+}
+
+/// A network that a command added.
+package nonisolated struct MessageAddedNetwork: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var network: MessageSettings.Subnet {
+    get {_network ?? MessageSettings.Subnet()}
+    set {_network = newValue}
+  }
+  /// Returns true if `network` has been explicitly set.
+  package var hasNetwork: Bool {self._network != nil}
+  /// Clears the value of `network`. Subsequent reads from it will return its default value.
+  package mutating func clearNetwork() {self._network = nil}
+
+  /// The domain of its guests' names; absent if the file's mappings decide.
+  package var domain: String {
+    get {_domain ?? String()}
+    set {_domain = newValue}
+  }
+  /// Returns true if `domain` has been explicitly set.
+  package var hasDomain: Bool {self._domain != nil}
+  /// Clears the value of `domain`. Subsequent reads from it will return its default value.
+  package mutating func clearDomain() {self._domain = nil}
+
+  /// Its guests get no names.
+  package var isUnnamed: Bool = false
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+
+  fileprivate var _network: MessageSettings.Subnet? = nil
+  fileprivate var _domain: String? = nil
+}
+
+/// Adds, changes or removes a network. From level 4 on.
+package nonisolated struct MessageChangeNetwork: @unchecked Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  /// The network as the caller saw it; absent to add one.
+  package var former: MessageAddedNetwork {
+    get {_storage._former ?? MessageAddedNetwork()}
+    set {_uniqueStorage()._former = newValue}
+  }
+  /// Returns true if `former` has been explicitly set.
+  package var hasFormer: Bool {_storage._former != nil}
+  /// Clears the value of `former`. Subsequent reads from it will return its default value.
+  package mutating func clearFormer() {_uniqueStorage()._former = nil}
+
+  /// Absent to remove it.
+  package var new: MessageAddedNetwork {
+    get {_storage._new ?? MessageAddedNetwork()}
+    set {_uniqueStorage()._new = newValue}
+  }
+  /// Returns true if `new` has been explicitly set.
+  package var hasNew: Bool {_storage._new != nil}
+  /// Clears the value of `new`. Subsequent reads from it will return its default value.
+  package mutating func clearNew() {_uniqueStorage()._new = nil}
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
 
@@ -5161,7 +5335,7 @@ nonisolated extension MessageNodeKey: SwiftProtobuf.Message, SwiftProtobuf._Mess
 
 nonisolated extension MessageCommand: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Command"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}time_seconds\0\u{1}found\0\u{1}configure\0\u{3}report_guests\0\u{3}report_hosts\0\u{3}report_gone\0\u{1}advance\0\u{3}record_writes\0\u{1}owe\0\u{1}approve\0\u{3}release_brake\0\u{3}pause_publishing\0\u{3}report_sdn\0\u{1}term\0\u{3}covered_nodes\0\u{3}report_member\0\u{3}request_join\0\u{3}allow_replacement\0\u{3}settle_settings\0\u{3}raise_level\0\u{3}claim_address\0\u{3}settle_claim\0\u{3}turn_clock_back\0\u{4}\u{11}edit_records\0\u{3}stage_records\0\u{3}import_zone\0\u{3}remove_zone\0\u{4}\u{7}sign_zone\0\u{3}publish_zone\0\u{3}unsign_zone\0\u{4}\u{8}keep_secret\0\u{3}share_secret\0\u{4}'reverse_zone\0\u{4}d\u{1}owe_guests\0\u{3}record_guests\0\u{4}\u{13}provision_record\0\u{3}reserve_address\0\u{3}free_address\0\u{2}\u{12}author\0\u{3}hide_guest\0\u{3}restore_state\0\u{3}stage_backup\0\u{3}restore_backup\0\u{4}\u{10}keep_marks\0\u{3}forget_provider\0\u{4}\u{13}report_links\0\u{4}<allocate_address\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}time_seconds\0\u{1}found\0\u{1}configure\0\u{3}report_guests\0\u{3}report_hosts\0\u{3}report_gone\0\u{1}advance\0\u{3}record_writes\0\u{1}owe\0\u{1}approve\0\u{3}release_brake\0\u{3}pause_publishing\0\u{3}report_sdn\0\u{1}term\0\u{3}covered_nodes\0\u{3}report_member\0\u{3}request_join\0\u{3}allow_replacement\0\u{3}settle_settings\0\u{3}raise_level\0\u{3}claim_address\0\u{3}settle_claim\0\u{3}turn_clock_back\0\u{3}change_network\0\u{4}\u{10}edit_records\0\u{3}stage_records\0\u{3}import_zone\0\u{3}remove_zone\0\u{4}\u{7}sign_zone\0\u{3}publish_zone\0\u{3}unsign_zone\0\u{4}\u{8}keep_secret\0\u{3}share_secret\0\u{4}'reverse_zone\0\u{4}d\u{1}owe_guests\0\u{3}record_guests\0\u{4}\u{13}provision_record\0\u{3}reserve_address\0\u{3}free_address\0\u{2}\u{12}author\0\u{3}hide_guest\0\u{3}restore_state\0\u{3}stage_backup\0\u{3}restore_backup\0\u{4}\u{10}keep_marks\0\u{3}forget_provider\0\u{4}\u{13}report_links\0\u{4}<allocate_address\0")
 
   fileprivate class _StorageClass {
     var _timeSeconds: UInt64 = 0
@@ -5463,6 +5637,19 @@ nonisolated extension MessageCommand: SwiftProtobuf.Message, SwiftProtobuf._Mess
           if let v = v {
             if hadOneofValue {try decoder.handleConflictingOneOf()}
             _storage._body = .turnClockBack(v)
+          }
+        }()
+        case 24: try {
+          var v: MessageChangeNetwork?
+          var hadOneofValue = false
+          if let current = _storage._body {
+            hadOneofValue = true
+            if case .changeNetwork(let m) = current {v = m}
+          }
+          try decoder.decodeSingularMessageField(value: &v)
+          if let v = v {
+            if hadOneofValue {try decoder.handleConflictingOneOf()}
+            _storage._body = .changeNetwork(v)
           }
         }()
         case 40: try {
@@ -5869,6 +6056,10 @@ nonisolated extension MessageCommand: SwiftProtobuf.Message, SwiftProtobuf._Mess
       case .turnClockBack?: try {
         guard case .turnClockBack(let v)? = _storage._body else { preconditionFailure() }
         try visitor.visitSingularMessageField(value: v, fieldNumber: 23)
+      }()
+      case .changeNetwork?: try {
+        guard case .changeNetwork(let v)? = _storage._body else { preconditionFailure() }
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 24)
       }()
       case .editRecords?: try {
         guard case .editRecords(let v)? = _storage._body else { preconditionFailure() }
@@ -10243,7 +10434,7 @@ nonisolated extension MessageGuestKey: SwiftProtobuf.Message, SwiftProtobuf._Mes
 
 nonisolated extension MessageGuestReport: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".GuestReport"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}guest\0\u{3}addresses_observed\0\u{3}unknown_reason\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}guest\0\u{3}addresses_observed\0\u{3}unknown_reason\0\u{3}is_chosen\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -10254,6 +10445,7 @@ nonisolated extension MessageGuestReport: SwiftProtobuf.Message, SwiftProtobuf._
       case 1: try { try decoder.decodeSingularMessageField(value: &self._guest) }()
       case 2: try { try decoder.decodeSingularBoolField(value: &self.addressesObserved) }()
       case 3: try { try decoder.decodeSingularStringField(value: &self.unknownReason) }()
+      case 4: try { try decoder.decodeSingularBoolField(value: &self.isChosen) }()
       default: break
       }
     }
@@ -10273,6 +10465,9 @@ nonisolated extension MessageGuestReport: SwiftProtobuf.Message, SwiftProtobuf._
     if !self.unknownReason.isEmpty {
       try visitor.visitSingularStringField(value: self.unknownReason, fieldNumber: 3)
     }
+    if self.isChosen != false {
+      try visitor.visitSingularBoolField(value: self.isChosen, fieldNumber: 4)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -10280,6 +10475,7 @@ nonisolated extension MessageGuestReport: SwiftProtobuf.Message, SwiftProtobuf._
     if lhs._guest != rhs._guest {return false}
     if lhs.addressesObserved != rhs.addressesObserved {return false}
     if lhs.unknownReason != rhs.unknownReason {return false}
+    if lhs.isChosen != rhs.isChosen {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -10533,7 +10729,7 @@ nonisolated extension MessageGuest.RunState: SwiftProtobuf._ProtoNameProviding {
 
 nonisolated extension MessageInterface: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Interface"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}key\0\u{1}mac\0\u{3}guest_name\0\u{1}bridge\0\u{1}vlan\0\u{3}routing_domain\0\u{3}is_link_down\0\u{1}addresses\0\u{1}gateways\0\u{1}heard\0\u{2}N\u{4}attachment\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}key\0\u{1}mac\0\u{3}guest_name\0\u{1}bridge\0\u{1}vlan\0\u{3}routing_domain\0\u{3}is_link_down\0\u{1}addresses\0\u{1}gateways\0\u{1}heard\0\u{1}question\0\u{1}doubt\0\u{2}L\u{4}attachment\0")
 
   fileprivate class _StorageClass {
     var _key: String = String()
@@ -10547,6 +10743,8 @@ nonisolated extension MessageInterface: SwiftProtobuf.Message, SwiftProtobuf._Me
     var _attachment: MessageAttachment? = nil
     var _gateways: [String] = []
     var _heard: [MessageHeardAddress] = []
+    var _question: MessageAddressQuestion? = nil
+    var _doubt: MessageAddressDoubt? = nil
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -10568,6 +10766,8 @@ nonisolated extension MessageInterface: SwiftProtobuf.Message, SwiftProtobuf._Me
       _attachment = source._attachment
       _gateways = source._gateways
       _heard = source._heard
+      _question = source._question
+      _doubt = source._doubt
     }
   }
 
@@ -10596,6 +10796,8 @@ nonisolated extension MessageInterface: SwiftProtobuf.Message, SwiftProtobuf._Me
         case 8: try { try decoder.decodeRepeatedMessageField(value: &_storage._addresses) }()
         case 9: try { try decoder.decodeRepeatedStringField(value: &_storage._gateways) }()
         case 10: try { try decoder.decodeRepeatedMessageField(value: &_storage._heard) }()
+        case 11: try { try decoder.decodeSingularMessageField(value: &_storage._question) }()
+        case 12: try { try decoder.decodeSingularMessageField(value: &_storage._doubt) }()
         case 280: try { try decoder.decodeSingularMessageField(value: &_storage._attachment) }()
         default: break
         }
@@ -10639,6 +10841,12 @@ nonisolated extension MessageInterface: SwiftProtobuf.Message, SwiftProtobuf._Me
       if !_storage._heard.isEmpty {
         try visitor.visitRepeatedMessageField(value: _storage._heard, fieldNumber: 10)
       }
+      try { if let v = _storage._question {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 11)
+      } }()
+      try { if let v = _storage._doubt {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 12)
+      } }()
       try { if let v = _storage._attachment {
         try visitor.visitSingularMessageField(value: v, fieldNumber: 280)
       } }()
@@ -10662,6 +10870,8 @@ nonisolated extension MessageInterface: SwiftProtobuf.Message, SwiftProtobuf._Me
         if _storage._attachment != rhs_storage._attachment {return false}
         if _storage._gateways != rhs_storage._gateways {return false}
         if _storage._heard != rhs_storage._heard {return false}
+        if _storage._question != rhs_storage._question {return false}
+        if _storage._doubt != rhs_storage._doubt {return false}
         return true
       }
       if !storagesAreEqual {return false}
@@ -10673,7 +10883,7 @@ nonisolated extension MessageInterface: SwiftProtobuf.Message, SwiftProtobuf._Me
 
 nonisolated extension MessageHeardAddress: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".HeardAddress"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}address\0\u{1}evidence\0\u{3}prefix_length\0\u{3}since_seconds\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}address\0\u{1}evidence\0\u{3}prefix_length\0\u{3}since_seconds\0\u{1}tag\0\u{3}other_mac\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -10685,6 +10895,8 @@ nonisolated extension MessageHeardAddress: SwiftProtobuf.Message, SwiftProtobuf.
       case 2: try { try decoder.decodeSingularUInt32Field(value: &self.evidence) }()
       case 3: try { try decoder.decodeSingularUInt32Field(value: &self._prefixLength) }()
       case 4: try { try decoder.decodeSingularUInt64Field(value: &self.sinceSeconds) }()
+      case 5: try { try decoder.decodeSingularUInt32Field(value: &self.tag) }()
+      case 6: try { try decoder.decodeSingularFixed64Field(value: &self._otherMac) }()
       default: break
       }
     }
@@ -10707,6 +10919,12 @@ nonisolated extension MessageHeardAddress: SwiftProtobuf.Message, SwiftProtobuf.
     if self.sinceSeconds != 0 {
       try visitor.visitSingularUInt64Field(value: self.sinceSeconds, fieldNumber: 4)
     }
+    if self.tag != 0 {
+      try visitor.visitSingularUInt32Field(value: self.tag, fieldNumber: 5)
+    }
+    try { if let v = self._otherMac {
+      try visitor.visitSingularFixed64Field(value: v, fieldNumber: 6)
+    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -10714,6 +10932,97 @@ nonisolated extension MessageHeardAddress: SwiftProtobuf.Message, SwiftProtobuf.
     if lhs.address != rhs.address {return false}
     if lhs.evidence != rhs.evidence {return false}
     if lhs._prefixLength != rhs._prefixLength {return false}
+    if lhs.sinceSeconds != rhs.sinceSeconds {return false}
+    if lhs.tag != rhs.tag {return false}
+    if lhs._otherMac != rhs._otherMac {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageAddressQuestion: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".AddressQuestion"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}old\0\u{1}new\0\u{1}answer\0\u{1}seconds\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularStringField(value: &self._old) }()
+      case 2: try { try decoder.decodeSingularStringField(value: &self.new) }()
+      case 3: try { try decoder.decodeSingularUInt32Field(value: &self.answer) }()
+      case 4: try { try decoder.decodeSingularUInt64Field(value: &self.seconds) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    try { if let v = self._old {
+      try visitor.visitSingularStringField(value: v, fieldNumber: 1)
+    } }()
+    if !self.new.isEmpty {
+      try visitor.visitSingularStringField(value: self.new, fieldNumber: 2)
+    }
+    if self.answer != 0 {
+      try visitor.visitSingularUInt32Field(value: self.answer, fieldNumber: 3)
+    }
+    if self.seconds != 0 {
+      try visitor.visitSingularUInt64Field(value: self.seconds, fieldNumber: 4)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageAddressQuestion, rhs: MessageAddressQuestion) -> Bool {
+    if lhs._old != rhs._old {return false}
+    if lhs.new != rhs.new {return false}
+    if lhs.answer != rhs.answer {return false}
+    if lhs.seconds != rhs.seconds {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageAddressDoubt: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".AddressDoubt"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}old\0\u{1}new\0\u{3}since_seconds\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularStringField(value: &self.old) }()
+      case 2: try { try decoder.decodeSingularStringField(value: &self.new) }()
+      case 3: try { try decoder.decodeSingularUInt64Field(value: &self.sinceSeconds) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.old.isEmpty {
+      try visitor.visitSingularStringField(value: self.old, fieldNumber: 1)
+    }
+    if !self.new.isEmpty {
+      try visitor.visitSingularStringField(value: self.new, fieldNumber: 2)
+    }
+    if self.sinceSeconds != 0 {
+      try visitor.visitSingularUInt64Field(value: self.sinceSeconds, fieldNumber: 3)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageAddressDoubt, rhs: MessageAddressDoubt) -> Bool {
+    if lhs.old != rhs.old {return false}
+    if lhs.new != rhs.new {return false}
     if lhs.sinceSeconds != rhs.sinceSeconds {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
@@ -10821,7 +11130,7 @@ nonisolated extension MessageAttachment.Range: SwiftProtobuf.Message, SwiftProto
 
 nonisolated extension MessageAddress: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Address"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}address\0\u{1}origin\0\u{1}device\0\u{3}device_mac\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}address\0\u{1}origin\0\u{1}device\0\u{3}device_mac\0\u{3}is_also_configured\0\u{3}is_given_up\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -10833,6 +11142,8 @@ nonisolated extension MessageAddress: SwiftProtobuf.Message, SwiftProtobuf._Mess
       case 2: try { try decoder.decodeSingularEnumField(value: &self.origin) }()
       case 3: try { try decoder.decodeSingularStringField(value: &self.device) }()
       case 4: try { try decoder.decodeSingularFixed64Field(value: &self._deviceMac) }()
+      case 5: try { try decoder.decodeSingularBoolField(value: &self.isAlsoConfigured) }()
+      case 6: try { try decoder.decodeSingularBoolField(value: &self.isGivenUp) }()
       default: break
       }
     }
@@ -10855,6 +11166,12 @@ nonisolated extension MessageAddress: SwiftProtobuf.Message, SwiftProtobuf._Mess
     try { if let v = self._deviceMac {
       try visitor.visitSingularFixed64Field(value: v, fieldNumber: 4)
     } }()
+    if self.isAlsoConfigured != false {
+      try visitor.visitSingularBoolField(value: self.isAlsoConfigured, fieldNumber: 5)
+    }
+    if self.isGivenUp != false {
+      try visitor.visitSingularBoolField(value: self.isGivenUp, fieldNumber: 6)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -10863,6 +11180,8 @@ nonisolated extension MessageAddress: SwiftProtobuf.Message, SwiftProtobuf._Mess
     if lhs.origin != rhs.origin {return false}
     if lhs.device != rhs.device {return false}
     if lhs._deviceMac != rhs._deviceMac {return false}
+    if lhs.isAlsoConfigured != rhs.isAlsoConfigured {return false}
+    if lhs.isGivenUp != rhs.isGivenUp {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -10973,7 +11292,7 @@ nonisolated extension MessageMappingOverride: SwiftProtobuf.Message, SwiftProtob
 
 nonisolated extension MessageSettings: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Settings"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}zones\0\u{1}mappings\0\u{3}reserved_names\0\u{3}withdraws_stopped\0\u{1}skipped\0\u{1}translations\0\u{3}reverse_networks\0\u{3}is_classless\0\u{3}name_servers\0\u{1}contact\0\u{1}times\0\u{3}grace_seconds\0\u{1}providers\0\u{1}brake\0\u{1}subnets\0\u{3}restricts_claims\0\u{2}\u{e}catalog\0\u{2}\u{14}guests\0\u{4}V\u{2}ipam_servers\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}zones\0\u{1}mappings\0\u{3}reserved_names\0\u{3}withdraws_stopped\0\u{1}skipped\0\u{1}translations\0\u{3}reverse_networks\0\u{3}is_classless\0\u{3}name_servers\0\u{1}contact\0\u{1}times\0\u{3}grace_seconds\0\u{1}providers\0\u{1}brake\0\u{1}subnets\0\u{3}restricts_claims\0\u{3}added_networks\0\u{2}\u{d}catalog\0\u{2}\u{14}guests\0\u{4}V\u{2}ipam_servers\0")
 
   fileprivate class _StorageClass {
     var _zones: [String] = []
@@ -10995,6 +11314,7 @@ nonisolated extension MessageSettings: SwiftProtobuf.Message, SwiftProtobuf._Mes
     var _catalog: String? = nil
     var _guests: MessageGuestFilter? = nil
     var _ipamServers: [MessageSettings.Provider] = []
+    var _addedNetworks: [MessageAddedNetwork] = []
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -11024,6 +11344,7 @@ nonisolated extension MessageSettings: SwiftProtobuf.Message, SwiftProtobuf._Mes
       _catalog = source._catalog
       _guests = source._guests
       _ipamServers = source._ipamServers
+      _addedNetworks = source._addedNetworks
     }
   }
 
@@ -11058,6 +11379,7 @@ nonisolated extension MessageSettings: SwiftProtobuf.Message, SwiftProtobuf._Mes
         case 14: try { try decoder.decodeSingularMessageField(value: &_storage._brake) }()
         case 15: try { try decoder.decodeRepeatedMessageField(value: &_storage._subnets) }()
         case 16: try { try decoder.decodeSingularBoolField(value: &_storage._restrictsClaims) }()
+        case 17: try { try decoder.decodeRepeatedMessageField(value: &_storage._addedNetworks) }()
         case 30: try { try decoder.decodeSingularStringField(value: &_storage._catalog) }()
         case 50: try { try decoder.decodeSingularMessageField(value: &_storage._guests) }()
         case 200: try { try decoder.decodeRepeatedMessageField(value: &_storage._ipamServers) }()
@@ -11121,6 +11443,9 @@ nonisolated extension MessageSettings: SwiftProtobuf.Message, SwiftProtobuf._Mes
       if _storage._restrictsClaims != false {
         try visitor.visitSingularBoolField(value: _storage._restrictsClaims, fieldNumber: 16)
       }
+      if !_storage._addedNetworks.isEmpty {
+        try visitor.visitRepeatedMessageField(value: _storage._addedNetworks, fieldNumber: 17)
+      }
       try { if let v = _storage._catalog {
         try visitor.visitSingularStringField(value: v, fieldNumber: 30)
       } }()
@@ -11158,6 +11483,7 @@ nonisolated extension MessageSettings: SwiftProtobuf.Message, SwiftProtobuf._Mes
         if _storage._catalog != rhs_storage._catalog {return false}
         if _storage._guests != rhs_storage._guests {return false}
         if _storage._ipamServers != rhs_storage._ipamServers {return false}
+        if _storage._addedNetworks != rhs_storage._addedNetworks {return false}
         return true
       }
       if !storagesAreEqual {return false}
@@ -11549,6 +11875,127 @@ nonisolated extension MessageSettings.Subnet: SwiftProtobuf.Message, SwiftProtob
     if lhs.ranges != rhs.ranges {return false}
     if lhs.dhcpRanges != rhs.dhcpRanges {return false}
     if lhs._zone != rhs._zone {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageAddedNetwork: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".AddedNetwork"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}network\0\u{1}domain\0\u{3}is_unnamed\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularMessageField(value: &self._network) }()
+      case 2: try { try decoder.decodeSingularStringField(value: &self._domain) }()
+      case 3: try { try decoder.decodeSingularBoolField(value: &self.isUnnamed) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    try { if let v = self._network {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
+    } }()
+    try { if let v = self._domain {
+      try visitor.visitSingularStringField(value: v, fieldNumber: 2)
+    } }()
+    if self.isUnnamed != false {
+      try visitor.visitSingularBoolField(value: self.isUnnamed, fieldNumber: 3)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageAddedNetwork, rhs: MessageAddedNetwork) -> Bool {
+    if lhs._network != rhs._network {return false}
+    if lhs._domain != rhs._domain {return false}
+    if lhs.isUnnamed != rhs.isUnnamed {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageChangeNetwork: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".ChangeNetwork"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}former\0\u{1}new\0")
+
+  fileprivate class _StorageClass {
+    var _former: MessageAddedNetwork? = nil
+    var _new: MessageAddedNetwork? = nil
+
+      // This property is used as the initial default value for new instances of the type.
+      // The type itself is protecting the reference to its storage via CoW semantics.
+      // This will force a copy to be made of this reference when the first mutation occurs;
+      // hence, it is safe to mark this as `nonisolated(unsafe)`.
+      static nonisolated(unsafe) let defaultInstance = _StorageClass()
+
+    private init() {}
+
+    init(copying source: _StorageClass) {
+      _former = source._former
+      _new = source._new
+    }
+  }
+
+  fileprivate mutating func _uniqueStorage() -> _StorageClass {
+    if !isKnownUniquelyReferenced(&_storage) {
+      _storage = _StorageClass(copying: _storage)
+    }
+    return _storage
+  }
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    _ = _uniqueStorage()
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      while let fieldNumber = try decoder.nextFieldNumber() {
+        // The use of inline closures is to circumvent an issue where the compiler
+        // allocates stack space for every case branch when no optimizations are
+        // enabled. https://github.com/apple/swift-protobuf/issues/1034
+        switch fieldNumber {
+        case 1: try { try decoder.decodeSingularMessageField(value: &_storage._former) }()
+        case 2: try { try decoder.decodeSingularMessageField(value: &_storage._new) }()
+        default: break
+        }
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every if/case branch local when no optimizations
+      // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+      // https://github.com/apple/swift-protobuf/issues/1182
+      try { if let v = _storage._former {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
+      } }()
+      try { if let v = _storage._new {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
+      } }()
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageChangeNetwork, rhs: MessageChangeNetwork) -> Bool {
+    if lhs._storage !== rhs._storage {
+      let storagesAreEqual: Bool = withExtendedLifetime((lhs._storage, rhs._storage)) { (_args: (_StorageClass, _StorageClass)) in
+        let _storage = _args.0
+        let rhs_storage = _args.1
+        if _storage._former != rhs_storage._former {return false}
+        if _storage._new != rhs_storage._new {return false}
+        return true
+      }
+      if !storagesAreEqual {return false}
+    }
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

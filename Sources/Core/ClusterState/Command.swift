@@ -103,6 +103,8 @@ package struct Command: Hashable, Sendable {
         case freeAddress(ReservationEnd)
         /// Record a step of making an address at an IPAM server for a claim.
         case allocate(AllocationStep)
+        /// Add, change or remove a network. If published names would go, it waits like settings.
+        case changeNetwork(NetworkChange)
     }
 
     /// When it was proposed, in seconds since 1970.

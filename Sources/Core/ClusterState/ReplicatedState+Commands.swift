@@ -36,6 +36,7 @@ extension ReplicatedState {
         case .configure(let settings, let terms): return configure(settings, terms)
         case .settleSettings(let version, let isApproved):
             return settleSettings(version: version, isApproved: isApproved)
+        case .changeNetwork(let change): return apply(change)
         case .reportHosts(let reported):
             hosts = merged(reported)
             forgetLinksOfFormerHosts()
@@ -115,7 +116,8 @@ extension ReplicatedState {
         case .allocate(let step): return take(step)
         case .configure, .settleSettings, .reportHosts, .advance, .raiseLevel,
             .releaseBrake(.zones), .importZone, .removeZone, .reverseZone, .publishZone,
-            .unsignZone, .restoreState, .stageBackup, .restoreBackup, .turnClockBack:
+            .unsignZone, .restoreState, .stageBackup, .restoreBackup, .turnClockBack,
+            .changeNetwork:
             preconditionFailure("\(command.body) changes the zones' settings")
         }
         return .done
@@ -187,7 +189,7 @@ extension Command.Body {
             .allowReplacement, .claim, .settleClaim, .editRecords, .stageRecords, .importZone,
             .removeZone, .reverseZone, .signZone, .unsignZone, .shareSecret, .hideGuest,
             .restoreState, .reportLinks, .forgetProvider, .provisionRecord, .reserveAddress,
-            .freeAddress, .allocate, .stageBackup, .restoreBackup:
+            .freeAddress, .allocate, .stageBackup, .restoreBackup, .changeNetwork:
             false
         }
     }

@@ -42,7 +42,12 @@ package struct ReplicatedState: Sendable {
     /// The latest proposals of each member, with their outcomes.
     var ledgers: [NodeID: ProposalLedger] = [:]
 
-    package internal(set) var settings = ClusterSettings()
+    /// The settings of the file, and beside them the networks that commands added.
+    package internal(set) var givenSettings = ClusterSettings() {
+        didSet { settings = givenSettings.joined }
+    }
+    /// The settings in force, in which the two are joined.
+    package private(set) var settings = ClusterSettings()
     /// The version of `settings`. Versions count all changes, also those that were never in force.
     package internal(set) var settingsVersion: UInt64 = 0
     /// The version of the latest change, which may be pending or dropped.

@@ -133,4 +133,12 @@ package struct DerivationRules: Hashable, Sendable {
     /// An address that moved between running guests, which each keep another one in its network,
     /// is a floating one, whatever its prefix.
     package var tellsSharedAddresses: Bool { level >= 4 }
+
+    /// Reports have the addresses that their host chose, and nothing is added to them. What is
+    /// heard may replace what another source said earlier, and a lease takes an address from a
+    /// guest that does not run.
+    package var weighsEvidence: Bool { level >= 4 }
+
+    /// Networks can be added by command, beside those of the settings file.
+    package var addsNetworks: Bool { level >= 4 }
 }

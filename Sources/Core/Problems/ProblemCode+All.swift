@@ -18,7 +18,7 @@ extension ProblemCode {
         providerAbandoned, leaderProblem, zoneBrake, zoneNotSigned, keyWaitsForParent,
         signaturesEnding, keysOnTooFewHosts, keysNotReadable, networkNotApplied, networkDrift,
         addressInUseTwice, tokenMissing, listeningFailed, publishingPaused, guestsNotRecorded,
-        guestNoAgent,
+        guestAddressDoubted, guestAddressRefused, networkUnmapped, guestNoAgent,
         guestAgentNotRunning, guestLocked, guestNoAddress, guestNoUsableName, guestNameTaken,
         guestNameWithheld, memberSilent, leaderSilent, versionsDiffer, twoHosts, recordsLeftBehind,
         apiCaution, providerLacksPermission,
@@ -326,6 +326,20 @@ extension ProblemCode {
 // MARK: - Notices
 
 extension ProblemCode {
+    package static let guestAddressDoubted = Self(
+        "guest_address_doubted", .notice, .guests,
+        "A VM has been heard for a minute with another address, and not with its published one.",
+        remedy: "if it still has the published address, ping that; if not, install the QEMU guest "
+            + "agent in it", see: "A name is not answered")
+    package static let guestAddressRefused = Self(
+        "guest_address_refused", .notice, .guests,
+        "A VM was heard with an address that does not count, such as another guest's.",
+        remedy: "pipamctl guest show VMID says why, and what to do", see: "A name is not answered")
+    package static let networkUnmapped = Self(
+        "network_unmapped", .notice, .guests,
+        "Running guests have no name, since their network has no domain.",
+        remedy: "run pipamctl network add NAME PREFIX with --domain DOMAIN or --no-names",
+        see: "A name is not answered")
     package static let guestNoAgent = Self(
         "guest_no_agent", .notice, .guests,
         "A running machine has no name, since it has no guest agent.",

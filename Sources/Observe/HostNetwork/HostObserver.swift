@@ -29,8 +29,6 @@ package final class HostObserver {
     private let ports: PortListeners
     /// The virtual machines that `ports` was last told to listen to.
     private var listened: Set<UInt32> = []
-    /// When the ports of virtual machines appeared that were started on this host.
-    private var starts: [UInt32: ContinuousClock.Instant] = [:]
     private var model = HostModel()
     private var changes = LinkChanges()
     /// The last error of the kernel; `nil` after links were listed successfully.
@@ -62,8 +60,6 @@ package final class HostObserver {
     private static let checkPause = Duration.seconds(5)
     /// The longest time without a list: a bridge that stops filtering VLANs causes no event.
     private static let checkInterval = Duration.seconds(300)
-    /// A port that is opened this soon after it appeared has missed nothing of the guest's start.
-    private static let startLength = Duration.seconds(3)
     private static let retryInterval = Duration.seconds(1)
 
     /// Opens the sockets. Throws if the kernel refuses one, or the agent's cannot be created.
@@ -146,6 +142,9 @@ package final class HostObserver {
             listened = server.listened
             listen(to: changed, now)
         }
+        if let contests = server.contests.take() {
+            for vmid in ports.hold(contests, at: now) { server.tell(.guest(vmid)) }
+        }
         for vmid in ports.turn(at: now) { server.tell(.guest(vmid)) }
         for vmid in model.runs.due(at: now) { lookAtProcesses(of: vmid, now) }
         if now >= nextHeartbeat {
@@ -199,10 +198,6 @@ package final class HostObserver {
     private func take(_ table: LinkTable, _ now: ContinuousClock.Instant) {
         let links = model.links
         let found = model.take(table)
-        // A machine that migrates here has its ports before its configuration.
-        for vmid in model.replugged where server.isOpen && model.files.own[vmid] != nil {
-            starts[vmid] = model.hasInterfaces(vmid) ? now : nil
-        }
         listen(to: model.replugged, now)
         if model.links != links { server.tell(.links) }
         changes.namespaces.formUnion(found.namespaces)
@@ -231,10 +226,9 @@ package final class HostObserver {
     /// Opens and closes the ports of these guests, as far as the agent wants them heard.
     private func listen(to vmids: some Sequence<UInt32>, _ now: ContinuousClock.Instant) {
         let problem = ports.problem
-        starts = starts.filter { now - $0.value < Self.startLength }
         for vmid in vmids {
             let taps = listened.contains(vmid) ? model.taps(of: vmid) : []
-            if ports.listen(on: taps, of: vmid, isStart: starts[vmid] != nil, at: now) {
+            if ports.listen(on: taps, of: vmid, at: now) {
                 server.tell(.guest(vmid))
             }
         }
@@ -308,6 +302,15 @@ package final class HostObserver {
 
     // MARK: Frames
 
+    private func heard(of vmid: UInt32) -> [String: HeardPort] {
+        var heard = ports.heard(of: vmid)
+        for (key, port) in heard where port.addresses.contains(where: { $0.otherMAC != nil }) {
+            heard[key]?.filtersMACs = files.filtersMACs(
+                of: vmid, nic: model.files.own[vmid]?.settings[key] ?? "")
+        }
+        return heard
+    }
+
     private func frame(for topic: FrameServer.Topic) -> HostFrame? {
         switch topic {
         case .begin: .begin(node: model.files.node ?? "")
@@ -319,7 +322,7 @@ package final class HostObserver {
                     node: model.files.node ?? "", links: model.addressedLinks,
                     hasPendingChanges: model.hasPendingChanges))
         case .guest(let vmid):
-            model.guest(vmid, heard: ports.heard(of: vmid)).map(HostFrame.guest)
+            model.guest(vmid, heard: heard(of: vmid)).map(HostFrame.guest)
                 ?? .departed(vmid: vmid)
         case .listening: .listening(problem: ports.problem ?? "")
         case .other(let vmid): model.files.other(vmid, in: files)

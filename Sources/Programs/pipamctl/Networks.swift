@@ -5,8 +5,9 @@ import ControlText
 /// `pipamctl network`
 struct Networks: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "network", abstract: "Show the networks, and who has which address in them.",
-        subcommands: [List.self, Show.self])
+        commandName: "network",
+        abstract: "Declare networks, and show who has which address in them.",
+        subcommands: [List.self, Show.self, Add.self, Change.self, Remove.self])
 
     /// `pipamctl network list`
     struct List: AsyncParsableCommand {

@@ -231,6 +231,12 @@ extension ControlOperation {
     /// One network with its addresses and gaps.
     package static let network = Self(.question, "/v1/networks/addresses", reading: .stale).open(
         to: .looking)
+    /// Declare a network that is in no settings file.
+    package static let addNetwork = Self(.action, "/v1/networks/add").open(to: .changing)
+    /// Change a network that was added so.
+    package static let setNetwork = Self(.action, "/v1/networks/set").open(to: .changing)
+    /// Remove a network that was added so.
+    package static let removeNetwork = Self(.action, "/v1/networks/remove").open(to: .changing)
     /// Guests, addresses, networks and records that match a text.
     package static let search = Self(.question, "/v1/search", reading: .stale).open(to: .looking)
     /// The addresses in use, and the claims.

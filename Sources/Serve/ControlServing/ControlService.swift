@@ -180,6 +180,17 @@ package protocol ControlService: Sendable {
     /// One network with its addresses and gaps. `notFound` for an unknown name.
     func network(_ query: NetworkQuery) async throws(ControlError) -> NetworkAnswer
 
+    /// Declares a network. `conflict` if a file or another command has declared it otherwise.
+    func addNetwork(_ request: NetworkRequest) async throws(ControlError) -> NetworkChangeAnswer
+
+    /// Changes a network that a command has added. `conflict` for one of the settings file.
+    func setNetwork(_ request: NetworkRequest) async throws(ControlError) -> NetworkChangeAnswer
+
+    /// Removes such a network. Throws as `setNetwork` does.
+    func removeNetwork(
+        _ request: NetworkRemoveRequest
+    ) async throws(ControlError) -> NetworkChangeAnswer
+
     /// Guests, addresses, networks and records that match a text.
     func search(_ query: SearchQuery) async throws(ControlError) -> SearchAnswer
 

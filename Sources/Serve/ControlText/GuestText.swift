@@ -38,6 +38,7 @@ extension GuestAnswer {
             + items("ADDRESS", addresses, withInterface: true)
             + recordTable
             + driftSection(drifts) + section("Heard on its ports", heard)
+            + section("Asked on its ports", questions)
             + section("Other guests have the same address", (duplicates ?? []).map(\.line))
             + section(
                 "Not published",
@@ -63,9 +64,19 @@ extension GuestAnswer {
     private var heard: [String] {
         interfaces.flatMap { interface in
             (interface.heard ?? []).map { heard in
-                "\(interface.key): \(heard.address) in \(heard.evidence), since "
+                "\(interface.key): \(heard.address) in \(heard.evidence)"
+                    + "\(heard.vlan.map { " with VLAN tag \($0)" } ?? ""), since "
                     + "\(Wording.time(heard.since)); "
                     + (heard.reason.map { "does not count: \($0)" } ?? "counts")
+            }
+        }
+    }
+
+    private var questions: [String] {
+        interfaces.compactMap { interface in
+            interface.question.map { question in
+                "\(interface.key): for \(question.addresses.joined(separator: " and ")), at "
+                    + "\(Wording.time(question.time)); \(question.answer)"
             }
         }
     }

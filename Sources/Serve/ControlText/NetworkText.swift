@@ -24,7 +24,8 @@ extension NetworkSummary {
             table.append(
                 network.place, network.name ?? Wording.nothing,
                 network.vlan.map(String.init) ?? Wording.nothing, list(network.bridges),
-                network.domain ?? Wording.nothing, "\(network.used)", amount(network.available))
+                network.noNames ?? false ? "no names" : network.domain ?? Wording.nothing,
+                "\(network.used)", amount(network.available))
         }
         let conflicts = networks.filter { $0.conflicts > 0 }.map { network in
             "\(Wording.count(network.conflicts, "conflict")): "
@@ -38,7 +39,11 @@ extension NetworkSummary {
         if !bridges.isEmpty { parts.append("on \(list(bridges))") }
         if let vlan { parts.append("VLAN \(vlan)") }
         if let gateway { parts.append("gateway \(gateway)") }
-        if let domain { parts.append("domain \(domain)") }
+        if noNames ?? false {
+            parts.append("no names")
+        } else if let domain {
+            parts.append("domain \(domain)")
+        }
         let given = ranges.map { "\($0.first)-\($0.last)" }
         return parts.joined(separator: ", ").printable + "\n"
             + "\(used) in use, \(amount(available)) to give out"
@@ -53,6 +58,25 @@ extension NetworkAnswer: TabularAnswer {
         network.head + section("Conflicts", conflicts.map(\.sentence)) + "\n"
             + AddressRow.table(rows, now: time)
             + (next.map { "There are more; --from \($0) goes on.\n" } ?? "")
+    }
+}
+
+extension NetworkChangeAnswer {
+    package var text: String {
+        let subject = "Network \(name) (\(prefix))".printable
+        if let held { return "\(subject) is not changed yet.\n\n" + held.text }
+        let first = outcome == .unchanged ? "is so already" : "was \(outcome.rawValue)"
+        guard let network else { return "\(subject) \(first).\n" }
+        let names =
+            if network.noNames ?? false {
+                "Its guests are left out on purpose."
+            } else if namedGuests > 0 || network.domain != nil {
+                "\(Wording.count(namedGuests, "guest")) there "
+                    + (namedGuests == 1 ? "has a name." : "have a name.")
+            } else {
+                "Its guests get no names; pipamctl network set \(name) --domain DOMAIN names them."
+            }
+        return "\(subject) \(first).\n" + network.head + names.printable + "\n"
     }
 }
 

@@ -4,6 +4,7 @@
 #include <linux/filter.h>
 #include <linux/if_ether.h>
 #include <linux/if_packet.h>
+#include <string.h>
 #include <sys/epoll.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -32,7 +33,9 @@ int pipam_port_open(int32_t link, const pipam_filter_step *filter, uint16_t coun
     struct sockaddr_ll place = {
         .sll_family = AF_PACKET, .sll_protocol = htons(ETH_P_ALL), .sll_ifindex = link
     };
+    const int on = 1;
     if (pipam_port_filter(s, filter, count) == 0
+        && setsockopt(s, SOL_PACKET, PACKET_AUXDATA, &on, sizeof on) == 0
         && setsockopt(s, SOL_SOCKET, SO_RCVBUF, &port_buffer, sizeof port_buffer) == 0
         && bind(s, (struct sockaddr *)&place, sizeof place) == 0)
         return s;
@@ -47,13 +50,41 @@ int pipam_port_hear_outgoing(int socket, bool wanted)
     return result(setsockopt(socket, SOL_PACKET, PACKET_IGNORE_OUTGOING, &ignores, sizeof ignores));
 }
 
-long pipam_port_receive(int socket, void *buffer, size_t capacity, bool *is_outgoing)
+long pipam_port_receive(int socket, void *buffer, size_t capacity, bool *is_outgoing, uint16_t *vlan)
 {
     struct sockaddr_ll from = { 0 };
-    socklen_t length = sizeof from;
-    ssize_t count = recvfrom(socket, buffer, capacity, 0, (struct sockaddr *)&from, &length);
+    struct tpacket_auxdata beside = { 0 };
+    struct iovec part = { buffer, capacity };
+    union {
+        struct cmsghdr header;
+        char octets[CMSG_SPACE(sizeof beside)];
+    } control;
+    struct msghdr message = {
+        .msg_name = &from, .msg_namelen = sizeof from, .msg_iov = &part, .msg_iovlen = 1,
+        .msg_control = &control, .msg_controllen = sizeof control,
+    };
+    ssize_t count = recvmsg(socket, &message, 0);
+    if (count < 0)
+        return -errno;
+    struct cmsghdr *c = CMSG_FIRSTHDR(&message);
+    if (c && c->cmsg_level == SOL_PACKET && c->cmsg_type == PACKET_AUXDATA
+        && c->cmsg_len >= CMSG_LEN(sizeof beside))
+        memcpy(&beside, CMSG_DATA(c), sizeof beside);
     *is_outgoing = from.sll_pkttype == PACKET_OUTGOING;
-    return count < 0 ? -errno : count;
+    *vlan = beside.tp_status & TP_STATUS_VLAN_VALID ? beside.tp_vlan_tci & 0xFFF : 0;
+    return count;
+}
+
+int pipam_port_address(int socket, uint8_t address[6])
+{
+    struct sockaddr_ll place = { 0 };
+    socklen_t length = sizeof place;
+    if (getsockname(socket, (struct sockaddr *)&place, &length) < 0)
+        return -errno;
+    if (place.sll_halen != ETH_ALEN)
+        return -ENODEV;
+    memcpy(address, place.sll_addr, ETH_ALEN);
+    return 0;
 }
 
 int pipam_ports_open(void)

@@ -178,9 +178,9 @@ package final class SettingsProposer: Sendable {
         let (settings, counts, isNew) = await stateStore.read { state in
             let settings = whole.readable(by: state.rules)
             let isOwn = isLeader && (loaded.isShared || state.members.count <= 1)
-            let isAwaited = awaited == state.settings && settings == whole
+            let isAwaited = awaited == state.fileSettings && settings == whole
             // Proposing what is in force drops settings that wait for approval.
-            let isNew = (state.pendingSettings?.settings ?? state.settings) != settings
+            let isNew = state.latestFileSettings != settings
             return (settings, state.cluster != nil && (isOwn || isAwaited), isNew)
         }
         guard counts else { return }

@@ -91,6 +91,7 @@ struct ConfigurationDecoder {
         }
         configuration.takesNeighbours = root.boolean("neighbour_hints") ?? false
         configuration.listensToGuests = root.section("listening").boolean("enabled")
+        configuration.asksGuests = root.section("listening").boolean("ask")
         configuration.fullReconcileInterval =
             root.seconds("full_reconcile_interval").flatMap { $0 > .zero ? $0 : nil }
         configuration.driftCheckInterval =

@@ -108,6 +108,8 @@ extension NetworkSummary {
         let network = known.network
         self.init(prefix: "\(network.prefix)", routingDomain: network.routingDomain.name)
         (name, isDeclared, bridges) = (network.name, known.isDeclared, network.bridges)
+        isAdded = known.added == nil ? nil : true
+        noNames = known.added?.names == .leftOut ? true : nil
         description = network.summary.isEmpty ? nil : network.summary
         vlan = network.vlan.map { Int($0.number) }
         domain = network.domain

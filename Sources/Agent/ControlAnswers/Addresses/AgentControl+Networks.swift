@@ -42,7 +42,7 @@ extension AgentControl {
         guard let network, routingDomain ?? network.routingDomain == network.routingDomain else {
             throw .notFound(
                 "no network is named \(text)",
-                remedy: "pipamctl network list shows the names; [network.\(text)] declares one")
+                remedy: "pipamctl network list shows the names; pipamctl network add declares one")
         }
         return network.pool
     }
@@ -57,7 +57,8 @@ extension AgentControl {
 }
 
 extension ReplicatedState {
-    func summaries(of networks: some Collection<KnownNetwork>) -> [NetworkSummary] {
+    /// How full each of these networks is.
+    package func summaries(of networks: some Collection<KnownNetwork>) -> [NetworkSummary] {
         let conflicts = networks.isEmpty ? [] : conflictingAddresses
         return networks.map {
             NetworkSummary($0, NetworkUsage(of: $0.network, in: self), conflicts: conflicts)

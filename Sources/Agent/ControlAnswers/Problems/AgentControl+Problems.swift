@@ -160,14 +160,17 @@ extension AgentControl {
         // Drift that is shown already does not go whenever its guest changes.
         let isShown = parts.current.problems.all.contains { $0.code == .networkDrift }
         let settled = isShown ? .max : WallClock.nowSeconds() - Self.driftPatienceSeconds
-        let (nameless, network, survey) = await stateStore.read { [listening] state in
+        let (nameless, network, survey) = await stateStore.read {
+            [listening, asksGuests, settingsPath] state in
+            let state = copy state
             let start = ContinuousClock.now
-            let nameless = NamelessGuests(state, listening: listening)
+            let nameless = NamelessGuests(state, listening: listening, path: settingsPath)
+            let heard = HearingProblems(state: state, asks: asksGuests).notices
             let network = state.networkProblems(hasAPI: hasAPI, settledSeconds: settled)
             let survey = PartStatus.GuestSurvey(
                 count: nameless.count, index: state.index, time: start..<ContinuousClock.now,
                 isUnsettled: network.isUnsettled)
-            return (nameless.notices, network.problems, survey)
+            return (heard + nameless.notices, network.problems, survey)
         }
         parts.set(network + nameless, of: .guests)
         parts.update { $0.guests = survey }

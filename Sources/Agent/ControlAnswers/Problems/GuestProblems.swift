@@ -8,50 +8,42 @@ import Problems
 
 /// How many running guests have a name, and one notice for each reason why others have none.
 struct NamelessGuests: Sendable {
-    /// How many guests a notice names, and how many characters of each name.
-    private static let shown = (guests: 3, characters: 24)
-
     private(set) var count = StatusAnswer.GuestCount()
     private(set) var notices: [Problem] = []
 
-    init(_ state: borrowing ReplicatedState, listening: ListeningChoice = .declined) {
+    /// - `path`: the settings file.
+    init(_ state: ReplicatedState, listening: ListeningChoice = .declined, path: String = "") {
         var groups: [Namelessness.Cause: [GuestID]] = [:]
         var waiting: [GuestID] = []
+        var unmapped = UnmappedNetworks()
         for (id, entry) in state.guests
         where entry.guest.runState == .running && entry.goneAtSeconds == nil {
             count.running += 1
-            guard let cause = state.namelessness(of: id)?.cause else {
+            guard let nameless = state.namelessness(of: id) else {
                 count.named += 1
                 continue
             }
-            if cause != .chosen, state.isNamedAfterUpgrade(id) {
+            if nameless.cause != .chosen, state.isNamedAfterUpgrade(id) {
                 waiting.append(id)
-                continue
+            } else if let network = nameless.network {
+                unmapped.add(id, in: network)
+            } else {
+                groups[nameless.cause, default: []].append(id)
             }
-            groups[cause, default: []].append(id)
         }
         if !waiting.isEmpty { notices.append(Problem(awaitingUpgrade: waiting.sorted())) }
         count.leftOut = groups[.chosen]?.count ?? 0
-        for cause in Namelessness.Cause.allCases {
+        notices += unmapped.notices(in: state, path: path)
+        // `HearingProblems` has one notice for each guest whose address is refused.
+        for cause in Namelessness.Cause.allCases where cause != .refused {
             guard let code = cause.code, let ids = groups[cause]?.sorted() else { continue }
-            let guests = ids.prefix(Self.shown.guests).compactMap { state.guests[$0]?.guest }
-            notices.append(Self.notice(code, cause, first: guests, of: ids.count, listening))
+            notices.append(
+                Problem(
+                    code, .guests,
+                    "\(ids.count) without a name, \(cause.words): \(state.label(of: ids))",
+                    remedy: listening.advice(for: cause, count: ids.count) + code.remedy
+                        + "; if it needs no name, pipamctl guest hide VMID"))
         }
-    }
-
-    private static func notice(
-        _ code: ProblemCode, _ cause: Namelessness.Cause, first guests: [Guest], of count: Int,
-        _ listening: ListeningChoice
-    ) -> Problem {
-        let names = guests.map { guest in
-            "\(guest.id)" + (guest.name.map { " (\($0.prefix(shown.characters)))" } ?? "")
-        }
-        let more = count > names.count ? " and \(count - names.count) more" : ""
-        return Problem(
-            code, .guests,
-            "\(count) without a name, \(cause.words): \(names.joined(separator: ", "))\(more)",
-            remedy: listening.advice(for: cause, count: count) + code.remedy
-                + "; if it needs no name, pipamctl guest hide VMID")
     }
 }
 
@@ -82,6 +74,25 @@ extension AgentControl {
         return files?.loaded.configuration.listensToGuests.map { $0 ? .chosen : .declined }
             ?? .undecided
     }
+
+    /// Whether hosts may ask VMs for their address; `nil` if nobody has decided.
+    var asksGuests: Bool? { files?.loaded.configuration.asksGuests }
+
+    /// What is wrong with a guest's name or address; `nil` if nothing is, or somebody chose it.
+    func problem(of guest: Guest, in state: ReplicatedState) -> Problem? {
+        var judge = HearingJudge(state)
+        if let heard = HearingProblems(state: state, asks: asksGuests).notice(about: guest, &judge)
+        {
+            return heard
+        }
+        guard let network = state.namelessness(of: guest.id)?.network else {
+            return Problem(nameless: guest, in: state, listening: listening)
+        }
+        let name = network.proposedName(besides: Set(state.settings.networks.compactMap(\.name)))
+        return Problem(
+            .networkUnmapped, .guest(guest.id.vmid), "its network \(network.pool) has no domain",
+            remedy: state.remedy(forUnmapped: network, as: name, path: settingsPath))
+    }
 }
 
 extension Namelessness {
@@ -94,7 +105,9 @@ extension Namelessness {
             case .locked:
                 "if no task runs for it, run \(guest.kind == .lxc ? "pct" : "qm") unlock VMID"
             case .other: "correct that"
-            case .chosen, .noAgent, .agentNotRunning, .noAddress, .noUsableName, .taken: code.remedy
+            case .chosen, .unmapped, .refused, .noAgent, .agentNotRunning, .noAddress,
+                .noUsableName, .taken:
+                code.remedy
             }
         return Problem(
             code, .guest(guest.id.vmid), "\(reason)",
@@ -107,7 +120,7 @@ extension Namelessness {
     var words: String {
         switch cause {
         case .noAgent, .agentNotRunning, .locked: cause.words
-        case .chosen, .noAddress, .noUsableName, .taken, .other: "\(reason)"
+        case .chosen, .unmapped, .refused, .noAddress, .noUsableName, .taken, .other: "\(reason)"
         }
     }
 }
@@ -116,6 +129,8 @@ extension Namelessness.Cause {
     var code: ProblemCode? {
         switch self {
         case .chosen: nil
+        case .unmapped: .networkUnmapped
+        case .refused: .guestAddressRefused
         case .noAgent: .guestNoAgent
         case .agentNotRunning: .guestAgentNotRunning
         case .locked: .guestLocked
@@ -129,6 +144,8 @@ extension Namelessness.Cause {
     fileprivate var words: String {
         switch self {
         case .chosen: "left out"
+        case .unmapped: "its network has no domain"
+        case .refused: "its address does not count"
         case .noAgent: "no guest agent"
         case .agentNotRunning: "guest agent not running"
         case .locked: "locked by Proxmox"

@@ -187,14 +187,11 @@ extension HostGuest {
             return false
         }
         return heard.contains { key, port in
-            let known = former?.heard[key]
-            return port.newest != nil && port.newest != known?.newest
-                || port.addresses.contains { heard in
-                    heard.evidence > .reply
-                        && known?.addresses.contains {
-                            $0.address == heard.address && $0.evidence > .reply
-                        } != true
-                }
+            port.addresses.contains { heard in
+                guard heard.evidence > .reply, heard.otherMAC == nil else { return false }
+                guard let known = former?.heard[key]?[heard.address] else { return true }
+                return known.evidence == .reply || known.sinceSeconds != heard.sinceSeconds
+            }
         }
     }
 

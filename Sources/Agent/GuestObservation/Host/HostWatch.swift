@@ -49,6 +49,10 @@ package struct HostWatch: Sendable {
         var nextReview = ContinuousClock.now
         /// The log index at which the machines to listen to were last chosen.
         var listenedIndex: UInt64?
+        /// The log index at which the guests with contests were last reported.
+        var contestedIndex: UInt64?
+        /// The last turn has changed a guest.
+        var hasChanged = false
     }
 
     /// Reports until the task is cancelled.
@@ -66,9 +70,15 @@ package struct HostWatch: Sendable {
             return
         }
         var progress = Progress()
+        var isRepeating = false
         while !Task.isCancelled {
             let isDone = await turn(&progress)
             if let vmids = await machinesToListenTo(&progress) { connection.listen(to: vmids) }
+            let contests = proposer.contests
+            connection.hold(contests)
+            // A report may have freed the address that another guest of this host waits for.
+            isRepeating = !isRepeating && isDone && progress.hasChanged && !contests.isEmpty
+            if isRepeating { continue }
             await view.signal.wait(until: isDone ? nextTurn(progress) : .now + Self.retryInterval)
         }
         withExtendedLifetime(connection) {}
@@ -111,7 +121,8 @@ package struct HostWatch: Sendable {
             }
         }
         do throws(StateStoreError) {
-            try await proposer.propose(findings, duty: Self.duty)
+            progress.hasChanged = try await !proposer.propose(findings, duty: Self.duty).changed
+                .isEmpty
             return true
         } catch {
             logger.debug("cannot report this host's guests to the cluster: \(error), trying again")
@@ -133,14 +144,15 @@ package struct HostWatch: Sendable {
     }
 
     /// Guests to report although nothing changed: all after the level rose, those that the state
-    /// still has on their former host, and those whose address somebody else held when it was
-    /// heard.
+    /// still has on their former host, and those that wait for an address of somebody else's.
     private func guestsToReportAgain(
         _ progress: inout Progress, _ now: ContinuousClock.Instant
     ) async -> Set<UInt32> {
-        let level = await stateStore.read(\.level)
+        let (level, index) = await stateStore.read { ($0.level, $0.index) }
         let isNewLevel = level != progress.level
-        guard isNewLevel || now >= progress.nextReview else { return [] }
+        let contested = index == progress.contestedIndex ? [] : Set(proposer.contests.keys)
+        progress.contestedIndex = index
+        guard isNewLevel || now >= progress.nextReview else { return contested }
         progress.level = level
         progress.nextReview = now + Self.idleInterval
         let (node, guests) = view.withValues { ($0.picture.node, Set($0.picture.guests.keys)) }
@@ -149,7 +161,7 @@ package struct HostWatch: Sendable {
             guests.filter { vmid in
                 guard let guest = state.guest(numbered: vmid)?.guest else { return true }
                 return guest.node != node || guest.interfaces.contains(where: \.hasUnusedHearing)
-            }
+            }.union(contested)
         }
     }
 
@@ -189,8 +201,6 @@ extension HostLinks {
 
 extension GuestInterface {
     fileprivate var hasUnusedHearing: Bool {
-        heard.contains { heard in
-            heard.evidence > .reply && !addresses.contains { $0.address.address == heard.address }
-        }
+        heard.contains { $0.evidence > .reply && !has($0.address) }
     }
 }

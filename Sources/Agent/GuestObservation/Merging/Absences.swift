@@ -16,6 +16,11 @@ struct Absences<Part: Hashable & Sendable> {
         Set(starts.filter { $0.value.values.contains { $0 + length <= now } }.keys)
     }
 
+    /// The parts of a guest that were kept long enough.
+    func overdue(of vmid: UInt32, at now: ContinuousClock.Instant) -> Set<Part> {
+        Set((starts[vmid] ?? [:]).filter { $0.value + length <= now }.keys)
+    }
+
     /// Whether a part of the guest is missing.
     func concern(_ vmid: UInt32) -> Bool { starts[vmid] != nil }
 

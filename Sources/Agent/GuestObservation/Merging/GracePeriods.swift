@@ -2,20 +2,13 @@ import Inventory
 
 /// Keeps some data of a guest for a moment after the sources stop seeing them.
 ///
-/// - The addresses of a family, for a minute: a guest that starts waits for DHCP or has not set its
-///   fixed address yet, and people who change an address remove the old one first.
+/// - The addresses of a family, for a minute. This only keeps the time: `AddressChoice` decides.
 /// - The bridge of an interface, for three seconds: a virtual machine that stops is first removed
 ///   from its bridges, and is shown with them afterwards.
 /// - That a virtual machine runs while it migrates, for half a minute: the host that it leaves sees
 ///   its process end.
 struct GracePeriods {
-    /// Addresses of one family on one interface.
-    private struct AddressFamily: Hashable {
-        let interface: String
-        let bitWidth: Int
-    }
-
-    private var addresses = Absences<AddressFamily>(keptFor: .seconds(60))
+    private var addresses = Absences<AddressFacts.Family>(keptFor: .seconds(60))
     /// By the interface's key.
     private var bridges = Absences<String>(keptFor: .seconds(3))
     /// By the node that sees no process.
@@ -58,11 +51,21 @@ struct GracePeriods {
         } else if processes.keep(report.guest.node, of: vmid, at: now) {
             report.guest.runState = known.runState
         }
-        if case .observed = report.addresses, !report.guest.isInTransition {
-            keepAddresses(in: &report, known, now)
-        } else {
-            addresses.end(of: vmid)
-        }
+    }
+
+    /// The families of a guest's addresses that have been out of sight for long enough.
+    func overdueAddresses(of vmid: UInt32, at now: ContinuousClock.Instant)
+        -> Set<AddressFacts.Family>
+    {
+        addresses.overdue(of: vmid, at: now)
+    }
+
+    /// Records which families are out of sight now.
+    mutating func note(
+        missing: Set<AddressFacts.Family>, of vmid: UInt32, at now: ContinuousClock.Instant
+    ) {
+        addresses.end(of: vmid, unless: missing.contains)
+        for family in missing { _ = addresses.keep(family, of: vmid, at: now) }
     }
 
     private mutating func keepBridges(
@@ -84,45 +87,11 @@ struct GracePeriods {
             guest.interfaces[index].routingDomain = former.routingDomain
         }
     }
-
-    private mutating func keepAddresses(
-        in report: inout GuestReport, _ known: Guest, _ now: ContinuousClock.Instant
-    ) {
-        let vmid = report.guest.id.vmid
-        var interfaces = report.guest.interfaces
-        // An other card is in a report only while it has an address.
-        for var card in known.interfaces where card.isOtherCard {
-            card.addresses = []
-            if !interfaces.contains(where: { $0.key == card.key }) { interfaces.append(card) }
-        }
-        var missing: Set<AddressFamily> = []
-        for (index, interface) in interfaces.enumerated() {
-            let former = known.interfaces.first(where: interface.isSameCard)
-            for bitWidth in [32, 128] where interface.sightings(bitWidth).isEmpty {
-                let lost = former?.sightings(bitWidth) ?? []
-                let isAwaited = !known.hasBeenObserved && interface.hasFixedAddress(bitWidth)
-                guard isAwaited || !lost.isEmpty else { continue }
-                let family = AddressFamily(interface: interface.key, bitWidth: bitWidth)
-                missing.insert(family)
-                guard addresses.keep(family, of: vmid, at: now) else { continue }
-                interfaces[index].addresses = Set(interfaces[index].addresses + lost).sorted()
-                if isAwaited { report.addresses = .unknown(reason: .starting) }
-            }
-        }
-        addresses.end(of: vmid, unless: missing.contains)
-        report.guest.interfaces = interfaces.filter { !$0.isOtherCard || !$0.addresses.isEmpty }
-            .sorted { $0.key < $1.key }
-    }
 }
 
 extension GuestInterface {
     /// The kernel has the interface, and it is on no bridge.
     fileprivate var isDetached: Bool {
         attachment.map { $0.bridge == nil && $0.doubt == nil } ?? false
-    }
-
-    /// The configuration gives it an address of this family.
-    fileprivate func hasFixedAddress(_ bitWidth: Int) -> Bool {
-        addresses.contains { $0.origin.isConfigured && $0.address.address.bitWidth == bitWidth }
     }
 }

@@ -33,6 +33,8 @@ struct GuestCourse {
     private(set) var file: (guest: HostGuest, node: String)?
     /// When this host saw it start.
     private var startedAt: ContinuousClock.Instant?
+    /// When its guest agent last answered, or may have.
+    var seenAt: ContinuousClock.Instant?
     /// It ran when its present backup began. In the mode "stop", it is stopped and started again.
     private(set) var ranBeforeBackup = false
     /// The cluster has had it on the node that the facts name.
@@ -45,6 +47,7 @@ struct GuestCourse {
         switch fact {
         case .api(let report, let lookedAt):
             api = Told(report: report, time: time, lookedAt: lookedAt)
+            if report.addresses == .observed { seenAt = lookedAt ?? seenAt }
         case .host(let guest):
             if guest.isRunning, host?.isRunning == false { startedAt = time }
             host = guest

@@ -1,3 +1,4 @@
+import ClusterState
 package import ConfigurationFiles
 import HostNetwork
 package import Inventory
@@ -5,7 +6,7 @@ import ProxmoxGuests
 
 /// Decides what is known of each guest, from the facts of all sources and from what was known.
 ///
-///     add(findings) ──> the VMIDs concerned ──> report(of:known:) for each
+///     add(findings) ──> the VMIDs concerned ──> draft(of:known:) for each ──> reports(of:in:)
 ///
 /// It has no clock and does no I/O. It keeps the facts about this host's guests, and those about
 /// others only while it may need them again.
@@ -13,7 +14,8 @@ package struct GuestMerge: Sendable {
     private var builder: HostReport
     private let keepsNeighbours: Bool
     /// What was heard on guests' ports counts.
-    let keepsHeard: Bool
+    private let keepsHeard: Bool
+    private let asksGuests: Bool
     /// This host's configuration has NetBox show the guests' notes; `nil` if it has no NetBox.
     let showsNotes: Bool?
     private var gracePeriods: GracePeriods?
@@ -21,14 +23,18 @@ package struct GuestMerge: Sendable {
     private var courses: [UInt32: GuestCourse] = [:]
     /// Where Proxmox's files have the guests; `nil` while the host is silent.
     private var places: GuestPlaces?
+    /// What the observer has to find out, by VMID. The addresses of these guests depend on those of
+    /// others.
+    private(set) var contests: [UInt32: [AddressContest]] = [:]
 
     /// - `isOnce`: a command reads the guests once, and cannot wait for the end of a grace period.
     package init(_ configuration: Configuration, cluster: ClusterID, isOnce: Bool = false) {
         builder = HostReport(
             cluster: cluster, node: "", routingDomains: configuration.proxmox.routingDomains,
-            zones: [:], takesNeighbours: configuration.takesNeighbours)
+            zones: [:])
         keepsNeighbours = isOnce || configuration.takesNeighbours
         keepsHeard = isOnce || configuration.listensToGuests == true
+        asksGuests = configuration.asksGuests == true
         showsNotes = configuration.netBox.map { $0.fields?.contains("comments") ?? true }
         gracePeriods = isOnce ? nil : GracePeriods()
     }
@@ -38,9 +44,6 @@ package struct GuestMerge: Sendable {
 
     /// The guests whose reports time alone may have changed.
     func due(at now: ContinuousClock.Instant) -> Set<UInt32> { gracePeriods?.due(at: now) ?? [] }
-
-    /// What this host has heard on a guest's ports, by the interface's key.
-    func heard(of vmid: UInt32) -> [String: HeardPort] { courses[vmid]?.host?.heard ?? [:] }
 
     /// Stores the facts. Returns the guests to report, and those that count as gone.
     mutating func add(_ findings: Findings) -> (vmids: [UInt32], gone: [GuestID]) {
@@ -92,17 +95,19 @@ package struct GuestMerge: Sendable {
     }
 
     private mutating func forget(_ vmid: UInt32) {
-        courses[vmid] = nil
+        (courses[vmid], contests[vmid]) = (nil, nil)
         gracePeriods?.end(of: vmid)
     }
 
-    /// What the cluster should know of a guest; `nil` if nothing speaks against what it knows.
+    /// What the cluster should know of a guest, before its addresses are chosen; `nil` if nothing
+    /// speaks against what it knows.
     ///
     /// - `known`: the guest that the cluster has under the VMID.
     /// - `isGone`: that guest was destroyed.
-    mutating func report(
-        of vmid: UInt32, known: Guest?, isGone: Bool, at now: ContinuousClock.Instant
-    ) -> GuestReport? {
+    mutating func draft(
+        of vmid: UInt32, known: Guest?, isGone: Bool, at moment: Moment
+    ) -> AddressFacts? {
+        let now = moment.instant
         guard var course = courses[vmid],
             var report = literalReport(course, known, isGone: isGone)
         else {
@@ -123,12 +128,51 @@ package struct GuestMerge: Sendable {
             (report.guest.runState, report.addresses) = (.stopped, .unknown(reason: .stopped))
         }
         gracePeriods?.apply(to: &report, in: phase, known: before, at: now)
-        if keepsNeighbours { report = report.keepingNeighbours(of: before) }
         (course.wasHere, course.isMerged) = (before?.node == report.guest.node, true)
+        // What was heard before this agent started may be older than the guest agent's last answer.
+        if before?.hasBeenObserved ?? false { course.seenAt = course.seenAt ?? now }
+        courses[vmid] = course
+        let age = course.seenAt.map { UInt64(clamping: (now - $0).components.seconds) }
+        return AddressFacts(
+            report: notes.applied(to: report), known: before,
+            seenSeconds: age.map { moment.seconds - min($0, moment.seconds) } ?? 0,
+            overdue: gracePeriods?.overdueAddresses(of: vmid, at: now) ?? [],
+            ports: keepsHeard ? course.host?.heard ?? [:] : nil,
+            hints: keepsNeighbours ? course.host?.neighbours ?? [:] : nil)
+    }
+
+    /// Chooses the addresses of the drafts. This is apart from `draft`, since it holds the state.
+    mutating func reports(
+        of drafts: [AddressFacts], in state: borrowing ReplicatedState,
+        at now: ContinuousClock.Instant
+    ) -> [GuestReport] {
+        var judge = HearingJudge(copy state)
+        var reports: [GuestReport] = []
+        for var facts in drafts {
+            // A command that reads the guests once cannot wait for what is missing.
+            if gracePeriods == nil, facts.report.addresses == .observed { facts.known = nil }
+            let choice = AddressChoice(facts, judge: &judge)
+            reports.append(choice.report)
+            remember(choice, of: choice.report.guest.id.vmid, at: now)
+        }
+        return reports
+    }
+
+    private mutating func remember(
+        _ choice: AddressChoice, of vmid: UInt32, at now: ContinuousClock.Instant
+    ) {
+        guard let course = courses[vmid] else { return }
+        gracePeriods?.note(missing: choice.missing, of: vmid, at: now)
+        let open = choice.contests.map { contest in
+            var contest = contest
+            contest.mayAsk = asksGuests
+            return contest
+        }
+        contests[vmid] = open.isEmpty ? nil : open
         let isNeeded =
             course.host != nil || course.ranBeforeBackup || gracePeriods?.runs(for: vmid) ?? false
-        courses[vmid] = isNeeded ? course : nil
-        return notes.applied(to: report)
+        // A fact that has come since the draft is still to be merged.
+        if !isNeeded, course.isMerged { courses[vmid] = nil }
     }
 
     /// The facts in one report, each part from the source that knows it best.

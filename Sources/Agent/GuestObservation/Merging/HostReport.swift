@@ -16,9 +16,6 @@ struct HostReport {
     let routingDomains: [String: RoutingDomain]
     /// The zones of Proxmox's own networks, by vnet.
     var zones: [String: String]
-    /// Whether addresses from the neighbour table are used for virtual machines without other known
-    /// addresses.
-    var takesNeighbours = false
 
     /// The configuration from the guest's file.
     func configuration(of host: HostGuest) -> GuestConfiguration {
@@ -62,9 +59,6 @@ struct HostReport {
         let (interfaces, knowledge) = addresses(
             of: host, on: configured, told, known, hasAgent: configuration.isAgentEnabled)
         guest.interfaces = interfaces
-        if takesNeighbours, knowledge != .observed, !(known?.hasBeenObserved ?? false) {
-            guest.interfaces = interfaces.map { $0.hinted(by: host.neighbours[$0.key]) }
-        }
         return GuestReport(guest: guest, addresses: knowledge)
     }
 
@@ -150,7 +144,7 @@ struct HostReport {
         return (configured, isOutdated ? .unknown(reason: .notAskedYet) : knowledge)
     }
 
-    /// Whether the addresses are known. Without a new answer, what was known before still holds.
+    /// Why the addresses are not known. Without a new answer, the last reason still holds.
     private func knowledge(
         _ known: Guest?, _ configured: [GuestInterface]
     ) -> GuestReport.AddressKnowledge {
@@ -162,14 +156,6 @@ struct HostReport {
 }
 
 extension GuestInterface {
-    /// With the address from the host's neighbour table, if no other IPv4 address is known.
-    fileprivate func hinted(by seen: InterfaceAddress?) -> GuestInterface {
-        guard let seen, !hasIPv4 else { return self }
-        var interface = self
-        interface.addresses = (addresses + [GuestAddress(seen, origin: .neighbour)]).sorted()
-        return interface
-    }
-
     /// The interface with the addresses that were seen on it. An address that was seen replaces the
     /// same address from the configuration.
     fileprivate func keepingSightings(of others: [GuestInterface]) -> GuestInterface {

@@ -45,6 +45,9 @@ package final class GuestProposer: Sendable {
         self.stateStore = stateStore
     }
 
+    /// What the observer has to find out, by VMID.
+    var contests: [UInt32: [AddressContest]] { values.withLock { $0.merge.contests } }
+
     /// Merges findings, and returns when the cluster has what changed.
     ///
     /// - `duty`: which guests this node reports.
@@ -133,25 +136,19 @@ package final class GuestProposer: Sendable {
         let known = await stateStore.read { state in
             vmids.map { state.guest(numbered: $0).map { ($0.guest, $0.goneAtSeconds != nil) } }
         }
-        let now = ContinuousClock.now
-        let reports = values.withLock { values in
+        let now = Moment(.now, seconds: WallClock.nowSeconds())
+        let drafts = values.withLock { values in
             zip(vmids, known).compactMap { vmid, known in
-                values.merge.report(of: vmid, known: known?.0, isGone: known?.1 ?? false, at: now)
+                values.merge.draft(of: vmid, known: known?.0, isGone: known?.1 ?? false, at: now)
             }
         }
-        let (showsNotes, ports) = values.withLock { values in
-            let merge = values.merge
-            return (
-                merge.showsNotes,
-                merge.keepsHeard ? reports.map { merge.heard(of: $0.guest.id.vmid) } : []
-            )
-        }
         let changes = await stateStore.read { state in
-            var reports = reports
-            var heard = HeardAddresses(judge: HearingJudge(copy state))
-            for (index, ports) in ports.enumerated() {
-                heard.add(
-                    ports, to: &reports[index], known: state.guests[reports[index].guest.id]?.guest)
+            let state = copy state
+            let (reports, showsNotes) = values.withLock { values in
+                (
+                    values.merge.reports(of: drafts, in: state, at: now.instant),
+                    values.merge.showsNotes
+                )
             }
             // People keep passwords in the notes, which would be in every log and backup.
             let needsNotes = showsNotes ?? (state.settings.ipamServers["netbox"] != nil)

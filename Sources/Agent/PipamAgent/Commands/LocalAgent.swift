@@ -74,7 +74,7 @@ struct LocalAgent: Sendable {
         }
         let whole = ClusterSettings(loaded.configuration)
         let (settings, former, version) = await runtime.stateStore.read { state in
-            (whole.readable(by: state.rules), state.settings, state.settingsVersion)
+            (whole.readable(by: state.rules), state.fileSettings, state.settingsVersion)
         }
         guard settings != former else { return nil }
         if applies {
@@ -84,7 +84,7 @@ struct LocalAgent: Sendable {
         // Before the first version there was nothing to differ from.
         guard version > 0 else { return nil }
         let keys = settings.differences(from: former).map(\.key).joined(separator: ", ")
-        let isInForce = await runtime.stateStore.read { $0.settings == settings }
+        let isInForce = await runtime.stateStore.read { $0.fileSettings == settings }
         let path = loaded.sharedPath ?? loaded.path
         let difference = "\(path) differs from the settings that the cluster agreed on: \(keys); "
         guard applies else { return difference + "the agent takes the file's when it starts" }

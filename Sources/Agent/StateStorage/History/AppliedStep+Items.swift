@@ -66,7 +66,8 @@ extension AppliedStep {
         case .settleSettings, .approve, .releaseBrake, .pausePublishing, .reportSDN, .reportMember,
             .requestJoin, .allowReplacement, .claim, .settleClaim, .editRecords, .stageRecords,
             .importZone, .removeZone, .reverseZone, .publishZone, .unsignZone, .keepSecret,
-            .shareSecret, .hideGuest, .restoreState, .allocate, .stageBackup, .restoreBackup:
+            .shareSecret, .hideGuest, .restoreState, .allocate, .stageBackup, .restoreBackup,
+            .changeNetwork:
             "asked for"
         }
     }
@@ -83,7 +84,7 @@ extension AppliedStep {
         switch command.body {
         case .found(let id, let founder):
             [HistoryItem(origin, .cluster, "cluster \(id)", to: [founder?.name ?? "founded"])]
-        case .configure, .settleSettings: settingItems(origin)
+        case .configure, .settleSettings, .changeNetwork: settingItems(origin)
         case .reportGuests(let reports):
             reports.compactMap { item(origin, $0) } + addressItems(origin)
         case .reportGone(let ids): ids.compactMap { item(origin, gone: $0) } + addressItems(origin)

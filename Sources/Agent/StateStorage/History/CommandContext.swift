@@ -33,7 +33,7 @@ struct CommandContext: Sendable {
 
     init(_ command: Command, in state: ReplicatedState) {
         switch command.body {
-        case .configure, .settleSettings, .restoreBackup:
+        case .configure, .settleSettings, .restoreBackup, .changeNetwork:
             settings = state.settings
             zones = state.zones.zones
         case .importZone, .removeZone, .reverseZone, .reportHosts, .raiseLevel:

@@ -72,7 +72,7 @@ extension GuestEntry {
     fileprivate var heardAddresses: Set<ScopedAddress> {
         guard goneAtSeconds == nil else { return [] }
         return guest.interfaces.reduce(into: []) { addresses, interface in
-            for heard in interface.heard where heard.evidence > .reply {
+            for heard in interface.heard where heard.evidence > .reply && heard.otherMAC == nil {
                 addresses.insert(ScopedAddress(heard.address, in: interface.routingDomain))
             }
         }

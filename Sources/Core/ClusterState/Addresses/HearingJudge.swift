@@ -1,9 +1,12 @@
 package import Inventory
 
 /// Why an address that was heard on a guest's port is not taken for the guest's.
-package enum HearingDoubt: Hashable, Sendable, CustomStringConvertible {
+package enum HearingObjection: Hashable, Sendable, CustomStringConvertible {
     case onlyReply
+    case announcedByOthers
     case notFromMAC
+    case otherMAC(MACAddress)
+    case vlanNotCarried(VLANID)
     case unmapped
     case otherNetwork
     case gateway
@@ -11,8 +14,11 @@ package enum HearingDoubt: Hashable, Sendable, CustomStringConvertible {
 
     package var description: String {
         switch self {
-        case .onlyReply: "only in ARP replies, which machines also send for others"
-        case .notFromMAC: "not made of the hardware address, so it may be a temporary one"
+        case .onlyReply: "only in ARP replies, which VMs also send for others"
+        case .announcedByOthers: "only announced, and heard from another guest too"
+        case .notFromMAC: "not made of the MAC address, so it may be a temporary one"
+        case .otherMAC(let mac): "it comes from \(mac), which is not the NIC's MAC address"
+        case .vlanNotCarried(let tag): "it has VLAN tag \(tag), which the port does not carry"
         case .unmapped: "inside no network of [mapping]"
         case .otherNetwork: "outside the networks of its bridge and VLAN"
         case .gateway: "a gateway's, which counts only from ARP requests"
@@ -21,74 +27,155 @@ package enum HearingDoubt: Hashable, Sendable, CustomStringConvertible {
     }
 }
 
-/// Judges what was heard on guests' ports by the address table. A guest can forge every frame, so
-/// nothing counts that would take something from anybody.
+/// Judges what was heard on guests' ports by the address table. A guest can forge every frame of
+/// its own, so none of those takes anything from anybody.
 package struct HearingJudge {
-    private let state: ReplicatedState
+    let state: ReplicatedState
     private lazy var networks = state.knownNetworks()
+    /// What guests were given by reports that the state does not have yet.
+    private var given: [ScopedAddress: AddressUse.User] = [:]
 
     /// Keep it briefly: it holds the state.
     package init(_ state: ReplicatedState) {
         self.state = state
     }
 
-    /// `nil` if the interface may have the address.
-    package mutating func doubt(
-        about heard: HeardAddress, on interface: GuestInterface, of guest: GuestID
-    ) -> HearingDoubt? {
+    package var rules: DerivationRules { state.rules }
+
+    /// Keeps an address from other guests, until the state has the report with it.
+    package mutating func give(_ address: IPAddress, to interface: GuestInterface, of guest: Guest)
+    {
+        given[ScopedAddress(address, in: interface.routingDomain)] =
+            .guest(guest.id, interface: interface.key, mac: interface.mac, origin: .heard)
+    }
+
+    /// `nil` if the interface may have the address. It gets a name only if it `isMapped` too.
+    ///
+    /// - `hasAnswered`: the VM was asked for it at the interface's MAC address, and answered.
+    package mutating func objection(
+        to heard: HeardAddress, on interface: GuestInterface, of guest: Guest,
+        hasAnswered: Bool = false
+    ) -> HearingObjection? {
         guard heard.evidence > .reply else { return .onlyReply }
-        if case .v6(let address) = heard.address, !(interface.mac.map(address.isEUI64) ?? false) {
-            return .notFromMAC
+        if let mac = heard.otherMAC, !hasAnswered { return .otherMAC(mac) }
+        if case .v6(let address) = heard.address {
+            guard interface.mac.map(address.isEUI64) ?? false else { return .notFromMAC }
         }
-        let address = ScopedAddress(heard.address, in: interface.routingDomain)
-        guard AddressClass.rejection(of: heard.address) == nil,
-            state.settings.naming.mapping(for: state.published(address)) != nil
-        else { return .unmapped }
-        let isClaimedForIt = state.hardwareAddresses(keeping: address).contains {
-            $0 == interface.mac
+        if let tag = heard.tag, !carries(tag, interface, guest) { return .vlanNotCarried(tag) }
+        let mayBeUnmapped = rules.weighsEvidence && heard.address.bitWidth == 32
+        guard mayBeUnmapped || isMapped(heard.address, on: interface) else { return .unmapped }
+        if let held = holder(against: heard, on: interface, of: guest) { return held }
+        if !heard.isFirm, !hasAnswered, isShared(heard.address, on: interface, of: guest) {
+            return .announcedByOthers
         }
-        for use in state.uses(of: address) {
-            switch use.user {
-            case .host: return .held(by: use.user)
-            case .guest(let other, _, _, _):
-                let isOther = other.vmid != guest.vmid && state.guests[other]?.goneAtSeconds == nil
-                if isOther { return .held(by: use.user) }
-            case .claim(let claim):
-                if !isClaimedForIt, claim.key.mac != interface.mac { return .held(by: use.user) }
-            case .reservation: if !isClaimedForIt { return .held(by: use.user) }
-            case .gateway: if heard.evidence != .request { return .gateway }
-            case .record, .nameServer, .range: break
-            }
-        }
-        return isElsewhere(address, interface) ? .otherNetwork : nil
+        return isElsewhere(heard, interface) ? .otherNetwork : nil
+    }
+
+    /// The address lies in a network whose guests get names.
+    package func isMapped(_ address: IPAddress, on interface: GuestInterface) -> Bool {
+        let address = ScopedAddress(address, in: interface.routingDomain)
+        return state.settings.naming.mapping(for: state.published(address)) != nil
     }
 
     /// The address was heard from another guest too.
-    package func isShared(_ heard: HeardAddress, on interface: GuestInterface, of guest: GuestID)
+    package func isShared(_ address: IPAddress, on interface: GuestInterface, of guest: Guest)
         -> Bool
     {
-        state.guestAddresses.heard[ScopedAddress(heard.address, in: interface.routingDomain)]
-            .contains { $0.vmid != guest.vmid }
+        state.guestAddresses.heard[ScopedAddress(address, in: interface.routingDomain)]
+            .contains { $0.vmid != guest.id.vmid }
+    }
+
+    /// Another guest runs, and a DHCP server has granted it the address.
+    package func isLeasedToOther(
+        _ address: IPAddress, on interface: GuestInterface, than guest: Guest
+    ) -> Bool {
+        state.guests(using: ScopedAddress(address, in: interface.routingDomain)).contains { id in
+            guard id.vmid != guest.id.vmid, let other = state.guests[id]?.guest else {
+                return false
+            }
+            return other.runState == .running && other.interfaces.contains { $0.isLeased(address) }
+        }
     }
 
     /// The address with the prefix length of its lease, else of its network.
     package mutating func completed(
         _ heard: HeardAddress, on interface: GuestInterface
     ) -> InterfaceAddress? {
-        let address = ScopedAddress(heard.address, in: interface.routingDomain)
-        let around = networks.filter { $0.network.contains(address) }
         let usual = heard.address.bitWidth == 32 ? 24 : 64
-        let known = (around.contains(where: \.isDeclared) ? around.filter(\.isDeclared) : around)
-            .map(\.network.prefix).filter(\.isOneNetwork).map(\.prefixLength).max()
+        let known = network(of: heard.address, on: interface)?.network.prefix.prefixLength
         return InterfaceAddress(heard.address, prefixLength: heard.prefixLength ?? known ?? usual)
+    }
+
+    /// The prefix length of an address, if its network was declared or is seen on a link. That of
+    /// a mapping may be any.
+    package mutating func prefixLength(of address: IPAddress, on interface: GuestInterface) -> Int?
+    {
+        network(of: address, on: interface).flatMap {
+            $0.isDeclared || !$0.ports.isEmpty ? $0.network.prefix.prefixLength : nil
+        }
+    }
+
+    private mutating func network(of address: IPAddress, on interface: GuestInterface)
+        -> KnownNetwork?
+    {
+        let address = ScopedAddress(address, in: interface.routingDomain)
+        let around = networks.filter { $0.network.contains(address) }
+        return (around.contains(where: \.isDeclared) ? around.filter(\.isDeclared) : around)
+            .filter(\.network.prefix.isOneNetwork)
+            .max { $0.network.prefix.prefixLength < $1.network.prefix.prefixLength }
+    }
+
+    private func holder(
+        against heard: HeardAddress, on interface: GuestInterface, of guest: Guest
+    ) -> HearingObjection? {
+        let address = ScopedAddress(heard.address, in: interface.routingDomain)
+        let isClaimedForIt = state.hardwareAddresses(keeping: address).contains {
+            $0 == interface.mac
+        }
+        for user in state.uses(of: address).map(\.user) + [given[address]].compactMap(\.self) {
+            switch user {
+            case .host: return .held(by: user)
+            case .guest(let other, _, _, _):
+                guard other.vmid != guest.id.vmid else { continue }
+                if given[address] == user || !yields(other, address, to: heard) {
+                    return .held(by: user)
+                }
+            case .claim(let claim):
+                if !isClaimedForIt, claim.key.mac != interface.mac { return .held(by: user) }
+            case .reservation: if !isClaimedForIt { return .held(by: user) }
+            case .gateway: if heard.evidence != .request { return .gateway }
+            case .record, .nameServer, .range: break
+            }
+        }
+        return nil
+    }
+
+    /// The guest was destroyed; or a DHCP server granted its address to another one, and it is
+    /// stopped or has given the address up.
+    private func yields(_ id: GuestID, _ address: ScopedAddress, to heard: HeardAddress) -> Bool {
+        guard let entry = state.guests[id], entry.goneAtSeconds == nil else { return true }
+        guard heard.evidence == .grant, rules.weighsEvidence else { return false }
+        return entry.guest.runState == .stopped
+            || entry.guest.interfaces.flatMap(\.addresses)
+                .allSatisfy { $0.address.address != address.address || $0.isGivenUp }
+    }
+
+    /// A bridge that is not VLAN aware passes every tag on, unless the port is in a VLAN itself.
+    private func carries(_ tag: VLANID, _ interface: GuestInterface, _ guest: Guest) -> Bool {
+        guard let attachment = interface.attachment, let bridge = attachment.bridge else {
+            return false
+        }
+        return attachment.trunks.contains { $0.contains(tag.number) }
+            || attachment.vlan == nil
+                && state.links[guest.node]?[bridge]?.kind == .bridge(hasVLANs: false)
     }
 
     /// The port has other networks of this family, which were declared for it, or the address's
     /// network is known to be on other ports.
-    private mutating func isElsewhere(_ address: ScopedAddress, _ interface: GuestInterface) -> Bool
-    {
+    private mutating func isElsewhere(_ heard: HeardAddress, _ interface: GuestInterface) -> Bool {
         guard let bridge = interface.bridge else { return false }
-        let port = KnownNetwork.Port(bridge: bridge, vlan: interface.vlan)
+        let address = ScopedAddress(heard.address, in: interface.routingDomain)
+        let port = KnownNetwork.Port(bridge: bridge, vlan: heard.tag ?? interface.vlan)
         let here = networks.filter {
             $0.ports.contains(port)
                 && $0.network.prefix.network.bitWidth == address.address.bitWidth

@@ -80,7 +80,8 @@ extension ReplicatedState {
             mac: mac, isRunning: entry.guest.runState == .running,
             isConfigured: origins.contains(where: \.isConfigured),
             isPluggedIn: !interface.isLinkDown,
-            isWeak: origins == [.heard] || !isRival(use, at: address))
+            isWeak: origins == [.heard] || !isRival(use, at: address),
+            isLeased: interface.isLeased(address.address))
         return AddressClaimant(
             id, evidence: evidence, order: entry.addressStamps[published(address)]?.order ?? .max,
             presence: entry.presence(by: rules))
@@ -93,7 +94,7 @@ extension ReplicatedState {
             let interface = guest.interfaces.first(where: { $0.key == key })
         else { return false }
         return !guest.isTemplate && !interface.isOtherCard && !address.address.isLinkLocal
-            && interface.found(address.address).contains { $0.deviceMAC == nil }
+            && interface.found(address.address).contains { $0.deviceMAC == nil && !$0.isGivenUp }
     }
 
     /// The address as DNS has it, after the operator's translations.

@@ -7,6 +7,8 @@ package struct KnownNetwork: Hashable, Sendable {
     package var network: Network
     /// The operator declared it.
     package var isDeclared = false
+    /// How a command declared it; `nil` if none did, or a file does too.
+    package var added: AddedNetwork?
     /// A mapping covers it, or a part of it.
     package var isMapped = false
     /// The bridges and tags that it was declared or seen on.
@@ -112,7 +114,9 @@ extension ReplicatedState {
             $0.routingDomain == pool.routingDomain && pool.subnet.contains($0.subnet)
         }
         return KnownNetwork(
-            network: network, isDeclared: declared != nil, isMapped: mapping != nil || holdsMapping,
+            network: network, isDeclared: declared != nil,
+            added: settings.addedNetworks.first { $0.network == declared },
+            isMapped: mapping != nil || holdsMapping,
             ports: Set(ports.keys))
     }
 }

@@ -102,12 +102,12 @@ extension Command.Body {
         case .shareSecret(let message): self = .shareSecret(SecretOffer(message))
         case .oweGuests, .recordGuests, .hideGuest, .restoreState, .reportLinks, .keepMarks,
             .forgetProvider, .provisionRecord, .reserveAddress, .freeAddress, .allocateAddress,
-            .stageBackup, .restoreBackup, .turnClockBack:
+            .stageBackup, .restoreBackup, .turnClockBack, .changeNetwork:
             self = try Self(later: message, cluster: cluster)
         }
     }
 
-    /// Reads the other commands of levels 2 and 3.
+    /// Reads the other commands from level 2 on.
     private init(
         later message: MessageCommand.OneOf_Body, cluster: ClusterID?
     ) throws(ClusterStateError) {
@@ -129,6 +129,7 @@ extension Command.Body {
         case .restoreBackup(let message):
             self = .restoreBackup(message.number, parts: message.parts)
         case .turnClockBack: self = .turnClockBack
+        case .changeNetwork(let message): self = .changeNetwork(try NetworkChange(message))
         default: throw .unknownCommand
         }
     }
@@ -205,13 +206,14 @@ extension Command.Body {
         case .keepSecret(let offer): return .keepSecret(offer.keepMessage)
         case .shareSecret(let offer): return .shareSecret(offer.shareMessage)
         case .oweGuests, .recordGuests, .reportLinks, .hideGuest, .restoreState, .keepMarks,
-            .forgetProvider, .allocate, .stageBackup, .restoreBackup, .turnClockBack:
+            .forgetProvider, .allocate, .stageBackup, .restoreBackup, .turnClockBack,
+            .changeNetwork:
             return laterMessage
         case .provisionRecord, .reserveAddress, .freeAddress: return provisioningMessage
         }
     }
 
-    /// The messages of the other commands of levels 2 and 3.
+    /// The messages of the other commands from level 2 on.
     private var laterMessage: MessageCommand.OneOf_Body {
         switch self {
         case .oweGuests(let server, let ids): return .oweGuests(Self.owing(ids, to: server))
@@ -227,6 +229,7 @@ extension Command.Body {
         case .restoreBackup(let number, let parts):
             return .restoreBackup(.with { ($0.number, $0.parts) = (number, parts) })
         case .turnClockBack: return .turnClockBack(MessageTurnClockBack())
+        case .changeNetwork(let change): return .changeNetwork(change.message)
         default: preconditionFailure("\(self) has a message of level 1")
         }
     }

@@ -120,6 +120,8 @@ extension GuestInterface {
         }
         gateways = try FieldReading.addresses(message.gateways, "interface.gateways")
         heard = try message.heard.map(HeardAddress.init)
+        question = message.hasQuestion ? try AddressQuestion(message.question) : nil
+        doubt = message.hasDoubt ? try AddressDoubt(message.doubt) : nil
     }
 
     var message: MessageInterface {
@@ -135,28 +137,8 @@ extension GuestInterface {
         message.addresses = addresses.map(\.message)
         message.gateways = gateways.map(\.description)
         message.heard = heard.map(\.message)
-        return message
-    }
-}
-
-extension HeardAddress {
-    fileprivate init(_ message: MessageHeardAddress) throws(ClusterStateError) {
-        let address = try FieldReading.address(message.address, "heard_address.address")
-        guard let evidence = UInt8(exactly: message.evidence).flatMap(Evidence.init),
-            message.prefixLength <= address.bitWidth
-        else { throw .meaningless(field: "heard_address") }
-        self.init(
-            address, evidence: evidence,
-            prefixLength: message.hasPrefixLength ? Int(message.prefixLength) : nil,
-            sinceSeconds: message.sinceSeconds)
-    }
-
-    fileprivate var message: MessageHeardAddress {
-        var message = MessageHeardAddress()
-        message.address = address.description
-        message.evidence = UInt32(evidence.rawValue)
-        if let prefixLength { message.prefixLength = UInt32(clamping: prefixLength) }
-        message.sinceSeconds = sinceSeconds
+        if let question { message.question = question.message }
+        if let doubt { message.doubt = doubt.message }
         return message
     }
 }
@@ -250,11 +232,13 @@ extension GuestReport {
             guest: try Guest(message.guest, cluster: cluster),
             addresses: message.addressesObserved
                 ? .observed : .unknown(reason: AddressSilence(message.unknownReason)))
+        isChosen = message.isChosen
     }
 
     var message: MessageGuestReport {
         var message = MessageGuestReport()
         message.guest = guest.message
+        message.isChosen = isChosen
         switch addresses {
         case .observed: message.addressesObserved = true
         case .unknown(let reason): message.unknownReason = reason.text

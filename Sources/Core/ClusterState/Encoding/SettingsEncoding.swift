@@ -39,6 +39,7 @@ extension ClusterSettings {
             networks.append(try Network(subnet))
         }
         restrictsClaims = message.restrictsClaims
+        addedNetworks = try message.addedNetworks.map(AddedNetwork.init)
         if message.hasCatalog {
             zones.catalog = try FieldReading.name(message.catalog, "settings.catalog")
         }
@@ -63,6 +64,7 @@ extension ClusterSettings {
         message.brake = brake.message
         message.subnets = networks.map(\.message)
         message.restrictsClaims = restrictsClaims
+        message.addedNetworks = addedNetworks.map(\.message)
         if let catalog = zones.catalog { message.catalog = catalog.description }
         if !naming.filter.isEmpty { message.guests = naming.filter.message }
         return message
@@ -82,43 +84,6 @@ extension ProviderSettings {
         message.isAutomaticallyApproved = isAutomaticallyApproved
         message.address = address
         if let view { message.view = view.message }
-        return message
-    }
-}
-
-extension Network {
-    fileprivate init(_ message: MessageSettings.Subnet) throws(ClusterStateError) {
-        let pool = try ClaimPool(message.pool)
-        self.init(pool.subnet, in: pool.routingDomain)
-        name = message.hasName ? message.name : nil
-        summary = message.summary
-        bridges = message.bridges
-        zone = message.hasZone ? message.zone : nil
-        vlan = VLANID(Int(message.vlan))
-        gateways = try FieldReading.addresses(message.gateways, "subnet.gateways")
-        nameServers = try FieldReading.addresses(message.nameServers, "subnet.name_servers")
-        domain = message.hasDomain ? message.domain : nil
-        group = message.hasGroup ? message.group : nil
-        ranges = try AddressRange.list(message.ranges, "subnet.ranges")
-        dhcpRanges = try AddressRange.list(message.dhcpRanges, "subnet.dhcp_ranges")
-        reservedRanges = try AddressRange.list(message.excluded, "subnet.excluded")
-    }
-
-    fileprivate var message: MessageSettings.Subnet {
-        var message = MessageSettings.Subnet()
-        message.pool = pool.message
-        if let name { message.name = name }
-        message.summary = summary
-        message.bridges = bridges
-        if let zone { message.zone = zone }
-        message.vlan = UInt32(vlan?.number ?? 0)
-        message.gateways = gateways.map(\.description)
-        message.nameServers = nameServers.map(\.description)
-        if let domain { message.domain = domain }
-        if let group { message.group = group }
-        message.ranges = ranges.map(\.message)
-        message.dhcpRanges = dhcpRanges.map(\.message)
-        message.excluded = reservedRanges.map(\.message)
         return message
     }
 }

@@ -5,8 +5,12 @@ import Zones
 package struct Namelessness: Hashable, Sendable {
     /// The reasons, as far as they have different remedies.
     package enum Cause: Hashable, CaseIterable, Sendable {
-        /// Somebody wants it so: the guest is ignored, hidden, filtered or outside every mapping.
+        /// Somebody wants it so: the guest is ignored, hidden or filtered, or its network skipped.
         case chosen
+        /// Its addresses are in networks that nobody has mapped or skipped.
+        case unmapped
+        /// The address that it was heard to use does not count.
+        case refused
         case noAgent, agentNotRunning, locked, noAddress, noUsableName
         /// Another guest, or a record of the operator's, has its name or address.
         case taken
@@ -16,6 +20,10 @@ package struct Namelessness: Hashable, Sendable {
     package let cause: Cause
     /// The finding that decides it.
     package let reason: Withholding
+    /// With `unmapped`: the network, with the bridge and VLAN that the guest has it on.
+    package var network: Network?
+    /// With `refused`: the address.
+    package var refused: RefusedAddress?
 }
 
 extension ReplicatedState {
@@ -26,20 +34,53 @@ extension ReplicatedState {
         let reasons = status.findings.map(\.reason)
         let first = { (kind: Withholding.Kind) in reasons.first { $0.kind == kind } }
         if let reason = first(.chosen) { return Namelessness(cause: .chosen, reason: reason) }
+        if entry.guest.interfaces.contains(where: { !$0.heard.isEmpty }), first(.skipped) == nil {
+            var judge = HearingJudge(self)
+            if let refused = judge.refusedAddress(of: entry.guest, isNamed: false) {
+                return Namelessness(
+                    cause: .refused, reason: .heardInVain(refused.heard.address), refused: refused)
+            }
+        }
         if let reason = first(.taken) { return Namelessness(cause: .taken, reason: reason) }
         // Without a usable name, no address is looked up in the mappings.
-        let counted = entry.verdicts(under: settings.naming, rules).filter(\.isAccepted)
-        if !counted.isEmpty, counted.allSatisfy({ settings.naming.mapping(for: $0.address) == nil })
-        {
-            return Namelessness(cause: .chosen, reason: .noMapping)
+        let counted = entry.verdicts(under: settings.naming, rules).filter {
+            $0.isAccepted || $0.outcome == .withheld(.noMapping)
         }
-        if let reason = first(.name) { return Namelessness(cause: .noUsableName, reason: reason) }
+        let isMapped = counted.contains { settings.naming.mapping(for: $0.address) != nil }
+        // Whoever skips a guest's IPv4 network means its IPv6 addresses too.
+        if !isMapped, let network = network(ofFirst: counted, in: entry.guest),
+            first(.skipped) == nil || network.prefix.network.bitWidth == 32
+        {
+            return Namelessness(cause: .unmapped, reason: .noMapping, network: network)
+        }
+        if let reason = first(.name), isMapped || first(.skipped) == nil {
+            return Namelessness(cause: .noUsableName, reason: reason)
+        }
         if let reason = first(.other) { return Namelessness(cause: .other, reason: reason) }
         if let reason = first(.skipped) { return Namelessness(cause: .chosen, reason: reason) }
         let guest = entry.guest
         return Namelessness(
             cause: guest.causeOfNoAddress,
             reason: first(.address) ?? .noAddress(because: guest.addressProblem))
+    }
+
+    /// The network of the first of a guest's addresses, IPv4 before IPv6.
+    private func network(ofFirst counted: [AddressVerdict], in guest: Guest) -> Network? {
+        guard
+            let first = counted.first(where: { $0.address.address.bitWidth == 32 })
+                ?? counted.first,
+            let interface = guest.interfaces.first(where: { $0.key == first.interface })
+        else { return nil }
+        let (address, found) = (first.address.address, first.found.address)
+        let usual = address.bitWidth == 32 ? 24 : 64
+        guard
+            let prefix = InterfaceAddress(
+                address, prefixLength: found.showsNetwork ? found.prefixLength : usual)?.network
+        else { return nil }
+        var network = Network(prefix, in: interface.routingDomain)
+        network.bridges = [interface.bridge].compactMap(\.self)
+        network.vlan = interface.heard.first { $0.address == found.address }?.tag ?? interface.vlan
+        return network
     }
 }
 
@@ -58,12 +99,12 @@ extension Withholding {
     fileprivate var kind: Kind {
         switch self {
         case .template, .ignored, .leftOut, .hidden, .stopped, .destroyed: .chosen
-        case .skipped, .notPrimary: .skipped
+        case .skipped, .unnamedNetwork, .notPrimary: .skipped
         case .nameHeld, .addressHeld, .seenOnSeveralGuests, .staticName, .reserved, .nameFull:
             .taken
         case .noName, .illegalName, .tooLong, .outsideZones: .name
         case .noAddress, .inTransition, .selfAssigned, .notAttached, .notInUse, .notReported,
-            .maturing, .otherCardUnmapped:
+            .maturing, .otherCardUnmapped, .givenUp, .heardInVain:
             .address
         case .notTrusted, .delegated, .staticZone, .privateInPublicZone, .braked, .virtualRouter,
             .hostRoute, .movesAbout:

@@ -1,4 +1,5 @@
 import Inventory
+import Zones
 
 // Addresses that keepalived or a Windows cluster moves between guests, and that are written with
 // the prefix of their network. Such an address looks like the guest's own until it moves: from a
@@ -35,7 +36,8 @@ extension ReplicatedState {
                     stamp.order > held.stamp.order,
                     case let seen = entry.seenAddresses(under: settings.naming),
                     let network = seen[address], gaveAway(address, in: network, id),
-                    seen.keys.contains(where: { entry.hasHad($0, in: network, before: stamp.order) })
+                    seen.keys.contains(where: { entry.hasHad($0, in: network, before: stamp.order) }
+                    )
                 else { continue }
                 entry.past.noteMove(of: address, atSeconds: clockSeconds)
                 derive(entry, atSeconds: clockSeconds)
@@ -81,7 +83,8 @@ extension GuestEntry {
 
     /// The address lies in the network, and the guest had it before this command, or before the
     /// one of this order.
-    fileprivate func hasHad(_ address: ScopedAddress, in network: CIDR, before order: UInt64 = .max) -> Bool
+    fileprivate func hasHad(_ address: ScopedAddress, in network: CIDR, before order: UInt64 = .max)
+        -> Bool
     {
         network.contains(address.address) && addressStamps[address]?.order ?? .max < order
     }

@@ -29,6 +29,7 @@ package struct Refusal: Hashable, Sendable {
         case settingsUnusable = 1
         case settingsConflict = 2
         case nothingPending = 3
+        case networkChanged = 400
         // Leaders and levels.
         case deposed = 4
         case notLeader = 5
@@ -101,6 +102,7 @@ extension Refusal: CustomStringConvertible {
         case .settingsUnusable: "settings: \(detail)"
         case .settingsConflict: "the settings have changed in the meantime, to version \(detail)"
         case .nothingPending: "no settings of version \(detail) wait"
+        case .networkChanged: "network \(detail) was added, changed or removed in the meantime"
         case .deposed: "another node leads since term \(detail)"
         case .notLeader: "only the leader may do that"
         case .levelUnsupported: "\(detail) cannot follow that level"

@@ -94,7 +94,7 @@ extension ReplicatedState {
         let keys: [RecordSetKey]
         switch body {
         case .configure, .settleSettings, .reportHosts, .raiseLevel, .importZone, .removeZone,
-            .reverseZone:
+            .reverseZone, .changeNetwork:
             keys = zones.contents.map(\.key).filter(zones.isForProviders)
         case .editRecords(let edit): keys = edit.changes.map(\.key)
         default: return

@@ -60,6 +60,7 @@ extension ReplicatedState {
         (clockSeconds, advancedSeconds) = (present.clockSeconds, present.advancedSeconds)
         // The zones are replaced as a whole, so single changes are of no interest.
         _ = level < present.level ? raiseLevel(to: present.level) : []
+        keepNetworks(of: present)
         keepGuests(of: present)
         keepAddresses(of: present)
         keepAllPointers()
@@ -105,6 +106,15 @@ extension ReplicatedState {
         }
     }
 
+    /// The networks that were added to the new cluster stay, unless the backup has them too.
+    private mutating func keepNetworks(of present: ReplicatedState) {
+        for added in present.givenSettings.addedNetworks
+        where !settings.networks.contains(where: added.clashes) {
+            let new = givenSettings.applying(NetworkChange(from: nil, to: added))
+            if case .zones = Self.resolve(new.joined, by: rules) { givenSettings = new }
+        }
+    }
+
     /// What the new cluster has seen counts as reported after the backup.
     private mutating func keepGuests(of present: ReplicatedState) {
         for (id, entry) in present.guests.sorted(by: { $0.key < $1.key }) {
@@ -112,11 +122,11 @@ extension ReplicatedState {
             let hiding = entry.hiding ?? guest(numbered: id.vmid)?.hiding
             let guest = entry.guest
             let isSeen = guest.hasBeenObserved && guest.runState == .running
-            take(
-                GuestReport(
-                    guest: guest,
-                    addresses: isSeen
-                        ? .observed : .unknown(reason: guest.addressProblem ?? .stopped)))
+            var report = GuestReport(
+                guest: guest,
+                addresses: isSeen ? .observed : .unknown(reason: guest.addressProblem ?? .stopped))
+            if rules.weighsEvidence { report.joinHearing(with: guests[id]?.guest) }
+            take(report)
             guard var kept = guests[id] else { continue }
             (kept.hiding, kept.goneAtSeconds) = (hiding, entry.goneAtSeconds)
             derive(kept, atSeconds: clockSeconds)
@@ -182,6 +192,23 @@ extension ReplicatedState {
         }
         for (name, ledger) in guestLedgers { owe(Array(ledger.owed.keys), to: name) }
         oweToIPAM(guests.keys)
+    }
+}
+
+extension GuestReport {
+    /// What the new cluster has heard of a guest goes before all that the backup has. Of a guest
+    /// that it has not heard yet, what the backup heard stays.
+    fileprivate mutating func joinHearing(with backup: Guest?) {
+        let isHeard = { (found: GuestAddress) in found.origin == .heard || found.isGivenUp }
+        isChosen = guest.interfaces.contains { $0.addresses.contains(where: isHeard) }
+        guard !isChosen, !guest.hasBeenObserved else { return }
+        for (index, interface) in guest.interfaces.enumerated() where interface.addresses.isEmpty {
+            guard let former = backup?.interfaces.first(where: interface.isSameCard) else {
+                continue
+            }
+            guest.interfaces[index].addresses = former.addresses.filter { $0.origin == .heard }
+            guest.interfaces[index].heard = former.heard
+        }
     }
 }
 

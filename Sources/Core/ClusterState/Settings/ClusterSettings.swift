@@ -26,6 +26,8 @@ package struct ClusterSettings: Hashable, Sendable {
     package var networks: [Network]
     /// Addresses are given in `networks` and nowhere else.
     package var restrictsClaims: Bool
+    /// The networks that commands added, sorted by name. No file has any.
+    package internal(set) var addedNetworks: [AddedNetwork] = []
 
     package init() {
         naming = NamingPolicy()

@@ -27,6 +27,7 @@ package struct PendingSettings: Hashable, Sendable {
 
     /// The version that they get, and by which they are approved or dropped.
     package let version: UInt64
+    /// As `ReplicatedState.givenSettings`.
     package let settings: ClusterSettings
     /// Since when they have been waiting, in seconds since 1970.
     package let sinceSeconds: UInt64

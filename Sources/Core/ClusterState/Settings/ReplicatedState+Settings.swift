@@ -3,20 +3,62 @@ import Records
 import Zones
 
 extension ReplicatedState {
-    /// Replaces the settings, or keeps them pending if published names would go.
+    /// The settings of the file that are in force.
+    package var fileSettings: ClusterSettings { givenSettings.withoutAddedNetworks }
+
+    /// The settings of the file that wait for approval, else those in force.
+    package var latestFileSettings: ClusterSettings { latestSettings.withoutAddedNetworks }
+
+    private var latestSettings: ClusterSettings { pendingSettings?.settings ?? givenSettings }
+
+    /// Replaces the settings of the file, or keeps them pending if published names would go.
     mutating func configure(
-        _ new: ClusterSettings, _ terms: ConfigureTerms
+        _ file: ClusterSettings, _ terms: ConfigureTerms
     ) -> (outcome: Outcome, changes: [ZoneChange]) {
         let latest = pendingSettings?.version ?? settingsVersion
         if let base = terms.base, base != latest {
             return (.refused(Refusal(.settingsConflict, "\(latest)")), [])
         }
+        var new = file
+        new.addedNetworks = latestSettings.addedNetworks
+        return replaceSettings(by: new, isApproved: terms.isApproved)
+    }
+
+    /// Changes the added networks in the same way. A change that removes no name does not wait for
+    /// other settings that do.
+    mutating func apply(_ change: NetworkChange) -> (outcome: Outcome, changes: [ZoneChange]) {
+        if let refusal = objection(to: change) { return (.refused(refusal), []) }
+        let waiting = pendingSettings
+        let result = replaceSettings(by: givenSettings.applying(change))
+        guard let waiting, result.outcome.refusal == nil else { return result }
+        let isHeld = pendingSettings != nil
+        let rest = replaceSettings(by: waiting.settings.applying(change))
+        return (isHeld ? rest.outcome : result.outcome, result.changes + rest.changes)
+    }
+
+    private func objection(to change: NetworkChange) -> Refusal? {
+        let added = givenSettings.addedNetworks
+        guard rules.addsNetworks, added.first(where: { $0.name == change.name }) == change.former
+        else { return Refusal(.networkChanged, change.name) }
+        guard let new = change.new else { return nil }
+        if let other = added.first(where: { $0.name != new.name && new.clashes(with: $0.network) })
+        {
+            return Refusal(.networkChanged, other.name)
+        }
+        let isFull = change.former == nil && added.count >= Network.limit
+        return isFull ? Refusal(.tooMany, "networks") : nil
+    }
+
+    /// - `new`: as `givenSettings`.
+    mutating func replaceSettings(
+        by new: ClusterSettings, isApproved: Bool = false
+    ) -> (outcome: Outcome, changes: [ZoneChange]) {
         let resolved: ZoneSettings
-        switch Self.resolve(new, by: rules) {
+        switch Self.resolve(new.joined, by: rules) {
         case .refused(let refusal): return (.refused(refusal), [])
         case .zones(let zones): resolved = zones
         }
-        let losses = terms.isApproved ? [:] : losses(under: new, resolved)
+        let losses = isApproved ? [:] : losses(under: new.joined, resolved)
         lastSettingsVersion += 1
         guard losses.isEmpty else {
             let pending = PendingSettings(
@@ -40,7 +82,7 @@ extension ReplicatedState {
         }
         pendingSettings = nil
         guard isApproved else { return (.done, []) }
-        switch Self.resolve(pending.settings, by: rules) {
+        switch Self.resolve(pending.settings.joined, by: rules) {
         case .refused(let refusal): return (.refused(refusal), [])
         case .zones(let resolved): return put(pending.settings, resolved, version: version)
         }
@@ -51,7 +93,7 @@ extension ReplicatedState {
     ) -> (outcome: Outcome, changes: [ZoneChange]) {
         let former = settings.providers
         let pointers = pointersLeft(by: new.providers)
-        settings = new
+        givenSettings = new
         settingsVersion = version
         enrolIPAMServers()
         // The settings decide which guests IPAM servers show, and with which names.
@@ -137,7 +179,7 @@ extension ReplicatedState {
     /// The names that guests with these names would get by the settings that wait for approval. A
     /// name is missing if no guest has it, or if its guest would have none.
     package func successors(of names: Set<DomainName>) -> [DomainName: DomainName] {
-        guard let naming = pendingSettings?.settings.naming else { return [:] }
+        guard let naming = pendingSettings?.settings.joined.naming else { return [:] }
         var successors: [DomainName: DomainName] = [:]
         for (id, entry) in guests where entry.nameStamps.keys.contains(where: names.contains) {
             let next = entry.publication(under: naming, rules).claims.map(\.name)

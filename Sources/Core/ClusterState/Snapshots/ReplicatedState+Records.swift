@@ -41,7 +41,7 @@ extension ReplicatedState {
         message.level = level
         message.leaderTerm = leaderTerm
         if let cluster { message.cluster = cluster.message }
-        message.settings = settings.message
+        message.settings = givenSettings.message
         message.settingsVersion = settingsVersion
         message.lastSettingsVersion = lastSettingsVersion
         if let pendingSettings { message.pendingSettings = pendingSettings.message }
@@ -142,7 +142,7 @@ extension ReplicatedState {
         level = header.level
         leaderTerm = header.leaderTerm
         cluster = header.hasCluster ? ClusterID(header.cluster) : nil
-        settings = try ClusterSettings(header.settings)
+        givenSettings = try ClusterSettings(header.settings)
         settingsVersion = header.settingsVersion
         lastSettingsVersion = header.lastSettingsVersion
         pendingSettings =

@@ -126,6 +126,10 @@ package struct GuestInterface: Hashable, Sendable {
     /// What was heard on its port, sorted by address, whether it counts or not. Empty before level
     /// 3, and while the guest reports its addresses itself.
     package var heard: [HeardAddress] = []
+    /// The last question that was asked on its port. `nil` before level 4.
+    package var question: AddressQuestion?
+    /// Evidence against one of its addresses that has decided nothing yet. `nil` before level 4.
+    package var doubt: AddressDoubt?
 
     /// An interface of which nothing but its key is known.
     package init(key: String) {
@@ -142,11 +146,34 @@ package struct GuestInterface: Hashable, Sendable {
         }
     }
 
+    /// The interface has the address because a DHCP server was heard to grant it.
+    package func isLeased(_ address: IPAddress) -> Bool {
+        heard.contains { $0.address == address && $0.evidence == .grant }
+            && addresses.contains { $0.origin == .heard && $0.address.address == address }
+    }
+
+    /// The addresses of a family that were seen in use, without link-local ones.
+    ///
+    /// - `bitWidth`: 32 or 128.
+    package func sightings(_ bitWidth: Int) -> [GuestAddress] {
+        addresses.filter {
+            $0.origin.isObserved && $0.address.address.bitWidth == bitWidth
+                && !$0.address.address.isLinkLocal
+        }
+    }
+
+    /// With another hardware address it is another interface.
+    package func isSameCard(as other: GuestInterface) -> Bool {
+        key == other.key && mac == other.mac
+    }
+
     /// Adds addresses that were seen in use. Each replaces the same address from the configuration.
     package mutating func add(seen: some Collection<GuestAddress>) {
         let numbers = Set(seen.map(\.address.address))
         let configured = Set(addresses.filter(\.origin.isConfigured).map(\.address.address))
-        let kept = addresses.filter { $0.origin.isObserved || !numbers.contains($0.address.address) }
+        let kept = addresses.filter {
+            $0.origin.isObserved || !numbers.contains($0.address.address)
+        }
         let marked = seen.map { found in
             var found = found
             found.isAlsoConfigured = configured.contains(found.address.address)

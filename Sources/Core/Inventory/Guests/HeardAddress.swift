@@ -11,8 +11,11 @@ package struct HeardAddress: Hashable, Sendable {
         case traffic
         /// The sender of an ARP request for another address, or of IPv6's neighbour discovery.
         case request
-        /// A DHCP server gave it to the machine, which had asked for it.
+        /// The machine asked a DHCP server for it and used it, or renewed its lease.
         case lease
+        /// A DHCP server's answer to that was heard too. Unlike all others, that frame is not the
+        /// guest's own. `lease` before level 4.
+        case grant
 
         package static func < (left: Self, right: Self) -> Bool { left.rawValue < right.rawValue }
     }
@@ -22,18 +25,31 @@ package struct HeardAddress: Hashable, Sendable {
     package var evidence: Evidence
     /// From the lease; `nil` without one, since nothing else tells it.
     package var prefixLength: Int?
-    /// When it was first heard, in seconds since 1970.
+    /// When it was first heard, or last leased anew, in seconds since 1970.
     package var sinceSeconds: UInt64
+    /// The VLAN tag that the guest itself put on the frames. `nil` before level 4.
+    package var tag: VLANID?
+    /// The sender, if that is not the interface's own MAC address. `nil` before level 4.
+    package var otherMAC: MACAddress?
 
     /// The most that are kept of one interface.
     package static let limit = 8
 
     package init(
-        _ address: IPAddress, evidence: Evidence, prefixLength: Int? = nil, sinceSeconds: UInt64
+        _ address: IPAddress, evidence: Evidence, prefixLength: Int? = nil, sinceSeconds: UInt64,
+        tag: VLANID? = nil, otherMAC: MACAddress? = nil
     ) {
         self.address = address
         self.evidence = evidence
         self.prefixLength = prefixLength
         self.sinceSeconds = sinceSeconds
+        self.tag = tag
+        self.otherMAC = otherMAC
     }
+
+    /// Greater for better evidence. Whatever another MAC address sends is just above an ARP reply.
+    package var weight: Int { otherMAC == nil ? 2 * Int(evidence.rawValue) : 3 }
+
+    /// The interface itself sent from the address, and did more than announce it.
+    package var isFirm: Bool { otherMAC == nil && evidence > .announcement }
 }

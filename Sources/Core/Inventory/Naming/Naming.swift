@@ -170,12 +170,14 @@ extension Naming {
     {
         let interface = guest.interfaces.first { $0.key == verdict.interface }
         let address = verdict.found.address.address
+        let (isRunning, isHeard) = (guest.runState == .running, verdict.found.origin == .heard)
         return Publication.Evidence(
-            mac: interface?.mac, isRunning: guest.runState == .running,
+            mac: interface?.mac, isRunning: isRunning,
             isConfigured: configured[verdict.interface]?.contains(address) ?? false,
             isPluggedIn: !rules.awardsTogether || !(interface?.isLinkDown ?? false),
-            isSeen: guest.hasInUse(verdict.found),
-            isWeak: interface?.isOtherCard ?? false || verdict.found.origin == .heard,
+            isSeen: guest.hasInUse(verdict.found) || rules.weighsEvidence && isRunning && isHeard,
+            isWeak: interface?.isOtherCard ?? false || isHeard,
+            isLeased: interface?.isLeased(address) ?? false,
             nameOrigin: origin)
     }
 

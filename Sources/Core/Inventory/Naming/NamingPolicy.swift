@@ -43,10 +43,25 @@ package struct NamingPolicy: Hashable, Sendable {
         }
     }
 
+    /// A network whose addresses get no names, since the operator said so.
+    package struct UnnamedNetwork: Hashable, Sendable {
+        package let name: String
+        package let prefix: CIDR
+        package let routingDomain: RoutingDomain
+
+        package init(name: String, prefix: CIDR, routingDomain: RoutingDomain) {
+            self.name = name
+            self.prefix = prefix
+            self.routingDomain = routingDomain
+        }
+    }
+
     /// The forward zones, sorted, no duplicates.
     package var zones: [DomainName] = []
     /// In the order of the file; the longest prefix counts, then the first.
     package var mappings: [Mapping] = []
+    /// Like mappings, the longest prefix counts. Empty before level 4.
+    package var unnamed: [UnnamedNetwork] = []
     /// Names that no guest gets, beside those of zones and hosts.
     package var reservedNames: Set<DomainName> = []
     /// Stopped guests lose their records.
@@ -76,6 +91,14 @@ package struct NamingPolicy: Hashable, Sendable {
     func network(of address: ScopedAddress) -> CIDR? {
         mapping(for: address)?.networks.filter { $0.contains(address.address) }
             .max { $0.prefixLength < $1.prefixLength }
+    }
+
+    /// The network without names that an address lies in, unless a smaller one around it is mapped.
+    func unnamedNetwork(of address: ScopedAddress) -> UnnamedNetwork? {
+        unnamed.filter { other in
+            other.routingDomain == address.routingDomain && other.prefix.contains(address.address)
+                && other.prefix.prefixLength > network(of: address)?.prefixLength ?? -1
+        }.max { $0.prefix.prefixLength < $1.prefix.prefixLength }
     }
 
     /// The mapping whose domain holds a name: the longest one.

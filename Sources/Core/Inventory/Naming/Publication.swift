@@ -25,16 +25,20 @@ package struct Publication: Hashable, Sendable {
         package let isConfigured: Bool
         /// The interface's virtual cable is plugged in. Always `true` at level 1.
         package let isPluggedIn: Bool
-        /// The guest uses the address now, see `Guest.hasInUse`.
+        /// The guest uses the address now, see `Guest.hasInUse`; from level 4 on also if it runs
+        /// and was heard with it.
         package let isSeen: Bool
         /// The address is on a card that Proxmox does not know, or was only heard on the guest's
-        /// port. It displaces no holder.
+        /// port. It displaces no holder, unless it is leased.
         package let isWeak: Bool
+        /// A DHCP server was heard to grant it to the guest. Always `false` before level 4.
+        package let isLeased: Bool
         package let nameOrigin: NameOrigin
 
         package init(
             mac: MACAddress?, isRunning: Bool, isConfigured: Bool, isPluggedIn: Bool = true,
-            isSeen: Bool = false, isWeak: Bool = false, nameOrigin: NameOrigin = .given
+            isSeen: Bool = false, isWeak: Bool = false, isLeased: Bool = false,
+            nameOrigin: NameOrigin = .given
         ) {
             self.mac = mac
             self.isRunning = isRunning
@@ -42,6 +46,7 @@ package struct Publication: Hashable, Sendable {
             self.isPluggedIn = isPluggedIn
             self.isSeen = isSeen
             self.isWeak = isWeak
+            self.isLeased = isLeased
             self.nameOrigin = nameOrigin
         }
     }

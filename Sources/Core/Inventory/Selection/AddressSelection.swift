@@ -143,6 +143,9 @@ package struct AddressSelection {
         if let network = policy.selection.skipped.first(where: { $0.contains(address) }) {
             return .skipped(by: network)
         }
+        if let network = policy.unnamedNetwork(of: scoped(candidate, on: interface)) {
+            return .unnamedNetwork(network.name)
+        }
         if interface.bridge == nil, !interface.isOtherCard { return .notAttached }
         if let primary = guest.primaryMAC(by: rules), interface.mac != primary {
             return .notPrimary(primary)
@@ -151,6 +154,9 @@ package struct AddressSelection {
         {
             return .noMapping
         }
+        if candidate.isGivenUp { return .givenUp }
+        // Its host has chosen it against what was seen earlier.
+        if candidate.origin == .heard, rules.weighsEvidence { return nil }
         guard !candidate.origin.isObserved,
             guest.hasBeenObserved
                 || rules.yieldsSightings && !interface.sightings(address.bitWidth).isEmpty

@@ -44,9 +44,11 @@ package enum Withholding: Hashable, Sendable {
     case selfAssigned
     case tunnel
     case skipped(by: CIDR)
+    case unnamedNetwork(String)
     case notAttached
     case notPrimary(MACAddress)
     case notInUse
+    case givenUp
     case notReported
     case virtualRouter(MACAddress)
     case hostRoute
@@ -57,6 +59,7 @@ package enum Withholding: Hashable, Sendable {
     case addressHeld(by: GuestID)
     case reverseNameKept(for: MACAddress)
     case noMapping
+    case heardInVain(IPAddress)
     case otherCardUnmapped
     case otherCardBesideOwn(in: CIDR)
     case privateInPublicZone(DomainName)
@@ -100,9 +103,11 @@ extension Withholding: CustomStringConvertible {
         case .selfAssigned: "self-assigned because no DHCP server answered (169.254.0.0/16)"
         case .tunnel: "Teredo tunnel address"
         case .skipped(let network): "inside skip_cidrs \(network)"
+        case .unnamedNetwork(let name): "network \(name) is set to give no names"
         case .notAttached: "the interface is attached to no bridge"
         case .notPrimary(let mac): "the notes name \(mac) as primary_mac"
         case .notInUse: "configured, but not seen in use on the guest"
+        case .givenUp: "configured, but the guest was heard to use another address in its place"
         case .notReported: "seen by its host, but the guest does not report it"
         case .virtualRouter(let mac):
             "address of the virtual router \(mac); give its guests a service name"
@@ -120,6 +125,7 @@ extension Withholding: CustomStringConvertible {
             "no reverse name, since the address is claimed for \(mac); give the guest another "
                 + "one, or free it with pipamctl address release"
         case .noMapping: "inside no network of [mapping]"
+        case .heardInVain(let address): "\(address) was heard on its port, and does not count"
         case .otherCardUnmapped:
             "on a card that is no netN of the guest, and inside no network of [mapping]"
         case .otherCardBesideOwn(let network):

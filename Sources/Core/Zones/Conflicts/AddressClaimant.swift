@@ -30,19 +30,26 @@ package struct AddressClaimant {
 
     /// The guest that gets the address; `nil` if none may have it.
     ///
-    /// Running guests come before stopped ones, which must have lost the address, and then
-    /// plugged-in interfaces before unplugged ones. Among the rest the first holder keeps it, so
-    /// that no tenant can take another's record by using its address. If several guests appeared
-    /// with it at once, those with the same hardware address are clones, and the lowest VMID gets
-    /// it; else the only one that has it in its configuration. If there is none, it is a floating
-    /// address.
+    /// A lease ends the right of guests that do not run. Running guests come before stopped ones,
+    /// which must have lost the address, and then plugged-in interfaces before unplugged ones.
+    /// Among the rest the first holder keeps it, so that no tenant can take another's record by
+    /// using its address. If several guests appeared with it at once, those with the same hardware
+    /// address are clones, and the lowest VMID gets it; else the only one that has it in its
+    /// configuration. If there is none, it is a floating address.
     package static func owner(among rivals: [AddressClaimant]) -> GuestID? {
+        let lessees = rivals.filter { $0.evidence.isLeased && $0.presence != .gone }
+        let rivals = rivals.filter { rival in !lessees.contains(where: rival.yields) }
         guard let best = rivals.map(\.strength).min(by: { $0 < $1 }) else { return nil }
         let strongest = rivals.filter { $0.strength == best }
         let first = strongest.map(\.order).min()
         let together = strongest.filter { $0.order == first }
         if isClone(together) { return together.map(\.guest).min() }
         return onlyOne(of: together)
+    }
+
+    /// The guest does not run, and the other one does, or got the address later.
+    private func yields(to lessee: AddressClaimant) -> Bool {
+        !evidence.isRunning && (lessee.evidence.isRunning || lessee.order > order)
     }
 
     /// An address with weak evidence gives way even to a stopped guest.

@@ -1,15 +1,15 @@
 import CNetlink
 import Inventory
 
-/// The program that the kernel runs on each frame of a port. It passes untagged ARP, neighbour
-/// discovery and DHCP from the guest's hardware address, and DHCP answers for that address.
+/// The program that the kernel runs on each frame of a port. It passes the guest's ARP, neighbour
+/// discovery and DHCP from its MAC address, and DHCP answers for that address.
 struct PortFilter {
     /// The most octets of a frame that are passed on.
     static let frameOctets = 1_518
     /// The octets of a sample: the headers of Ethernet and IPv4, and no content.
     static let sampleOctets = 34
 
-    private enum Label { case untagged, other, plain, client, keep, own, drop }
+    private enum Label { case other, arp, plain, client, keep, own, drop }
 
     private enum Line {
         case label(Label)
@@ -23,9 +23,7 @@ struct PortFilter {
     }
 
     /// What the kernel knows beside the frame (SKF_AD_OFF in linux/filter.h).
-    private static let (direction, tag, isTagged): (UInt32, UInt32, UInt32) = (
-        0xFFFF_F004, 0xFFFF_F02C, 0xFFFF_F030
-    )
+    private static let direction: UInt32 = 0xFFFF_F004
     private static let outgoing: UInt32 = 4
 
     let steps: [pipam_filter_step]
@@ -40,18 +38,17 @@ struct PortFilter {
             .load32(6), .equals(high, else: .drop), .load16(10), .equals(low, else: .drop),
         ]
         var lines: [Line] = [
-            .load32(Self.isTagged), .equals(0, then: .untagged),
-            .load32(Self.tag), .hasBits(0xFFF, then: .drop),
-            .label(.untagged), .load16(12), .equals(0x0800, else: .other),
+            .load16(12), .equals(0x0800, else: .other),
             .load8(23), .equals(17, else: plain), .load16(20), .hasBits(0x1FFF, then: .drop),
             .findUDP, .udp32(0), .equals(68 << 16 | 67, then: .client),
             .equals(67 << 16 | 68, else: plain),
             .load32(Self.direction), .equals(Self.outgoing, else: .drop),
             .udp32(36), .equals(high, else: .drop), .udp16(40),
             .equals(low, then: .keep, else: .drop),
-            .label(.other), .equals(0x0806, then: .client), .equals(0x86DD, else: .drop),
+            .label(.other), .equals(0x0806, then: .arp), .equals(0x86DD, else: .drop),
             .load8(20), .equals(58, else: .drop),
-            .load8(54), .equals(135, then: .client), .equals(136, else: .drop),
+            .load8(54), .equals(135, then: .client), .equals(136, then: .client, else: .drop),
+            .label(.arp), .load32(Self.direction), .equals(Self.outgoing, then: .drop, else: .keep),
         ]
         lines += [.label(.client)] + fromGuest + [.label(.keep), .pass(octets: Self.frameOctets)]
         if samples {

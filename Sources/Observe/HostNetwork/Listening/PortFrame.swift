@@ -5,7 +5,13 @@ package import Inventory
 package enum PortFrame: Hashable, Sendable {
     /// An ARP request for another address (RFC 826).
     case request(sender: IPAddress)
-    case reply(sender: IPAddress)
+    /// The same from another MAC address than the interface's: a bridge in the guest, or a machine
+    /// behind it.
+    case otherRequest(sender: IPAddress, MACAddress)
+    /// An ARP reply to whoever has the address `to`.
+    case reply(sender: IPAddress, to: IPAddress, isFromOtherMAC: Bool = false)
+    /// The guest checks that nobody else has the address (RFC 5227 section 2.1).
+    case probe(IPAddress)
     /// A gratuitous ARP (RFC 5227 section 2.3).
     case announcement(IPAddress)
     /// The source of a packet that the guest made itself.
@@ -19,34 +25,46 @@ package enum PortFrame: Hashable, Sendable {
     case leaseRequest(IPAddress, transaction: UInt32, isRenewal: Bool, isFirmware: Bool)
     /// DHCPACK to the guest.
     case leaseGrant(IPAddress, transaction: UInt32, prefixLength: Int?)
+    /// DHCPDISCOVER that a server may answer with DHCPACK at once (RFC 4039).
+    case rapidSearch(transaction: UInt32)
+    /// DHCPRELEASE.
+    case leaseEnd(IPAddress)
     /// Any other message of the guest to DHCP servers.
     case leaseSearch
 
-    /// `nil` for a frame that says nothing, is cut off, or is not from or for this hardware
+    /// `nil` for a frame that says nothing, is cut off, or is neither ARP nor from or for this MAC
     /// address.
     package init?(_ octets: ArraySlice<UInt8>, isOutgoing: Bool, of mac: MACAddress) {
         let frame = Octets(octets)
-        guard isOutgoing || frame.number(6, 6) == mac.bits else { return nil }
+        guard let source = frame.number(6, 6).flatMap({ MACAddress(bits: $0) }) else { return nil }
         let found: PortFrame? =
-            switch (frame.number(12, 2), isOutgoing) {
-            case (0x0806, false): Self.arp(frame.from(14), mac)
-            case (0x86DD, false): Self.ipv6(frame.from(14))
-            case (0x0800, _): Self.ipv4(frame.from(14), isOutgoing: isOutgoing, mac)
+            switch (frame.number(12, 2), isOutgoing, source == mac) {
+            case (0x0806, false, _): Self.arp(frame.from(14), from: source, mac)
+            case (0x86DD, false, true): Self.ipv6(frame.from(14))
+            case (0x0800, true, _), (0x0800, false, true):
+                Self.ipv4(frame.from(14), isOutgoing: isOutgoing, mac)
             default: nil
             }
         guard let found else { return nil }
         self = found
     }
 
-    private static func arp(_ packet: Octets, _ mac: MACAddress) -> PortFrame? {
+    private static func arp(_ packet: Octets, from source: MACAddress, _ mac: MACAddress)
+        -> PortFrame?
+    {
         // Ethernet and IPv4, with addresses of 6 and 4 octets.
-        guard packet.number(0, 6) == 0x0001_0800_0604, packet.number(8, 6) == mac.bits,
-            let sender = packet.address(14, 4), let target = packet.number(24, 4)
+        guard packet.number(0, 6) == 0x0001_0800_0604, packet.number(8, 6) == source.bits,
+            let target = packet.number(24, 4)
         else { return nil }
-        if packet.number(14, 4) == target { return .announcement(sender) }
-        switch packet.number(6, 2) {
-        case 1: return .request(sender: sender)
-        case 2: return .reply(sender: sender)
+        let (operation, isOwn) = (packet.number(6, 2), source == mac)
+        if packet.number(14, 4) == 0, operation == 1 { return packet.address(24, 4).map(probe) }
+        guard let sender = packet.address(14, 4) else { return nil }
+        if packet.number(14, 4) == target { return isOwn ? .announcement(sender) : nil }
+        switch operation {
+        case 1: return isOwn ? .request(sender: sender) : .otherRequest(sender: sender, source)
+        case 2:
+            let asker = IPAddress.v4(IPv4Address(bits: UInt32(truncatingIfNeeded: target)))
+            return .reply(sender: sender, to: asker, isFromOtherMAC: !isOwn)
         default: return nil
         }
     }
@@ -89,11 +107,15 @@ package enum PortFrame: Hashable, Sendable {
                 prefixLength: options.option(1)?.number(0, 4).flatMap(prefixLength))
         }
         let own = message.address(12, 4)
-        guard kind == 3, let address = own ?? options.option(50)?.address(0, 4) else {
-            return .leaseSearch
-        }
         let isFirmware = ["PXEClient", "HTTPClient"].contains { name in
             options.option(60)?.octets.starts(with: name.utf8) ?? false
+        }
+        if kind == 1, options.option(80) != nil, !isFirmware {
+            return .rapidSearch(transaction: transaction)
+        }
+        if kind == 7, let own { return .leaseEnd(own) }
+        guard kind == 3, let address = own ?? options.option(50)?.address(0, 4) else {
+            return .leaseSearch
         }
         return .leaseRequest(
             address, transaction: transaction, isRenewal: own != nil, isFirmware: isFirmware)

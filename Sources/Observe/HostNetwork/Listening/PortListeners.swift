@@ -3,8 +3,8 @@ import Glibc
 import Inventory
 import Threads
 
-/// Listens on the ports of virtual machines, with one socket for each. It sends nothing. Only one
-/// thread may use it.
+/// Listens on the ports of virtual machines, with one socket for each. It sends nothing but the
+/// questions of contests. Only one thread may use it.
 final class PortListeners {
     /// A port to listen on.
     struct Tap: Hashable {
@@ -25,6 +25,8 @@ final class PortListeners {
     private var failures: [UInt32: String] = [:]
     private var buffer = [UInt8](repeating: 0, count: PortFilter.frameOctets)
     private var closer: SocketCloser?
+    /// By VMID, as the agent last named them.
+    private var contests: [UInt32: [AddressContest]] = [:]
 
     init() throws(HostNetworkError) {
         descriptor = pipam_ports_open()
@@ -48,12 +50,17 @@ final class PortListeners {
         return Dictionary(heard.map { ($0.tap.key, $0.told) }) { $1 }
     }
 
+    /// Holds these contests, and no others. Returns the guests of which something new is known.
+    func hold(_ new: [UInt32: [AddressContest]], at now: ContinuousClock.Instant) -> Set<UInt32> {
+        let vmids = Set(contests.keys).union(new.keys).filter { contests[$0] != new[$0] }
+        contests = new
+        let ports = vmids.flatMap { portsByGuest[$0] ?? [] }
+        for port in ports { port.contests = new[port.vmid] ?? [] }
+        return review(ports, at: now)
+    }
+
     /// Listens on these ports of a guest, and on no others. Returns whether `heard` changed.
-    ///
-    /// - `isStart`: the guest has just been started.
-    func listen(
-        on taps: [Tap], of vmid: UInt32, isStart: Bool, at now: ContinuousClock.Instant
-    ) -> Bool {
+    func listen(on taps: [Tap], of vmid: UInt32, at now: ContinuousClock.Instant) -> Bool {
         let former = portsByGuest[vmid] ?? []
         var kept = former.filter { taps.contains($0.tap) }
         let ended = former.filter { !taps.contains($0.tap) }
@@ -61,8 +68,9 @@ final class PortListeners {
         failures[vmid] = nil
         for tap in taps where !kept.contains(where: { $0.tap == tap }) {
             do throws(HostNetworkError) {
-                guard let port = try Port(tap, of: vmid, in: descriptor, isStart: isStart, at: now)
+                guard let port = try Port(tap, of: vmid, in: descriptor, at: now)
                 else { continue }
+                port.contests = contests[vmid] ?? []
                 ports[port.socket] = port
                 kept.append(port)
                 schedule(port, after: now)
@@ -110,102 +118,6 @@ final class PortListeners {
     private func schedule(_ port: Port, after now: ContinuousClock.Instant) {
         guard let due = port.nextTurn.map({ max($0, now + .milliseconds(500)) }) else { return }
         nextTurn = min(nextTurn ?? due, due)
-    }
-}
-
-/// One socket, and the limits on what a guest can cause through it.
-private final class Port {
-    /// Further frames of one second stay in the kernel, which drops them when its buffer is full.
-    private static let framesPerSecond = 50
-    /// So many changes are told at once; after that, one in each `pause`.
-    private static let changes = (burst: 10, pause: Duration.seconds(10))
-
-    let tap: PortListeners.Tap
-    let vmid: UInt32
-    let socket: Int32
-    private let set: Int32
-    private var memory: PortMemory
-    /// What the agent was told.
-    private(set) var told = HeardPort()
-    private(set) var nextTurn: ContinuousClock.Instant?
-    /// When the next change may be told.
-    private var nextChange: ContinuousClock.Instant
-    private var second: (end: ContinuousClock.Instant, frames: Int)
-    private var isWatched = true
-    private var samples = true
-    private var hearsAnswers = true
-
-    /// `nil` if the link has gone meanwhile.
-    init?(
-        _ tap: PortListeners.Tap, of vmid: UInt32, in set: Int32, isStart: Bool,
-        at now: ContinuousClock.Instant
-    ) throws(HostNetworkError) {
-        let steps = PortFilter(for: tap.mac, samples: true).steps
-        let socket = pipam_port_open(tap.index, steps, UInt16(steps.count))
-        guard socket != -ENODEV else { return nil }
-        guard socket >= 0 else { throw .failed("packet socket", socket) }
-        let status = pipam_ports_watch(set, socket, true)
-        guard status == 0 else {
-            close(socket)
-            throw .failed("epoll_ctl", status)
-        }
-        (self.tap, self.vmid, self.socket, self.set) = (tap, vmid, socket, set)
-        memory = PortMemory(of: tap.mac, isStart: isStart, at: now)
-        nextTurn = memory.nextChange(after: now)
-        nextChange = now - Self.changes.pause * Self.changes.burst
-        second = (now, 0)
-    }
-
-    func read(into buffer: inout [UInt8], at now: ContinuousClock.Instant) {
-        if now >= second.end { second = (now + .seconds(1), 0) }
-        while second.frames < Self.framesPerSecond {
-            var isOutgoing = false
-            let count = pipam_port_receive(socket, &buffer, buffer.count, &isOutgoing)
-            guard count != -EAGAIN else { return }
-            // An error counts too: a port that is down gives one, and works once it is up.
-            second.frames += 1
-            guard count > 0,
-                let frame = PortFrame(buffer[..<count], isOutgoing: isOutgoing, of: tap.mac)
-            else {
-                if count == PortFilter.sampleOctets { memory.skipSample(at: now) }
-                continue
-            }
-            memory.record(frame, at: now, seconds: WallClock.nowSeconds())
-            adjust(at: now)
-        }
-    }
-
-    /// Returns whether there is something new to tell.
-    func review(at now: ContinuousClock.Instant) -> Bool {
-        memory.advance(to: now)
-        adjust(at: now)
-        let mayRead = now >= second.end || second.frames < Self.framesPerSecond
-        if mayRead != isWatched, pipam_ports_watch(set, socket, mayRead) == 0 {
-            isWatched = mayRead
-        }
-        let isTold = memory.heard != told && now >= nextChange
-        if isTold {
-            told = memory.heard
-            nextChange =
-                max(nextChange, now - Self.changes.pause * Self.changes.burst) + Self.changes.pause
-        }
-        nextTurn = [
-            memory.nextChange(after: now), isWatched ? nil : second.end,
-            memory.heard == told ? nil : nextChange,
-        ].compactMap(\.self).min()
-        return isTold
-    }
-
-    /// Lets the socket pass what is needed now, and no more.
-    private func adjust(at now: ContinuousClock.Instant) {
-        if memory.wantsAnswers(at: now) != hearsAnswers,
-            pipam_port_hear_outgoing(socket, !hearsAnswers) == 0
-        {
-            hearsAnswers.toggle()
-        }
-        guard memory.wantsSample(at: now) != samples else { return }
-        let steps = PortFilter(for: tap.mac, samples: !samples).steps
-        if pipam_port_filter(socket, steps, UInt16(steps.count)) == 0 { samples.toggle() }
     }
 }
 

@@ -1,61 +1,56 @@
 package import Inventory
 
-/// What was heard on one port, as the agent gets it.
-package struct HeardPort: Hashable, Sendable {
-    /// Sorted by address, at most `HeardAddress.limit`.
-    package var addresses: [HeardAddress]
-    /// The IPv4 address that replaces any other at once: that of the latest lease, or of the first
-    /// ARP request after a start.
-    package var newest: IPAddress?
-    /// The port was watched for five minutes, and an IPv4 address that is not in `addresses` was
-    /// missing all that time while another one was in use.
-    package var isComplete: Bool
-
-    package init(addresses: [HeardAddress] = [], newest: IPAddress? = nil, isComplete: Bool = false)
-    {
-        self.addresses = addresses
-        self.newest = newest
-        self.isComplete = isComplete
-    }
-}
-
-/// Weighs the frames of one port, and says what the port's socket should pass. It has no clock:
-/// times are arguments.
+/// Weighs the frames of one port, holds its contests, and says what the port's socket should pass
+/// and send. It has no clock: times are arguments.
 package struct PortMemory: Sendable {
-    /// How long an address has to be missing before another one takes its place.
-    private static let watchLength = Duration.seconds(300)
     /// How long DHCP answers are heard: after the port was opened, and after a message of the
     /// guest.
     private static let answerLength = (first: Duration.seconds(300), later: Duration.seconds(10))
     private static let samplePause = Duration.seconds(10)
     /// How long the address that firmware got is not taken for the system's.
     private static let firmwareLength = Duration.seconds(120)
+    /// How long a guest is not asked for an address that it checks itself.
+    private static let probeLength = Duration.seconds(10)
 
-    private let mac: MACAddress
-    package private(set) var heard = HeardPort()
-    private var lastHeard: [IPAddress: ContinuousClock.Instant] = [:]
-    /// When the present watch for missing addresses began; `nil` if there is none.
-    private var watchStart: ContinuousClock.Instant?
-    private var awaitsFirstRequest: Bool
-    private var asked: (address: IPAddress, transaction: UInt32)?
+    private var list: HeardList
+    /// By the guest's own VLAN tag. A trial outlasts its contest, so that nothing settled is asked
+    /// again when the agent restarts.
+    private var trials: [VLANID?: AddressTrial] = [:]
+    private var contested: Set<VLANID?> = []
+    private var questions: [VLANID?: AddressQuestion] = [:]
+    /// The guest's last request to DHCP servers in each VLAN.
+    private var asked: [VLANID?: (address: IPAddress?, transaction: UInt32, isRenewal: Bool)] = [:]
     private var firmware: (address: IPAddress, until: ContinuousClock.Instant)?
+    private var probes: [(address: IPAddress, until: ContinuousClock.Instant)] = []
     /// The sources of the latest samples.
     private var sampled: [IPAddress] = []
     /// How many samples an ARP reply has asked for.
     private var owedSamples = 0
     private var nextSample: ContinuousClock.Instant
     private var answersEnd: ContinuousClock.Instant
+    /// The time of the last `advance`.
+    private var now: ContinuousClock.Instant
 
-    /// - `isStart`: the guest has just been started.
-    package init(of mac: MACAddress, isStart: Bool, at now: ContinuousClock.Instant) {
-        self.mac = mac
-        awaitsFirstRequest = isStart
-        nextSample = now
-        answersEnd = now + Self.answerLength.first
+    package init(of mac: MACAddress, at now: ContinuousClock.Instant) {
+        list = HeardList(of: mac)
+        (nextSample, answersEnd, self.now) = (now, now + Self.answerLength.first, now)
     }
 
+    package var heard: HeardPort {
+        var port = HeardPort(addresses: list.addresses)
+        port.questions = questions.values.sorted { ($0.seconds, $0.new) < ($1.seconds, $1.new) }
+        port.doubts = open.compactMap { $0.doubt(at: now) }.sorted { $0.old < $1.old }
+        port.missing = open.filter { $0.missingSince(at: now) != nil }.compactMap(\.contest.old)
+            .sorted()
+        return port
+    }
+
+    private var open: [AddressTrial] { contested.compactMap { trials[$0] } }
+
     /// Whether frames to the guest are needed.
-    package func wantsAnswers(at now: ContinuousClock.Instant) -> Bool { now < answersEnd }
+    package func wantsAnswers(at now: ContinuousClock.Instant) -> Bool {
+        now < answersEnd || open.contains(where: \.contest.awaitsGrant)
+    }
 
     /// Whether the source of the guest's next packet is needed.
     package func wantsSample(at now: ContinuousClock.Instant) -> Bool {
@@ -63,64 +58,93 @@ package struct PortMemory: Sendable {
     }
 
     private var needsSamples: Bool {
-        watchStart != nil || owedSamples > 0
-            || !heard.addresses.contains { $0.address.bitWidth == 32 && $0.evidence >= .traffic }
+        owedSamples > 0 || open.contains(where: \.wantsSamples)
+            || !list.addresses.contains { $0.address.bitWidth == 32 && $0.isFirm }
     }
 
     /// When time alone changes something next; `nil` if never.
     package func nextChange(after now: ContinuousClock.Instant) -> ContinuousClock.Instant? {
-        [answersEnd, needsSamples ? nextSample : nil, watchStart.map { $0 + Self.watchLength }]
-            .compactMap(\.self).filter { $0 > now }.min()
+        let probed = contested.isEmpty ? [] : probes.map(\.until)
+        return
+            ([answersEnd] + (needsSamples ? [nextSample] : []) + probed + open.flatMap(\.changes))
+            .filter { $0 > now }.min()
     }
 
-    /// Ends a watch that has lasted long enough. Silence alone removes nothing: a watch begins only
-    /// when an address is heard.
-    package mutating func advance(to now: ContinuousClock.Instant) {
-        guard let start = watchStart, now >= start + Self.watchLength else { return }
-        watchStart = nil
-        remove { [lastHeard] in $0.address.bitWidth == 32 && lastHeard[$0.address] ?? start < start
+    // MARK: Contests
+
+    /// Holds these contests, and no others.
+    package mutating func hold(_ contests: [AddressContest]) {
+        contested = Set(contests.prefix(HeardAddress.limit).map(\.tag))
+        for contest in contests.prefix(HeardAddress.limit) {
+            if let trial = trials[contest.tag], trial.contest.old == contest.old {
+                trials[contest.tag]?.update(to: contest)
+            } else {
+                trials[contest.tag] = AddressTrial(
+                    contest, oldSign: contest.old.flatMap { list.hearings[$0] })
+            }
         }
-        heard.isComplete = true
+        // What was under way for a contest that has ended would be out of date at the next one.
+        trials = trials.filter { tag, trial in
+            contested.contains(tag) || trial.inquiry == nil && !trial.wantsSamples
+        }
     }
 
-    /// - `seconds`: the time since 1970.
-    package mutating func record(
-        _ frame: PortFrame, at now: ContinuousClock.Instant, seconds: UInt64
-    ) {
-        let hear = {
-            (memory: inout PortMemory, address: IPAddress, evidence: HeardAddress.Evidence) in
-            memory.hear(HeardAddress(address, evidence: evidence, sinceSeconds: seconds), at: now)
+    /// Lets the contests go on. Call it after frames and at `nextChange`. Returns what has to be
+    /// sent now.
+    package mutating func advance(to now: Moment) -> [ARPRequest] {
+        self.now = now.instant
+        probes.removeAll { $0.until <= now.instant }
+        var requests: [ARPRequest] = []
+        for tag in contested {
+            guard var trial = trials[tag] else { continue }
+            let isProbed = { [probes] address in probes.contains { $0.address == address } }
+            requests += trial.advance(to: now, heard: list.hearings, isProbed: isProbed)
+            if let (question, outdated) = trial.conclude(
+                at: list.next(at: now), heard: list.hearings)
+            {
+                questions[tag] = question
+                list.remove { outdated.contains($0.address) }
+                requests += trial.advance(to: now, heard: list.hearings, isProbed: isProbed)
+            }
+            if let since = trial.missingSince(at: now.instant), let old = trial.contest.old {
+                list.remove(
+                    on: tag, quietSince: since, but: trial.doubt(at: now.instant)?.new ?? old)
+            }
+            trials[tag] = trial
+        }
+        let tags = Set(list.addresses.map(\.tag)).union(contested)
+        questions = questions.filter { tags.contains($0.key) }
+        trials = trials.filter { tags.contains($0.key) }
+        return requests
+    }
+
+    // MARK: Frames
+
+    /// - `tag`: the VLAN tag that the frame had on the port.
+    package mutating func record(_ frame: PortFrame, tag: VLANID? = nil, at now: Moment) {
+        let heard = { (address: IPAddress, evidence: HeardAddress.Evidence) in
+            HeardAddress(address, evidence: evidence, sinceSeconds: now.seconds, tag: tag)
         }
         switch frame {
-        case .request(let sender):
-            // The answer to a request may have passed before answers were heard.
-            if sender == asked?.address { return lease(sender, nil, now, seconds) }
-            guard !isFirmwares(sender, now) else { return }
-            if awaitsFirstRequest { (heard.newest, awaitsFirstRequest) = (sender, false) }
-            hear(&self, sender, .request)
-        case .reply(let sender):
-            if !isKnown(sender) { owedSamples = 2 }
-            hear(&self, sender, .reply)
-        case .announcement(let address):
-            if address == asked?.address { return lease(address, nil, now, seconds) }
-            if !isFirmwares(address, now) { hear(&self, address, .announcement) }
-        case .source(let address):
-            guard now >= nextSample else { return }
-            (nextSample, owedSamples) = (now + Self.samplePause, max(0, owedSamples - 1))
-            let isConfirmed = sampled.contains(address) || isKnown(address)
-            sampled = sampled.suffix(HeardAddress.limit - 1) + [address]
-            if isConfirmed, !isFirmwares(address, now) { hear(&self, address, .traffic) }
-        case .discovery(let address): hear(&self, address, .request)
-        case .leaseSearch:
-            (asked, answersEnd) = (nil, max(answersEnd, now + Self.answerLength.later))
-        case .leaseRequest(let address, let transaction, let isRenewal, let isFirmware):
-            answersEnd = max(answersEnd, now + Self.answerLength.later)
-            firmware = isFirmware ? (address, now + Self.firmwareLength) : nil
-            if isRenewal, !isFirmware { lease(address, nil, now, seconds) }
-            asked = isFirmware ? nil : (address, transaction)
-        case .leaseGrant(let address, let transaction, let prefixLength):
-            guard let asked, asked == (address, transaction) else { return }
-            lease(address, prefixLength, now, seconds)
+        case .request(let sender): use(heard(sender, .request), at: now)
+        case .announcement(let address): use(heard(address, .announcement), at: now)
+        case .otherRequest(let sender, let mac):
+            var other = heard(sender, .request)
+            other.otherMAC = mac
+            hear(other, at: now)
+        case .reply(let sender, let asker, let isFromOtherMAC):
+            let isAnswer = trials[tag]?.record(replyFor: sender, to: asker) ?? false
+            guard !isAnswer, !isFromOtherMAC, asker != ARPRequest.dummySender else { return }
+            if !list.isFirm(sender) { owedSamples = 2 }
+            hear(heard(sender, .reply), at: now)
+        case .probe(let address):
+            probes = probes.filter { $0.address != address }.suffix(HeardAddress.limit - 1)
+            probes.append((address, now.instant + Self.probeLength))
+            trials[tag]?.forget(address)
+        case .source(let address): sample(heard(address, .traffic), at: now)
+        case .discovery(let address): if tag == nil { hear(heard(address, .request), at: now) }
+        case .leaseSearch, .rapidSearch, .leaseRequest, .leaseEnd, .leaseGrant:
+            recordDHCP(frame, tag: tag, at: now)
         }
     }
 
@@ -129,67 +153,71 @@ package struct PortMemory: Sendable {
         nextSample = max(nextSample, now + Self.samplePause)
     }
 
-    private func isKnown(_ address: IPAddress) -> Bool {
-        heard.addresses.contains { $0.address == address && $0.evidence >= .traffic }
-    }
-
-    private func isFirmwares(_ address: IPAddress, _ now: ContinuousClock.Instant) -> Bool {
-        firmware.map { $0.address == address && now < $0.until } ?? false
-    }
-
-    /// A guest has one lease at a time.
-    private mutating func lease(
-        _ address: IPAddress, _ prefixLength: Int?, _ now: ContinuousClock.Instant,
-        _ seconds: UInt64
-    ) {
-        remove { $0.evidence == .lease && $0.address != address }
-        (heard.newest, asked, awaitsFirstRequest) = (address, nil, false)
-        hear(
-            HeardAddress(
-                address, evidence: .lease, prefixLength: prefixLength, sinceSeconds: seconds),
-            at: now)
-    }
-
-    private mutating func hear(_ new: HeardAddress, at now: ContinuousClock.Instant) {
-        let isNew = !isKnown(new.address)
-        if let place = heard.addresses.firstIndex(where: { $0.address == new.address }) {
-            let known = heard.addresses[place]
-            heard.addresses[place].evidence = max(known.evidence, new.evidence)
-            heard.addresses[place].prefixLength = new.prefixLength ?? known.prefixLength
-        } else {
-            guard makeRoom(for: new, now) else { return }
-            heard.addresses = (heard.addresses + [new]).sorted { $0.address < $1.address }
+    private mutating func recordDHCP(_ frame: PortFrame, tag: VLANID?, at now: Moment) {
+        if case .leaseGrant(let address, let transaction, let prefixLength) = frame {
+            guard let request = asked[tag], request.transaction == transaction,
+                request.address ?? address == address
+            else { return }
+            asked[tag] = nil
+            let granted = HeardAddress(
+                address, evidence: .grant, prefixLength: prefixLength, sinceSeconds: now.seconds,
+                tag: tag)
+            return lease(granted, isRenewal: request.isRenewal, at: now)
         }
-        lastHeard[new.address] = now
-        guard new.address.bitWidth == 32, new.evidence >= .traffic else { return }
-        let isOtherQuiet = lastHeard.contains {
-            isKnown($0.key) && $0.key.bitWidth == 32 && now - $0.value > Self.watchLength
-        }
-        if isNew || watchStart == nil && isOtherQuiet {
-            (watchStart, heard.isComplete) = (now, false)
+        answersEnd = max(answersEnd, now.instant + Self.answerLength.later)
+        asked[tag] = nil
+        if asked.count >= HeardAddress.limit { asked = [:] }
+        switch frame {
+        case .rapidSearch(let transaction): asked[tag] = (nil, transaction, false)
+        case .leaseEnd(let address): trials[tag]?.forget(address)
+        case .leaseRequest(let address, _, _, true):
+            firmware = (address, now.instant + Self.firmwareLength)
+        case .leaseRequest(let address, let transaction, let isRenewal, false):
+            (firmware, asked[tag]) = (nil, (address, transaction, isRenewal))
+            guard isRenewal else { return }
+            let renewed = HeardAddress(
+                address, evidence: .lease, sinceSeconds: now.seconds, tag: tag)
+            lease(renewed, isRenewal: true, at: now)
+        default: break
         }
     }
 
-    /// Removes the address that is worth least, unless the new one is worth less.
-    private mutating func makeRoom(for new: HeardAddress, _ now: ContinuousClock.Instant) -> Bool {
-        guard heard.addresses.count >= HeardAddress.limit else { return true }
-        let worth = { [self] (candidate: HeardAddress) -> (Int, ContinuousClock.Instant) in
-            var rank = candidate.address == heard.newest ? .max : Int(candidate.evidence.rawValue)
-            if case .v6(let address) = candidate.address, !address.isEUI64(of: mac) { rank = 0 }
-            return (rank, lastHeard[candidate.address] ?? now)
+    /// The guest sends ARP from an address.
+    private mutating func use(_ heard: HeardAddress, at now: Moment) {
+        // The answer to a request may have passed before answers were heard.
+        if let request = asked[heard.tag], request.address == heard.address, !request.isRenewal {
+            asked[heard.tag]?.isRenewal = true
+            var leased = heard
+            leased.evidence = .lease
+            lease(leased, isRenewal: false, at: now)
+        } else if !isFirmwares(heard.address, now) {
+            hear(heard, at: now)
         }
-        guard let least = heard.addresses.min(by: { worth($0) < worth($1) }),
-            worth(least) <= worth(new)
-        else { return false }
-        remove { $0 == least }
-        return true
     }
 
-    private mutating func remove(where isGone: (HeardAddress) -> Bool) {
-        for gone in heard.addresses where isGone(gone) {
-            lastHeard[gone.address] = nil
-            if heard.newest == gone.address { heard.newest = nil }
-        }
-        heard.addresses.removeAll(where: isGone)
+    private mutating func sample(_ heard: HeardAddress, at now: Moment) {
+        guard now.instant >= nextSample else { return }
+        (nextSample, owedSamples) = (now.instant + Self.samplePause, max(0, owedSamples - 1))
+        let isConfirmed =
+            sampled.contains(heard.address) || list.isFirm(heard.address)
+            || trials[heard.tag]?.contest.old == heard.address
+        sampled = sampled.suffix(HeardAddress.limit - 1) + [heard.address]
+        if isConfirmed, !isFirmwares(heard.address, now) { hear(heard, at: now) }
+    }
+
+    private func isFirmwares(_ address: IPAddress, _ now: Moment) -> Bool {
+        firmware.map { $0.address == address && now.instant < $0.until } ?? false
+    }
+
+    /// A new lease outdates all that was heard and asked in its VLAN.
+    private mutating func lease(_ heard: HeardAddress, isRenewal: Bool, at now: Moment) {
+        if !isRenewal { (trials[heard.tag], questions[heard.tag], sampled) = (nil, nil, []) }
+        list.makeWay(for: heard, isRenewal: isRenewal, at: now.instant)
+        hear(heard, at: now)
+    }
+
+    private mutating func hear(_ heard: HeardAddress, at now: Moment) {
+        let hearing = list.add(heard, at: now)
+        trials[heard.tag]?.hear(heard.address, hearing)
     }
 }

@@ -23,6 +23,8 @@ final class FrameServer {
     /// The virtual machines to listen to, as a client last named them. They stay when it goes, so
     /// that nothing is missed while the agent restarts.
     private(set) var listened: Set<UInt32> = []
+    /// The contests that a client has just named, by VMID.
+    var contests: [UInt32: [AddressContest]]?
 
     /// Throws if no socket can be opened at the path.
     init(path: String) throws(HostNetworkError) {
@@ -86,6 +88,7 @@ final class FrameServer {
         for (client, wait) in zip(clients, waits.dropFirst(others.count + 1)) {
             if wait.revents & Int16(POLLIN | POLLHUP | POLLERR) != 0 { client.hear() }
             if let named = client.listened.take() { listened = named }
+            if let named = client.contests.take() { contests = named }
         }
         if waits[others.count].revents != 0 { accept() }
         return Set(waits.prefix(others.count).filter { $0.revents != 0 }.map(\.fd))
@@ -135,6 +138,7 @@ private final class Client {
     private(set) var wantsNeighbours = false
     /// The virtual machines that it has just named.
     var listened: Set<UInt32>?
+    var contests: [UInt32: [AddressContest]]?
     private var hasNamed = false
     /// The beginning of a request.
     private var request: [UInt8] = []
@@ -182,6 +186,14 @@ private final class Client {
                 listened = Set((0..<count).compactMap { request[...].u32(at: 5 + 4 * $0) })
                 hasNamed = true
                 if hasBegun { add(.listening) }
+            case .contests:
+                guard let octets = request[...].u32(at: 1).map(Int.init) else { return }
+                isGone = !(HostFrame.headerOctets...HostFrame.maximumOctets).contains(octets)
+                length = 1 + octets
+                guard !isGone, request.count >= length else { return }
+                var reader = FrameReader(request[(1 + HostFrame.headerOctets)..<length])
+                contests = try? reader.contests()
+                isGone = contests == nil
             case nil: isGone = true
             }
             request.removeFirst(length)

@@ -2,34 +2,133 @@ import Inventory
 
 extension FrameWriter {
     mutating func put(_ port: HeardPort) {
-        put(UInt8(port.isComplete ? 1 : 0))
         put(port.addresses) { writer, heard in
-            writer.put(heard.address.octets) { $0.put($1) }
+            writer.put(heard.address)
             writer.put(heard.evidence.rawValue)
             writer.put(UInt8(heard.prefixLength ?? 0))
             writer.put(heard.sinceSeconds)
-            writer.put(UInt8(heard.address == port.newest ? 1 : 0))
+            writer.put(UInt32(heard.tag?.number ?? 0))
+            writer.put(heard.otherMAC?.bits ?? .max)
         }
+        put(port.questions) { writer, question in
+            writer.put(question.old)
+            writer.put(question.new)
+            writer.put(question.answer.rawValue)
+            writer.put(question.seconds)
+        }
+        put(port.doubts) { writer, doubt in
+            writer.put(doubt.old)
+            writer.put(doubt.new)
+            writer.put(doubt.sinceSeconds)
+        }
+        put(port.missing) { $0.put($1) }
+        put(UInt8(port.filtersMACs ? 1 : 0))
+    }
+
+    mutating func put(_ contests: [UInt32: [AddressContest]]) {
+        put(contests) { writer, guest in
+            writer.put(guest.key)
+            writer.put(guest.value) { $0.put($1) }
+        }
+    }
+
+    private mutating func put(_ contest: AddressContest) {
+        put(contest.key)
+        put(UInt32(contest.tag?.number ?? 0))
+        put(contest.old)
+        put(contest.rivals) { $0.put($1) }
+        put(contest.networks) { writer, network in
+            writer.put(network.network)
+            writer.put(UInt8(network.prefixLength))
+        }
+        put(contest.seenSeconds)
+        for flag in [contest.isShared, contest.awaitsGrant, contest.mayAsk] {
+            put(UInt8(flag ? 1 : 0))
+        }
+    }
+
+    private mutating func put(_ address: IPAddress?) {
+        put(address?.octets ?? []) { $0.put($1) }
     }
 }
 
 extension FrameReader {
     mutating func heardPort() throws(FrameError) -> HeardPort {
-        var port = HeardPort(isComplete: try u8() == 1)
-        let found = try list { reader throws(FrameError) in
-            let octets = try reader.list { reader throws(FrameError) in try reader.u8() }
-            guard let address = IPAddress(octets: octets),
-                let evidence = HeardAddress.Evidence(rawValue: try reader.u8()),
-                case let length = Int(try reader.u8()), length <= address.bitWidth
-            else { throw FrameError.malformed }
-            let heard = HeardAddress(
-                address, evidence: evidence, prefixLength: length == 0 ? nil : length,
-                sinceSeconds: try reader.u64())
-            return (heard: heard, isNewest: try reader.u8() == 1)
+        var port = HeardPort(addresses: try few { reader throws(FrameError) in try reader.heard() })
+        port.questions = try few { reader throws(FrameError) in
+            let (old, new) = (try reader.optionalIP(), try reader.ip())
+            guard let answer = AddressQuestion.Answer(rawValue: try reader.u8()) else {
+                throw FrameError.malformed
+            }
+            return AddressQuestion(old: old, new: new, answer: answer, seconds: try reader.u64())
         }
-        guard found.count <= HeardAddress.limit else { throw .malformed }
-        port.addresses = found.map(\.heard)
-        port.newest = found.first(where: \.isNewest)?.heard.address
+        port.doubts = try few { reader throws(FrameError) in
+            AddressDoubt(
+                old: try reader.ip(), new: try reader.ip(), sinceSeconds: try reader.u64())
+        }
+        port.missing = try few { reader throws(FrameError) in try reader.ip() }
+        port.filtersMACs = try u8() == 1
         return port
+    }
+
+    mutating func contests() throws(FrameError) -> [UInt32: [AddressContest]] {
+        let guests = try list { reader throws(FrameError) in
+            (
+                try reader.u32(),
+                try reader.list { reader throws(FrameError) in try reader.contest() }
+            )
+        }
+        return Dictionary(guests) { $1 }
+    }
+
+    private mutating func heard() throws(FrameError) -> HeardAddress {
+        let address = try ip()
+        guard let evidence = HeardAddress.Evidence(rawValue: try u8()),
+            case let length = Int(try u8()), length <= address.bitWidth
+        else { throw .malformed }
+        return HeardAddress(
+            address, evidence: evidence, prefixLength: length == 0 ? nil : length,
+            sinceSeconds: try u64(), tag: VLANID(Int(try u32())),
+            otherMAC: MACAddress(bits: try u64()))
+    }
+
+    /// Root sends frames about these addresses, so they have to be of IPv4.
+    private mutating func contest() throws(FrameError) -> AddressContest {
+        var contest = AddressContest(
+            key: try text(), tag: VLANID(Int(try u32())), old: try optionalIP(),
+            rivals: try few { reader throws(FrameError) in try reader.ip() })
+        contest.networks = try few { reader throws(FrameError) in
+            guard let network = CIDR(try reader.ip(), prefixLength: Int(try reader.u8())) else {
+                throw FrameError.malformed
+            }
+            return network
+        }
+        contest.seenSeconds = try u64()
+        (contest.isShared, contest.awaitsGrant) = (try u8() == 1, try u8() == 1)
+        contest.mayAsk = try u8() == 1
+        let all =
+            [contest.old].compactMap(\.self) + contest.rivals + contest.networks.map(\.network)
+        guard all.allSatisfy({ $0.bitWidth == 32 && AddressClass.rejection(of: $0) == nil }) else {
+            throw .malformed
+        }
+        return contest
+    }
+
+    /// A list that is no longer than that of a port's addresses.
+    private mutating func few<Element>(
+        _ read: (inout Self) throws(FrameError) -> Element
+    ) throws(FrameError) -> [Element] {
+        let elements = try list(read)
+        guard elements.count <= HeardAddress.limit else { throw .malformed }
+        return elements
+    }
+
+    private mutating func ip() throws(FrameError) -> IPAddress {
+        guard let address = try optionalIP() else { throw .malformed }
+        return address
+    }
+
+    private mutating func optionalIP() throws(FrameError) -> IPAddress? {
+        IPAddress(octets: try list { reader throws(FrameError) in try reader.u8() })
     }
 }

@@ -26,7 +26,7 @@ package enum HostFrame: Hashable, Sendable {
     case listening(problem: String)
 
     /// The version of this format; it has to be the same at both ends.
-    static let version: UInt8 = 5
+    static let version: UInt8 = 6
     /// A longer frame ends the stream. The largest possible guest takes 2 MiB.
     static let maximumOctets = 4 << 20
     /// Length, number and kind stand before the content.

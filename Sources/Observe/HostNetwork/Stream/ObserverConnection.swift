@@ -12,9 +12,13 @@ package enum HostRequest: UInt8, Sendable {
     /// Listen on the ports of these virtual machines, and of no others. A count and the VMIDs
     /// follow.
     case listen = 3
+    /// Hold these contests, and no others. A frame with them follows.
+    case contests = 4
 
     /// The most VMIDs in one request.
     static let maximumListened = 100_000
+    /// The most contests in one request, which fit into a frame.
+    static let maximumContests = 10_000
 }
 
 /// Listens to the observer, on a thread of its own, and connects again whenever the stream breaks.
@@ -34,13 +38,31 @@ package final class ObserverConnection: Sendable {
     private static let readOctets = 256 << 10
 
     /// One end of a pipe. The thread polls the other one, and stops when this is closed. An
-    /// octet tells it that `listened` has changed.
+    /// octet tells it that `orders` have changed.
     private let stopEnd: Int32
-    private let listened = Listened()
+    private let orders = Orders()
 
-    /// The virtual machines to listen to; `nil` before they are known.
-    private final class Listened: Sendable {
+    /// What the observer has to do on the ports of virtual machines.
+    private final class Orders: Sendable {
+        /// Those to listen to; `nil` before they are known.
         let vmids = Mutex<Set<UInt32>?>(nil)
+        let contests = Mutex<[UInt32: [AddressContest]]>([:])
+
+        /// The requests for all that; empty before it is known whom to listen to.
+        var octets: [UInt8] {
+            guard let all = vmids.withLock({ $0 }) else { return [] }
+            let vmids = all.sorted().prefix(HostRequest.maximumListened)
+            let numbers = [UInt32(vmids.count)] + vmids
+            var room = HostRequest.maximumContests
+            let fitting = contests.withLock { $0 }.filter { _, contests in
+                room -= contests.count
+                return room >= 0
+            }
+            var writer = FrameWriter(kind: HostRequest.contests.rawValue, number: 0)
+            writer.put(fitting)
+            return [HostRequest.listen.rawValue] + numbers.withUnsafeBytes(Array.init)
+                + [HostRequest.contests.rawValue] + writer.finished
+        }
     }
 
     /// - `path`: the observer's socket.
@@ -55,8 +77,8 @@ package final class ObserverConnection: Sendable {
         for end in ends { _ = fcntl(end, F_SETFD, FD_CLOEXEC) }
         self.stopEnd = stopEnd
         do throws(OwnThreadError) {
-            try OwnThread("pipam-host") { [listened] in
-                Self.run(path, requests, listened, until: waitEnd, take)
+            try OwnThread("pipam-host") { [orders] in
+                Self.run(path, requests, orders, until: waitEnd, take)
                 close(waitEnd)
             }.detach()
         } catch {
@@ -70,19 +92,28 @@ package final class ObserverConnection: Sendable {
 
     /// Has the observer listen on the ports of these virtual machines, and of no others.
     package func listen(to vmids: Set<UInt32>) {
-        let isNew = listened.vmids.withLock { known in
+        let isNew = orders.vmids.withLock { known in
             defer { known = vmids }
             return known != vmids
         }
         if isNew { _ = write(stopEnd, [UInt8(0)], 1) }
     }
 
+    /// Has the observer hold these contests, by VMID, and no others.
+    package func hold(_ contests: [UInt32: [AddressContest]]) {
+        let isNew = orders.contests.withLock { known in
+            defer { known = contests }
+            return known != contests
+        }
+        if isNew { _ = write(stopEnd, [UInt8(0)], 1) }
+    }
+
     private static func run(
-        _ path: String, _ requests: [HostRequest], _ listened: Listened, until stop: Int32,
+        _ path: String, _ requests: [HostRequest], _ orders: Orders, until stop: Int32,
         _ take: (Event) -> Void
     ) {
         repeat {
-            guard let reason = listen(to: path, requests, listened, until: stop, take) else {
+            guard let reason = listen(to: path, requests, orders, until: stop, take) else {
                 return
             }
             take(.ended(reason: reason))
@@ -96,13 +127,8 @@ package final class ObserverConnection: Sendable {
     }
 
     /// Returns `false` if the observer does not take the request.
-    private static func name(_ listened: Listened, to socket: Int32) -> Bool {
-        guard
-            let vmids = listened.vmids.withLock({ $0 })?.sorted().prefix(
-                HostRequest.maximumListened)
-        else { return true }
-        let numbers = [UInt32(vmids.count)] + vmids
-        var rest = ([HostRequest.listen.rawValue] + numbers.withUnsafeBytes(Array.init))[...]
+    private static func give(_ orders: Orders, to socket: Int32) -> Bool {
+        var rest = orders.octets[...]
         while !rest.isEmpty {
             var wait = pollfd(fd: socket, events: Int16(POLLOUT), revents: 0)
             guard poll(&wait, 1, Int32(patience / .milliseconds(1))) > 0 else { return false }
@@ -117,7 +143,7 @@ package final class ObserverConnection: Sendable {
 
     /// Returns why the stream ended; `nil` if the thread has to stop.
     private static func listen(
-        to path: String, _ requests: [HostRequest], _ listened: Listened, until stop: Int32,
+        to path: String, _ requests: [HostRequest], _ orders: Orders, until stop: Int32,
         _ take: (Event) -> Void
     ) -> String? {
         let socket = pipam_unix_try_connect(path)
@@ -125,7 +151,7 @@ package final class ObserverConnection: Sendable {
         defer { close(socket) }
         // Nothing was written before, so the socket's buffer has room.
         for request in requests { _ = send(socket, [request.rawValue], 1, Int32(MSG_NOSIGNAL)) }
-        guard name(listened, to: socket) else { return "it has ended" }
+        guard give(orders, to: socket) else { return "it has ended" }
         var decoder = FrameDecoder()
         var buffer = [UInt8](repeating: 0, count: readOctets)
         while true {
@@ -139,7 +165,7 @@ package final class ObserverConnection: Sendable {
             }
             if waits[0].revents != 0 {
                 if isStopped(stop, after: 0) { return nil }
-                guard name(listened, to: socket) else { return "it has ended" }
+                guard give(orders, to: socket) else { return "it has ended" }
                 continue
             }
             let count = read(socket, &buffer, buffer.count)

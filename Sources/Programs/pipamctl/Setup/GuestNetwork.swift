@@ -1,3 +1,4 @@
+import Control
 import GuardedFiles
 
 /// A network that guests may be in, and where it was found.
@@ -5,7 +6,14 @@ struct GuestNetwork: Hashable {
     let network: Network
     /// The bridge, or the number of guests.
     let place: String
+    /// Guests there have no name, since nobody has mapped it or left it out.
+    var hasNamelessGuests = false
 
+    /// RFC 1918 and RFC 4193.
+    private static let privateNetworks = [
+        "10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "fc00::/7",
+    ]
+    .compactMap { Network($0) }
     /// More guests hardly add networks, and each is a read of Proxmox's file system.
     private static let maximumGuests = 200
 
@@ -24,11 +32,53 @@ struct GuestNetwork: Hashable {
                 counts[network, default: 0] += 1
             }
         }
-        return counts.sorted { ($1.value, "\($0.key)") < ($0.value, "\($1.key)") }
-            .map {
-                GuestNetwork(
-                    network: $0.key, place: $0.value == 1 ? "a guest" : "\($0.value) guests")
+        return list(counts)
+    }
+
+    /// The private networks without a domain in which the agent sees guests, on any host and also
+    /// with a lease; none if no agent answers.
+    static func seen(by client: ControlClient) async -> [GuestNetwork] {
+        guard let networks = try? await client.answer(to: .networks).networks,
+            let guests = try? await client.answer(to: .guests).guests
+        else { return [] }
+        return seen(guests, in: networks)
+    }
+
+    static func seen(_ guests: [GuestListAnswer.GuestSummary], in summaries: [NetworkSummary])
+        -> [GuestNetwork]
+    {
+        let known = summaries.compactMap { summary in Network(summary.prefix).map { ($0, summary) }
+        }
+        .sorted { $0.0.prefixLength > $1.0.prefixLength }
+        var counts: [Network: Int] = [:]
+        var nameless: Set<Network> = []
+        for guest in guests where !guest.isGone {
+            let isNameless = guest.code == "network_unmapped"
+            let addresses = (guest.unpublishedAddresses ?? []).compactMap { HostAddress($0) }
+                .filter { address in privateNetworks.contains { $0.contains(address) } }
+            let own = addresses.compactMap { address -> Network? in
+                guard let (network, summary) = known.first(where: { $0.0.contains(address) }) else {
+                    // An address that was only heard comes without a prefix.
+                    return isNameless && address.isIPv4 ? Network(address, prefixLength: 24) : nil
+                }
+                let isDecided = summary.domain != nil || summary.noNames == true
+                return summary.routingDomain == "global" && !isDecided ? network : nil
             }
+            for network in Set(own) { counts[network, default: 0] += 1 }
+            if isNameless { nameless.formUnion(own) }
+        }
+        return list(counts, nameless: nameless)
+    }
+
+    /// Those with the most guests first.
+    private static func list(_ counts: [Network: Int], nameless: Set<Network> = [])
+        -> [GuestNetwork]
+    {
+        counts.sorted { ($1.value, "\($0.key)") < ($0.value, "\($1.key)") }.map { network, count in
+            GuestNetwork(
+                network: network, place: count == 1 ? "a guest" : "\(count) guests",
+                hasNamelessGuests: nameless.contains(network))
+        }
     }
 
     /// The networks in lines such as `net0: ...,ip=10.0.5.9/24` and `ipconfig0: ip=10.0.5.9/24`.

@@ -120,7 +120,8 @@ struct Setup: AsyncParsableCommand {
         let questions = SetupQuestions(
             given: try given(), isAsked: isAsked && !dryRun,
             commonLevel: cluster?.standing == .member ? cluster?.highestLevel : nil)
-        let (plan, answers) = try prepare(host, program, questions)
+        let seen = await GuestNetwork.seen(by: client)
+        let (plan, answers) = try prepare(host, program, questions, seen: seen)
         guard try isWanted(plan) else { throw ExitCode.failure }
         if dryRun { return try StandardStreams.emit(await FirewallAdvice.text(from: client)) }
         let approval = await SettingsApproval(client, plan.settings, on: host)
@@ -192,8 +193,10 @@ struct Setup: AsyncParsableCommand {
         return AccountProgram(program: program)
     }
 
+    /// - `seen`: the networks in which the agent sees guests.
     private func prepare(
-        _ host: SetupHost, _ program: AccountProgram?, _ questions: SetupQuestions
+        _ host: SetupHost, _ program: AccountProgram?, _ questions: SetupQuestions,
+        seen: [GuestNetwork]
     ) throws -> (SetupPlan, SetupQuestions.Answers) {
         var settings = try SetupSettings(host)
         let interfaces = HostInterfaces.current()
@@ -208,15 +211,17 @@ struct Setup: AsyncParsableCommand {
         {
             StandardStreams.complain(warning)
         }
-        let found = interfaces.candidates + GuestNetwork.configured(on: host)
+        let found = interfaces.candidates + GuestNetwork.configured(on: host) + seen
         let networks = try questions.networks(of: domain, settings, found: found)
         let listen = try questions.listen(settings, host, interfaces)
         if let warning = SetupWarnings.about(listen: listen ?? settings.listen, on: host) {
             StandardStreams.complain(warning)
         }
         let listens = host.isProxmox ? try questions.listensToGuests(settings) : nil
+        let asks = host.isProxmox ? try questions.asksGuests(settings, listens: listens) : nil
         let servesPage = try questions.servesPage(settings)
         if let listens { try settings.listenToGuests(listens) }
+        if let asks { try settings.askGuests(asks) }
         try settings.map(networks, to: domain)
         if let servesPage { try settings.servePage(servesPage) }
         if let shows = try questions.showsProxmoxCertificate(settings, host) {

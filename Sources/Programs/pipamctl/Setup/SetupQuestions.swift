@@ -61,7 +61,9 @@ struct SetupQuestions {
         for candidate in found where !choices.contains(where: { $0.network == candidate.network }) {
             choices.append(candidate)
         }
-        let standard = known.isEmpty ? choices.map(\.network) : known
+        // Without a question, the networks of a domain stay as they are.
+        let nameless = found.filter { isAsked && $0.hasNamelessGuests }.map(\.network)
+        let standard = known.isEmpty ? choices.map(\.network) : known + nameless
         guard isAsked else { return try Self.some(standard) }
         try StandardStreams.emit("\nNetworks whose guests get names there:\n")
         for (number, choice) in choices.enumerated() {
@@ -128,10 +130,31 @@ struct SetupQuestions {
             """
 
             Virtual machines without a guest agent can get their names from the DHCP and ARP
-            messages that they send. The hosts then listen on their ports, and send nothing.
+            messages that they send. The hosts then listen on their ports. A VM that is heard with
+            two addresses is asked by ARP, on its own port, which one it has.
 
             """)
         return try ask("Listen to them", "yes", Self.isYes)
+    }
+
+    /// Whether hosts that listen may ask VMs; `nil` to leave it as it is. It comes with listening,
+    /// and is asked once where that is on already.
+    ///
+    /// - `listens`: the answer of `listensToGuests`.
+    func asksGuests(_ settings: SetupSettings, listens: Bool?) throws -> Bool? {
+        guard settings.asksGuests == nil, listens ?? settings.listensToGuests ?? false,
+            commonLevel ?? .max >= 4
+        else { return nil }
+        guard listens == nil else { return true }
+        guard isAsked else { return nil }
+        try StandardStreams.emit(
+            """
+
+            A VM that is heard with two addresses can be asked by ARP, on its own port, which one
+            it has. Its name then follows a new address within 30 s, and not after five minutes.
+
+            """)
+        return try ask("Ask them", "yes", Self.isYes)
     }
 
     /// Whether this host serves the page; `nil` to leave it as it is. It is asked once.

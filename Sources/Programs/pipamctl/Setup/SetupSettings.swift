@@ -154,6 +154,15 @@ struct SetupSettings {
         shared?.text.flag(["listening", "enabled"]) ?? own.text.flag(["listening", "enabled"])
     }
 
+    /// `nil` if nobody has decided.
+    var asksGuests: Bool? {
+        shared?.text.flag(["listening", "ask"]) ?? own.text.flag(["listening", "ask"])
+    }
+
+    mutating func askGuests(_ isWanted: Bool) throws(ControlError) {
+        try shared?.text.set("ask", in: ["listening"], to: "\(isWanted)")
+    }
+
     mutating func listenToGuests(_ isWanted: Bool) throws(ControlError) {
         guard isWanted != listensToGuests else { return }
         try shared?.text.set("enabled", in: ["listening"], to: "\(isWanted)")

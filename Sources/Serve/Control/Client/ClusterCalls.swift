@@ -111,6 +111,24 @@ extension ControlCall<NetworkListAnswer> {
     package static var networks: Self { Self(.networks) }
 }
 
+extension ControlCall<NetworkChangeAnswer> {
+    /// Declares a network.
+    package static func addNetwork(_ request: NetworkRequest) throws(ControlError) -> Self {
+        try Self(.addNetwork, sending: request)
+    }
+
+    /// Changes a network that a command has added.
+    package static func setNetwork(_ request: NetworkRequest) throws(ControlError) -> Self {
+        try Self(.setNetwork, sending: request)
+    }
+
+    /// Removes a network that a command has added.
+    package static func removeNetwork(_ request: NetworkRemoveRequest) throws(ControlError) -> Self
+    {
+        try Self(.removeNetwork, sending: request)
+    }
+}
+
 extension ControlCall<NetworkAnswer> {
     /// One network with its addresses and gaps.
     package static func network(_ query: NetworkQuery) -> Self {

@@ -31,7 +31,7 @@ package struct GuestAnswer: Codable, Hashable, Sendable {
     package let addresses: [Item]
     /// Hardware and IP addresses that other guests have too; missing if there are none.
     package let duplicates: [TopologyAnswer.Duplicate]?
-    /// Why it has no name, and what to do; missing if it has one, or somebody chose that.
+    /// Why it has no name or may have a wrong address, and what to do; missing if all is well.
     package let problem: ReportedProblem?
 
     package init(
@@ -97,6 +97,8 @@ extension GuestAnswer {
         package let drift: String?
         /// What the host heard on its port; missing if nothing.
         package var heard: [Heard]?
+        /// The last question that the host asked on its port; missing if there was none.
+        package var question: Question?
 
         package init(
             key: String, name: String? = nil, mac: String? = nil, bridge: String? = nil,
@@ -125,12 +127,30 @@ extension GuestAnswer {
         package let since: UInt64
         /// Why it is not taken for the guest's; missing if it is.
         package let reason: String?
+        /// The VLAN tag that the guest put on the frames; missing if none.
+        package var vlan: Int?
 
         package init(address: String, evidence: String, since: UInt64, reason: String? = nil) {
             self.address = address
             self.evidence = evidence
             self.since = since
             self.reason = reason
+        }
+    }
+
+    /// The host asked a VM by ARP which addresses it has.
+    package struct Question: Codable, Hashable, Sendable {
+        /// What it asked for, the address that the VM was known by first.
+        package let addresses: [String]
+        /// What came back, as a phrase.
+        package let answer: String
+        /// When, in seconds since 1970.
+        package let time: UInt64
+
+        package init(addresses: [String], answer: String, time: UInt64) {
+            self.addresses = addresses
+            self.answer = answer
+            self.time = time
         }
     }
 

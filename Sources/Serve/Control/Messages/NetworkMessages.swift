@@ -68,6 +68,10 @@ package struct NetworkSummary: Codable, Hashable, Sendable {
     package var description: String?
     /// The operator declared it; otherwise mappings, hosts or guests show it.
     package var isDeclared = false
+    /// `true` if a command declared it, and can change it; otherwise missing.
+    package var isAdded: Bool?
+    /// `true` if its guests get no names, on purpose; otherwise missing.
+    package var noNames: Bool?
     /// The most usual one first.
     package var bridges: [String] = []
     package var vlan: Int?

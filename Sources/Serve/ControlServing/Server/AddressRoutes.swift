@@ -23,6 +23,24 @@ extension Route {
             try arguments.finish()
             return try json(await service.network(query))
         },
+        Route(.addNetwork) { arguments, service throws(ControlError) in
+            let request = try arguments.body.networkRequest()
+            guard request.prefix != nil else { throw RequestFields.missing("prefix") }
+            try arguments.finish()
+            return try json(await service.addNetwork(request))
+        },
+        Route(.setNetwork) { arguments, service throws(ControlError) in
+            let request = try arguments.body.networkRequest()
+            try arguments.finish()
+            return try json(await service.setNetwork(request))
+        },
+        Route(.removeNetwork) { arguments, service throws(ControlError) in
+            let request = NetworkRemoveRequest(
+                network: try arguments.body.requiredNetwork("network").text,
+                routingDomain: try arguments.body.routingDomain())
+            try arguments.finish()
+            return try json(await service.removeNetwork(request))
+        },
         Route(.search) { arguments, service throws(ControlError) in
             let query = SearchQuery(
                 try arguments.query.phrase("text", maximumOctets: 255) ?? "",
@@ -61,6 +79,26 @@ extension RequestFields {
 
     fileprivate mutating func limit(upTo maximum: Int) throws(ControlError) -> Int? {
         try number("limit", in: 1...UInt64(maximum)).map { Int($0) }
+    }
+
+    fileprivate mutating func networkRequest() throws(ControlError) -> NetworkRequest {
+        var request = NetworkRequest(network: try requiredNetwork("network").text)
+        request.prefix = try text("prefix", maximumOctets: Self.maximumNetworkOctets)
+        request.routingDomain = try routingDomain()
+        (request.gateways, request.nameServers) = (try items("gateways"), try items("name_servers"))
+        (request.ranges, request.dhcp) = (try items("ranges"), try items("dhcp"))
+        request.bridges = try items("bridges")
+        request.vlan = try integer("vlan", in: 0...4_094).map { Int($0) }
+        request.domain = try phrase("domain", maximumOctets: Self.maximumNameOctets)
+        request.noNames = try flagIfGiven("no_names")
+        return request
+    }
+
+    private mutating func items(_ name: String) throws(ControlError) -> [String]? {
+        guard has(name) else { return nil }
+        return try texts(
+            name, maximumCount: NetworkRequest.maximumItems,
+            maximumLength: NetworkRequest.maximumItemLength)
     }
 
     private mutating func key() throws(ControlError) -> String {

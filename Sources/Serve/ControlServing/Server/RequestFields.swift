@@ -69,6 +69,9 @@ struct RequestFields {
 
     // MARK: Values
 
+    /// The field is there, and was not read yet.
+    func has(_ name: String) -> Bool { values[name] != nil }
+
     /// A text of visible ASCII; `nil` if it is missing.
     mutating func text(_ name: String, maximumOctets: Int) throws(ControlError) -> String? {
         guard let value = values.removeValue(forKey: name) else { return nil }

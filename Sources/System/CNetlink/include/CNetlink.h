@@ -40,7 +40,7 @@ typedef struct {
 } pipam_filter_step;
 
 /* Makes a non-blocking socket that receives the frames of one link which pass the filter
-   (packet(7)). Nothing is ever sent through it. */
+   (packet(7)). */
 int pipam_port_open(int32_t link, const pipam_filter_step *filter, uint16_t count);
 
 /* Replaces the filter. Returns 0. */
@@ -49,8 +49,12 @@ int pipam_port_filter(int socket, const pipam_filter_step *filter, uint16_t coun
 /* Chooses whether frames to the guest are received too. Returns 0. */
 int pipam_port_hear_outgoing(int socket, bool wanted);
 
-/* Receives one frame, and returns its length up to `capacity`. */
-long pipam_port_receive(int socket, void *buffer, size_t capacity, bool *is_outgoing);
+/* Receives one frame, and returns its length up to `capacity`. The kernel takes the outer VLAN tag
+   out of the frame; `vlan` is 0 without one. */
+long pipam_port_receive(int socket, void *buffer, size_t capacity, bool *is_outgoing, uint16_t *vlan);
+
+/* Writes the MAC address of the socket's link. Returns 0. */
+int pipam_port_address(int socket, uint8_t address[6]);
 
 /* Makes a set of sockets, which is readable when one of them is (epoll(7)). */
 int pipam_ports_open(void);

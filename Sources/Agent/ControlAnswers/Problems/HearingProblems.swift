@@ -1,0 +1,139 @@
+import ClusterState
+import Inventory
+import Problems
+import TerminalText
+import Zones
+
+/// Notices about VMs that are heard with another address than they are published with.
+struct HearingProblems {
+    /// How many guests get a notice of each kind.
+    private static let shownGuests = 10
+
+    let state: ReplicatedState
+    /// Hosts may ask VMs; `nil` if nobody has decided.
+    let asks: Bool?
+
+    /// Those of all running guests.
+    var notices: [Problem] {
+        var judge = HearingJudge(state)
+        let heard = state.guests.values.filter { entry in
+            entry.guest.runState == .running && entry.goneAtSeconds == nil
+                && entry.guest.interfaces.contains { !$0.heard.isEmpty }
+        }
+        let all = heard.map(\.guest).sorted { $0.id < $1.id }.compactMap {
+            notice(about: $0, &judge)
+        }
+        return [ProblemCode.guestAddressDoubted, .guestAddressRefused].flatMap { code in
+            let some = all.filter { $0.code == code }
+            guard some.count > Self.shownGuests else { return some }
+            let rest = Wording.count(some.count - Self.shownGuests, "more guest")
+            return some.prefix(Self.shownGuests) + [
+                Problem(
+                    code, .guests, "the same is so for \(rest)",
+                    remedy: "mend these first, and pipamctl status lists the next")
+            ]
+        }
+    }
+
+    /// `nil` if nothing that was heard speaks against what is published of the guest.
+    func notice(about guest: Guest, _ judge: inout HearingJudge) -> Problem? {
+        guard state.zones.hasName(guest.id) else {
+            return state.namelessness(of: guest.id)?.refused.map { notice(about: guest, $0) }
+        }
+        for interface in guest.interfaces {
+            guard let doubt = interface.doubt else { continue }
+            let old = state.published(ScopedAddress(doubt.old, in: interface.routingDomain))
+            if state.zones.name(of: old, for: guest.id) != nil {
+                return notice(about: guest, doubt, on: interface)
+            }
+        }
+        return judge.refusedAddress(of: guest, isNamed: true).map { notice(about: guest, $0) }
+    }
+
+    private func notice(about guest: Guest, _ doubt: AddressDoubt, on interface: GuestInterface)
+        -> Problem
+    {
+        let ending =
+            interface.isConfigured(doubt.old)
+            ? "correct ipconfig\(interface.key.dropFirst(3)) in its cloud-init settings, or "
+                + "install the QEMU guest agent in it"
+            : askingAdvice + "install the QEMU guest agent in it, or wait five minutes"
+        return Problem(
+            .guestAddressDoubted, .guest(guest.id.vmid),
+            "\(state.label(of: [guest.id])) is published with \(doubt.old), but since "
+                + "\(UTCText.minute(doubt.sinceSeconds)) its \(interface.key) has been heard with "
+                + "\(doubt.new) and not with that address",
+            remedy: "if it still has \(doubt.old), ping that address from its network; if not, "
+                + ending)
+    }
+
+    /// The beginning of a remedy; empty if hosts ask already.
+    private var askingAdvice: String {
+        switch asks {
+        case true?: ""
+        case false?: "set ask = true in [listening] so that its host asks it, or "
+        case nil: "run pipamctl setup --listen-to-guests so that its host asks it, or "
+        }
+    }
+
+    private func notice(about guest: Guest, _ refused: RefusedAddress) -> Problem {
+        let verb = refused.heard.evidence >= .lease ? "was leased" : "uses"
+        var reason = "\(refused.objection)"
+        if case .held(.guest(let other, _, _, _)) = refused.objection {
+            let isStopped = state.guests[other]?.guest.runState == .stopped
+            reason =
+                "guest \(state.label(of: [other]))\(isStopped ? ", which is stopped," : "") has it"
+        }
+        return Problem(
+            .guestAddressRefused, .guest(guest.id.vmid),
+            "\(state.label(of: [guest.id])) \(verb) \(refused.heard.address) on "
+                + "\(refused.interface.key) and has no name for it: \(reason)",
+            remedy: remedy(for: refused, of: guest))
+    }
+
+    private func remedy(for refused: RefusedAddress, of guest: Guest) -> String {
+        let (address, key) = (refused.heard.address, refused.interface.key)
+        let agent = "install the QEMU guest agent in it"
+        switch refused.objection {
+        case .held(.guest(let other, _, _, _)):
+            return "give one of the two guests another address; if guest \(other) has given it "
+                + "up, start it or ping its new address"
+        case .held(.claim), .held(.reservation):
+            return "give the guest another address, or free this one with pipamctl address "
+                + "release; pipamctl search \(address) shows whose it is"
+        case .held:
+            return "give the guest another address, and keep \(address) out of the DHCP pool"
+        case .vlanNotCarried(let tag):
+            return "take the tag off in the guest, or let \(key) carry VLAN \(tag): remove its "
+                + "own tag in Proxmox, and list \(tag) in trunks if it has that option"
+        case .otherNetwork:
+            let tag = refused.heard.tag ?? refused.interface.vlan
+            let place = (refused.interface.bridge ?? "") + (tag.map { " --vlan \($0)" } ?? "")
+            return "correct the guest's address, bridge or VLAN; if that network is on this port "
+                + "too, give it --bridge \(place) with pipamctl network add or network set"
+        case .gateway:
+            return "if the VM is the gateway, ping another device from it; if not, give it "
+                + "another address"
+        case .otherMAC(let mac):
+            return "if \(mac) is a bridge or bond in the VM, " + askingAdvice
+                + "give it the MAC address of \(key), or \(agent)"
+        case .announcedByOthers, .onlyReply, .notFromMAC, .unmapped:
+            return "if the address is its own, ping another device from the VM, or \(agent)"
+        }
+    }
+}
+
+extension ReplicatedState {
+    /// How many guests a notice names, and how many characters of each name.
+    private static let labelled = (guests: 3, characters: 24)
+
+    /// "101 (web), 102 (db), 103 and 4 more".
+    func label(of ids: [GuestID]) -> String {
+        let names = ids.prefix(Self.labelled.guests).map { id in
+            "\(id)"
+                + (guests[id]?.guest.name.map { " (\($0.prefix(Self.labelled.characters)))" } ?? "")
+        }
+        let more = ids.count > names.count ? " and \(ids.count - names.count) more" : ""
+        return names.joined(separator: ", ") + more
+    }
+}

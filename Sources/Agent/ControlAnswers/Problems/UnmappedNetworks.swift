@@ -1,0 +1,90 @@
+import ClusterMembership
+import ClusterState
+import ConfigurationFiles
+import Inventory
+import Problems
+import TerminalText
+
+/// One notice for each network whose guests have no name because nobody has mapped it.
+struct UnmappedNetworks {
+    /// How many networks get a notice of their own, those with the most guests first.
+    private static let shownNetworks = 10
+
+    private var groups: [ClaimPool: [(guest: GuestID, network: Network)]] = [:]
+
+    mutating func add(_ guest: GuestID, in network: Network) {
+        groups[network.pool, default: []].append((guest, network))
+    }
+
+    /// - `path`: the settings file.
+    func notices(in state: ReplicatedState, path: String) -> [Problem] {
+        let pools = groups.sorted { ($1.value.count, $0.key) < ($0.value.count, $1.key) }
+        var names = Set(state.settings.networks.compactMap(\.name))
+        var notices: [Problem] = []
+        for (pool, members) in pools.prefix(Self.shownNetworks) {
+            let members = members.sorted { $0.guest < $1.guest }
+            guard let network = members.first?.network else { continue }
+            let name = network.proposedName(besides: names)
+            names.insert(name)
+            let verb = members.count == 1 ? "has" : "have"
+            notices.append(
+                Problem(
+                    .networkUnmapped, .guests,
+                    "\(Wording.count(members.count, "running guest")) in \(pool) \(verb) no name, "
+                        + "since that network has no domain: "
+                        + state.label(of: members.map(\.guest)),
+                    remedy: state.remedy(forUnmapped: network, as: name, path: path)))
+        }
+        guard pools.count > Self.shownNetworks else { return notices }
+        let rest = Wording.count(pools.count - Self.shownNetworks, "more network")
+        return notices + [Problem(.networkUnmapped, .guests, "guests in \(rest) have no name")]
+    }
+}
+
+extension ReplicatedState {
+    /// The commands that give the guests of a network names, or leave them out.
+    ///
+    /// - `name`: what to call it, unless it is declared.
+    func remedy(forUnmapped network: Network, as name: String, path: String) -> String {
+        let domain =
+            (settings.naming.mappings.first?.domain ?? settings.naming.zones.first)
+            .map { "\($0)".dropLast() } ?? "DOMAIN"
+        let declared = settings.networks.last { $0.contains(network) }
+        let added = settings.addedNetworks.first { $0.network == declared }
+        guard rules.addsNetworks, declared == nil || added != nil else {
+            return "in \(path), add \"\((declared ?? network).prefix)\" to networks in "
+                + "[mapping.\"\(domain)\"] to name them, or to skip_cidrs to leave them out"
+        }
+        let routing =
+            network.routingDomain == .global ? "" : " --routing-domain \(network.routingDomain)"
+        let command =
+            added.map { "pipamctl network set \($0.name)" }
+            ?? "pipamctl network add \(name) \(network.prefix)\(routing)"
+        return "to name them, run \(command) --domain \(domain); to leave them out, run "
+            + "\(command) --no-names"
+    }
+}
+
+extension Network {
+    fileprivate func contains(_ other: Network) -> Bool {
+        routingDomain == other.routingDomain && prefix.contains(other.prefix)
+    }
+
+    /// A name after its VLAN or bridge, or else after its addresses.
+    func proposedName(besides taken: Set<String>) -> String {
+        let numbers = "\(prefix)".split { !$0.isHexDigit }.joined(separator: "-")
+        let fallBack = "net-\(numbers)" + (routingDomain == .global ? "" : "-\(routingDomain)")
+        let place = vlan.map { "vlan\($0)" } ?? bridges.first?.asciiLowercased
+        guard let place, place.first?.isLetter ?? false, RoutingDomain(place) != nil,
+            !taken.contains(place)
+        else { return String(fallBack.prefix(64)) }
+        return place
+    }
+}
+
+extension AgentControl {
+    /// The file with the settings of names and networks.
+    package var settingsPath: String {
+        files.map { $0.loaded.shared?.file.path ?? $0.path } ?? "the settings file"
+    }
+}

@@ -1,0 +1,103 @@
+import ClusterState
+import Control
+import InternationalNames
+import Inventory
+import Records
+
+extension AddedNetwork {
+    /// Takes over what a request says. Throws for a value that is wrong, or does not fit the rest.
+    mutating func apply(_ request: NetworkRequest) throws(ControlError) {
+        if let text = request.prefix { network.prefix = try Self.prefix(text) }
+        if let texts = request.gateways { network.gateways = try Self.addresses(texts, "gateway") }
+        if let texts = request.nameServers {
+            network.nameServers = try Self.addresses(texts, "name server")
+        }
+        if let texts = request.ranges { network.ranges = try Self.ranges(texts) }
+        if let texts = request.dhcp { network.dhcpRanges = try Self.ranges(texts) }
+        if let texts = request.bridges { network.bridges = try Self.bridges(texts) }
+        if let number = request.vlan { network.vlan = VLANID(number) }
+        try apply(domain: request.domain, noNames: request.noNames)
+        try check()
+    }
+
+    private mutating func apply(domain: String?, noNames: Bool?) throws(ControlError) {
+        if noNames == false, names == .leftOut { names = .unsaid }
+        if domain == "", case .inDomain = names { names = .unsaid }
+        if noNames == true { names = .leftOut }
+        guard let domain, !domain.isEmpty else { return }
+        guard noNames != true else {
+            throw .invalid(
+                "a network cannot have both a domain and no names", remedy: "give one of the two")
+        }
+        let ascii = (try? InternationalName.ascii(domain)) ?? domain
+        guard case .success = GivenName.read(ascii),
+            let name = DomainName(ascii.asciiLowercased),
+            ![DomainName.inAddrArpa, .ip6Arpa].contains(where: {
+                name.isAtOrBelow($0) || $0.isAtOrBelow(name)
+            })
+        else {
+            throw .invalid(
+                "\"\(domain)\" is not a domain for guests' names",
+                remedy: "give one such as lab.example.com")
+        }
+        names = .inDomain(name)
+    }
+
+    private func check() throws(ControlError) {
+        let prefix = network.prefix
+        let outside = (network.ranges + network.dhcpRanges).first {
+            !prefix.contains($0.first) || !prefix.contains($0.last)
+        }
+        if let outside {
+            throw .invalid(
+                "the range \(outside) does not lie in \(prefix)",
+                remedy: "give a range of that network's addresses")
+        }
+        // A gateway may be outside: link-local, or as routed hosting has it.
+        if let other = network.gateways.first(where: { $0.bitWidth != prefix.network.bitWidth }) {
+            throw .invalid(
+                "the gateway \(other) is of another IP version than \(prefix)",
+                remedy: "add one network for IPv4 and one for IPv6")
+        }
+    }
+
+    static func prefix(_ text: String) throws(ControlError) -> CIDR {
+        guard let written = InterfaceAddress(text) else {
+            throw .invalid("\"\(text)\" is not a network", remedy: "give one such as 10.0.5.0/24")
+        }
+        // People copy a host's address with its prefix length.
+        return written.network
+    }
+
+    private static func addresses(_ texts: [String], _ kind: String) throws(ControlError)
+        -> [IPAddress]
+    {
+        try texts.map { text throws(ControlError) in
+            guard let address = IPAddress(text) else {
+                throw .invalid(
+                    "the \(kind) \"\(text)\" is not an IP address",
+                    remedy: "give one such as 10.0.5.1, without a prefix length")
+            }
+            return address
+        }
+    }
+
+    private static func ranges(_ texts: [String]) throws(ControlError) -> [AddressRange] {
+        try texts.map { text throws(ControlError) in
+            guard let range = AddressRange(text: text) else {
+                throw .invalid(
+                    "\"\(text)\" is not a range of addresses",
+                    remedy: "give the first and the last one whole, such as 10.0.5.50-10.0.5.99")
+            }
+            return range
+        }
+    }
+
+    /// They become parts of paths in Proxmox.
+    private static func bridges(_ texts: [String]) throws(ControlError) -> [String] {
+        guard let wrong = texts.first(where: { RoutingDomain($0) == nil }) else { return texts }
+        throw .invalid(
+            "\"\(wrong)\" is not the name of a bridge",
+            remedy: "give it as Proxmox has it, such as vmbr0")
+    }
+}

@@ -1,0 +1,24 @@
+import HostNetwork
+import Inventory
+
+/// All that speaks for a guest's addresses, by source and time.
+struct AddressFacts: Sendable {
+    /// The addresses of one family on one interface.
+    struct Family: Hashable, Sendable {
+        let interface: String
+        let bitWidth: Int
+    }
+
+    /// What the sources say now: the configuration, and what the guest agent or the kernel sees.
+    var report: GuestReport
+    /// What was known earlier.
+    var known: Guest?
+    /// When the guest agent last answered, in seconds since 1970; 0 if that is not known.
+    var seenSeconds: UInt64 = 0
+    /// The families that have been out of sight for a minute, while the guest itself is seen.
+    var overdue: Set<Family> = []
+    /// What the host has heard, by the interface's key; `nil` if hosts do not listen.
+    var ports: [String: HeardPort]?
+    /// What its neighbour table has, by the interface's key; `nil` if hosts do not use it.
+    var hints: [String: InterfaceAddress]?
+}

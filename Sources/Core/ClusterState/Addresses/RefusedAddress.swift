@@ -1,0 +1,59 @@
+package import Inventory
+import Zones
+
+/// An IPv4 address that a VM was heard to use, and that does not count.
+package struct RefusedAddress: Hashable, Sendable {
+    package let interface: GuestInterface
+    package let heard: HeardAddress
+    package let objection: HearingObjection
+}
+
+extension HearingJudge {
+    /// The address for whose sake an interface of the guest has no name; `nil` if there is none.
+    /// What is heard beside an address that counts is not meant.
+    ///
+    /// - `isNamed`: the guest has a name for another address. Then announcements do not matter, nor
+    ///   do machines behind it.
+    package mutating func refusedAddress(of guest: Guest, isNamed: Bool) -> RefusedAddress? {
+        var refused: [RefusedAddress] = []
+        for interface in guest.interfaces {
+            for heard in interface.heard
+            where heard.address.bitWidth == 32 && heard.evidence > .reply
+                && (!isNamed || heard.isFirm)
+            {
+                guard let objection = refusal(of: heard, on: interface, of: guest) else { continue }
+                refused.append(
+                    RefusedAddress(interface: interface, heard: heard, objection: objection))
+            }
+        }
+        return refused.max { $0.heard.weight < $1.heard.weight }
+    }
+
+    private mutating func refusal(
+        of heard: HeardAddress, on interface: GuestInterface, of guest: Guest
+    ) -> HearingObjection? {
+        let counted = interface.addresses.filter { found in
+            let tag = interface.heard.first { $0.address == found.address.address }?.tag
+            return found.address.address.bitWidth == 32 && !found.isGivenUp
+                && (tag == heard.tag || found.origin != .heard)
+        }
+        guard !counted.isEmpty else {
+            // Linux sends ARP for one interface's address on the others too.
+            let isOwn = guest.interfaces.flatMap(\.addresses).contains {
+                $0.address.address == heard.address
+            }
+            return isOwn ? nil : objection(to: heard, on: interface, of: guest)
+        }
+        // Only another guest takes an address that has been chosen.
+        guard
+            counted.contains(where: { $0.origin == .heard && $0.address.address == heard.address }),
+            state.guests(using: ScopedAddress(heard.address, in: interface.routingDomain)).count
+                > 1,
+            case .held(let user)? = objection(
+                to: heard, on: interface, of: guest, hasAnswered: true),
+            case .guest(let other, _, _, _) = user,
+            state.guests[other]?.guest.runState != .stopped || !state.zones.hasName(guest.id)
+        else { return nil }
+        return .held(by: user)
+    }
+}

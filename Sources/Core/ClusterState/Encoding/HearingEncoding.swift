@@ -1,0 +1,66 @@
+import ClusterMessages
+import Inventory
+
+extension HeardAddress {
+    init(_ message: MessageHeardAddress) throws(ClusterStateError) {
+        let address = try FieldReading.address(message.address, "heard_address.address")
+        guard let evidence = UInt8(exactly: message.evidence).flatMap(Evidence.init),
+            message.prefixLength <= address.bitWidth
+        else { throw .meaningless(field: "heard_address") }
+        self.init(
+            address, evidence: evidence,
+            prefixLength: message.hasPrefixLength ? Int(message.prefixLength) : nil,
+            sinceSeconds: message.sinceSeconds, tag: VLANID(Int(message.tag)),
+            otherMAC: message.hasOtherMac
+                ? try FieldReading.mac(message.otherMac, "heard_address.other_mac") : nil)
+    }
+
+    var message: MessageHeardAddress {
+        var message = MessageHeardAddress()
+        message.address = address.description
+        message.evidence = UInt32(evidence.rawValue)
+        if let prefixLength { message.prefixLength = UInt32(clamping: prefixLength) }
+        message.sinceSeconds = sinceSeconds
+        message.tag = UInt32(tag?.number ?? 0)
+        if let otherMAC { message.otherMac = otherMAC.bits }
+        return message
+    }
+}
+
+extension AddressQuestion {
+    init(_ message: MessageAddressQuestion) throws(ClusterStateError) {
+        guard let answer = UInt8(exactly: message.answer).flatMap(Answer.init) else {
+            throw .meaningless(field: "address_question.answer")
+        }
+        self.init(
+            old: message.hasOld
+                ? try FieldReading.address(message.old, "address_question.old") : nil,
+            new: try FieldReading.address(message.new, "address_question.new"), answer: answer,
+            seconds: message.seconds)
+    }
+
+    var message: MessageAddressQuestion {
+        var message = MessageAddressQuestion()
+        if let old { message.old = old.description }
+        message.new = new.description
+        message.answer = UInt32(answer.rawValue)
+        message.seconds = seconds
+        return message
+    }
+}
+
+extension AddressDoubt {
+    init(_ message: MessageAddressDoubt) throws(ClusterStateError) {
+        self.init(
+            old: try FieldReading.address(message.old, "address_doubt.old"),
+            new: try FieldReading.address(message.new, "address_doubt.new"),
+            sinceSeconds: message.sinceSeconds)
+    }
+
+    var message: MessageAddressDoubt {
+        var message = MessageAddressDoubt()
+        (message.old, message.new) = (old.description, new.description)
+        message.sinceSeconds = sinceSeconds
+        return message
+    }
+}

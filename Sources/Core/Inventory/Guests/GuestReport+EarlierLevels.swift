@@ -1,0 +1,84 @@
+// Up to level 3 a report leaves out the addresses that cannot be seen at the moment, and every node
+// adds them from its state. Logs of those levels have to give the same state for ever, so nothing
+// here may change. From level 4 on, `AddressChoice` decides before the report is made.
+
+extension GuestReport {
+    /// The report without the fields of level 4.
+    package var atLevelThree: GuestReport {
+        var report = self
+        report.isChosen = false
+        for index in report.guest.interfaces.indices {
+            report.guest.interfaces[index].dropLevelFour()
+        }
+        return report
+    }
+}
+
+extension Guest {
+    /// Neither a silent guest agent nor a stop removes an address, unless the configuration has
+    /// another.
+    mutating func keepSightings(
+        of former: Guest, silentFor reason: AddressSilence, under rules: DerivationRules
+    ) {
+        hasBeenObserved = former.hasBeenObserved
+        let isBlind = reason == .agentDisabled
+        let yields =
+            rules.yieldsSightings
+            && (isBlind || former.runState == .stopped || runState == .stopped)
+        for index in interfaces.indices {
+            let interface = interfaces[index]
+            var before = former.interfaces.first { $0.isSameCard(as: interface) }
+            if yields {
+                let new = interface.newlyConfigured(since: before, isBlind: isBlind)
+                if !new.isEmpty { hasBeenObserved = false }
+                before?.yieldSightings(to: interface, new)
+            }
+            if let before { interfaces[index].keepObservations(of: before) }
+        }
+        if !interfaces.contains(where: \.isOtherCard) {
+            interfaces += former.interfaces.filter(\.isOtherCard)
+        }
+    }
+}
+
+extension GuestInterface {
+    fileprivate mutating func dropLevelFour() {
+        (question, doubt) = (nil, nil)
+        heard.removeAll { $0.tag != nil || $0.otherMAC != nil }
+        for index in heard.indices { heard[index].evidence = min(heard[index].evidence, .lease) }
+        for index in addresses.indices {
+            (addresses[index].isAlsoConfigured, addresses[index].isGivenUp) = (false, false)
+        }
+    }
+
+    /// Keeps the addresses that were seen on this interface before.
+    fileprivate mutating func keepObservations(of before: GuestInterface) {
+        guestName = guestName ?? before.guestName
+        let kept = before.addresses.filter(\.origin.isObserved)
+        addresses = Set(addresses + kept).sorted()
+    }
+
+    /// The configured addresses that the guest has from its next start on, or has without anybody
+    /// being able to see it.
+    ///
+    /// - `isBlind`: the guest agent is switched off, so that nothing can contradict them any more.
+    fileprivate func newlyConfigured(since before: GuestInterface?, isBlind: Bool) -> [IPAddress] {
+        let known = (before?.addresses ?? []).filter { !isBlind || $0.origin.isObserved }
+        return addresses.filter(\.origin.isConfigured).map(\.address.address).filter { address in
+            !known.contains { $0.address.address == address }
+        }
+    }
+
+    /// Drops the seen addresses that the configuration has taken back, and those of a family in
+    /// which it has new ones.
+    fileprivate mutating func yieldSightings(to present: GuestInterface, _ new: [IPAddress]) {
+        let staying = Set(present.addresses.map(\.address.address))
+        let undone = Set(addresses.filter(\.origin.isConfigured).map(\.address.address))
+        let families = Set(new.map(\.bitWidth))
+        addresses.removeAll { found in
+            let address = found.address.address
+            let isReplaced = families.contains(address.bitWidth) && !address.isLinkLocal
+            return !staying.contains(address) && (undone.contains(address) || isReplaced)
+        }
+    }
+}

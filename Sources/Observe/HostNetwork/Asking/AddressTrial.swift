@@ -1,0 +1,184 @@
+import Inventory
+
+/// When an address was last heard on a port.
+struct Hearing: Sendable {
+    let moment: Moment
+    /// Counts the frames of the port, several of which are read at one moment.
+    let order: UInt64
+    /// It came from another MAC address than the interface's.
+    var isFromOtherMAC = false
+}
+
+/// Finds out whether a guest still uses the old address of a contest.
+///
+///     at rest ── a rival is heard ──> suspicion ── 1 min ──> doubt ── 5 min ──> missing
+///        ^                               │ asks
+///        └─ the old one is heard or answers ┴─ only a rival answers ──> decided
+struct AddressTrial: Sendable {
+    /// How a rival has fared in the inquiries of one hour.
+    private struct Attempts {
+        let start: ContinuousClock.Instant
+        var count = 0
+        /// It is not asked for again.
+        var isSettled = false
+        /// The old address answered, so that the rival is no evidence against it.
+        var isHarmless = false
+    }
+
+    private static let doubtLength = Duration.seconds(60)
+    private static let watchLength = Duration.seconds(300)
+    private static let settledLength = Duration.seconds(3_600)
+    /// How often a rival is asked for in that time, while the guest may be changing its addresses.
+    private static let attemptLimit = 3
+    /// The most rivals in one inquiry.
+    private static let rivalLimit = 3
+
+    private(set) var contest: AddressContest
+    /// The last sign of the old address.
+    private var oldSign: Hearing?
+    /// The first hearing of a rival since then.
+    private var suspicion: (rival: IPAddress, since: Moment)?
+    private(set) var inquiry: Inquiry?
+    private var attempts: [IPAddress: Attempts] = [:]
+    /// Only a rival answered, and the old address was not heard since.
+    private var isDecided = false
+
+    init(_ contest: AddressContest, oldSign: Hearing?) {
+        self.contest = contest
+        self.oldSign = oldSign
+    }
+
+    /// Takes over new rivals for the same old address.
+    mutating func update(to contest: AddressContest) {
+        // An address that turns up at another guest may have moved there.
+        if contest.isShared, !self.contest.isShared { attempts = [:] }
+        attempts = attempts.filter { contest.rivals.contains($0.key) }
+        if !contest.mayAsk { inquiry = nil }
+        self.contest = contest
+    }
+
+    /// Whether the sources of the guest's packets are needed.
+    var wantsSamples: Bool { suspicion != nil }
+
+    /// `nil` unless a suspicion has lasted for a minute.
+    func doubt(at now: ContinuousClock.Instant) -> AddressDoubt? {
+        guard let suspicion, let old = contest.old,
+            now >= suspicion.since.instant + Self.doubtLength
+        else { return nil }
+        return AddressDoubt(old: old, new: suspicion.rival, sinceSeconds: suspicion.since.seconds)
+    }
+
+    /// Since when the old address has been missing; `nil` unless that is five minutes ago.
+    func missingSince(at now: ContinuousClock.Instant) -> ContinuousClock.Instant? {
+        (suspicion?.since.instant).flatMap { now >= $0 + Self.watchLength ? $0 : nil }
+    }
+
+    /// When time alone changes something.
+    var changes: [ContinuousClock.Instant] {
+        let since = suspicion?.since.instant
+        return [
+            inquiry?.nextStep, since.map { $0 + Self.doubtLength },
+            since.map { $0 + Self.watchLength },
+        ]
+        .compactMap(\.self)
+    }
+
+    // MARK: Frames
+
+    mutating func hear(_ address: IPAddress, _ hearing: Hearing) {
+        guard address == contest.old else { return }
+        (oldSign, suspicion, isDecided) = (hearing, nil, false)
+    }
+
+    /// Returns whether the reply answers a question of ours.
+    mutating func record(replyFor address: IPAddress, to asker: IPAddress) -> Bool {
+        inquiry?.record(replyFor: address, to: asker) ?? false
+    }
+
+    /// The guest checks an address, or gives up its lease: what was asked about it is out of date.
+    mutating func forget(_ address: IPAddress) {
+        if inquiry?.targets.contains(address) ?? false { inquiry = nil }
+        attempts = attempts.filter { address != contest.old && $0.key != address }
+    }
+
+    // MARK: Time
+
+    /// Begins or ends a suspicion, and asks. Returns what has to be sent now.
+    ///
+    /// - `isProbed`: the guest has just checked an address, and might drop it if it were asked.
+    mutating func advance(
+        to now: Moment, heard: [IPAddress: Hearing], isProbed: (IPAddress) -> Bool
+    ) -> [ARPRequest] {
+        attempts = attempts.filter { now.instant < $0.value.start + Self.settledLength }
+        let suspects = suspects(among: heard)
+        let own = suspects.first { heard[$0]?.isFromOtherMAC == false }
+        if own == nil || contest.old == nil {
+            suspicion = nil
+        } else if let own, !(suspicion.map { suspects.contains($0.rival) } ?? false) {
+            suspicion = (own, suspicion?.since ?? now)
+        }
+        let targets = [contest.old].compactMap(\.self) + suspects.prefix(Self.rivalLimit)
+        if inquiry == nil, contest.mayAsk, !targets.contains(where: isProbed),
+            suspects.prefix(Self.rivalLimit).contains(where: { attempts[$0]?.isSettled != true })
+        {
+            inquiry = Inquiry(for: targets, in: contest.networks, tag: contest.tag, at: now.instant)
+        }
+        return inquiry?.advance(to: now.instant) ?? []
+    }
+
+    /// The rivals that were heard since the last sign of the old address, the latest first. Without
+    /// an old address, only what comes from another MAC address is worth a question.
+    private func suspects(among heard: [IPAddress: Hearing]) -> [IPAddress] {
+        guard !isDecided else { return [] }
+        let rivals = contest.rivals.compactMap { rival in heard[rival].map { (rival, $0) } }
+        return rivals.filter { rival, hearing in
+            hearing.order > oldSign?.order ?? 0 && hearing.moment.seconds >= contest.seenSeconds
+                && attempts[rival]?.isHarmless != true
+                && (contest.old != nil || hearing.isFromOtherMAC)
+        }
+        .sorted { $0.1.order > $1.1.order }.map(\.0)
+    }
+
+    /// Ends an inquiry that is over. Returns its outcome, and the addresses that it has outdated.
+    ///
+    /// - `sign`: this moment among the port's frames.
+    mutating func conclude(
+        at sign: Hearing, heard: [IPAddress: Hearing]
+    ) -> (question: AddressQuestion, outdated: [IPAddress])? {
+        guard let asked = inquiry, asked.isOver else { return nil }
+        inquiry = nil
+        let rivals = asked.targets.filter { $0 != contest.old }
+        let alive = rivals.first(where: asked.didAlwaysAnswer)
+        guard let new = alive ?? rivals.first else { return nil }
+        let answer = answer(of: asked, hasRival: alive != nil)
+        for rival in rivals {
+            var fared = attempts[rival] ?? Attempts(start: sign.moment.instant)
+            fared.count += 1
+            // A guest that answered for one address only may be about to take the other.
+            fared.isSettled =
+                answer == .any || fared.count >= Self.attemptLimit
+                || heard[rival]?.isFromOtherMAC ?? false || answer == .both && rival == alive
+                || !asked.targets.contains(where: asked.didEverAnswer)
+            fared.isHarmless = fared.isSettled && (answer == .old || answer == .both)
+            attempts[rival] = fared
+        }
+        if let old = contest.old, answer == .old || answer == .both { hear(old, sign) }
+        let question = AddressQuestion(
+            old: contest.old, new: new, answer: answer, seconds: sign.moment.seconds)
+        guard answer == .new else { return (question, []) }
+        (isDecided, suspicion) = (true, nil)
+        let outdated = ([contest.old].compactMap(\.self) + contest.rivals).filter { address in
+            !asked.didAnswerLast(address) && heard[address]?.isFromOtherMAC != true
+                && heard[address]?.moment.instant ?? asked.start <= asked.start
+        }
+        return (question, outdated)
+    }
+
+    private func answer(of asked: Inquiry, hasRival: Bool) -> AddressQuestion.Answer {
+        guard !asked.isProxy else { return .any }
+        guard let old = contest.old else { return hasRival ? .new : .unclear }
+        if asked.didAnswerLast(old) { return hasRival ? .both : .old }
+        let wasHeard = oldSign.map { $0.moment.instant > asked.start } ?? false
+        return hasRival && !asked.didEverAnswer(old) && !wasHeard ? .new : .unclear
+    }
+}

@@ -1,0 +1,93 @@
+import Inventory
+
+/// Asks a guest for some addresses at 0, 5 and 10 s, and notes which ones answer. In each round it
+/// asks from a dummy address, and where that stays unanswered, from the network's own: guests that
+/// check the sender's route answer only one of them.
+struct Inquiry: Sendable {
+    private static let rounds = 3
+    /// The pauses after the first and the second half of a round, and for the last answers.
+    private static let pauses = (
+        half: Duration.milliseconds(500), round: Duration.milliseconds(4_500),
+        last: Duration.seconds(1)
+    )
+
+    /// The addresses that it is about.
+    let targets: [IPAddress]
+    let start: ContinuousClock.Instant
+    /// When `advance` has something to do.
+    private(set) var nextStep: ContinuousClock.Instant
+    private let networks: [CIDR]
+    private let tag: VLANID?
+    /// Two addresses of the network that hardly one guest has both of, unless it answers for all.
+    private let controls: [IPAddress]
+    /// The addresses that answered, for each round that has begun.
+    private var answers: [Set<IPAddress>] = []
+    private var steps = 0
+
+    /// - `networks`: those whose prefix is certain. Another one's first address may be in use.
+    init(
+        for targets: [IPAddress], in networks: [CIDR], tag: VLANID?,
+        at now: ContinuousClock.Instant
+    ) {
+        (self.targets, self.tag, start, nextStep) = (targets, tag, now, now)
+        self.networks = networks.filter { network in
+            (8...30).contains(network.prefixLength) && !targets.contains(network.network)
+        }
+        let own = self.networks.first {
+            $0.prefixLength < 30 && targets.contains(where: $0.contains)
+        }
+        controls = (own.map(Self.controls) ?? []).filter { !targets.contains($0) }
+    }
+
+    private static func controls(in network: CIDR) -> [IPAddress] {
+        let space = AddressSpace(ScopedAddress(network.network))
+        let size = network.numbers.upperBound - network.numbers.lowerBound + 1
+        return [3, 5].map { space.address(network.numbers.lowerBound + size * $0 / 7) }
+    }
+
+    /// The last answers have had their time.
+    var isOver: Bool { steps > 2 * Self.rounds }
+
+    /// Returns what has to be sent now.
+    mutating func advance(to now: ContinuousClock.Instant) -> [ARPRequest] {
+        guard now >= nextStep, !isOver else { return [] }
+        steps += 1
+        guard !isOver else { return [] }
+        let all = targets + controls + [ARPRequest.farTarget]
+        guard steps.isMultiple(of: 2) else {
+            answers.append([])
+            nextStep = now + Self.pauses.half
+            return all.map { ARPRequest(sender: ARPRequest.dummySender, target: $0, tag: tag) }
+        }
+        nextStep = now + (answers.count == Self.rounds ? Self.pauses.last : Self.pauses.round)
+        return all.filter { !didAnswerLast($0) }.compactMap { target in
+            let network = target == ARPRequest.farTarget ? targets.first ?? target : target
+            return networks.first { $0.contains(network) }
+                .map { ARPRequest(sender: $0.network, target: target, tag: tag) }
+        }
+    }
+
+    /// Notes an ARP reply. Returns whether it went to one of our senders.
+    mutating func record(replyFor address: IPAddress, to asker: IPAddress) -> Bool {
+        guard asker == ARPRequest.dummySender || networks.contains(where: { $0.network == asker })
+        else { return false }
+        if (targets + controls + [ARPRequest.farTarget]).contains(address), !answers.isEmpty {
+            answers[answers.count - 1].insert(address)
+        }
+        return true
+    }
+
+    /// The guest answers for addresses that it does not have.
+    var isProxy: Bool {
+        didEverAnswer(ARPRequest.farTarget)
+            || controls.count == 2 && controls.allSatisfy(didEverAnswer)
+    }
+
+    func didAlwaysAnswer(_ address: IPAddress) -> Bool {
+        answers.allSatisfy { $0.contains(address) }
+    }
+
+    func didEverAnswer(_ address: IPAddress) -> Bool { answers.contains { $0.contains(address) } }
+
+    func didAnswerLast(_ address: IPAddress) -> Bool { answers.last?.contains(address) ?? false }
+}

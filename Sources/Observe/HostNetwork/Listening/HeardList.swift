@@ -1,0 +1,100 @@
+import Inventory
+
+/// The addresses that were heard on one port, each with its best evidence and its last time.
+struct HeardList: Sendable {
+    /// How long an address has to be quiet before the renewal of another one's lease outdates it.
+    private static let quietLength = Duration.seconds(300)
+    /// The same before one with equal evidence pushes it out. A firewall may have more VLANs, and a
+    /// bridge more machines behind it, than there is room for.
+    private static let crowdedLength = Duration.seconds(3_600)
+
+    private let mac: MACAddress
+    /// Sorted by address, at most `HeardAddress.limit`.
+    private(set) var addresses: [HeardAddress] = []
+    private(set) var hearings: [IPAddress: Hearing] = [:]
+    private var count: UInt64 = 0
+
+    init(of mac: MACAddress) {
+        self.mac = mac
+    }
+
+    func isFirm(_ address: IPAddress) -> Bool {
+        addresses.contains { $0.address == address && $0.isFirm }
+    }
+
+    /// A hearing that comes after all before it.
+    mutating func next(at now: Moment) -> Hearing {
+        count += 1
+        return Hearing(moment: now, order: count)
+    }
+
+    /// Adds an address if there is room, or improves its evidence.
+    mutating func add(_ new: HeardAddress, at now: Moment) -> Hearing {
+        var hearing = next(at: now)
+        var best = new
+        if let place = addresses.firstIndex(where: { $0.address == new.address }) {
+            let known = addresses.remove(at: place)
+            if known.weight >= new.weight { best = known }
+            let isLeasedAnew = known.evidence < .lease && new.evidence >= .lease
+            best.sinceSeconds = isLeasedAnew ? new.sinceSeconds : known.sinceSeconds
+            best.prefixLength = new.prefixLength ?? known.prefixLength
+        } else if !makeRoom(for: new, now.instant) {
+            return hearing
+        }
+        hearing.isFromOtherMAC = best.otherMAC != nil
+        addresses = (addresses + [best]).sorted { $0.address < $1.address }
+        hearings[new.address] = hearing
+        return hearing
+    }
+
+    /// Removes what a lease outdates in its VLAN. A renewal leaves what is in use beside it.
+    mutating func makeWay(for lease: HeardAddress, isRenewal: Bool, at now: ContinuousClock.Instant)
+    {
+        remove { [hearings] other in
+            guard other.address.bitWidth == 32, other.tag == lease.tag, other.otherMAC == nil else {
+                return false
+            }
+            let isQuiet = now - (hearings[other.address]?.moment.instant ?? now) > Self.quietLength
+            return !isRenewal
+                || other.address != lease.address && (isQuiet || other.evidence >= .lease)
+        }
+    }
+
+    /// Removes the IPv4 addresses of a VLAN that were not heard since then, except one.
+    mutating func remove(
+        on tag: VLANID?, quietSince start: ContinuousClock.Instant, but kept: IPAddress
+    ) {
+        remove { [hearings] other in
+            other.address.bitWidth == 32 && other.tag == tag && other.address != kept
+                && hearings[other.address]?.moment.instant ?? start < start
+        }
+    }
+
+    mutating func remove(where isGone: (HeardAddress) -> Bool) {
+        for gone in addresses where isGone(gone) { hearings[gone.address] = nil }
+        addresses.removeAll { hearings[$0.address] == nil }
+    }
+
+    /// Removes the address that is worth least, unless the new one is worth less.
+    private mutating func makeRoom(for new: HeardAddress, _ now: ContinuousClock.Instant) -> Bool {
+        guard addresses.count >= HeardAddress.limit else { return true }
+        let time = { [hearings] (heard: HeardAddress) in
+            hearings[heard.address]?.moment.instant ?? now
+        }
+        let weaker = addresses.filter { other in
+            guard worth(other) == worth(new) else { return worth(other) < worth(new) }
+            return other.tag == new.tag && new.otherMAC == nil
+                || now - time(other) > Self.crowdedLength
+        }
+        guard let least = weaker.min(by: { (worth($0), time($0)) < (worth($1), time($1)) }) else {
+            return false
+        }
+        remove { $0 == least }
+        return true
+    }
+
+    private func worth(_ heard: HeardAddress) -> Int {
+        guard case .v6(let address) = heard.address else { return heard.weight }
+        return address.isEUI64(of: mac) ? heard.weight : 0
+    }
+}

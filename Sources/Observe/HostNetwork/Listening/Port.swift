@@ -1,0 +1,116 @@
+import CNetlink
+import Glibc
+import Inventory
+import Threads
+
+/// One socket, and the limits on what a guest can cause through it.
+final class Port {
+    /// Further frames of one second stay in the kernel, which drops them when its buffer is full.
+    private static let framesPerSecond = 50
+    /// So many changes are told at once; after that, one in each `pause`.
+    private static let changes = (burst: 10, pause: Duration.seconds(10))
+
+    let tap: PortListeners.Tap
+    let vmid: UInt32
+    let socket: Int32
+    private let set: Int32
+    private var memory: PortMemory
+    /// Those of the guest, also for its other ports.
+    var contests: [AddressContest] = []
+    /// What the agent was told.
+    private(set) var told = HeardPort()
+    private(set) var nextTurn: ContinuousClock.Instant?
+    /// When the next change may be told.
+    private var nextChange: ContinuousClock.Instant
+    private var second: (end: ContinuousClock.Instant, frames: Int)
+    private var isWatched = true
+    private var samples = true
+    private var hearsAnswers = true
+
+    /// `nil` if the link has gone meanwhile.
+    init?(
+        _ tap: PortListeners.Tap, of vmid: UInt32, in set: Int32,
+        at now: ContinuousClock.Instant
+    ) throws(HostNetworkError) {
+        let steps = PortFilter(for: tap.mac, samples: true).steps
+        let socket = pipam_port_open(tap.index, steps, UInt16(steps.count))
+        guard socket != -ENODEV else { return nil }
+        guard socket >= 0 else { throw .failed("packet socket", socket) }
+        let status = pipam_ports_watch(set, socket, true)
+        guard status == 0 else {
+            close(socket)
+            throw .failed("epoll_ctl", status)
+        }
+        (self.tap, self.vmid, self.socket, self.set) = (tap, vmid, socket, set)
+        memory = PortMemory(of: tap.mac, at: now)
+        nextTurn = memory.nextChange(after: now)
+        nextChange = now - Self.changes.pause * Self.changes.burst
+        second = (now, 0)
+    }
+
+    func read(into buffer: inout [UInt8], at now: ContinuousClock.Instant) {
+        if now >= second.end { second = (now + .seconds(1), 0) }
+        while second.frames < Self.framesPerSecond {
+            var (isOutgoing, tag) = (false, UInt16(0))
+            let count = pipam_port_receive(socket, &buffer, buffer.count, &isOutgoing, &tag)
+            guard count != -EAGAIN else { return }
+            // An error counts too: a port that is down gives one, and works once it is up.
+            second.frames += 1
+            guard count > 0,
+                let frame = PortFrame(buffer[..<count], isOutgoing: isOutgoing, of: tap.mac)
+            else {
+                if count == PortFilter.sampleOctets { memory.skipSample(at: now) }
+                continue
+            }
+            memory.record(
+                frame, tag: VLANID(Int(tag)), at: Moment(now, seconds: WallClock.nowSeconds()))
+            adjust(at: now)
+        }
+    }
+
+    /// Returns whether there is something new to tell.
+    func review(at now: ContinuousClock.Instant) -> Bool {
+        memory.hold(contests.filter { $0.key == tap.key })
+        for request in memory.advance(to: Moment(now, seconds: WallClock.nowSeconds())) {
+            send(request)
+        }
+        adjust(at: now)
+        let mayRead = now >= second.end || second.frames < Self.framesPerSecond
+        if mayRead != isWatched, pipam_ports_watch(set, socket, mayRead) == 0 {
+            isWatched = mayRead
+        }
+        let heard = memory.heard
+        let isTold = heard != told && now >= nextChange
+        if isTold {
+            told = heard
+            nextChange =
+                max(nextChange, now - Self.changes.pause * Self.changes.burst) + Self.changes.pause
+        }
+        nextTurn = [
+            memory.nextChange(after: now), isWatched ? nil : second.end,
+            heard == told ? nil : nextChange,
+        ].compactMap(\.self).min()
+        return isTold
+    }
+
+    /// A question that cannot be sent stays unanswered, which decides nothing.
+    private func send(_ request: ARPRequest) {
+        var octets = [UInt8](repeating: 0, count: 6)
+        guard pipam_port_address(socket, &octets) == 0, let own = MACAddress(octets: octets[...])
+        else { return }
+        let frame = request.frame(from: own, to: tap.mac)
+        _ = Glibc.send(socket, frame, frame.count, 0)
+    }
+
+    /// Lets the socket pass what is needed now, and no more.
+    private func adjust(at now: ContinuousClock.Instant) {
+        if memory.wantsAnswers(at: now) != hearsAnswers,
+            pipam_port_hear_outgoing(socket, !hearsAnswers) == 0
+        {
+            hearsAnswers.toggle()
+        }
+        guard memory.wantsSample(at: now) != samples else { return }
+        let steps = PortFilter(for: tap.mac, samples: !samples).steps
+        if pipam_port_filter(socket, steps, UInt16(steps.count)) == 0 { samples.toggle() }
+    }
+}

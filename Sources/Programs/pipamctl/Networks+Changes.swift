@@ -1,0 +1,131 @@
+import ArgumentParser
+import Control
+import ControlText
+
+extension Networks {
+    /// What `add` and `set` say about a network.
+    struct Properties: ParsableArguments {
+        @Option(help: ArgumentHelp("The router that new guests get.", valueName: "address"))
+        var gateway: [String] = []
+
+        @Option(
+            help: ArgumentHelp(
+                "Addresses that pipam gives out, such as 10.0.5.50-10.0.5.99.",
+                valueName: "first-last"))
+        var range: [String] = []
+
+        @Option(
+            help: ArgumentHelp("Addresses that a DHCP server gives out.", valueName: "first-last"))
+        var dhcp: [String] = []
+
+        @Option(help: "The bridge or vnet that its guests are on.")
+        var bridge: [String] = []
+
+        @Option(
+            help: ArgumentHelp("The VLAN tag that guests need on that bridge.", valueName: "tag"))
+        var vlan: String?
+
+        @Option(help: ArgumentHelp("A resolver that new guests get.", valueName: "address"))
+        var nameServer: [String] = []
+
+        @Option(help: "Give its guests their names in this domain.")
+        var domain: String?
+
+        @Flag(help: "Leave its guests out of DNS, on purpose.")
+        var noNames = false
+
+        @Option(help: "The routing domain, where several networks use the same addresses.")
+        var routingDomain: String?
+
+        /// The value that takes a property away.
+        private static let none = "none"
+
+        func validate() throws {
+            guard let vlan, vlan != Self.none, !(1...4_094).contains(Int(vlan) ?? 0) else { return }
+            throw ValidationError("\"\(vlan)\" is not a VLAN tag; give one from 1 to 4094.")
+        }
+
+        func request(for network: String, prefix: String?) -> NetworkRequest {
+            var request = NetworkRequest(network: network)
+            (request.prefix, request.routingDomain) = (prefix, routingDomain)
+            (request.gateways, request.nameServers) = (Self.list(gateway), Self.list(nameServer))
+            (request.ranges, request.dhcp) = (Self.list(range), Self.list(dhcp))
+            request.bridges = Self.list(bridge)
+            request.vlan = vlan.map { Int($0) ?? 0 }
+            request.domain = domain == Self.none ? "" : domain
+            request.noNames = noNames ? true : domain == Self.none ? false : nil
+            return request
+        }
+
+        /// An option may be repeated, or have several values with commas between them.
+        private static func list(_ values: [String]) -> [String]? {
+            guard !values.isEmpty else { return nil }
+            return values.flatMap { $0.split(separator: ",") }
+                .map { $0.filter { !$0.isWhitespace } }.filter { $0 != none }
+        }
+    }
+
+    /// `pipamctl network add`
+    struct Add: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            abstract: "Declare a network, and say which names its guests get.",
+            discussion: "Example: pipamctl network add lan 10.0.5.0/24 --domain lab.example")
+
+        @OptionGroup var common: CommonOptions
+        @OptionGroup var properties: Properties
+
+        @Argument(help: "A name for the network, such as lan.")
+        var name: String
+
+        @Argument(help: "Its addresses, such as 10.0.5.0/24.")
+        var prefix: String
+
+        func run() async throws {
+            try await common.show(
+                try .addNetwork(properties.request(for: name, prefix: prefix)), text: \.text
+            ) { $0.held != nil }
+        }
+    }
+
+    /// `pipamctl network set`
+    struct Change: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            commandName: "set", abstract: "Change a network that was added by command.",
+            discussion: "What is not given stays as it is. The value none takes a property away.")
+
+        @OptionGroup var common: CommonOptions
+        @OptionGroup var properties: Properties
+
+        @Argument(help: "The network's name or prefix.")
+        var network: String
+
+        @Option(help: "Its new addresses, such as 10.0.4.0/23.")
+        var prefix: String?
+
+        func run() async throws {
+            try await common.show(
+                try .setNetwork(properties.request(for: network, prefix: prefix)), text: \.text
+            ) { $0.held != nil }
+        }
+    }
+
+    /// `pipamctl network remove`
+    struct Remove: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            abstract: "Remove a network that was added by command.",
+            discussion: "If guests would lose names, it lists them and waits for plan apply.")
+
+        @OptionGroup var common: CommonOptions
+
+        @Argument(help: "The network's name or prefix.")
+        var network: String
+
+        @Option(help: "The routing domain, where several networks use the same addresses.")
+        var routingDomain: String?
+
+        func run() async throws {
+            let request = NetworkRemoveRequest(network: network, routingDomain: routingDomain)
+            try await common.show(try .removeNetwork(request), text: \.text) { $0.held != nil }
+        }
+    }
+}

@@ -1,0 +1,270 @@
+import ClusterState
+import HostNetwork
+import Inventory
+import Problems
+import Testing
+
+/// The rule for an interface's address, row by row.
+@Suite struct AddressChoiceTests {
+    private var hosts: ListeningHosts
+    /// The addresses that VM 100 answers for.
+    private var alive: [String] = []
+    private static let cloudInit = ["ipconfig0: ip=10.0.0.9/24"]
+
+    init() throws { hosts = try ListeningHosts() }
+
+    private mutating func start(_ lines: [String] = [], _ vmid: UInt32 = 100) throws {
+        if !hosts.isListening { try hosts.start() }
+        try hosts.write(vmid, lines)
+        try hosts.run(vmid)
+    }
+
+    private func ip(_ text: String) throws -> IPAddress { try #require(IPAddress(text)) }
+
+    private mutating func lease(_ text: String, _ vmid: UInt32 = 100, isHeard: Bool = true) throws {
+        let address = try ip(text)
+        let frames: [PortFrame] = [
+            .leaseRequest(address, transaction: 7, isRenewal: false, isFirmware: false),
+            isHeard
+                ? .leaseGrant(address, transaction: 7, prefixLength: 24)
+                : .request(sender: address),
+        ]
+        try hosts.send(frames, from: vmid)
+    }
+
+    private mutating func speak(_ text: String, _ vmid: UInt32 = 100, tag: Int = 0) throws {
+        try hosts.send([.request(sender: try ip(text))], tag: VLANID(tag), from: vmid)
+    }
+
+    private mutating func wait(_ seconds: Int) throws {
+        for _ in 0..<seconds {
+            try hosts.tick { [alive] _, request in
+                alive.contains("\(request.target)") || alive == ["any"]
+                    ? .reply(sender: request.target, to: request.sender) : nil
+            }
+        }
+    }
+
+    private var codes: [String] { hosts.notices.map(\.code.name) }
+
+    // MARK: Leases
+
+    @Test mutating func twoRunningMachinesSwapTheirLeases() throws {
+        try start()
+        try start([], 101)
+        try lease("10.0.0.5")
+        try lease("10.0.0.6", 101)
+        try lease("10.0.0.6")
+        #expect(hosts.answer(100) == [] && hosts.answer(101) == ["10.0.0.6"])
+        #expect(
+            hosts.notices.map(\.message) == [
+                "100 (g100) was leased 10.0.0.6 on net0 and has no name for it: "
+                    + "guest 101 (g101) has it"
+            ])
+        try lease("10.0.0.5", 101)
+        #expect(
+            hosts.answer(100) == ["10.0.0.6"] && hosts.answer(101) == ["10.0.0.5"] && codes == [])
+    }
+
+    @Test(arguments: [[], ["10.0.0.9"]])
+    mutating func aLeaseGoesBeforeCloudInitUnlessThatAnswers(inUse: [String]) throws {
+        try start(Self.cloudInit)
+        alive = inUse + ["10.0.0.5"]
+        try lease("10.0.0.5")
+        #expect(hosts.answer(100) == ["10.0.0.5"])
+        try wait(15)
+        try hosts.run(100, false)
+        try hosts.run(100)
+        #expect(hosts.answer(100) == [alive[0]] && codes == [])
+    }
+
+    @Test mutating func aNewCloudInitAddressGoesBeforeAnEarlierLease() throws {
+        try start(Self.cloudInit)
+        try lease("10.0.0.5")
+        try hosts.run(100, false)
+        try hosts.write(100, ["ipconfig0: ip=10.0.0.10/24"])
+        #expect(hosts.answer(100) == ["10.0.0.10"])
+    }
+
+    @Test mutating func aLeaseCountsOnlyIfItCameAfterTheGuestAgentsLastAnswer() throws {
+        try start(["agent: 1"])
+        try lease("10.0.0.5")
+        try wait(5)
+        try hosts.agent(of: 100, says: ["10.0.0.7/24"])
+        try hosts.agent(of: 100, says: nil)
+        try wait(400)
+        #expect(hosts.answer(100) == ["10.0.0.7"] && hosts.questions.isEmpty)
+        try lease("10.0.0.6")
+        #expect(hosts.answer(100) == ["10.0.0.6"])
+    }
+
+    @Test(arguments: [true, false])
+    mutating func onlyAServersAnswerTakesTheAddressOfAStoppedGuest(isHeard: Bool) throws {
+        try hosts.start()
+        try hosts.write(101, Self.cloudInit)
+        try start()
+        try lease("10.0.0.9", isHeard: isHeard)
+        #expect(hosts.answer(isHeard ? 100 : 101) == ["10.0.0.9"])
+        #expect(hosts.answer(isHeard ? 101 : 100) == [])
+        #expect(codes == (isHeard ? [] : ["guest_address_refused"]))
+        try hosts.run(100, false)
+        try wait(200)
+        #expect(hosts.answer(isHeard ? 100 : 101) == ["10.0.0.9"])
+    }
+
+    @Test mutating func aLeaseTakesNothingFromAHostOrAClaim() throws {
+        try hosts.apply(.reportHosts([Host(name: "pve1", addresses: [try ip("10.0.0.2")])]))
+        let pool = ClaimPool(try #require(CIDR("10.0.0.0/24")))
+        try hosts.apply(
+            .claim(
+                ClaimRequest(pool: pool, key: .token("x"), strategy: .exactly(try ip("10.0.0.3")))))
+        try start(Self.cloudInit)
+        for (address, holder) in ["10.0.0.2": "host pve1", "10.0.0.3": "the claim of x"] {
+            try lease(address)
+            #expect(hosts.answer(100) == [])
+            #expect(hosts.notices.map { $0.message.hasSuffix("\(holder) has it") } == [true])
+        }
+    }
+
+    @Test mutating func aLeaseInANetworkWithoutADomainEndsTheOldAddress() throws {
+        try start()
+        try lease("10.0.0.5")
+        try lease("192.168.7.5")
+        #expect(hosts.answer(100) == [] && codes == ["network_unmapped"])
+    }
+
+    // MARK: Asking
+
+    @Test mutating func aFixedAddressFollowsALeaseOnceItsCheckIsOver() throws {
+        try start()
+        try lease("10.0.0.5")
+        alive = ["10.0.0.6"]
+        try hosts.send([.probe(try ip("10.0.0.6")), .announcement(try ip("10.0.0.6"))], from: 100)
+        try wait(9)
+        #expect(hosts.questions.isEmpty)
+        try wait(16)
+        #expect(hosts.answer(100) == ["10.0.0.6"])
+        #expect(Set(hosts.questions.map(\.sender.description)) == ["192.0.0.8", "10.0.0.0"])
+    }
+
+    @Test mutating func anAddressThatAnswersStaysAndIsAskedForHourly() throws {
+        try start()
+        try speak("10.0.0.5")
+        alive = ["10.0.0.5", "10.0.0.6"]
+        for minute in 0..<70 {
+            try speak("10.0.0.6")
+            try wait(60)
+            #expect(hosts.questions.count { "\($0.target)" == "10.0.0.5" } == (minute < 60 ? 3 : 6))
+        }
+        #expect(hosts.answer(100) == ["10.0.0.5"] && codes == [])
+    }
+
+    @Test(arguments: [(false, ["10.0.0.6"]), (true, []), (true, ["any"])])
+    mutating func withoutAnAnswerThereIsADoubtAndFiveMinutesToWait(asks: Bool, answers: [String])
+        throws
+    {
+        (hosts, alive) = (try ListeningHosts(asks: asks), answers)
+        try start()
+        try speak("10.0.0.5")
+        try hosts.run(100)
+        try speak("10.0.0.6")
+        try wait(59)
+        #expect(codes == [] && hosts.questions.isEmpty != asks)
+        try wait(2)
+        let message = try #require(hosts.notices.first).message
+        #expect(
+            message.hasPrefix("100 (g100) is published with 10.0.0.5")
+                && message.contains("10.0.0.6"))
+        try wait(238)
+        #expect(hosts.answer(100) == ["10.0.0.5"])
+        try wait(2)
+        #expect(hosts.answer(100) == ["10.0.0.6"] && codes == [])
+    }
+
+    @Test mutating func waitingEndsNoConfiguredAddressAndHearingItEndsTheDoubt() throws {
+        hosts = try ListeningHosts(asks: false)
+        try start(Self.cloudInit)
+        try speak("10.0.0.6")
+        try wait(400)
+        try hosts.migrate(100)
+        #expect(hosts.answer(100) == ["10.0.0.9"] && codes == ["guest_address_doubted"])
+        try hosts.send([.reply(sender: try ip("10.0.0.9"), to: try ip("10.0.0.1"))], from: 100)
+        #expect(codes == [])
+    }
+
+    @Test(arguments: [true, false])
+    mutating func anotherMACCountsOnlyIfTheMachineAnswersForIt(isOwnBridge: Bool) throws {
+        try start()
+        alive = isOwnBridge ? ["10.0.0.5"] : []
+        let mac = try #require(MACAddress("02:00:00:00:00:99"))
+        try hosts.send([.otherRequest(sender: try ip("10.0.0.5"), mac)], from: 100)
+        try wait(15)
+        #expect(hosts.answer(100) == alive)
+        #expect(hosts.notices.contains { $0.message.contains("\(mac)") } != isOwnBridge)
+    }
+
+    // MARK: Evidence
+
+    @Test mutating func aRequestGoesBeforeASourceAndNotTheReverse() throws {
+        hosts = try ListeningHosts(asks: false)
+        try start()
+        for own in [nil, "10.0.0.5", nil] {
+            try hosts.send([.source(try ip("10.0.0.200"))], from: 100)
+            try wait(10)
+            try hosts.send([.source(try ip("10.0.0.200"))], from: 100)
+            if let own {
+                #expect(hosts.answer(100) == ["10.0.0.200"])
+                try speak(own)
+            }
+        }
+        #expect(hosts.answer(100) == ["10.0.0.5"])
+    }
+
+    @Test mutating func eachVLANThatThePortCarriesHasAnAddress() throws {
+        try start()
+        try speak("10.0.60.1", tag: 60)
+        #expect(
+            hosts.answer(100) == [] && hosts.notices.map { $0.remedy.contains("VLAN 60") } == [true]
+        )
+        try speak("10.0.20.1", tag: 20)
+        try speak("10.0.21.1", tag: 21)
+        try lease("10.0.0.5")
+        #expect(hosts.answer(100) == ["10.0.0.5", "10.0.20.1", "10.0.21.1"])
+    }
+
+    @Test mutating func aNeighbourIsAHintThatStaysUntilMoreIsKnown() throws {
+        hosts = try ListeningHosts(hints: true)
+        try start()
+        for (hint, wanted) in [
+            ("10.0.0.7/24", "10.0.0.7"), (nil, "10.0.0.7"), ("10.0.0.8/24", "10.0.0.8"),
+        ] {
+            try hosts.hint(hint, of: 100)
+            #expect(hosts.answer(100) == [wanted])
+        }
+        try lease("10.0.0.5")
+        #expect(hosts.answer(100) == ["10.0.0.5"])
+        try start(Self.cloudInit, 101)
+        try hosts.hint("10.0.0.17/24", of: 101)
+        #expect(hosts.answer(101) == ["10.0.0.9"])
+    }
+
+    @Test mutating func aNeighbourCountsOnlyIfThatIsWanted() throws {
+        try start()
+        try hosts.hint("10.0.0.7/24", of: 100)
+        #expect(hosts.answer(100) == [])
+    }
+
+    // MARK: Beside older members
+
+    @Test mutating func levelThreeGetsNothingThatItCannotRead() throws {
+        hosts = try ListeningHosts(level: 3)
+        try start(Self.cloudInit)
+        try start([], 101)
+        try lease("10.0.0.5")
+        try lease("10.0.0.6", 101)
+        try speak("10.0.20.1", 101, tag: 20)
+        #expect(hosts.answer(100) == ["10.0.0.9"] && hosts.answer(101) == ["10.0.0.6"])
+        let heard = hosts.state.guests.values.flatMap(\.guest.interfaces).flatMap(\.heard)
+        #expect(heard.map(\.evidence) == [.lease, .lease])
+    }
+}

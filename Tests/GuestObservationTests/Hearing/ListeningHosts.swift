@@ -1,0 +1,206 @@
+import ClusterState
+import ConfigurationFiles
+import HostNetwork
+import Inventory
+import Problems
+import ProxmoxGuests
+import Records
+import Testing
+import Zones
+
+@testable import AgentTestSupport
+@testable import ControlAnswers
+@testable import GuestObservation
+
+/// pipam on two hosts, from the memory of each port to DNS and the notices, with a clock that is
+/// moved by hand. VMs are called `g` and their number.
+struct ListeningHosts {
+    /// Returns a VM's answer to a question on its port.
+    typealias Responder = (UInt32, ARPRequest) -> PortFrame?
+
+    private(set) var state: ReplicatedState
+    /// The questions that VMs were asked.
+    private(set) var questions: [ARPRequest] = []
+    private(set) var now = Moment(.now, seconds: SampleCluster().seconds)
+    private let configuration: Configuration
+    /// By host; empty while pipam does not run.
+    private var merges: [String: GuestMerge] = [:]
+    private var ports: [UInt32: PortMemory] = [:]
+    private var guests: [UInt32: (node: String, guest: HostGuest)] = [:]
+
+    init(level: UInt32 = DerivationRules.latest.level, asks: Bool = true, hints: Bool = false)
+        throws
+    {
+        var configuration = Configuration()
+        (configuration.listensToGuests, configuration.asksGuests) = (true, asks)
+        configuration.takesNeighbours = hints
+        self.configuration = configuration
+        state = ReplicatedState(knownLevels: 1...level)
+        try apply(.found(SampleCluster().id))
+        try apply(.configure(try SampleCluster().settings()))
+    }
+
+    static func mac(_ vmid: UInt32) -> String { "BC:24:11:00:00:\(String(vmid, radix: 16))" }
+
+    var isListening: Bool { !merges.isEmpty }
+
+    // MARK: pipam
+
+    /// Starts agents and observers, which know nothing but the state.
+    mutating func start() throws {
+        for node in ["pve1", "pve2"] {
+            merges[node] = GuestMerge(configuration, cluster: SampleCluster().id)
+        }
+        for vmid in guests.keys.sorted() { try plug(vmid) }
+    }
+
+    mutating func stop() { (merges, ports) = ([:], [:]) }
+
+    mutating func apply(_ body: Command.Body) throws {
+        _ = try state.apply(Command(body, atSeconds: now.seconds))
+    }
+
+    // MARK: Proxmox
+
+    /// Writes a VM's file.
+    mutating func write(_ vmid: UInt32, _ lines: [String] = []) throws {
+        let text =
+            [
+                "name: g\(vmid)", "smbios1: uuid=\(vmid)", "ide2: local:cloudinit,media=cdrom",
+                "net0: virtio=\(Self.mac(vmid)),bridge=vmbr0",
+            ] + lines
+        let new = HostGuest(vmid: vmid, kind: .qemu, settings: [:], isRunning: false)
+        guests[vmid, default: ("pve1", new)].guest.settings = GuestConfigurationFile.values(
+            in: Array(text.joined(separator: "\n").utf8))
+        try tell(vmid)
+    }
+
+    /// Starts or stops a VM. Its port carries the VLANs 20 to 29.
+    mutating func run(_ vmid: UInt32, _ isRunning: Bool = true) throws {
+        let port = Attachment(bridge: "vmbr0", vlan: nil, trunks: [20...29], uplinks: [], path: [])
+        guests[vmid]?.guest.isRunning = isRunning
+        guests[vmid]?.guest.attachments = isRunning ? ["net0": port] : [:]
+        try plug(vmid)
+    }
+
+    mutating func migrate(_ vmid: UInt32) throws {
+        let source = try #require(guests[vmid]).node
+        guests[vmid]?.node = source == "pve1" ? "pve2" : "pve1"
+        try merge([.departure(vmid: vmid)], on: source)
+        try plug(vmid)
+    }
+
+    /// The API tells what a guest agent says; `nil` if it does not answer.
+    mutating func agent(of vmid: UInt32, says addresses: [String]?) throws {
+        guard let (node, host) = guests[vmid], var guest = state.guest(numbered: vmid)?.guest else {
+            return
+        }
+        let card = Transcript.card(addresses ?? [], mac: Self.mac(vmid))
+        guest.interfaces = AddressMatch.attach(
+            addresses == nil ? [] : [card],
+            to: GuestConfiguration(host.settings, kind: .qemu).interfaces, origin: .agent)
+        guest.runState = .running
+        let report = GuestReport(
+            guest: guest,
+            addresses: addresses == nil ? .unknown(reason: .agentNotRunning) : .observed)
+        try merge([.api(report, lookedAt: now.instant)], on: node)
+    }
+
+    /// The host's neighbour table has a VM with an address, or no longer has it.
+    mutating func hint(_ address: String?, of vmid: UInt32) throws {
+        guests[vmid]?.guest.neighbours["net0"] = address.flatMap { InterfaceAddress($0) }
+        try tell(vmid)
+    }
+
+    // MARK: The wire
+
+    mutating func send(_ frames: [PortFrame], tag: VLANID? = nil, from vmid: UInt32) throws {
+        for frame in frames {
+            // As the port's filter does.
+            if case .source = frame, ports[vmid]?.wantsSample(at: now.instant) != true { continue }
+            ports[vmid]?.record(frame, tag: tag, at: now)
+        }
+        try tellChanges(of: vmid)
+    }
+
+    /// Lets a second pass.
+    mutating func tick(_ respond: Responder) throws {
+        now = Moment(now.instant + .seconds(1), seconds: now.seconds + 1)
+        for vmid in ports.keys.sorted() {
+            ports[vmid]?.hold(guests[vmid].flatMap { merges[$0.node]?.contests[vmid] } ?? [])
+            for request in ports[vmid]?.advance(to: now) ?? [] {
+                questions.append(request)
+                guard let answer = respond(vmid, request) else { continue }
+                ports[vmid]?.record(answer, tag: request.tag, at: now)
+            }
+            try tellChanges(of: vmid)
+        }
+        for vmid in merges.values.flatMap({ $0.due(at: now.instant) }).sorted() { try tell(vmid) }
+        if state.nextDueSeconds ?? .max <= now.seconds { try apply(.advance) }
+    }
+
+    // MARK: What is known
+
+    /// The IPv4 addresses that DNS has for a VM.
+    func answer(_ vmid: UInt32) -> [String] {
+        let set = DomainName("g\(vmid).example.com").flatMap {
+            state.zones.set(RecordSetKey(owner: $0, type: .a))
+        }
+        return (set?.data ?? []).compactMap { IPAddress(octets: $0)?.description }
+    }
+
+    /// What `pipamctl status` says of guests.
+    var notices: [Problem] {
+        NamelessGuests(state).notices
+            + HearingProblems(state: state, asks: configuration.asksGuests).notices
+    }
+
+    // MARK: From the observer to the state
+
+    private mutating func plug(_ vmid: UInt32) throws {
+        let isOpen = isListening && guests[vmid]?.guest.isRunning ?? false
+        ports[vmid] = MACAddress(Self.mac(vmid)).flatMap {
+            isOpen ? PortMemory(of: $0, at: now.instant) : nil
+        }
+        guests[vmid]?.guest.heard = [:]
+        try tell(vmid)
+    }
+
+    private mutating func tellChanges(of vmid: UInt32) throws {
+        guard let heard = ports[vmid]?.heard,
+            heard != guests[vmid]?.guest.heard["net0"] ?? HeardPort()
+        else { return }
+        guests[vmid]?.guest.heard = ["net0": heard]
+        try tell(vmid)
+    }
+
+    private mutating func tell(_ vmid: UInt32) throws {
+        let (node, guest) = try #require(guests[vmid])
+        try merge([.host(guest)], on: node)
+    }
+
+    private mutating func merge(_ facts: [GuestFact], on node: String) throws {
+        let findings = Findings(
+            time: now.instant, facts: facts, hostNews: .heard(node: node, zones: [:], places: nil))
+        var hasChanged = false
+        for vmid in merges[node]?.add(findings).vmids ?? [] {
+            guard let report = report(of: vmid, on: node), state.isChange(report) else { continue }
+            try apply(.reportGuests([report]))
+            hasChanged = true
+            // Otherwise it would be proposed again for ever.
+            if let next = self.report(of: vmid, on: node), state.isChange(next) {
+                Issue.record("\(report.guest.interfaces) became \(next.guest.interfaces)")
+            }
+        }
+        guard hasChanged else { return }
+        for vmid in merges.values.flatMap(\.contests.keys).sorted() { try tell(vmid) }
+    }
+
+    private mutating func report(of vmid: UInt32, on node: String) -> GuestReport? {
+        let known = state.guest(numbered: vmid)?.guest
+        let draft = merges[node]?.draft(of: vmid, known: known, isGone: false, at: now)
+        let reports = merges[node]?.reports(
+            of: [draft].compactMap(\.self), in: state, at: now.instant)
+        return reports?.first.map(state.readable)
+    }
+}

@@ -1,0 +1,72 @@
+import Inventory
+import Problems
+import TestSupport
+import Testing
+
+/// Whatever VMs do, and whenever pipam starts: 90 s later DNS is right, or status says that it may
+/// not be.
+@Suite struct MachineLifeTests {
+    @Test(arguments: UInt64(1)...40)
+    func aMachineThatSpeaksGetsItsAddress(seed: UInt64) throws {
+        try live(seed: seed, mayMuddle: false)
+    }
+
+    @Test(arguments: UInt64(41)...60)
+    func sharingAndForgingAreNeverSilent(seed: UInt64) throws {
+        try live(seed: seed, mayMuddle: true)
+    }
+
+    private func live(seed: UInt64, mayMuddle: Bool) throws {
+        var random = SeededRandom(seed: seed)
+        var network = ModelNetwork(seed: seed, mayMuddle: mayMuddle)
+        var hosts = try ListeningHosts()
+        for _ in 0..<3 {
+            for _ in 0..<8 {
+                if random.oneIn(hosts.isListening ? 10 : 2) {
+                    if hosts.isListening { hosts.stop() } else { try hosts.start() }
+                }
+                network.isHeard = hosts.isListening
+                network.stir()
+                try pass(random.pick([1, 2, 7, 20, 50]), &network, &hosts)
+            }
+            if !hosts.isListening { try hosts.start() }
+            try pass(90, &network, &hosts)
+            check(hosts, against: network)
+        }
+    }
+
+    private func pass(_ seconds: Int, _ network: inout ModelNetwork, _ hosts: inout ListeningHosts)
+        throws
+    {
+        for _ in 0..<seconds {
+            for sign in network.tick() {
+                switch sign {
+                case .file(let vmid, let lines): try hosts.write(vmid, lines)
+                case .runs(let vmid, let isRunning): try hosts.run(vmid, isRunning)
+                case .migrates(let vmid): try hosts.migrate(vmid)
+                case .frames(let vmid, let frames): try hosts.send(frames, from: vmid)
+                case .agent(let vmid, let addresses): try hosts.agent(of: vmid, says: addresses)
+                }
+            }
+            try hosts.tick(network.answer)
+        }
+    }
+
+    private func check(_ hosts: ListeningHosts, against network: ModelNetwork) {
+        let notices = hosts.notices.map(\.message)
+        let story = network.story.joined(separator: "\n")
+        for (vmid, machine) in network.machines {
+            guard let address = machine.address else { continue }
+            // Until it is seen to move, a shared address cannot be told from a VM's second one.
+            let answer = hosts.answer(vmid).filter {
+                !machine.hasShared || $0 != "\(ModelNetwork.shared)"
+            }
+            let isExcused =
+                (network.isMuddled || machine.tookUnheard)
+                && notices.contains { $0.contains("\(vmid) (g\(vmid))") }
+            #expect(
+                answer == ["\(address)"] || isExcused,
+                "\(vmid) has \(address), DNS \(hosts.answer(vmid)); \(notices)\n\(story)")
+        }
+    }
+}
