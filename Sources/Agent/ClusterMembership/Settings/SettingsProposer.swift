@@ -36,6 +36,8 @@ package final class SettingsProposer: Sendable {
 
     private let state: Mutex<State>
     private let load: @Sendable () throws -> ConfigurationFile.Loaded
+    /// Held while the copy of the shared settings is written, which has one temporary file.
+    private let keeping = Mutex(())
     private let dataDirectory: String
     let stateStore: StateStore
     let logger: Logger
@@ -79,7 +81,7 @@ package final class SettingsProposer: Sendable {
             $0.loaded = loaded
             $0.problem = loaded.sharedProblem
         }
-        keep(loaded)
+        keeping.withLock { _ in keep(self.loaded) }
         try await proposeIfDue()
     }
 
