@@ -42,6 +42,11 @@ import Testing
         #expect(web?.certificateFile == "/a.pem" && web?.keyFile == "/a.key")
     }
 
+    @Test func thePageMayShowProxmoxsCertificate() throws {
+        let line = "web = { enabled = true, proxmox_certificate = true }"
+        #expect(try sample.load(line).configuration.web?.showsProxmoxCertificate == true)
+    }
+
     @Test(arguments: [
         (#"network.lab = { gateway = "10.0.5.1" }"#, "prefix"),
         (#"network.lab = { prefix = "10.0.5.0/24", ranges = "10.0.6.1-10.0.6.9" }"#, "ranges"),

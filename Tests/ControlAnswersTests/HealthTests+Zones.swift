@@ -120,7 +120,7 @@ extension HealthTests {
         result.withheldSerial = SerialNumber(7)
         let problem = try #require(result.problems(of: zone).first)
         #expect(problem.about == "zone example.com." && problem.message.contains("serial 7"))
-        #expect(problem.remedy.contains("restart the agent"))
+        #expect(problem.remedy.contains("systemctl restart pipam"))
         result = ComparisonResults.ZoneResult(disputedSerial: SerialNumber(8), strangers: ["pve3"])
         let messages = result.problems(of: zone).map(\.message)
         #expect(messages.count == 2 && messages[1].contains("on pve3"))
