@@ -62,9 +62,8 @@ import Testing
         networks[1].noNames = true
         let seen = GuestNetwork.seen(guests, in: networks)
         #expect(
-            seen.map { "\($0.network) \($0.place) \($0.hasNamelessGuests)" } == [
-                "10.0.30.0/23 2 guests true", "10.0.40.0/24 a guest true",
-                "10.0.60.0/24 a guest false",
+            seen.map { "\($0.network) \($0.place)" } == [
+                "10.0.30.0/23 2 guests", "10.0.40.0/24 a guest", "10.0.60.0/24 a guest",
             ])
     }
 

@@ -6,8 +6,6 @@ struct GuestNetwork: Hashable {
     let network: Network
     /// The bridge, or the number of guests.
     let place: String
-    /// Guests there have no name, since nobody has mapped it or left it out.
-    var hasNamelessGuests = false
 
     /// RFC 1918 and RFC 4193.
     private static let privateNetworks = [
@@ -47,11 +45,11 @@ struct GuestNetwork: Hashable {
     static func seen(_ guests: [GuestListAnswer.GuestSummary], in summaries: [NetworkSummary])
         -> [GuestNetwork]
     {
-        let known = summaries.compactMap { summary in Network(summary.prefix).map { ($0, summary) }
-        }
-        .sorted { $0.0.prefixLength > $1.0.prefixLength }
+        let known =
+            summaries
+            .compactMap { summary in Network(summary.prefix).map { ($0, summary) } }
+            .sorted { $0.0.prefixLength > $1.0.prefixLength }
         var counts: [Network: Int] = [:]
-        var nameless: Set<Network> = []
         for guest in guests where !guest.isGone {
             let isNameless = guest.code == "network_unmapped"
             let addresses = (guest.unpublishedAddresses ?? []).compactMap { HostAddress($0) }
@@ -65,19 +63,14 @@ struct GuestNetwork: Hashable {
                 return summary.routingDomain == "global" && !isDecided ? network : nil
             }
             for network in Set(own) { counts[network, default: 0] += 1 }
-            if isNameless { nameless.formUnion(own) }
         }
-        return list(counts, nameless: nameless)
+        return list(counts)
     }
 
     /// Those with the most guests first.
-    private static func list(_ counts: [Network: Int], nameless: Set<Network> = [])
-        -> [GuestNetwork]
-    {
+    private static func list(_ counts: [Network: Int]) -> [GuestNetwork] {
         counts.sorted { ($1.value, "\($0.key)") < ($0.value, "\($1.key)") }.map { network, count in
-            GuestNetwork(
-                network: network, place: count == 1 ? "a guest" : "\(count) guests",
-                hasNamelessGuests: nameless.contains(network))
+            GuestNetwork(network: network, place: count == 1 ? "a guest" : "\(count) guests")
         }
     }
 

@@ -61,9 +61,7 @@ struct SetupQuestions {
         for candidate in found where !choices.contains(where: { $0.network == candidate.network }) {
             choices.append(candidate)
         }
-        // Without a question, the networks of a domain stay as they are.
-        let nameless = found.filter { isAsked && $0.hasNamelessGuests }.map(\.network)
-        let standard = known.isEmpty ? choices.map(\.network) : known + nameless
+        let standard = known.isEmpty ? choices.map(\.network) : known
         guard isAsked else { return try Self.some(standard) }
         try StandardStreams.emit("\nNetworks whose guests get names there:\n")
         for (number, choice) in choices.enumerated() {
