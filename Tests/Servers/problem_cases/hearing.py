@@ -55,6 +55,7 @@ def a_vm_is_heard_with_its_published_address_again(lab):
     machine.speak('10.0.5.250')
     problem.ends()
     assert machine.answer() == ['10.0.5.250']
+    machine.tap.close()
     lab.proxmox.destroy(250)
 
 
