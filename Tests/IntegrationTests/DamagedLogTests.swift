@@ -19,7 +19,7 @@ import Testing
             agent.log.contains("the replicated log is damaged")
         }
         #expect(agent.log.contains(".wal at octet "))
-        #expect(agent.log.contains("run pipamctl cluster replace"))
+        #expect(agent.log.contains("move data_dir away and start the agent"))
         #expect(agent.stop() == 1)
     }
 
