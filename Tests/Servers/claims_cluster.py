@@ -232,6 +232,7 @@ def carry_out(cluster):
         [Claimant(number, clients, agents) for number in range(1000, 1200)], agents[1], after=1.0)
     agents[1].start()
     wait('node 2 is back', lambda: clients[1].get('/dhcp'))
+    wait('and has caught up', lambda: agents[1].ask('GET', '/v1/addresses')[0] == 200)
     judge(few + many, forbidden, netbox, agents)
     give_back(few + many, agents[2])
     wait_for_netbox(netbox, set())

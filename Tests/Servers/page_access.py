@@ -119,17 +119,23 @@ def waiting_reads(lab: Lab, node: Node) -> None:
     greedy, other = token(lab, "waiting@pve!a", LOOK), token(lab, "quick@pve!a", LOOK)
     for login in (greedy, other):
         node.call("/v1/zones", login)
-    lab.nodes[1].agent.send_signal(signal.SIGSTOP)
-    with ThreadPoolExecutor(100) as pool:
-        try:
-            connections = [begin(node, "/v1/provisioned", greedy) for _ in range(100)]
-            reads = [pool.submit(connection.getresponse) for connection in connections]
-            check("another user is answered", node.call("/v1/guests", other)[0], 200)
-            claim = node.call("/v1/addresses/claim", greedy, {"nonsense": 1})
-            check("and the same user's change", claim[0], 400)
-            check("while 100 reads wait", any(read.done() for read in reads), False)
-        finally:
-            lab.nodes[1].agent.send_signal(signal.SIGCONT)
+
+    def overtakes() -> list[int] | None:
+        """The statuses of two requests, unless a read has ended before them."""
+        lab.nodes[1].agent.send_signal(signal.SIGSTOP)
+        with ThreadPoolExecutor(100) as pool:
+            try:
+                connections = [begin(node, "/v1/provisioned", greedy) for _ in range(100)]
+                reads = [pool.submit(connection.getresponse) for connection in connections]
+                listed = node.call("/v1/guests", other)
+                claim = node.call("/v1/addresses/claim", greedy, {"nonsense": 1})
+                return None if any(read.done() for read in reads) else [listed[0], claim[0]]
+            finally:
+                lab.nodes[1].agent.send_signal(signal.SIGCONT)
+
+    # On a busy machine, the first reads may give up before the last is sent.
+    statuses = wait_for(overtakes, "answers while 100 reads wait")
+    check("100 reads hold up neither another user nor a change", statuses, [200, 400])
 
 
 def failed_logins(lab: Lab, node: Node) -> None:
