@@ -104,7 +104,8 @@ def all_are_healthy(agents, powerdns, directory):
     powerdns.terminate()
     powerdns.wait()
     for agent in agents:
-        expect('a provider that is down is found', health(agent).returncode == 2, agent.node)
+        # A write that is under way has to fail first.
+        wait('a provider that is down is found', lambda agent=agent: health(agent).returncode == 2)
     start_powerdns(directory)
     wait('it is over', lambda: all('provider_failing' not in status(one) for one in agents))
 
