@@ -281,8 +281,10 @@ def try_guests(lab, _):
     lab.run('pipam', 'output', '--config', lab.file)
     for entry in json.loads(lab.run('pipamctl', 'guest', 'list', '--json').stdout)['guests']:
         text = lab.run('pipamctl', 'guest', 'show', str(entry['vmid']), '--json').stdout
+        # Notes that were read may still ask for a MAC address that the guest lacks.
         problem = next((item['reason'] for item in json.loads(text)['names']
-                        if item['value'] == 'notes'), None)
+                        if item['value'] == 'notes' and 'on none of its' not in item['reason']),
+                       None)
         lab.counts['refused' if problem else 'taken'] += 1
         if problem and not re.search(r'line \d+', problem):
             raise Finding(f'no line is named: guest {entry["vmid"]}: {problem}')
