@@ -184,12 +184,13 @@ struct ListeningHosts {
             time: now.instant, facts: facts, hostNews: .heard(node: node, zones: [:], places: nil))
         var hasChanged = false
         for vmid in merges[node]?.add(findings).vmids ?? [] {
-            guard let report = report(of: vmid, on: node), state.isChange(report) else { continue }
-            try apply(.reportGuests([report]))
-            hasChanged = true
-            // Otherwise it would be proposed again for ever.
-            if let next = self.report(of: vmid, on: node), state.isChange(next) {
-                Issue.record("\(report.guest.interfaces) became \(next.guest.interfaces)")
+            // A stop and what the stopped guest yields are two reports; a third would never end.
+            var reports = 0
+            while let report = report(of: vmid, on: node), state.isChange(report) {
+                reports += 1
+                try #require(reports <= 2, "\(report)")
+                try apply(.reportGuests([report]))
+                hasChanged = true
             }
         }
         guard hasChanged else { return }

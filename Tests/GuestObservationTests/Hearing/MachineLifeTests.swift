@@ -16,10 +16,15 @@ import Testing
         try live(seed: seed, mayMuddle: true)
     }
 
-    private func live(seed: UInt64, mayMuddle: Bool) throws {
+    @Test(arguments: UInt64(61)...90)
+    func withoutAskingALeaseCountsAndDoubtIsSaid(seed: UInt64) throws {
+        try live(seed: seed, mayMuddle: false, asks: false)
+    }
+
+    private func live(seed: UInt64, mayMuddle: Bool, asks: Bool = true) throws {
         var random = SeededRandom(seed: seed)
         var network = ModelNetwork(seed: seed, mayMuddle: mayMuddle)
-        var hosts = try ListeningHosts()
+        var hosts = try ListeningHosts(asks: asks)
         for _ in 0..<3 {
             for _ in 0..<8 {
                 if random.oneIn(hosts.isListening ? 10 : 2) {
@@ -31,7 +36,7 @@ import Testing
             }
             if !hosts.isListening { try hosts.start() }
             try pass(90, &network, &hosts)
-            check(hosts, against: network)
+            check(hosts, against: network, asks: asks)
         }
     }
 
@@ -52,7 +57,7 @@ import Testing
         }
     }
 
-    private func check(_ hosts: ListeningHosts, against network: ModelNetwork) {
+    private func check(_ hosts: ListeningHosts, against network: ModelNetwork, asks: Bool) {
         let notices = hosts.notices.map(\.message)
         let story = network.story.joined(separator: "\n")
         for (vmid, machine) in network.machines {
@@ -61,8 +66,10 @@ import Testing
             let answer = hosts.answer(vmid).filter {
                 !machine.hasShared || $0 != "\(ModelNetwork.shared)"
             }
+            // A lease ends the old address, also where another VM seems to have the new one.
+            let needsAsking = !machine.wasHeardLeasing || answer.isEmpty
             let isExcused =
-                (network.isMuddled || machine.tookUnheard)
+                (network.isMuddled || machine.tookUnheard || !asks && needsAsking)
                 && notices.contains { $0.contains("\(vmid) (g\(vmid))") }
             #expect(
                 answer == ["\(address)"] || isExcused,

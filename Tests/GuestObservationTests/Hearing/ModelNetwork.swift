@@ -28,6 +28,8 @@ struct ModelNetwork {
         var hasShared = false
         /// Another VM has had its address, and nobody heard a server hand it over.
         var tookUnheard = false
+        /// Somebody listened when it leased its present address.
+        var wasHeardLeasing = false
         var nextWord = 0
     }
 
@@ -106,7 +108,7 @@ struct ModelNetwork {
         switch Int.random(in: 0..<(mayMuddle ? 13 : 10), using: &random) {
         case 0, 1: lease(vmid)
         case 2: if machine.fixed == nil { renew(vmid, address) }
-        case 3, 4: take(fixedAddress(of: vmid), vmid)
+        case 3, 4: assign(fixedAddress(of: vmid), to: vmid)
         case 5:
             machines[vmid]?.agent.isRunning.toggle()
             note("\(vmid) \(machine.agent.isRunning ? "loses" : "gains") its agent")
@@ -146,7 +148,7 @@ struct ModelNetwork {
     private mutating func boot(_ vmid: UInt32) {
         note("\(vmid) boots")
         signs.append(.runs(vmid, true))
-        if let fixed = machines[vmid]?.fixed { take(fixed, vmid) } else { lease(vmid) }
+        if let fixed = machines[vmid]?.fixed { assign(fixed, to: vmid) } else { lease(vmid) }
     }
 
     private mutating func stop(_ vmid: UInt32) {
@@ -156,11 +158,12 @@ struct ModelNetwork {
         signs.append(.runs(vmid, false))
     }
 
-    private mutating func take(_ address: IPAddress, _ vmid: UInt32) {
+    private mutating func assign(_ address: IPAddress, to vmid: UInt32) {
         note("\(vmid) takes \(address)")
         machines[vmid]?.address = address
         machines[vmid]?.fixed = address
         machines[vmid]?.tookUnheard = false
+        machines[vmid]?.wasHeardLeasing = false
         if random.oneIn(2) {
             signs.append(.frames(vmid, [.probe(address), .announcement(address)]))
         }
@@ -176,6 +179,7 @@ struct ModelNetwork {
         machines[vmid]?.address = address
         machines[vmid]?.fixed = nil
         machines[vmid]?.tookUnheard = !isHeard && lessees[address] != [vmid]
+        machines[vmid]?.wasHeardLeasing = isHeard
         exchange(vmid, address, isRenewal: false)
     }
 
