@@ -15,12 +15,10 @@ import Testing
         #expect(agent.stop() == 0)
         try damage(below: agent.directory)
         try agent.launch()
-        try await eventually("the agent says what is wrong") {
-            agent.log.contains("the replicated log is damaged")
-        }
+        #expect(try await agent.exitStatus() == 1)
+        #expect(agent.log.contains("the replicated log is damaged"))
         #expect(agent.log.contains(".wal at octet "))
         #expect(agent.log.contains("move data_dir away and start the agent"))
-        #expect(agent.stop() == 1)
     }
 
     /// Flips a bit in the first entries, far from the end.

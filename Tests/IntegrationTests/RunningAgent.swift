@@ -96,11 +96,18 @@ final class RunningAgent {
     /// Ends the agent by SIGTERM, and returns its exit status.
     func stop() -> Int32 {
         guard let process else { return -1 }
-        process.terminate()
+        if process.isRunning { process.terminate() }
         process.waitUntilExit()
         Self.expectNoCrash(of: process)
         self.process = nil
         return process.terminationStatus
+    }
+
+    /// Waits until the agent ends by itself, and returns its exit status. A signal sent to an agent
+    /// that is already ending would replace that status.
+    func exitStatus() async throws -> Int32 {
+        try await eventually("the agent ends") { [self] in process?.isRunning != true }
+        return stop()
     }
 
     /// Ends the agent by SIGKILL, so that it cannot tidy up.
