@@ -10,6 +10,23 @@ extension ReportedProblem {
             about: about ?? problem.about, message: problem.message, remedy: problem.remedy,
             code: problem.code.name, severity: problem.code.severity.rawValue,
             subject: Subject(problem.subject), since: problem.sinceSeconds)
+        action = problem.action.map { Action($0) }
+    }
+}
+
+extension ReportedProblem.Action {
+    fileprivate init(_ action: Problem.Action) {
+        switch action {
+        case .nameNetwork(let proposed):
+            self.init(kind: "name_network")
+            (network, prefix) = (proposed.name, proposed.prefix)
+            (routingDomain, domain) = (proposed.routingDomain, proposed.domain)
+        case .setAddress: self.init(kind: "set_address")
+        case .rename: self.init(kind: "rename")
+        case .hide: self.init(kind: "hide")
+        case .approve: self.init(kind: "approve")
+        case .reviewPlan: self.init(kind: "review_plan")
+        }
     }
 }
 

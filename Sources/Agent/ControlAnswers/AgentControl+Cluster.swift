@@ -53,6 +53,15 @@ extension AgentControl {
         }
     }
 
+    /// Empty if no leader answers soon.
+    func membersKnownToLeader() async -> [ClusterMember] {
+        let answer = try? await onLeader(.clusterMembers, within: .seconds(2)) {
+            () throws(ControlError) in
+            await ownMembers()
+        }
+        return answer?.members ?? []
+    }
+
     /// The members as this node knows them.
     private func ownMembers() async -> ClusterMembersAnswer {
         let status = await cluster?.replicaStatus()

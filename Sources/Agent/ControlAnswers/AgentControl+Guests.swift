@@ -66,6 +66,8 @@ extension GuestListAnswer.GuestSummary {
             code: guest.runState == .running ? nameless?.cause.code?.name : nil)
         (tags, pool) = (guest.tags, guest.pool)
         macs = guest.interfaces.compactMap { $0.mac?.description }
+        vlans = Set(guest.interfaces.compactMap { $0.vlan.map { Int($0.number) } }).sorted()
+        isHidden = entry.hiding == nil ? nil : true
         let published = Set(status.published.compactMap(\.address))
         unpublishedAddresses = entry.usedAddresses.sorted().filter {
             !$0.address.isLinkLocal && !published.contains(state.published($0))

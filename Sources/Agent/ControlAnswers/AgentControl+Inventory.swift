@@ -6,7 +6,7 @@ import Zones
 
 extension AgentControl {
     package func hosts() async throws(ControlError) -> HostListAnswer {
-        let leader = try? await clusterStatus().leader?.name
+        let members = await membersKnownToLeader()
         return await stateStore.read { state in
             var hosts: [String: HostListAnswer.Host] = [:]
             for host in state.hosts {
@@ -15,7 +15,9 @@ extension AgentControl {
             }
             for member in state.memberList where member.successor == nil {
                 hosts[member.name, default: .init(name: member.name)].isMember = true
-                hosts[member.name]?.isLeader = member.name == leader
+                let seen = members.first { $0.id == "\(member.node)" }?.state
+                hosts[member.name]?.isLeader = seen == .leader
+                hosts[member.name]?.state = seen
             }
             for entry in state.guests.values where entry.goneAtSeconds == nil {
                 hosts[entry.guest.node, default: .init(name: entry.guest.node)].guests += 1

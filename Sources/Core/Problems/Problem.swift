@@ -26,19 +26,24 @@ package struct Problem: Hashable, Sendable {
     package let message: String
     /// What a person can do.
     package let remedy: String
+    /// `nil` if no operation of the control API mends it.
+    package let action: Action?
     /// How many further guests have the same problem.
     package var others = 0
     /// Since when it has been known, in seconds since 1970; `nil` outside a `ProblemRegistry`.
     package var sinceSeconds: UInt64?
 
     /// - `remedy`: empty for the one that the code declares.
+    /// - `action`: `nil` for the one that the code declares.
     package init(
-        _ code: ProblemCode, _ subject: Subject = .agent, _ message: String, remedy: String = ""
+        _ code: ProblemCode, _ subject: Subject = .agent, _ message: String, remedy: String = "",
+        action: Action? = nil
     ) {
         self.code = code
         self.subject = subject
         self.message = message
         self.remedy = remedy.isEmpty ? code.remedy : remedy
+        self.action = action ?? code.action
     }
 
     /// It fails `pipam health` and `pipamctl status --exit-code`.

@@ -116,6 +116,10 @@ extension NetworkSummary {
         gateway = network.gateways.first?.description
         nameServers = network.nameServers.map(\.description)
         ranges = network.ranges.map { AddressBounds(first: "\($0.first)", last: "\($0.last)") }
+        let pools = network.dhcpRanges.map {
+            AddressBounds(first: "\($0.first)", last: "\($0.last)")
+        }
+        dhcp = pools.isEmpty ? nil : pools
         size = UInt64(shown: usage.size)
         used = UInt64(shown: usage.usedCount)
         available = UInt64(shown: usage.availableCount)

@@ -91,7 +91,8 @@ extension AgentControl {
         let name = network.proposedName(besides: Set(state.settings.networks.compactMap(\.name)))
         return Problem(
             .networkUnmapped, .guest(guest.id.vmid), "its network \(network.pool) has no domain",
-            remedy: state.remedy(forUnmapped: network, as: name, path: settingsPath))
+            remedy: state.remedy(forUnmapped: network, as: name, path: settingsPath),
+            action: state.action(forUnmapped: network, as: name))
     }
 }
 

@@ -33,7 +33,8 @@ struct UnmappedNetworks {
                     "\(Wording.count(members.count, "running guest")) in \(pool) \(verb) no name, "
                         + "since that network has no domain: "
                         + state.label(of: members.map(\.guest)),
-                    remedy: state.remedy(forUnmapped: network, as: name, path: path)))
+                    remedy: state.remedy(forUnmapped: network, as: name, path: path),
+                    action: state.action(forUnmapped: network, as: name)))
         }
         guard pools.count > Self.shownNetworks else { return notices }
         let rest = Wording.count(pools.count - Self.shownNetworks, "more network")
@@ -46,12 +47,9 @@ extension ReplicatedState {
     ///
     /// - `name`: what to call it, unless it is declared.
     func remedy(forUnmapped network: Network, as name: String, path: String) -> String {
-        let domain =
-            (settings.naming.mappings.first?.domain ?? settings.naming.zones.first)
-            .map { "\($0)".dropLast() } ?? "DOMAIN"
-        let declared = settings.networks.last { $0.contains(network) }
-        let added = settings.addedNetworks.first { $0.network == declared }
-        guard rules.addsNetworks, declared == nil || added != nil else {
+        let domain = proposedDomain ?? "DOMAIN"
+        let (declared, added) = declaration(of: network)
+        guard action(forUnmapped: network, as: name) != nil else {
             return "in \(path), add \"\((declared ?? network).prefix)\" to networks in "
                 + "[mapping.\"\(domain)\"] to name them, or to skip_cidrs to leave them out"
         }
@@ -62,6 +60,26 @@ extension ReplicatedState {
             ?? "pipamctl network add \(name) \(network.prefix)\(routing)"
         return "to name them, run \(command) --domain \(domain); to leave them out, run "
             + "\(command) --no-names"
+    }
+
+    /// The same as a value; `nil` if only the settings file can change the network.
+    func action(forUnmapped network: Network, as name: String) -> Problem.Action? {
+        let (declared, added) = declaration(of: network)
+        guard rules.addsNetworks, declared == nil || added != nil else { return nil }
+        return .nameNetwork(
+            Problem.ProposedNetwork(
+                name: added?.name ?? name, prefix: "\((declared ?? network).prefix)",
+                routingDomain: network.routingDomain.name, domain: proposedDomain))
+    }
+
+    private var proposedDomain: String? {
+        (settings.naming.mappings.first?.domain ?? settings.naming.zones.first)
+            .map { String("\($0)".dropLast()) }
+    }
+
+    private func declaration(of network: Network) -> (declared: Network?, added: AddedNetwork?) {
+        let declared = settings.networks.last { $0.contains(network) }
+        return (declared, settings.addedNetworks.first { $0.network == declared })
     }
 }
 

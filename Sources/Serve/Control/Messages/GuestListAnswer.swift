@@ -42,6 +42,10 @@ extension GuestListAnswer {
         package var macs: [String]?
         /// The addresses that it has and that are not published, without link-local ones.
         package var unpublishedAddresses: [String]?
+        /// The VLAN tags of its interfaces, sorted.
+        package var vlans: [Int]?
+        /// Missing unless an operator has hidden it.
+        package var isHidden: Bool?
 
         package init(
             vmid: UInt32, type: String, node: String, status: String, name: String? = nil,

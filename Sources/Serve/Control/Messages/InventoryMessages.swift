@@ -9,6 +9,8 @@ package struct HostListAnswer: Codable, Hashable, Sendable {
         /// Its agent is a member of the cluster.
         package var isMember = false
         package var isLeader = false
+        /// How the leader sees its agent; missing if it is no member, or no leader answers.
+        package var state: ClusterMember.State?
 
         package init(name: String) {
             self.name = name

@@ -80,6 +80,8 @@ package struct NetworkSummary: Codable, Hashable, Sendable {
     package var nameServers: [String] = []
     /// The addresses to give out; empty for all.
     package var ranges: [AddressBounds] = []
+    /// The pools of DHCP servers; missing if it has none.
+    package var dhcp: [AddressBounds]?
     /// How many addresses hosts may have.
     package var size: UInt64 = 0
     /// How many are known to be in use.

@@ -14,6 +14,22 @@ package struct ReportedProblem: Codable, Hashable, Sendable {
         package init() {}
     }
 
+    /// The change that mends a problem, for programs.
+    package struct Action: Codable, Hashable, Sendable {
+        /// Such as "name_network". Later versions add more.
+        package let kind: String
+        /// With "name_network": the network's name, or one that it could have.
+        package var network: String?
+        package var prefix: String?
+        package var routingDomain: String?
+        /// A domain that its guests could get their names in.
+        package var domain: String?
+
+        package init(kind: String) {
+            self.kind = kind
+        }
+    }
+
     /// What the problem concerns, for people: "powerdns example.com.", "cluster".
     package let about: String
     /// The problem in one sentence.
@@ -27,6 +43,8 @@ package struct ReportedProblem: Codable, Hashable, Sendable {
     package let subject: Subject?
     /// Since when the agent has known it, in seconds since 1970.
     package let since: UInt64?
+    /// Missing if no operation mends it.
+    package var action: Action?
 
     package init(
         about: String, message: String, remedy: String, code: String? = nil,

@@ -1,0 +1,49 @@
+extension Problem {
+    /// The change that mends a problem. The page makes a button of it.
+    package enum Action: Hashable, Sendable {
+        /// Give a network a domain, or no names on purpose.
+        case nameNetwork(ProposedNetwork)
+        /// Tell pipam a guest's address.
+        case setAddress
+        /// Give a guest another name in DNS.
+        case rename
+        /// Stop publishing a guest.
+        case hide
+        /// Approve the first plans of a provider.
+        case approve
+        /// Read what is held back, and let it pass.
+        case reviewPlan
+    }
+
+    /// A network as it could be declared.
+    package struct ProposedNetwork: Hashable, Sendable {
+        package let name: String
+        package let prefix: String
+        package let routingDomain: String
+        /// A domain that the cluster has already; `nil` if it has none.
+        package let domain: String?
+
+        package init(name: String, prefix: String, routingDomain: String, domain: String?) {
+            self.name = name
+            self.prefix = prefix
+            self.routingDomain = routingDomain
+            self.domain = domain
+        }
+    }
+}
+
+extension ProblemCode {
+    /// The action of problems that need nothing but their subject for it.
+    var action: Problem.Action? {
+        switch self {
+        case .guestNoAgent, .guestAgentNotRunning, .guestNoAddress, .guestLocked,
+            .guestAddressDoubted, .guestAddressRefused:
+            .setAddress
+        case .guestNoUsableName, .guestNameTaken: .rename
+        case .guestNameWithheld: .hide
+        case .providerZoneUnapproved: .approve
+        case .providerBrake, .zoneBrake, .settingsWaiting: .reviewPlan
+        default: nil
+        }
+    }
+}
