@@ -76,12 +76,14 @@ import Testing
         #expect(seesAll == isAdmitted)
     }
 
-    @Test func aLinksSessionEnds() async {
-        let cookie = await logins.openSession(for: "root")
-        #expect(await logins.user(ofSession: cookie[...])?.name == "root")
-        #expect(await logins.user(ofSession: cookie.dropLast()) == nil)
-        pass(Logins.sessionLife)
-        #expect(await logins.user(ofSession: cookie[...]) == nil)
+    @Test func aLinksSessionIsSignedAndEnds() {
+        let sessions = LinkSessions(secret: [1])
+        let cookie = sessions.cookie(for: "a:b; c", nowSeconds: 0)[...]
+        #expect(sessions.user(of: cookie, nowSeconds: 1)?.name == "a:b; c")
+        #expect(sessions.user(of: cookie.dropLast(), nowSeconds: 1) == nil)
+        #expect(sessions.user(of: cookie.dropFirst(), nowSeconds: 1) == nil)
+        #expect(sessions.user(of: cookie, nowSeconds: LinkSessions.lifeSeconds) == nil)
+        #expect(LinkSessions(secret: [2]).user(of: cookie, nowSeconds: 1) == nil)
     }
 
     @Test(arguments: [

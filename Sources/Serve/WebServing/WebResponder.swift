@@ -3,6 +3,7 @@ import Glibc
 import HTTPClient
 import HTTPServer
 import OpenSSL
+import Threads
 
 /// Answers single requests: for the page's files, about the login, and for the control API.
 struct WebResponder: Sendable {
@@ -11,12 +12,17 @@ struct WebResponder: Sendable {
         let user: String
         let mayLook: Bool
         let mayChange: Bool
+        /// Where Proxmox's own page is: at this URL, or at this port of the same host.
+        let proxmoxUrl: String?
+        let proxmoxPort: Int?
     }
 
     private static let sessionCookie = "__Host-pipam"
     /// The page sends it with each change. A form cannot, nor can a script of another origin.
     private static let pageHeader = "Pipam-Page"
     private static let maximumBodyOctets = 64 << 10
+    /// For a file that is imported, by a user who may change.
+    private static let maximumImportOctets = 4 << 20
     /// Scripts of the page could read Proxmox's ticket, so none runs but the page's own files.
     private static let guards = [
         (
@@ -34,6 +40,7 @@ struct WebResponder: Sendable {
 
     let files: PageFiles
     let logins: Logins
+    let sessions: LinkSessions
     /// `nil` without Proxmox.
     let visibility: GuestVisibility?
     let agent: AgentProxy
@@ -46,10 +53,7 @@ struct WebResponder: Sendable {
             response = try await answer(request)
         } catch {
             var refusal = error
-            if refusal.status == 401, let proxmox {
-                (refusal.loginPort, refusal.loginUrl) =
-                    proxmox.isOnThisHost ? (8006, nil) : (nil, proxmox.urls.first)
-            }
+            if refusal.status == 401 { (refusal.loginPort, refusal.loginUrl) = proxmoxPage }
             response = refusal.response
         }
         response.headers += Self.guards
@@ -60,11 +64,7 @@ struct WebResponder: Sendable {
         let path = request.target.prefix { $0 != "?" }
         switch (request.method, path) {
         case ("GET", "/session"):
-            let user = try await admit(request, needsGuests: false).user
-            return ServedResponse(
-                json: Session(
-                    user: user.name, mayLook: user.right != .nothing,
-                    mayChange: user.right == .change))
+            return session(of: try await admit(request, needsGuests: false).user)
         case ("POST", "/session"): return try await redeem(request)
         case ("GET", _) where path.hasPrefix("/v1/"), ("POST", _) where path.hasPrefix("/v1/"):
             return try await pass(request, to: String(path))
@@ -76,7 +76,18 @@ struct WebResponder: Sendable {
         }
     }
 
+    private var proxmoxPage: (port: Int?, url: String?) {
+        proxmox?.isOnThisHost == true ? (8006, nil) : (nil, proxmox?.urls.first)
+    }
+
     // MARK: Who asks
+
+    private func session(of user: RemoteUser) -> ServedResponse {
+        ServedResponse(
+            json: Session(
+                user: user.name, mayLook: user.right != .nothing, mayChange: user.right == .change,
+                proxmoxUrl: proxmoxPage.url, proxmoxPort: proxmoxPage.port))
+    }
 
     /// A token goes before cookies, and a link's session before a ticket.
     private func identify(_ request: ServedRequest) async throws(WebRefusal) -> (
@@ -92,7 +103,7 @@ struct WebResponder: Sendable {
         }
         if request.method == "POST" { try Self.checkOrigin(of: request) }
         if let cookie = request.cookie(Self.sessionCookie),
-            let user = await logins.user(ofSession: cookie)
+            let user = sessions.user(of: cookie, nowSeconds: WallClock.nowSeconds())
         {
             return (user, nil)
         }
@@ -141,7 +152,7 @@ struct WebResponder: Sendable {
 
     private func redeem(_ request: ServedRequest) async throws(WebRefusal) -> ServedResponse {
         try Self.checkOrigin(of: request)
-        let body = try await body(of: request)
+        let body = try await body(of: request, upTo: Self.maximumBodyOctets)
         let digest = SHA256Digest.of(body)
         try await logins.requireRoom(for: digest, from: request.clientKey)
         guard
@@ -158,9 +169,8 @@ struct WebResponder: Sendable {
             throw .unauthenticated(
                 "the link was used or has expired", remedy: "pipamctl web prints a new one")
         }
-        let cookie = await logins.openSession(for: owner.user)
-        var response = ServedResponse(
-            json: Session(user: owner.user, mayLook: true, mayChange: true))
+        let cookie = sessions.cookie(for: owner.user, nowSeconds: WallClock.nowSeconds())
+        var response = session(of: RemoteUser(owner.user, right: .change))
         response.headers.append(
             (
                 "Set-Cookie",
@@ -180,7 +190,9 @@ struct WebResponder: Sendable {
         if path == ControlOperation.events.path, request.method == "GET", user.right != .nothing {
             return agent.stream(request.target, for: user)
         }
-        let body = request.method == "POST" ? try await body(of: request) : nil
+        let isImport = path.hasSuffix("/import") && user.right == .change
+        let limit = isImport ? Self.maximumImportOctets : Self.maximumBodyOctets
+        let body = request.method == "POST" ? try await body(of: request, upTo: limit) : nil
         var result = await agent.send(request.target, body: body, for: user)
         let needed = try? result.get().header(RemoteUser.headers.needs)
         // A token that is barred may still claim addresses, so the agent decides.
@@ -206,13 +218,15 @@ struct WebResponder: Sendable {
         }
     }
 
-    private func body(of request: ServedRequest) async throws(WebRefusal) -> [UInt8] {
+    private func body(
+        of request: ServedRequest, upTo limitOctets: Int
+    ) async throws(WebRefusal) -> [UInt8] {
         do {
-            return try await request.body(upTo: Self.maximumBodyOctets)
+            return try await request.body(upTo: limitOctets)
         } catch {
             throw WebRefusal(
                 status: 413, code: "too_large",
-                error: "the body broke off, or is longer than \(Self.maximumBodyOctets) octets",
+                error: "the body broke off, or is longer than \(limitOctets) octets",
                 remedy: "send less")
         }
     }

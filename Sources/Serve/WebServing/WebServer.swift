@@ -30,6 +30,7 @@ package struct WebServer: Service {
         let agent = try AgentProxy(socket: settings.agentSocket)
         responder = WebResponder(
             files: try PageFiles(in: page), logins: Logins(asking: proxmox),
+            sessions: LinkSessions(secret: try WebSettings.sessionSecret(in: directory)),
             visibility: proxmox.map { GuestVisibility(asking: $0) { await agent.guests() } },
             agent: agent, proxmox: settings.proxmox)
     }

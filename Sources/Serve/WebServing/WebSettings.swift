@@ -34,6 +34,8 @@ package struct WebSettings: Codable, Hashable, Sendable {
     package static let fileName = "settings.json"
     /// The file with the key and the certificates.
     package static let identityName = "server.pem"
+    /// The file with the secret that signs the sessions of links.
+    package static let sessionSecretName = "session.key"
     /// The file with the CA of Proxmox's API.
     package static let authorityName = "proxmox-ca.crt"
 
@@ -53,6 +55,16 @@ package struct WebSettings: Codable, Hashable, Sendable {
         let octets = try read("\(directory)/\(identityName)")
         return try ServerIdentity(
             chain: try Certificate.chain(in: octets), key: try PrivateKey(anyKindIn: octets))
+    }
+
+    /// The secret that signs the sessions of links.
+    static func sessionSecret(in directory: String) throws(ControlError) -> [UInt8] {
+        let path = "\(directory)/\(sessionSecretName)"
+        let secret = try read(path)
+        guard secret.count >= 32 else {
+            throw .broken("\(path) is too short", remedy: "remove it, and restart pipam-web")
+        }
+        return secret
     }
 
     private static func read(_ path: String) throws(ControlError) -> [UInt8] {

@@ -68,6 +68,9 @@ package enum WebPreparation {
         settings.proxmox = try proxmox(configuration.proxmox, in: open)
         settings.configuration = loaded.path
         try open.replace(WebSettings.fileName, with: try JSONText.encode(settings), mode: 0o644)
+        if !FileContent.exists("\(folder)/\(WebSettings.sessionSecretName)") {
+            try own.replace(WebSettings.sessionSecretName, with: RandomOctets.make(32), mode: 0o400)
+        }
         if let identity = try identity(web, configuration, in: open) {
             let chain = try identity.chain.map { try $0.pem }.joined()
             try own.replace(

@@ -1,5 +1,4 @@
 import Control
-import OpenSSL
 
 /// Checks logins, remembers for a moment what Proxmox said of them, and limits failures by client.
 /// It keeps digests, and no ticket, token or cookie.
@@ -13,14 +12,12 @@ actor Logins {
 
     /// How long a deleted token or a withdrawn privilege may still count.
     static let memory = Duration.seconds(30)
-    /// How long a link lets its browser in.
-    static let sessionLife = Duration.seconds(12 * 3_600)
     /// So many logins of one client may fail within `failureMemory`.
     private static let failureLimit = 10
     private static let failureMemory = Duration.seconds(60)
     /// For so long, a login that Proxmox accepted is checked again whatever its client's failures.
     private static let acceptanceMemory = Duration.seconds(2 * 3_600)
-    /// The most answers, clients and sessions that are remembered.
+    /// The most answers and clients that are remembered.
     private static let limit = 4_096
 
     private let source: (any PermissionSource)?
@@ -30,7 +27,6 @@ actor Logins {
     /// Each client's logins that are new, and are being checked.
     private var checks: [String: [Question: Task<Answer, Never>]] = [:]
     private var accepted: [[UInt8]: ContinuousClock.Instant] = [:]
-    private var sessions: [[UInt8]: (user: String, end: ContinuousClock.Instant)] = [:]
 
     /// - `source`: `nil` without Proxmox.
     init(
@@ -136,26 +132,5 @@ actor Logins {
         let now = now()
         let others = (failures[client] ?? []).filter { $0.end > now && $0.digest != digest }
         failures[client] = others.suffix(Self.failureLimit) + [(digest, now + Self.failureMemory)]
-    }
-
-    // MARK: Links
-
-    /// Returns the value of the session's cookie.
-    func openSession(for user: String) -> String {
-        let cookie = RandomOctets.text(24)
-        if sessions.count >= Self.limit,
-            let oldest = sessions.min(by: { $0.value.end < $1.value.end })
-        {
-            sessions[oldest.key] = nil
-        }
-        sessions[SHA256Digest.of(Array(cookie.utf8))] = (user, now() + Self.sessionLife)
-        return cookie
-    }
-
-    /// `nil` if there is no such session, or it has ended.
-    func user(ofSession cookie: Substring) -> RemoteUser? {
-        sessions[SHA256Digest.of(Array(cookie.utf8))].flatMap {
-            $0.end > now() ? RemoteUser($0.user, right: .change) : nil
-        }
     }
 }

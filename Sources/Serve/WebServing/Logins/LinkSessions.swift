@@ -1,0 +1,34 @@
+import Control
+import HTTPServer
+import OpenSSL
+
+/// The sessions that links open. A cookie has its user and its end, and is signed, so the server
+/// keeps nothing, and its restart logs nobody out.
+struct LinkSessions: Sendable {
+    /// How long a link lets its browser in.
+    static let lifeSeconds: UInt64 = 12 * 3_600
+
+    let secret: [UInt8]
+
+    /// The value of the cookie: `END:USER:SIGNATURE`.
+    func cookie(for user: String, nowSeconds: UInt64) -> String {
+        let text = "\(nowSeconds + Self.lifeSeconds):\(PercentCoding.encoded(user))"
+        return "\(text):\(signature(of: text[...]))"
+    }
+
+    /// `nil` if the cookie is not of this server, or its session has ended.
+    func user(of cookie: Substring, nowSeconds: UInt64) -> RemoteUser? {
+        guard let last = cookie.lastIndex(of: ":") else { return nil }
+        let (text, given) = (cookie[..<last], cookie[last...].dropFirst())
+        let parts = text.split(separator: ":", maxSplits: 1)
+        guard MessageCode.areEqual(Array(given.utf8), Array(signature(of: text).utf8)),
+            parts.count == 2, let end = UInt64(parts[0]), nowSeconds < end
+        else { return nil }
+        return URLText.decoded(parts[1]).map { RemoteUser($0, right: .change) }
+    }
+
+    private func signature(of text: Substring) -> String {
+        MessageCode.make(over: Array(text.utf8), secret: secret)
+            .map { String($0 >> 4, radix: 16) + String($0 & 15, radix: 16) }.joined()
+    }
+}
