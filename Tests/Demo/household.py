@@ -33,13 +33,14 @@ CONTAINERS = [
 ]
 RECORDS = [("switch", 2), ("wifi-attic", 3), ("nas", 10), ("scanner", 11)]
 VIEWS = {
-    "overview": "",
+    "guests": "",
     "search": "search?q=jelly",
-    "guests": "guests",
     "guest": "guests/101",
     "networks": "networks",
     "network": "networks/10.0.1.0/24",
     "records": "records",
+    "activity": "activity",
+    "cluster": "cluster",
     "plans": "plans",
     "topology": "topology",
 }
@@ -74,7 +75,7 @@ def save_pictures(link: str, folder: pathlib.Path) -> None:
                 page.reload()
                 page.wait_for_selector("main h1")
                 page.screenshot(path=folder / f"{name}-{look}.png", full_page=True)
-                if (name, look) == ("network", "light"):
+                if (name, look) == ("guests", "light"):
                     page.screenshot(
                         path=folder / "page.png",
                         full_page=True,

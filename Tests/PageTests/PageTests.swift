@@ -18,6 +18,14 @@ import Testing
         try await expectSuccess(of: "page_browser.py")
     }
 
+    @Test func everydayJobsNeedNoTerminal() async throws {
+        try await expectSuccess(of: "page_jobs.py")
+    }
+
+    @Test func theModulesAgreeWithTheAPI() async throws {
+        try await expectSuccess(of: "page_modules.py")
+    }
+
     @Test func barredUsersAreRefusedAndEachUserHasAShare() async throws {
         try await expectSuccess(of: "page_access.py")
     }

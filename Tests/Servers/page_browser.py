@@ -13,13 +13,14 @@ import pathlib
 import ssl
 import sys
 import threading
-import urllib.parse
 import urllib.request
 
 sys.dont_write_bytecode = True
 import page_lab  # noqa: E402
 from axe_playwright_python.sync_playwright import Axe  # noqa: E402
+from children import stop  # noqa: E402
 from page_lab import check, container, wait_for  # noqa: E402
+from page_visit import CHANGING, LOOKING, MARKUP, Visit, press  # noqa: E402
 from playwright.sync_api import Page, expect  # noqa: E402
 
 SETTINGS = """\
@@ -33,7 +34,6 @@ dhcp = "10.0.5.200-10.0.5.254"
 url = "{direct}"
 api_key = "{key}"
 """
-MARKUP = '<img src=x id=planted onerror="document.title=1">'
 GUESTS = [
     container(101, "web1", "10.0.5.11/24,ip6=2001:db8:5::11/64", tags="shop"),
     container(102, "db1", "10.0.5.12/24"),
@@ -62,11 +62,9 @@ GUESTS = [
     },
     {"vmid": 105, "name": "silent", "config": {"net0": "virtio=BC:24:11:00:00:69,bridge=vmbr0"}},
 ]
-LOOKING = {"/": ["Sys.Audit"], "/vms": ["VM.Audit"]}
-CHANGING = {"/": ["Sys.Audit", "Sys.Modify"], "/vms": ["VM.Audit"]}
 # The path of each view, and something that it has to show.
 VIEWS = {
-    "": "of 4 running guests have a name",
+    "": "of 4 have a name",
     "search?q=img": "VM 104",
     "guests": "web1.lab.example",
     "guests/101": "2001:db8:5::11",
@@ -76,55 +74,12 @@ VIEWS = {
     "networks/10.0.5.0/24": "db1-clone",
     "networks/2001:db8:5::/64": "web1",
     "records": "note.lab.example",
+    "activity": "Record added",
+    "cluster": "Leader",
     "plans": "Waits for approval",
     "topology": "vmbr0",
 }
-CLIPBOARD = ["clipboard-read", "clipboard-write"]
 RECORD = {"name": "forged.lab.example", "type": "A", "data": ["10.0.5.99"]}
-
-
-class Visit:
-    """The lab, and browsers that each have their own cookies."""
-
-    def __init__(self, lab: page_lab.Lab, browser):
-        self.lab, self.node, self.browser = lab, lab.nodes[0], browser
-        self.complaints: list[str] = []
-
-    def ticket(self, user: str, grants: dict, **more: int) -> str:
-        return self.lab.proxmox.do("login", user=user, grants=grants, **more)
-
-    def open(self, ticket: str = "", url: str = "") -> Page:
-        page = self.browser.new_page(ignore_https_errors=True, permissions=CLIPBOARD)
-        page.on("pageerror", lambda error: self.complaints.append(str(error)))
-        page.on("console", lambda line: "Policy" in line.text and self.complaints.append(line.text))
-        page.on("request", lambda sent: "127.0.0.1" in sent.url or self.complaints.append(sent.url))
-        if ticket:
-            # As Proxmox's own page sets it.
-            page.context.add_cookies(
-                [
-                    {
-                        "name": "PVEAuthCookie",
-                        "value": urllib.parse.quote(ticket),
-                        "secure": True,
-                        "domain": "127.0.0.1",
-                        "path": "/",
-                        "sameSite": "Lax",
-                    }
-                ]
-            )
-        page.goto(url or self.node.url)
-        return page
-
-    def go(self, page: Page, path: str, text: str) -> None:
-        page.goto(f"{self.node.url}/#/{path}")
-        expect(page.locator("main")).to_contain_text(text)
-
-    def records(self) -> str:
-        return self.node.ctl("zone", "show", "lab.example", "--zonefile")
-
-
-def press(page: Page, name: str, inside: str = "main") -> None:
-    page.locator(inside).get_by_role("button", name=name, exact=True).click()
 
 
 def views(visit: Visit, page: Page) -> None:
@@ -227,6 +182,9 @@ def approval(visit: Visit, page: Page, powerdns: dict) -> None:
     visit.go(page, "plans", "web1.lab.example")
     check("nothing is written before", "10.0.5.11" in theirs(), False)
     press(page, "Approve lab.example at powerdns")
+    press(page, "Cancel", "dialog")
+    visit.go(page, "", "at powerdns to approve")
+    press(page, "Approve all zones")
     expect(page.locator("dialog")).to_contain_text("Nothing is removed")
     press(page, "Approve", "dialog")
     wait_for(lambda: "10.0.5.11" in theirs(), "the approved plan")
@@ -267,10 +225,15 @@ def refusals(visit: Visit, ticket: str) -> None:
         {node.call(path, admin, {})[0] for path in kept},
         {403},
     )
-    link = node.ctl("web").strip()
+    link, pages = node.ctl("web").strip(), []
     for text in ("running guests", "link was used"):
-        expect(visit.open(url=link).locator("main")).to_contain_text(text)
-    print("a link works once")
+        pages.append(visit.open(url=link))
+        expect(pages[-1].locator("main")).to_contain_text(text)
+    stop(node.server, 10)
+    node.start_server()
+    pages[0].reload()
+    expect(pages[0].locator("main")).to_contain_text("running guests")
+    print("a link works once, and its session outlasts the server")
     kept = [path for path in node.directory.rglob("*") if path.is_file()]
     secret = ticket.rpartition(":")[2].encode()
     check("no file has a ticket", [path for path in kept if secret in path.read_bytes()], [])
@@ -344,7 +307,6 @@ def main() -> None:
         visit.node.ctl("record", "add", "note.lab.example", "TXT", MARKUP)
         ticket = visit.ticket("ann@pve", CHANGING)
         page = visit.open(ticket)
-        page.set_default_timeout(page_lab.DEADLINE * 1000)
         for step in (views, search, changes):
             step(visit, page)
         approval(visit, page, powerdns.facts)

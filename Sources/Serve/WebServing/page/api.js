@@ -33,48 +33,37 @@ async function request(url, options) {
   return body;
 }
 
+/** @typedef {Record<string, string | number | boolean | null | undefined>} Query */
+
 /**
  * @param {string} path
- * @param {Record<string, string | number | boolean | null | undefined>} [query]
- * @returns {Promise<any>}
+ * @param {Query} query
  */
-export function get(path, query = {}) {
+function withQuery(path, query) {
   const parts = Object.entries(query)
     .filter(([, value]) => value !== undefined && value !== null && value !== '')
     .map(([name, value]) => `${name}=${encodeURIComponent(String(value))}`);
-  return request(parts.length ? `${path}?${parts.join('&')}` : path);
+  return parts.length ? `${path}?${parts.join('&')}` : path;
 }
 
 /**
  * @param {string} path
- * @param {object} [body]
+ * @param {Query} [query]
  * @returns {Promise<any>}
  */
-export function post(path, body = {}) {
-  const headers = { 'Content-Type': 'application/json', 'Pipam-Page': '1' };
-  return request(path, { method: 'POST', headers, body: JSON.stringify(body) });
-}
+export const get = (path, query = {}) => request(withQuery(path, query));
 
 /**
- * Calls `changed` at each event, and whenever the stream of events has ended, for ever.
- *
- * @param {() => void} changed
+ * @param {string} path
+ * @param {object} [body] A file is sent as it is, anything else as JSON.
+ * @param {Query} [query]
+ * @returns {Promise<any>}
  */
-export async function followEvents(changed) {
-  for (;;) {
-    try {
-      const response = await fetch('/v1/events?follow=true&new=true');
-      const reader = response.ok && response.body ? response.body.getReader() : null;
-      while (reader) {
-        const { done, value } = await reader.read();
-        if (done) break;
-        // The stream begins with an empty line.
-        if (value && value.length > 1) changed();
-      }
-    } catch (error) {
-      // The view finds out what is wrong, when it is shown again.
-    }
-    changed();
-    await new Promise((resolve) => setTimeout(resolve, 2000));
-  }
+export function post(path, body = {}, query = {}) {
+  const isFile = body instanceof Blob;
+  return request(withQuery(path, query), {
+    method: 'POST',
+    headers: { 'Content-Type': isFile ? 'text/plain' : 'application/json', 'Pipam-Page': '1' },
+    body: isFile ? body : JSON.stringify(body),
+  });
 }

@@ -1,49 +1,113 @@
-// Questions before a change.
+// Forms and questions before a change.
 
 import { Failure } from './api.js';
-import { button, element, sentence } from './dom.js';
+import { button, element, line } from './dom.js';
+import { sentence, withoutCommands } from './words.js';
 
 /**
+ * @typedef {Record<string, string>} Values
+ *
  * @typedef {object} Choice
  * @property {string} text
  * @property {string} [style]
- * @property {(values: Record<string, string>) => Promise<unknown>} act
+ * @property {(values: Values) => Promise<unknown>} act
  *   The dialog closes when it is done, and shows what it throws.
  */
 
+/** A refusal that the user can overrule. */
+export class Objection extends Failure {
+  /**
+   * @param {string} error
+   * @param {import('./dom.js').Part[]} consequences
+   * @param {Choice} choice
+   */
+  constructor(error, consequences, choice) {
+    super(409, { error });
+    this.consequences = consequences;
+    this.choice = choice;
+  }
+}
+
+/** @param {Failure} failure */
+export function failureText({ message, remedy }) {
+  const parts = [withoutCommands(message) || message, withoutCommands(remedy)];
+  return sentence(parts.filter(Boolean).join('; '));
+}
+
+let lastID = 0;
+
 /**
  * @param {string} label
- * @param {string} name
- * @param {Record<string, string | boolean>} [attributes]
+ * @param {HTMLElement} control
+ * @param {string} [hint]
  */
-export function field(label, name, attributes = {}) {
+export function labelled(label, control, hint = '') {
+  const id = (control.id = `field-${++lastID}`);
+  if (hint) control.setAttribute('aria-describedby', `${id}-hint`);
   return element(
-    'label',
-    {},
-    label,
-    element('input', { name, autocomplete: 'off', spellcheck: 'false', ...attributes }),
+    'div',
+    { class: 'field' },
+    element('label', { for: id }, label),
+    control,
+    hint && element('small', { id: `${id}-hint` }, hint),
   );
 }
 
 /**
+ * @param {string} label
+ * @param {string} name
+ * @param {Record<string, string | boolean | undefined>} [given] Attributes, and a `hint`.
+ */
+export function field(label, name, given = {}) {
+  const { hint, ...attributes } = given;
+  const plain = { autocomplete: 'off', autocapitalize: 'off', spellcheck: 'false' };
+  return labelled(label, element('input', { name, ...plain, ...attributes }), String(hint || ''));
+}
+
+/**
+ * @param {string} label
+ * @param {string} name
+ * @param {string[]} options
+ * @param {(value: string) => void} [changed]
+ */
+export function choice(label, name, options, changed = () => {}) {
+  /** @param {{target: HTMLSelectElement}} event */
+  const change = ({ target }) => changed(target.value);
+  const items = options.map((option) => element('option', {}, option));
+  return labelled(label, element('select', { name, change }, items));
+}
+
+/** @param {...import('./dom.js').Content} fields Side by side, where there is room. */
+export const pair = (...fields) => element('div', { class: 'pair' }, ...fields);
+
+/** @param {string} text Items with commas or blanks between them. */
+export const listOf = (text) => text.split(/[\s,;]+/).filter(Boolean);
+
+/**
  * @param {string} heading
- * @param {import('./dom.js').Part[]} content
+ * @param {import('./dom.js').Content} content
  * @param {Choice[]} choices Enter takes the first.
  */
 export function ask(heading, content, choices) {
-  const id = `dialog-${document.querySelectorAll('dialog').length}`;
-  const problem = element('p', { class: 'bad', role: 'alert' });
-  const buttons = choices.map(({ text, style = 'primary' }) =>
-    element('button', { class: `button ${style}` }, text),
-  );
+  const id = `dialog-${++lastID}`;
+  const problem = element('div', { role: 'alert' });
+  /** @type {Map<HTMLElement | null, Choice>} */
+  const offered = new Map();
+  /** @param {Choice} one */
+  const offer = (one) => {
+    const made = element('button', { class: `button ${one.style || 'primary'}` }, one.text);
+    offered.set(made, one);
+    return made;
+  };
   const cancel = button(choices.length ? 'Cancel' : 'Close', () => dialog.close());
   const form = element(
     'form',
-    { submit },
+    // What was refused, and may be overruled, is what the fields had then.
+    { submit, input: () => problem.replaceChildren() },
     element('h2', { id }, heading),
     content,
+    element('div', { class: 'actions' }, cancel, choices.map(offer)),
     problem,
-    element('div', { class: 'actions' }, cancel, buttons),
   );
   /** @type {HTMLDialogElement} */
   const dialog = element('dialog', { 'aria-labelledby': id, close: () => dialog.remove() }, form);
@@ -51,28 +115,28 @@ export function ask(heading, content, choices) {
   /** @param {SubmitEvent} event */
   async function submit(event) {
     event.preventDefault();
-    const choice =
-      choices[
-        Math.max(
-          0,
-          buttons.findIndex((one) => one === event.submitter),
-        )
-      ];
-    const values = Object.fromEntries(
-      [...new FormData(form)].map(([name, value]) => [name, String(value).trim()]),
-    );
-    buttons.forEach((one) => one.toggleAttribute('disabled', true));
+    const chosen = offered.get(event.submitter) || choices[0];
+    if (!chosen || form.hasAttribute('aria-busy')) return;
+    const values = [...new FormData(form)].map(([name, value]) => [name, String(value).trim()]);
+    form.setAttribute('aria-busy', 'true');
     try {
-      await choice.act(values);
+      await chosen.act(Object.fromEntries(values));
       dialog.close();
     } catch (error) {
-      if (!(error instanceof Failure)) throw error;
-      problem.textContent = sentence([error.message, error.remedy].filter(Boolean).join('; '));
+      // If the dialog was closed meanwhile, the page says it.
+      if (!(error instanceof Failure) || !dialog.open) throw error;
+      problem.replaceChildren(element('p', { class: 'bad' }, failureText(error)));
+      if (error instanceof Objection) {
+        const actions = element('div', { class: 'actions' }, offer(error.choice));
+        problem.append(line(error.consequences), actions);
+      }
+      problem.scrollIntoView({ block: 'nearest' });
     } finally {
-      buttons.forEach((one) => one.toggleAttribute('disabled', false));
+      form.removeAttribute('aria-busy');
     }
   }
 
   document.body.append(dialog);
   dialog.showModal();
+  return dialog;
 }

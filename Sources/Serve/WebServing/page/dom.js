@@ -1,5 +1,8 @@
 // The parts that views are made of. Text only ever becomes text nodes.
 
+import { linkHere, MOST_ROWS } from './place.js';
+import { sentence } from './words.js';
+
 /** @typedef {Node | string | number | false | null | undefined} Part */
 /** @typedef {Part | Part[] | Part[][]} Content */
 
@@ -7,14 +10,15 @@
  * @template {keyof HTMLElementTagNameMap} Name
  * @param {Name} name
  * @param {Record<string, string | boolean | undefined | ((event: any) => unknown)>} attributes
- *   A function listens to the event of its name.
+ *   A function listens to the event of its name. `data-key` says which node of an earlier view
+ *   this one stands for.
  * @param {...Content} content
  * @returns {HTMLElementTagNameMap[Name]}
  */
 export function element(name, attributes = {}, ...content) {
   const made = document.createElement(name);
   for (const [key, value] of Object.entries(attributes)) {
-    if (typeof value === 'function') made.addEventListener(key, value);
+    if (typeof value === 'function') Object.assign(made, { [`on${key}`]: value });
     else if (value) made.setAttribute(key, value === true ? '' : value);
   }
   for (const part of content.flat(2)) {
@@ -37,9 +41,6 @@ export function toast(text) {
   toastTimer = window.setTimeout(() => byId('toast').replaceChildren(), 3000);
 }
 
-/** @param {string} name A name as DNS writes it. */
-export const undotted = (name) => name.replace(/\.$/, '');
-
 /** @param {string} text A name or address that a click copies. */
 export function copyable(text) {
   const click = () =>
@@ -49,6 +50,28 @@ export function copyable(text) {
     );
   return element('button', { type: 'button', class: 'copy', title: 'Copy', click }, text);
 }
+
+/**
+ * @param {string} text Its beginning, if it is long, and all of it after a click.
+ * @param {(text: string) => Part} [show]
+ */
+export function folded(text, show = copyable) {
+  if (text.length <= 80) return show(text);
+  const summary = element('summary', {}, `${text.slice(0, 48)}…`);
+  return element('details', { class: 'fold' }, summary, show(text));
+}
+
+/**
+ * @param {string} href
+ * @param {Content} text
+ */
+export const link = (href, text, style = 'strong') => element('a', { class: style, href }, text);
+
+/** @param {...Content} content */
+export const muted = (...content) => element('span', { class: 'muted' }, ...content);
+
+/** @param {...Content} content */
+export const buttons = (...content) => element('div', { class: 'buttons' }, ...content);
 
 /** @param {...Content} content */
 export const line = (...content) => element('div', {}, ...content);
@@ -68,21 +91,67 @@ export const badge = (text, kind) =>
 
 /**
  * @param {string} text
- * @param {'good' | 'warn' | 'bad' | 'off'} mood
+ * @param {'good' | 'on' | 'warn' | 'bad' | 'off'} mood
  */
 export const state = (text, mood) => element('span', { class: `state is-${mood}` }, text);
 
+/** @type {WeakSet<EventTarget>} */
+const busyButtons = new WeakSet();
+
 /**
  * @param {string} text
- * @param {() => unknown} click
+ * @param {() => unknown} act Until it is done, the button does nothing more.
  * @param {string} [style]
  * @param {string} [label] For screen readers, where several buttons have the same text.
  */
-export function button(text, click, style = '', label = '') {
+export function button(text, act, style = '', label = '') {
+  /** @param {{currentTarget: EventTarget}} event */
+  const click = async ({ currentTarget }) => {
+    if (busyButtons.has(currentTarget)) return;
+    busyButtons.add(currentTarget);
+    try {
+      await act();
+    } finally {
+      busyButtons.delete(currentTarget);
+    }
+  };
   return element(
     'button',
     { type: 'button', class: `button ${style}`, 'aria-label': label, click },
     text,
+  );
+}
+
+/**
+ * A list whose choice stands in the URL.
+ *
+ * @param {string} label
+ * @param {string} name
+ * @param {string[][]} options Each a value and its text; the first is chosen if the URL has none.
+ * @param {URLSearchParams} query
+ */
+export function filter(label, name, options, query) {
+  const chosen = query.get(name) || '';
+  const all = options.some(([value]) => value === chosen) ? options : [...options, [chosen]];
+  /** @param {{target: HTMLSelectElement}} event */
+  const change = ({ target }) => (location.hash = linkHere({ [name]: target.value }));
+  return element(
+    'select',
+    { 'aria-label': label, 'data-key': name, class: chosen ? 'is-set' : '', change },
+    all.map(([value, text = value]) =>
+      Object.assign(element('option', { selected: value === chosen }, text), { value }),
+    ),
+  );
+}
+
+/** @param {number} limit How many rows are shown. */
+export function moreLink(limit) {
+  return element(
+    'p',
+    { class: 'more' },
+    limit < MOST_ROWS
+      ? link(linkHere({ limit: limit * 4 }), 'Show more', '')
+      : 'There are more. Search to find them.',
   );
 }
 
@@ -105,13 +174,14 @@ export function title(heading, summary, action) {
  * @param {...Content} content
  */
 export const section = (heading, ...content) =>
-  element('section', {}, element('h2', {}, heading), ...content);
+  element('section', { 'data-key': heading }, element('h2', {}, heading), ...content);
 
 /**
  * @param {string[]} columns Each a heading, and classes behind a bar: "Host|minor".
  * @param {Content[][]} rows
+ * @param {(string | number)[]} [keys] What each row is about.
  */
-export function table(columns, rows) {
+export function table(columns, rows, keys = []) {
   const parts = columns.map((column) => column.split('|'));
   const heads = parts.map(([heading, style]) =>
     element(
@@ -120,10 +190,10 @@ export function table(columns, rows) {
       heading || element('span', { class: 'unseen' }, 'Actions'),
     ),
   );
-  const lines = rows.map((cells) =>
+  const lines = rows.map((cells, place) =>
     element(
       'tr',
-      {},
+      { 'data-key': String(keys[place] || '') },
       cells.map((cell, index) => element('td', { class: parts[index][1] }, cell)),
     ),
   );
@@ -150,20 +220,16 @@ export function facts(pairs) {
  * @param {Content} message
  * @param {string} remedy
  * @param {boolean} isError
+ * @param {...Content} more
  */
-export function note(message, remedy, isError) {
+export function note(message, remedy, isError, ...more) {
   return element(
     'div',
     { class: isError ? 'note is-bad' : 'note' },
     element('p', {}, message),
     remedy && element('p', { class: 'muted' }, sentence(remedy)),
+    ...more,
   );
-}
-
-/** @param {string} text A phrase of the API's, in lower case. Commands and names stay so. */
-export function sentence(text) {
-  const isVerbatim = /^(pipam|qm |pct |systemctl|journalctl|\S*[._\d])/.test(text);
-  return isVerbatim ? text : text.charAt(0).toUpperCase() + text.slice(1);
 }
 
 /** @param {number} share 0 to 1. */
@@ -171,16 +237,6 @@ export function meter(share) {
   const bar = element('span');
   bar.style.width = `${share > 0 ? Math.max(2, Math.min(100, share * 100)) : 0}%`;
   return element('span', { class: 'meter' }, bar);
-}
-
-/**
- * @param {number} count
- * @param {string} [one]
- * @param {string} [many]
- */
-export function amount(count, one = '', many = one && `${one}s`) {
-  if (count > 2 ** 32) return many ? `billions of ${many}` : 'billions';
-  return `${count.toLocaleString('en')} ${count === 1 ? one : many}`.trim();
 }
 
 /** @param {number | undefined} seconds Since 1970. */

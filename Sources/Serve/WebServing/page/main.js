@@ -1,63 +1,81 @@
 // Logs in, shows the view that the URL names, and keeps it up to date.
 
-import { Failure, followEvents, get, post } from './api.js';
-import { byId, element, sentence } from './dom.js';
+import { Failure, get, post } from './api.js';
+import { failureText } from './dialog.js';
+import { byId, element } from './dom.js';
+import { followEvents } from './events.js';
+import { listenToKeys } from './keys.js';
+import { clearOutcome, report } from './outcome.js';
+import { patch } from './patch.js';
+import { currentPlace, linkTo } from './place.js';
+import { activityView } from './views/activity.js';
+import { clusterView } from './views/cluster.js';
 import { guestView } from './views/guest.js';
-import { networkListView, networkView } from './views/networks.js';
-import { overview } from './views/overview.js';
+import { guestListView } from './views/guests.js';
+import { networkView } from './views/network.js';
+import { networkListView } from './views/networks.js';
 import { planView } from './views/plans.js';
 import { recordView } from './views/records.js';
-import { guestListView, searchView } from './views/search.js';
+import { searchView } from './views/search.js';
 import { topologyView } from './views/topology.js';
+import { sentence, withoutCommands } from './words.js';
 
-/** @typedef {(place: import('./types.js').Place) => Promise<import('./dom.js').Part[]>} View */
+/** @typedef {(place: import('./place.js').Place) => Promise<import('./dom.js').Part[]>} View */
 
 /** @type {Map<string, View>} */
 const views = new Map([
-  ['', overview],
   ['search', searchView],
   ['guests', (place) => (place.name ? guestView(place) : guestListView(place))],
-  ['networks', (place) => (place.name ? networkView(place) : networkListView())],
+  ['networks', (place) => (place.name ? networkView(place) : networkListView(place))],
   ['records', recordView],
+  ['activity', activityView],
   ['plans', planView],
   ['topology', topologyView],
+  ['cluster', clusterView],
 ]);
 
 const main = /** @type {HTMLElement} */ (document.querySelector('main'));
 const search = /** @type {HTMLInputElement} */ (byId('search'));
-/** @type {import('./types.js').Session | null} */
+/** @type {import('./place.js').Session | null} */
 let session = null;
 /** Counts the views that were begun, so that a slow one does not replace a later one. */
 let turn = 0;
 let shownHash = '';
-let refreshTimer = 0;
+/** @type {string | null} */
+let shownPath = null;
+/** The search in which Enter was pressed before its results were there. */
+let enteredHash = '';
 let isFollowing = false;
+let isStale = false;
+let isRefreshing = false;
 
-function currentPlace() {
-  const [path, query] = location.hash.replace(/^#\/?/, '').split('?');
-  const [view, ...rest] = path.split('/');
-  return { view, name: rest.join('/'), query: new URLSearchParams(query) };
-}
-
-/**
- * Leaves what has not changed alone, and the focus where it was.
- *
- * @param {import('./dom.js').Part[]} parts
- */
+/** @param {import('./dom.js').Part[]} parts */
 function put(parts) {
   const content = element('div', {}, parts);
   const heading = content.querySelector('h1');
   document.title = heading ? `${heading.textContent} · pipam` : 'pipam';
-  const isSame = shownHash === location.hash;
-  shownHash = location.hash;
-  if (isSame && content.isEqualNode(main.firstChild)) return;
-  const controls = () => [...main.querySelectorAll('a, button')];
-  const focused = controls().findIndex((control) => control === document.activeElement);
-  main.replaceChildren(content);
-  if (!isSame) window.scrollTo(0, 0);
-  if (focused < 0) return;
-  const next = (isSame && controls()[focused]) || main;
-  /** @type {HTMLElement} */ (next).focus({ preventScroll: true });
+  const focused = main.contains(document.activeElement) && document.activeElement;
+  const { path } = currentPlace();
+  if (path === shownPath && main.firstChild) {
+    patch(main.firstChild, content);
+  } else {
+    main.replaceChildren(content);
+    window.scrollTo(0, 0);
+    clearOutcome();
+  }
+  [shownHash, shownPath] = [location.hash, path];
+  // A row that has moved has lost the focus.
+  if (focused instanceof HTMLElement && focused !== document.activeElement) {
+    (focused.isConnected ? focused : main).focus({ preventScroll: true });
+  }
+  if (enteredHash && enteredHash === shownHash) openFirstResult();
+  enteredHash = '';
+}
+
+function openFirstResult() {
+  const row = main.querySelector('tbody tr');
+  const first = row && row.querySelector('a.strong');
+  if (first instanceof HTMLElement) first.click();
 }
 
 /** @param {Failure} failure */
@@ -65,13 +83,15 @@ function showFailure(failure) {
   if (failure.status === 401) session = null;
   if (!session) showFrame();
   const needsLogin = failure.status === 401;
+  // Whoever is not let in may need a command.
+  const remedy = session ? withoutCommands(failure.remedy) : failure.remedy;
   put([
     element(
       'div',
       { class: 'gate' },
       element('h1', {}, needsLogin ? 'Log in' : sentence(failure.message)),
       needsLogin && element('p', {}, `${sentence(failure.message)}.`),
-      failure.remedy && element('p', { class: 'muted' }, `${sentence(failure.remedy)}.`),
+      remedy && element('p', { class: 'muted' }, `${sentence(remedy)}.`),
       failure.login &&
         element(
           'p',
@@ -93,7 +113,7 @@ function showFrame() {
   if (wasHidden) search.focus();
   const { view, query } = currentPlace();
   for (const tab of byId('tabs').querySelectorAll('a')) {
-    if (tab.hash === `#/${view}`) tab.setAttribute('aria-current', 'page');
+    if (tab.dataset.view === view) tab.setAttribute('aria-current', 'page');
     else tab.removeAttribute('aria-current');
   }
   const text = view === 'search' ? query.get('q') || '' : '';
@@ -105,11 +125,12 @@ async function show() {
   try {
     const known = session || (await get('/session'));
     session = known;
+    if (own !== turn) return;
     showFrame();
-    const { view, name, query } = currentPlace();
-    const make = views.get(view);
+    const place = currentPlace();
+    const make = views.get(place.view);
     if (!make) throw new Failure(404, { error: 'there is no such page' });
-    const parts = await make({ name, query, session: known, refresh: show });
+    const parts = await make({ ...place, session: known });
     if (own !== turn) return;
     byId('connection').textContent = '';
     put(parts);
@@ -125,17 +146,23 @@ async function show() {
   }
 }
 
-/** Events come in bursts, and a plan takes questions to other servers. */
-function refreshSoon() {
-  if (refreshTimer || !session) return;
-  refreshTimer = window.setTimeout(
-    async () => {
+/** Events come in bursts, a plan takes requests to other servers, and a large view takes long. */
+async function refreshSoon() {
+  isStale = true;
+  if (isRefreshing) return;
+  isRefreshing = true;
+  try {
+    for (let took = 0; isStale && session; ) {
+      const pause = Math.max(currentPlace().view === 'plans' ? 5000 : 700, 3 * took);
+      await new Promise((resolve) => setTimeout(resolve, Math.min(pause, 30000)));
+      isStale = false;
+      const began = performance.now();
       if (!document.hidden) await show();
-      refreshTimer = 0;
-      if (byId('connection').textContent) refreshSoon();
-    },
-    currentPlace().view === 'plans' ? 5000 : 700,
-  );
+      took = performance.now() - began;
+    }
+  } finally {
+    isRefreshing = false;
+  }
 }
 
 /** Uses up the link that `pipamctl web` printed, if the URL has one. */
@@ -153,23 +180,29 @@ async function start() {
 }
 
 search.addEventListener('input', () => {
-  const hash = search.value ? `#/search?q=${encodeURIComponent(search.value)}` : '#/';
+  const hash = search.value ? linkTo('search', { q: search.value }) : '#/';
   if (currentPlace().view === 'search') history.replaceState(null, '', hash);
   else history.pushState(null, '', hash);
   show();
 });
 search.addEventListener('keydown', (event) => {
-  const first = main.querySelector('a');
-  if (!first || currentPlace().view !== 'search') return;
-  if (event.key === 'Enter') first.click();
-  if (event.key === 'ArrowDown') first.focus();
+  if (event.key !== 'Enter' || currentPlace().view !== 'search') return;
+  if (shownHash === location.hash) openFirstResult();
+  else enteredHash = location.hash;
 });
-document.addEventListener('keydown', (event) => {
-  if (event.key !== '/' || event.target instanceof HTMLInputElement) return;
+listenToKeys(search);
+window.addEventListener('changed', show);
+// A button that asks the agent before it opens its dialog has no other place for a refusal.
+window.addEventListener('unhandledrejection', (event) => {
+  if (!(event.reason instanceof Failure)) return;
   event.preventDefault();
-  search.select();
+  report(failureText(event.reason));
 });
-window.addEventListener('hashchange', start);
+window.addEventListener('hashchange', () => {
+  // A link in a dialog leads away from it.
+  document.querySelectorAll('dialog').forEach((dialog) => dialog.close());
+  start();
+});
 // Somebody who has logged in to Proxmox in another tab comes back.
 document.addEventListener('visibilitychange', () => document.hidden || show());
 start();

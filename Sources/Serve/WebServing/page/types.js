@@ -1,139 +1,104 @@
-// The answers of the control API, as far as the page reads them. /v1/openapi.yaml has them whole.
+// The answers of the control API, as far as the page reads them. Each type has the name of its
+// schema in openapi.yaml, and Tests/Servers/page_modules.py compares the two.
 
 /**
- * @typedef {{user: string, may_look: boolean, may_change: boolean}} Session
- *
- * @typedef {object} Problem
- * @property {string} about
- * @property {string} message
- * @property {string} remedy
- * @property {string} [severity]
- * @property {{guest?: number}} [subject]
- *
- * @typedef {object} Status
- * @property {string} host
- * @property {string} version
- * @property {Problem[]} problems
- * @property {Problem[]} [notices]
- * @property {{running: number, named: number, left_out: number}} [guests]
- * @property {{name: string, server: string, state: string}[]} providers
- *
- * @typedef {{name: string, records: number, is_reverse: boolean}} Zone
- * @typedef {{name: string, is_member: boolean, is_leader: boolean, addresses: string[],
- *   guests: number}} Host
- *
- * @typedef {object} GuestSummary
- * @property {number} vmid
- * @property {string} type
- * @property {string} node
- * @property {string} status
- * @property {string} [name]
- * @property {boolean} is_gone
- * @property {string[]} names
- * @property {string[]} addresses
- * @property {string[]} unpublished_addresses
- * @property {string[]} tags
- * @property {string} [reason]
- *
- * @typedef {object} GuestItem A name or an address of a guest.
- * @property {string} value
- * @property {string} origin
- * @property {string} [interface]
- * @property {number} [since]
- * @property {boolean} is_published
- * @property {string} [reason]
- *
- * @typedef {object} GuestInterface
- * @property {string} key
- * @property {string} [mac]
- * @property {string} [bridge]
- * @property {number} [vlan]
- * @property {string[]} [path]
- * @property {string[]} [uplinks]
- * @property {string} [drift]
- * @property {{address: string, evidence: string, since: number, reason?: string}[]} [heard]
- *
- * @typedef {object} Guest
- * @property {number} vmid
- * @property {string} type
- * @property {string} node
- * @property {string} status
- * @property {string} [name]
- * @property {string} [host_name]
- * @property {string} [pool]
- * @property {string[]} tags
- * @property {boolean} is_gone
- * @property {boolean} [is_hidden]
- * @property {GuestInterface[]} interfaces
- * @property {GuestItem[]} names
- * @property {GuestItem[]} addresses
- * @property {Problem} [problem]
- *
- * @typedef {{time: number, user?: string, login?: string, cause: string, comment?: string,
- *   subject: string, from: string[], to: string[]}} Change
- *
- * @typedef {object} Holder
- * @property {string} kind
- * @property {string} name
- * @property {string} evidence
- * @property {number} [since]
- * @property {number} [vmid]
- * @property {string} [status]
- *
- * @typedef {object} Row An address, or a gap up to `last`.
- * @property {string} address
- * @property {string} routing_domain
- * @property {string} [last]
- * @property {number} count
- * @property {Holder} [holder]
- * @property {Holder[]} others
- * @property {boolean} is_conflict
- *
- * @typedef {object} Network
- * @property {string} prefix
- * @property {string} routing_domain
- * @property {string} [name]
- * @property {string} [description]
- * @property {string[]} bridges
- * @property {number} [vlan]
- * @property {string} [domain]
- * @property {string} [gateway]
- * @property {{first: string, last: string}[]} ranges
- * @property {number} size
- * @property {number} used
- * @property {number} available
- * @property {number} conflicts
- *
+ * @typedef {{about: string, message: string, remedy: string, code?: string, severity?: string,
+ *   subject?: ProblemSubject, action?: ProblemAction}} ReportedProblem
+ * @typedef {{guest?: number, host?: string, zone?: string, provider?: string,
+ *   secondary?: string}} ProblemSubject
+ * @typedef {{kind: string, network?: string, prefix?: string, routing_domain?: string,
+ *   domain?: string}} ProblemAction
+ * @typedef {{host: string, version: string, problems: ReportedProblem[],
+ *   notices?: ReportedProblem[], guests?: GuestCount, providers: Provider[]}} StatusAnswer
+ * @typedef {{running: number, named: number}} GuestCount
+ * @typedef {{name: string, server: string, state: string}} Provider
+ * @typedef {{hosts: HostSummary[]}} HostListAnswer
+ * @typedef {{name: string, is_member: boolean, state?: string, addresses: string[],
+ *   guests: number}} HostSummary
+ * @typedef {{zones: ZoneSummary[]}} ZoneListAnswer
+ * @typedef {{name: string, records: number, is_reverse: boolean}} ZoneSummary
+ */
+
+/**
+ * @typedef {{guests: GuestSummary[]}} GuestListAnswer
+ * @typedef {{vmid: number, type: string, node: string, status: string, name?: string,
+ *   is_gone: boolean, is_hidden?: boolean, names: string[], addresses: string[],
+ *   unpublished_addresses?: string[], macs?: string[], vlans?: number[], tags?: string[],
+ *   pool?: string, reason?: string, code?: string}} GuestSummary
+ * @typedef {{vmid: number, type: string, node: string, status: string, name?: string,
+ *   host_name?: string, pool?: string, tags: string[], is_gone: boolean, is_hidden?: boolean,
+ *   interfaces: GuestInterface[], names: GuestItem[], addresses: GuestItem[],
+ *   duplicates?: TopologyDuplicate[], problem?: ReportedProblem}} GuestAnswer
+ * @typedef {{value: string, origin: string, interface?: string, since?: number,
+ *   is_published: boolean, reason?: string}} GuestItem
+ * @typedef {{key: string, mac?: string, bridge?: string, vlan?: number, path?: string[],
+ *   uplinks?: string[], drift?: string, heard?: HeardAddress[]}} GuestInterface
+ * @typedef {{address: string, evidence: string, since: number, reason?: string}} HeardAddress
+ * @typedef {{names: string[]}} GuestHideAnswer
+ */
+
+/**
+ * @typedef {{networks: NetworkSummary[]}} NetworkListAnswer
+ * @typedef {{prefix: string, routing_domain: string, name?: string, description?: string,
+ *   is_declared: boolean, is_added?: boolean, no_names?: boolean, bridges: string[],
+ *   vlan?: number, domain?: string, gateway?: string, name_servers: string[],
+ *   ranges: AddressRange[], dhcp?: AddressRange[], size: number, used: number,
+ *   available: number, conflicts: number}} NetworkSummary
+ * @typedef {{first: string, last: string}} AddressRange
+ * @typedef {{network: NetworkSummary, conflicts: AddressRow[], rows: AddressRow[],
+ *   next?: string}} NetworkAnswer
+ * @typedef {{address: string, routing_domain: string, last?: string, count: number,
+ *   holder?: AddressHolder, others: AddressHolder[], is_conflict: boolean}} AddressRow
+ * @typedef {{kind: string, name: string, evidence: string, since?: number, vmid?: number,
+ *   status?: string, mac?: string}} AddressHolder
+ * @typedef {{outcome: string, name: string, prefix: string, network?: NetworkSummary,
+ *   named_guests: number, held?: HeldSettings}} NetworkChangeAnswer
+ * @typedef {{warning?: string, guest?: GuestNetworkSettings}} AddressAnswer
+ * @typedef {{ipconfig: string, net: string}} GuestNetworkSettings
+ */
+
+/**
+ * @typedef {{guests: GuestSummary[], addresses: AddressRow[], networks: NetworkSummary[],
+ *   records: FoundRecord[], guest_count: number, is_cut: boolean}} SearchAnswer
  * @typedef {{name: string, type: string, data: string[], is_provisioned: boolean,
- *   version?: number}} OwnRecord
- * @typedef {{guests: GuestSummary[], addresses: Row[], networks: Network[], records: OwnRecord[],
- *   guest_count: number, is_cut: boolean}} Found
- *
- * @typedef {{action?: string, name: string, type: string, from: string[], to: string[]}} Step
- * @typedef {{outcome: string, differences: Step[],
- *   findings: {message: string}[]}} RecordChange
- *
- * @typedef {object} Plan
- * @property {string} provider
- * @property {string} zone
- * @property {boolean} is_approved
- * @property {{steps: Step[]}[]} groups
- * @property {{steps: Step[]}[]} held
- * @property {string} [brake]
- * @property {string} [problem]
- * @property {{name: string, type: string, reason: string}[]} conflicts
- *
- * @typedef {{name: string, type: string, master?: string}} Link
+ *   version?: number}} FoundRecord
+ * @typedef {{outcome: string, differences: RecordDifference[],
+ *   findings: RecordRemark[]}} RecordChangeAnswer
+ * @typedef {{name: string, type: string, from: string[], to: string[]}} RecordDifference
+ * @typedef {{message: string}} RecordRemark
+ * @typedef {{items: HistoryItem[], gaps: HistoryGap[], is_cut: boolean}} HistoryAnswer
+ * @typedef {{index: number, time: number, host: string, user?: string, login?: string,
+ *   cause: string, comment?: string, subject: string, from: string[], to: string[],
+ *   guest?: number}} HistoryItem
+ * @typedef {{time: number}} HistoryGap
+ */
+
+/**
+ * @typedef {{plans: ZonePlan[], settings?: HeldSettings}} PlanAnswer
+ * @typedef {{provider: string, zone: string, is_approved: boolean, groups: StepGroup[],
+ *   held: StepGroup[], brake?: string, problem?: string, conflicts: Conflict[],
+ *   warnings: string[]}} ZonePlan
+ * @typedef {{steps: Step[]}} StepGroup
+ * @typedef {{action: string, name: string, type: string, from: string[], to: string[]}} Step
+ * @typedef {{name: string, type: string, reason: string}} Conflict
+ * @typedef {{names: number, first: HeldName[]}} HeldSettings
+ * @typedef {{name: string, becomes?: string}} HeldName
+ * @typedef {{zones: AppliedZone[]}} ApplyAnswer
+ * @typedef {{provider: string, zone: string, done: number, left: number,
+ *   problem?: string}} AppliedZone
+ */
+
+/**
+ * @typedef {{hosts: TopologyHost[]}} TopologyAnswer
+ * @typedef {{name: string, is_reported: boolean, has_pending_changes: boolean,
+ *   links: TopologyLink[], interfaces: TopologyInterface[], groups?: TopologyGroup[]}} TopologyHost
+ * @typedef {{name: string, type: string, master?: string}} TopologyLink
  * @typedef {{vmid: number, name?: string, key: string, bridge?: string, vlan?: number,
- *   uplinks: string[], drift?: string}} Attachment
- * @typedef {{name: string, is_reported: boolean, has_pending_changes: boolean, links: Link[],
- *   interfaces: Attachment[], groups: {bridge?: string, vlan?: number, count: number}[]}} HostLinks
- *
- * @typedef {object} Place What a view gets.
- * @property {string} name The part of the path after the view's own.
- * @property {URLSearchParams} query
- * @property {Session} session
- * @property {() => void} refresh Shows the view again after a change.
+ *   uplinks: string[], drift?: string}} TopologyInterface
+ * @typedef {{bridge?: string, vlan?: number, count: number}} TopologyGroup
+ * @typedef {{address: string, is_in_use_twice: boolean,
+ *   holders: TopologyHolder[]}} TopologyDuplicate
+ * @typedef {{vmid: number, name?: string}} TopologyHolder
  */
 
 export {};

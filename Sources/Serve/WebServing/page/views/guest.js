@@ -1,37 +1,41 @@
 // One guest: its names and addresses, why it has no others, its way out of the host, its history.
 
-import { get, post } from '../api.js';
-import { ask, field } from '../dialog.js';
+import { get } from '../api.js';
 import {
   ago,
   aside,
   badge,
   button,
+  buttons,
   copyable,
   element,
   facts,
-  line,
+  link,
   note,
   nothing,
   section,
-  sentence,
   state,
   table,
   title,
-  toast,
-  undotted,
 } from '../dom.js';
-import { guestState, tagLink } from './search.js';
+import { askToHide, askToPublish } from '../forms/guest.js';
+import { warningNotes } from '../outcome.js';
+import { guestLinks, guestState, tagLink } from '../parts/guests.js';
+import { historyTable } from '../parts/history.js';
+import { problemNote } from '../parts/problems.js';
+import { linkTo } from '../place.js';
+import { guestName, sentence, undotted, withoutCommands } from '../words.js';
 
-/** @typedef {import('../types.js').Guest} Guest */
-/** @typedef {import('../types.js').Place} Place */
+/** @typedef {import('../types.js').GuestAnswer} Guest */
+/** @typedef {import('../types.js').GuestItem} Item */
+/** @typedef {import('../place.js').Session} Session */
 
-/** @param {Place} place */
-export async function guestView(place) {
-  /** @type {[Guest, {items: import('../types.js').Change[]}]} */
-  const [guest, { items }] = await Promise.all([
-    get(`/v1/guests/${encodeURIComponent(place.name)}`),
-    get('/v1/history', { about: place.name, limit: 15 }),
+/** @param {import('../place.js').Place} place */
+export async function guestView({ name, session }) {
+  /** @type {[Guest, import('../types.js').HistoryAnswer]} */
+  const [guest, history] = await Promise.all([
+    get(`/v1/guests/${encodeURIComponent(name)}`),
+    get('/v1/history', { about: name, limit: 20 }),
   ]);
   // A finding about the guest as a whole is no name.
   const names = guest.names.filter((item) => !['guest', 'notes'].includes(item.value));
@@ -39,69 +43,106 @@ export async function guestView(place) {
     (item) => !names.includes(item) && !(guest.problem && item.value === 'guest'),
   );
   const addresses = guest.addresses.filter((item) => !item.value.startsWith('fe80:'));
-  const heard = guest.interfaces.flatMap((one) =>
-    (one.heard || []).map((item) => ({ ...item, key: one.key })),
-  );
   const notes = [
-    ...(guest.problem ? [note(sentence(guest.problem.message), guest.problem.remedy, false)] : []),
-    ...findings.map((item) => note(sentence(item.reason || ''), '', false)),
+    ...(guest.problem ? [problemNote(guest.problem, session.may_change, guest)] : []),
+    ...(guest.duplicates || []).map((duplicate) => duplicateNote(duplicate, guest)),
+    ...warningNotes(findings.map((item) => item.reason || '')),
   ];
+  const older = link(linkTo('activity', { about: name }), 'Earlier changes', '');
   return [
     title(
-      guest.name || `Guest ${guest.vmid}`,
+      guestName(guest),
       `${guest.type === 'lxc' ? 'Container' : 'Virtual machine'} ${guest.vmid}`,
-      place.session.may_change && !guest.is_gone && hideButton(guest, place),
+      guestButtons(guest, session),
     ),
     facts([
-      ['State', guestState(guest)],
-      ['Host', guest.node],
+      ['State', guestState({ ...guest, code: guest.problem?.code })],
+      ['Host', link(linkTo('guests', { host: guest.node }), guest.node, '')],
       ['Pool', guest.pool],
       ['Calls itself', guest.host_name],
       ['Tags', guest.tags.length > 0 && guest.tags.map(tagLink)],
     ]),
-    notes.length > 0 && element('section', {}, notes),
+    notes.length > 0 && element('section', { class: 'close' }, notes),
     section('Names', names.length ? itemTable('Name', names) : nothing('It has no name in DNS.')),
     section(
       'Addresses',
       addresses.length ? itemTable('Address', addresses) : nothing('No address is known.'),
     ),
-    heard.length > 0 &&
-      section(
-        'Heard on its ports',
-        table(
-          ['Address', 'Heard in|minor', 'Since|minor whole', 'Counts'],
-          heard.map((item) => [
-            [copyable(item.address), aside(item.key)],
-            sentence(item.evidence),
-            ago(item.since),
-            verdict(!item.reason, item.reason),
-          ]),
-        ),
-      ),
+    heardSection(guest),
     guest.interfaces.length > 0 &&
       section(
         'Network',
-        table(['Card|whole', 'Way out of the host'], guest.interfaces.map(wayRow)),
+        table(['Interface|whole', 'Way out of the host'], guest.interfaces.map(wayRow)),
       ),
-    section('History', items.length ? historyTable(items) : nothing('No changes are known.')),
+    section(
+      'History',
+      history.items.length ? historyTable(history.items) : nothing('No changes are known.'),
+      history.is_cut && element('p', { class: 'more' }, older),
+    ),
   ];
 }
 
 /**
- * @param {boolean} isGood
+ * @param {Guest} guest
+ * @param {Session} session
+ */
+function guestButtons(guest, session) {
+  /** @param {Item[]} items */
+  const published = (items) => items.filter((item) => item.is_published).map((item) => item.value);
+  const reached = { names: published(guest.names), addresses: published(guest.addresses) };
+  const mayChange = session.may_change && !guest.is_gone;
+  return buttons(
+    guestLinks({ ...guest, ...reached }, session, 'button'),
+    mayChange &&
+      (guest.is_hidden
+        ? button('Publish again', () => askToPublish(guest))
+        : button('Hide', () => askToHide(guest))),
+  );
+}
+
+/**
+ * @param {import('../types.js').TopologyDuplicate} duplicate
+ * @param {Guest} guest
+ */
+function duplicateNote({ address, holders, is_in_use_twice: isInUse }, guest) {
+  const others = holders
+    .filter(({ vmid }) => vmid !== guest.vmid)
+    .map((one) => [' ', link(`#/guests/${one.vmid}`, guestName(one))]);
+  return note([[`${address} is also the address of`], ...others], '', isInUse);
+}
+
+/** @param {Guest} guest */
+function heardSection(guest) {
+  const rows = guest.interfaces.flatMap(({ key, heard = [] }) =>
+    heard.map((item) => [
+      [copyable(item.address), aside(key)],
+      sentence(item.evidence),
+      ago(item.since),
+      verdict(!item.reason, item.reason),
+    ]),
+  );
+  const columns = ['Address', 'Heard in|minor', 'Since|minor whole', 'Counts'];
+  return rows.length > 0 && section('Heard on its ports', table(columns, rows));
+}
+
+/**
+ * @param {boolean} isSo
  * @param {string} [reason]
  */
-function verdict(isGood, reason) {
-  return [isGood ? state('Yes', 'good') : state('No', 'warn'), reason && aside(sentence(reason))];
+function verdict(isSo, reason) {
+  return [
+    isSo ? state('Yes', 'on') : state('No', 'warn'),
+    reason && aside(sentence(withoutCommands(reason))),
+  ];
 }
 
 /**
  * @param {string} heading
- * @param {import('../types.js').GuestItem[]} items
+ * @param {Item[]} items
  */
 function itemTable(heading, items) {
   return table(
-    [heading, 'Known from|minor', 'Since|minor whole', 'Published'],
+    [`${heading}|name`, 'Known from|minor', 'Since|minor whole', 'Published'],
     items
       .slice(0, 100)
       .map((item) => [
@@ -110,14 +151,15 @@ function itemTable(heading, items) {
         ago(item.since),
         verdict(item.is_published, item.reason),
       ]),
+    items.map((item) => item.value),
   );
 }
 
 /** @param {import('../types.js').GuestInterface} card */
 function wayRow(card) {
-  const steps = (card.path || [card.bridge || 'no bridge']).flatMap((link) => [
-    badge(link, (card.uplinks || []).includes(link) ? 'host' : ''),
-    ...(link === card.bridge && card.vlan ? [badge(`VLAN ${card.vlan}`, 'record')] : []),
+  const steps = (card.path || [card.bridge || 'no bridge']).flatMap((step) => [
+    badge(step, (card.uplinks || []).includes(step) ? 'host' : ''),
+    ...(step === card.bridge && card.vlan ? [badge(`VLAN ${card.vlan}`, 'record')] : []),
   ]);
   return [
     [element('div', { class: 'strong' }, card.key), card.mac && aside(copyable(card.mac))],
@@ -131,67 +173,4 @@ function wayRow(card) {
       card.drift && element('div', { class: 'bad' }, sentence(card.drift)),
     ],
   ];
-}
-
-/** @param {import('../types.js').Change[]} items */
-function historyTable(items) {
-  return table(
-    ['When|whole', 'What', 'Why|minor'],
-    [...items]
-      .reverse()
-      .map((item) => [
-        ago(item.time),
-        [
-          line(item.subject),
-          aside([item.from, item.to].map((side) => side.join(', ') || 'nothing').join(' → ')),
-        ],
-        [line(sentence(item.comment || item.cause)), item.user && aside(item.login || item.user)],
-      ]),
-  );
-}
-
-/**
- * @param {Guest} guest
- * @param {Place} place
- */
-function hideButton(guest, place) {
-  const name = guest.name || `guest ${guest.vmid}`;
-  /**
-   * @param {string} verb
-   * @param {object} body
-   */
-  const change = async (verb, body) => {
-    await post(`/v1/guests/${guest.vmid}/${verb}`, body);
-    toast(verb === 'hide' ? `${name} is hidden.` : `${name} is published again.`);
-    place.refresh();
-  };
-  if (guest.is_hidden) {
-    return button('Publish again', () =>
-      ask(`Publish ${name} again?`, [], [{ text: 'Publish', act: () => change('unhide', {}) }]),
-    );
-  }
-  const names = guest.names.filter((item) => item.is_published).map((item) => undotted(item.value));
-  return button('Hide', () =>
-    ask(
-      `Hide ${name}?`,
-      [
-        element(
-          'p',
-          {},
-          names.length
-            ? 'These names and their reverse records leave DNS:'
-            : 'It has no name now, and gets none while it is hidden.',
-        ),
-        ...names.map((text) => element('p', { class: 'mono' }, text)),
-        field('Why, for the history', 'comment', { maxlength: '200' }),
-      ],
-      [
-        {
-          text: 'Hide',
-          style: 'danger',
-          act: ({ comment }) => change('hide', comment ? { comment } : {}),
-        },
-      ],
-    ),
-  );
 }

@@ -1,171 +1,105 @@
-// What is due at the providers, and its approval.
+// What is due at the providers, and what is held back.
 
-import { Failure, get, post } from '../api.js';
-import { ask } from '../dialog.js';
+import { get } from '../api.js';
+import { badge, button, buttons, element, note, nothing, title } from '../dom.js';
 import {
-  amount,
-  aside,
-  badge,
-  button,
-  element,
-  line,
-  note,
-  nothing,
-  sentence,
-  table,
-  title,
-  toast,
-  undotted,
-} from '../dom.js';
+  askToApprove,
+  askToApproveSettings,
+  askToReleaseBrake,
+  heldNames,
+  planName,
+  stepsOf,
+} from '../forms/plan.js';
+import { warningNotes } from '../outcome.js';
+import { stepTable } from '../parts/steps.js';
+import { sentence, undotted, withoutCommands } from '../words.js';
 
-/** @typedef {import('../types.js').Plan} Plan */
-/** @typedef {import('../types.js').Step} Step */
+/** @typedef {import('../types.js').ZonePlan} Plan */
 
 const LISTED = 100;
 
-/** @param {Step} step */
-const actionOf = (step) => step.action || (step.to.length ? 'change' : 'remove');
+/**
+ * Records without a zone at the provider have a plan of their own, with nothing to approve.
+ *
+ * @param {Plan} plan
+ */
+const waits = (plan) => !plan.is_approved && plan.zone !== '-';
 
-/** @param {Step} step */
-const isRemoval = (step) => actionOf(step) === 'remove';
-
-/** @param {Plan} plan */
-const stepsOf = (plan) => plan.groups.flatMap((group) => group.steps);
-
-/** @param {Step[]} steps Removals come first. */
-export function stepTable(steps) {
-  const ordered = [...steps.filter(isRemoval), ...steps.filter((step) => !isRemoval(step))];
-  return line(
-    table(
-      ['Step|whole', 'Name', 'Data'],
-      ordered.slice(0, LISTED).map((step) => [
-        badge(sentence(actionOf(step)), isRemoval(step) ? 'conflict' : 'record'),
-        [element('div', { class: 'mono' }, undotted(step.name)), aside(step.type)],
-        element(
-          'span',
-          { class: 'mono' },
-          [step.from, step.to]
-            .map((side) => side.join(', '))
-            .filter(Boolean)
-            .join(' → '),
-        ),
-      ]),
-    ),
-    steps.length > LISTED &&
-      element(
-        'p',
-        { class: 'more' },
-        `And ${amount(steps.length - LISTED)} more; pipamctl plan show lists all.`,
-      ),
+/**
+ * @param {string} heading
+ * @param {boolean} isWaiting
+ * @param {import('../dom.js').Content} action
+ * @param {...import('../dom.js').Content} content
+ */
+function planFrame(heading, isWaiting, action, ...content) {
+  const mark = isWaiting && badge('Waits for approval', 'gateway');
+  return element(
+    'section',
+    { 'data-key': heading },
+    element('div', { class: 'title' }, element('h2', {}, heading, ' ', mark), action),
+    ...content,
   );
-}
-
-/** @param {import('../types.js').Place} place */
-export async function planView(place) {
-  /** @type {{plans: Plan[], settings?: object}} */
-  const { plans, settings } = await get('/v1/plan');
-  const due = plans.filter(
-    (plan) =>
-      plan.groups.length ||
-      plan.held.length ||
-      plan.conflicts.length ||
-      plan.problem ||
-      !plan.is_approved,
-  );
-  return [
-    title('Plans', 'What pipam would write to your DNS and IPAM servers.'),
-    settings &&
-      element(
-        'section',
-        {},
-        note(
-          'New settings wait, since they would remove names.',
-          'pipamctl plan show lists them',
-          false,
-        ),
-      ),
-    !due.length && element('section', {}, nothing('Nothing is due.')),
-    ...due.map((plan) => planSection(plan, place)),
-  ];
 }
 
 /**
  * @param {Plan} plan
- * @param {import('../types.js').Place} place
+ * @param {boolean} mayChange
  */
-function planSection(plan, place) {
-  // Records without a zone at the provider have a plan of their own, with nothing to approve.
-  const isHomeless = plan.zone === '-';
-  const name =
-    plan.zone && !isHomeless ? `${undotted(plan.zone)} at ${plan.provider}` : plan.provider;
-  const steps = stepsOf(plan);
-  const held = plan.held.flatMap((group) => group.steps);
-  const waits = !plan.is_approved && !isHomeless;
-  const mayApprove = place.session.may_change && waits && !plan.problem;
-  return element(
-    'section',
-    {},
-    element(
-      'div',
-      { class: 'title' },
-      element('h2', {}, name, ' ', waits && badge('Waits for approval', 'gateway')),
-      mayApprove &&
-        button(
-          'Approve',
-          () => askToApprove(plan, name, place),
-          'primary small',
-          `Approve ${name}`,
-        ),
-    ),
-    plan.problem && note(sentence(plan.problem), '', true),
+function planSection(plan, mayChange) {
+  const { provider, zone, problem } = plan;
+  const name = planName(plan);
+  const [steps, held] = [stepsOf(plan.groups), stepsOf(plan.held)];
+  const approve = () => askToApprove(provider, zone);
+  const release = button('Let them pass', () => askToReleaseBrake(provider), 'small');
+  return planFrame(
+    name,
+    waits(plan),
+    mayChange &&
+      waits(plan) &&
+      !problem &&
+      button('Approve', approve, 'primary small', `Approve ${name}`),
+    problem && note(sentence(withoutCommands(problem) || problem), '', true),
+    warningNotes(plan.warnings),
     plan.conflicts
       .slice(0, LISTED)
-      .map((one) => note(`${undotted(one.name)} ${one.type}`, one.reason, false)),
+      .map((one) => note(`${undotted(one.name)} ${one.type}`, withoutCommands(one.reason), false)),
     steps.length > 0 && stepTable(steps),
     held.length > 0 && [
-      note(
-        `The brake holds these back: ${plan.brake || ''}`,
-        'pipamctl plan apply --force lets them pass',
-        false,
-      ),
+      note('The brake holds these back.', plan.brake || '', false, mayChange && buttons(release)),
       stepTable(held),
     ],
   );
 }
 
-/**
- * @param {Plan} plan
- * @param {string} name
- * @param {import('../types.js').Place} place
- */
-function askToApprove(plan, name, place) {
-  const which = { provider: plan.provider, zone: plan.zone || undefined };
-  /** @param {Plan[]} plans */
-  const removalsOf = (plans) => plans.flatMap(stepsOf).filter(isRemoval);
-  const removals = removalsOf([plan]);
-  const act = async () => {
-    if (
-      JSON.stringify(removalsOf((await get('/v1/plan', which)).plans)) !== JSON.stringify(removals)
-    ) {
-      place.refresh();
-      throw new Failure(409, { error: 'the plan has changed', remedy: 'read it again' });
-    }
-    await post('/v1/plan/apply', which);
-    toast(`${name} is approved.`);
-    place.refresh();
-  };
-  ask(
-    `Approve ${name}?`,
-    [
-      element(
-        'p',
-        {},
-        `pipam carries out ${amount(stepsOf(plan).length, 'step')} now, ` +
-          'and later changes without asking. ' +
-          (removals.length ? 'These are removed:' : 'Nothing is removed.'),
-      ),
-      removals.length > 0 && stepTable(removals),
-    ],
-    [{ text: 'Approve', style: removals.length ? 'danger' : 'primary', act }],
+/** @param {import('../place.js').Place} place */
+export async function planView({ session }) {
+  const mayChange = session.may_change;
+  /** @type {import('../types.js').PlanAnswer} */
+  const { plans, settings } = await get('/v1/plan');
+  const due = plans.filter(
+    ({ groups, held, conflicts, warnings, problem, is_approved: isApproved }) =>
+      [groups, held, conflicts, warnings].some((all) => all.length) || problem || !isApproved,
   );
+  const waiting = plans.filter(waits).map((plan) => plan.provider);
+  const several = new Set(waiting.filter((name, place) => waiting.indexOf(name) < place));
+  const approveAll = [...several].map((name) =>
+    button(`Approve all zones at ${name}`, () => askToApprove(name)),
+  );
+  return [
+    title(
+      'Plans',
+      'What pipam would write to your DNS and IPAM servers.',
+      mayChange && buttons(approveAll),
+    ),
+    settings &&
+      planFrame(
+        'New settings that remove names',
+        true,
+        mayChange &&
+          button('Approve', () => askToApproveSettings(settings), 'small', 'Approve the settings'),
+        heldNames(settings),
+      ),
+    !due.length && !settings && element('section', {}, nothing('Nothing is due.')),
+    ...due.map((plan) => planSection(plan, mayChange)),
+  ];
 }

@@ -1,14 +1,15 @@
 // Each host's guests, VLANs, bridges and uplinks, from left to right.
 
 import { get } from '../api.js';
-import { amount, aside, badge, element, line, note, nothing, section, title } from '../dom.js';
+import { aside, badge, element, line, note, nothing, section, title } from '../dom.js';
+import { amount } from '../words.js';
 
-/** @typedef {import('../types.js').HostLinks} HostLinks */
+/** @typedef {import('../types.js').TopologyHost} HostLinks */
 
 const GUESTS_SHOWN = 24;
 
 export async function topologyView() {
-  /** @type {{hosts: HostLinks[]}} */
+  /** @type {import('../types.js').TopologyAnswer} */
   const { hosts } = await get('/v1/topology', { per_group: GUESTS_SHOWN });
   return [
     title('Topology', 'From the guests over VLANs and bridges to the cards that lead out.'),
@@ -21,7 +22,7 @@ export async function topologyView() {
 /** @param {HostLinks} host */
 function hostSection(host) {
   const own = host.links.filter((link) => link.type.endsWith('bridge')).map((link) => link.name);
-  const bridges = [...new Set([...host.groups.map((group) => group.bridge), ...own])];
+  const bridges = [...new Set([...(host.groups || []).map((group) => group.bridge), ...own])];
   const drifts = host.interfaces
     .filter((card) => card.drift)
     .map((card) =>
@@ -55,7 +56,7 @@ function bridgePicture(host, bridge) {
     .filter((link) => bridge && link.master === bridge)
     .map((link) => link.name);
   const uplinks = [...new Set([...cards.flatMap((card) => card.uplinks), ...ports])];
-  const vlans = host.groups
+  const vlans = (host.groups || [])
     .filter((group) => group.bridge === bridge)
     .map(({ vlan, count }) => {
       const shown = cards.filter((card) => card.vlan === vlan);

@@ -1,21 +1,10 @@
-// Addresses with their holders: as a list with its gaps, and as a grid.
+// Addresses with their holders: as a list with its gaps, and as a map.
 
-import {
-  ago,
-  amount,
-  aside,
-  badge,
-  button,
-  copyable,
-  element,
-  line,
-  sentence,
-  table,
-  undotted,
-} from '../dom.js';
+import { ago, aside, badge, button, copyable, element, line, link, muted, table } from '../dom.js';
+import { amount, sentence, undotted } from '../words.js';
 
-/** @typedef {import('../types.js').Row} Row */
-/** @typedef {import('../types.js').Holder} Holder */
+/** @typedef {import('../types.js').AddressRow} Row */
+/** @typedef {import('../types.js').AddressHolder} Holder */
 
 /** The word and the mark of each kind of holder. */
 const KINDS = new Map([
@@ -47,8 +36,8 @@ function holderLine(use) {
   return line(
     badge(wordsOf(use.kind)[0], use.kind),
     ' ',
-    use.vmid ? element('a', { class: 'strong', href: `#/guests/${use.vmid}` }, name) : name,
-    use.status && use.status !== 'running' && element('span', { class: 'muted' }, ` ${use.status}`),
+    use.vmid ? link(`#/guests/${use.vmid}`, name) : name,
+    use.status && use.status !== 'running' && muted(` ${use.status}`),
   );
 }
 
@@ -89,7 +78,20 @@ export function addressTable(rows, use) {
         aside(ago(uses[0].since)),
       ];
     }),
+    rows.map((row) => `${row.address} ${row.routing_domain}`),
   );
+}
+
+/** @param {KeyboardEvent & {currentTarget: HTMLElement}} event */
+function moveInGrid(event) {
+  const cells = [...event.currentTarget.querySelectorAll('button')];
+  const columns = getComputedStyle(event.currentTarget).gridTemplateColumns.split(' ').length;
+  const step = { ArrowLeft: -1, ArrowRight: 1, ArrowUp: -columns, ArrowDown: columns }[event.key];
+  const next = step && cells[cells.findIndex((cell) => cell === event.target) + step];
+  if (!next) return;
+  event.preventDefault();
+  cells.forEach((cell) => cell.setAttribute('tabindex', cell === next ? '0' : '-1'));
+  next.focus();
 }
 
 /**
@@ -118,6 +120,7 @@ export function addressGrid(rows, choose) {
         {
           type: 'button',
           class: kind ? `cell is-${kind}${row.last ? '' : ' is-used'}` : 'cell',
+          'data-key': address,
           tabindex: '-1',
           title: label,
           'aria-label': label,
@@ -135,23 +138,12 @@ export function addressGrid(rows, choose) {
       class: 'grid',
       role: 'group',
       'aria-label': 'Addresses; arrow keys move between them',
-      keydown,
+      keydown: moveInGrid,
     },
     // The network's own address, so that rows begin at round numbers.
     cells.length > 2 && element('span'),
     cells,
   );
-
-  /** @param {KeyboardEvent} event */
-  function keydown(event) {
-    const columns = getComputedStyle(grid).gridTemplateColumns.split(' ').length;
-    const step = { ArrowLeft: -1, ArrowRight: 1, ArrowUp: -columns, ArrowDown: columns }[event.key];
-    const next = step && cells[cells.findIndex((cell) => cell === event.target) + step];
-    if (!next) return;
-    event.preventDefault();
-    cells.forEach((cell) => cell.setAttribute('tabindex', cell === next ? '0' : '-1'));
-    next.focus();
-  }
 
   const legend = [...KINDS]
     .filter(([kind]) => kinds.has(kind))

@@ -1,0 +1,105 @@
+// Approving what is due at the providers, and what is held back.
+
+import { Failure, get, post } from '../api.js';
+import { ask } from '../dialog.js';
+import { element, table } from '../dom.js';
+import { report, warningNotes } from '../outcome.js';
+import { isRemoval, stepTable } from '../parts/steps.js';
+import { amount, undotted } from '../words.js';
+
+/** @typedef {import('../types.js').ZonePlan} Plan */
+/** @typedef {import('../types.js').PlanAnswer} PlanAnswer */
+
+/** @param {import('../types.js').StepGroup[]} groups */
+export const stepsOf = (groups) => groups.flatMap((group) => group.steps);
+
+/** @param {{provider: string, zone?: string}} plan */
+export const planName = ({ provider, zone }) =>
+  zone && zone !== '-' ? `${undotted(zone)} at ${provider}` : provider;
+
+/** @param {import('../types.js').HeldSettings} held */
+export function heldNames(held) {
+  const rest = held.names - held.first.length;
+  const rows = held.first.map(({ name, becomes }) => [undotted(name), undotted(becomes || 'none')]);
+  return [
+    table(['Name', 'Becomes'], rows),
+    rest > 0 && element('p', { class: 'more' }, `And ${amount(rest)} more.`),
+  ];
+}
+
+/**
+ * Carries a plan out, unless it would now remove other things than the user has seen.
+ *
+ * @template Losses
+ * @param {{provider: string, zone?: string, force?: boolean}} request
+ * @param {(answer: PlanAnswer) => Losses} lossesOf
+ * @param {Losses} seen
+ * @param {string} done
+ */
+async function apply(request, lossesOf, seen, done) {
+  const now = lossesOf(await get('/v1/plan', { provider: request.provider, zone: request.zone }));
+  if (JSON.stringify(now) !== JSON.stringify(seen)) {
+    throw new Failure(409, { error: 'the plan has changed', remedy: 'cancel, and read it again' });
+  }
+  /** @type {import('../types.js').ApplyAnswer} */
+  const { zones } = await post('/v1/plan/apply', request);
+  const lines = zones.map((zone) => {
+    const left = zone.left ? `, ${amount(zone.left)} left` : '';
+    return element('p', {}, `${planName(zone)}: ${amount(zone.done, 'step')} done${left}.`);
+  });
+  const problems = zones.flatMap((zone) => (zone.problem ? [zone.problem] : []));
+  report(problems.length ? 'Not all of it is done.' : done, [lines, warningNotes(problems)]);
+}
+
+/**
+ * @param {string} provider
+ * @param {string} [zone] Without one, all zones.
+ */
+export async function askToApprove(provider, zone) {
+  const which = { provider, zone: zone || undefined };
+  /** @param {PlanAnswer} answer */
+  const allSteps = ({ plans }) => plans.flatMap((plan) => stepsOf(plan.groups));
+  /** @param {PlanAnswer} answer */
+  const removalsOf = (answer) => allSteps(answer).filter(isRemoval);
+  /** @type {PlanAnswer} */
+  const answer = await get('/v1/plan', which);
+  const [steps, removals] = [allSteps(answer), removalsOf(answer)];
+  const act = () => apply(which, removalsOf, removals, `${planName(which)} is approved.`);
+  ask(
+    `Approve ${zone ? '' : 'all zones at '}${planName(which)}?`,
+    [
+      element(
+        'p',
+        {},
+        `pipam carries out ${amount(steps.length, 'step')} now, and later changes without asking. `,
+        removals.length ? `It removes ${amount(removals.length)}.` : 'Nothing is removed.',
+      ),
+      steps.length > 0 && element('div', { class: 'details', tabindex: '0' }, stepTable(steps)),
+    ],
+    [{ text: 'Approve', style: removals.length ? 'danger' : 'primary', act }],
+  );
+}
+
+/** @param {string} provider */
+export async function askToReleaseBrake(provider) {
+  /** @param {PlanAnswer} answer */
+  const heldOf = ({ plans }) =>
+    plans.flatMap((plan) => stepsOf(plan.is_approved ? plan.held : [...plan.held, ...plan.groups]));
+  const held = heldOf(await get('/v1/plan', { provider }));
+  const act = () => apply({ provider, force: true }, heldOf, held, 'The changes have passed.');
+  ask(
+    `Let ${amount(held.length, 'change')} pass at ${provider}?`,
+    element('div', { class: 'details', tabindex: '0' }, stepTable(held)),
+    [{ text: 'Let them pass', style: 'danger', act }],
+  );
+}
+
+/** @param {import('../types.js').HeldSettings} held */
+export function askToApproveSettings(held) {
+  /** @param {PlanAnswer} answer */
+  const heldOf = ({ settings }) => settings;
+  const act = () => apply({ provider: 'settings' }, heldOf, held, 'The settings are in force.');
+  ask(`Approve settings that remove ${amount(held.names, 'name')}?`, heldNames(held), [
+    { text: 'Approve', style: 'danger', act },
+  ]);
+}

@@ -1,0 +1,118 @@
+// Guests as rows, with their links to elsewhere.
+
+import { badge, copyable, element, link, muted, state, table } from '../dom.js';
+import { linkTo } from '../place.js';
+import { guestName, sentence, undotted, withoutCommands } from '../words.js';
+
+/** @typedef {import('../types.js').GuestSummary} GuestSummary */
+/** @typedef {import('../place.js').Session} Session */
+
+/**
+ * Running says nothing of a guest's health, so it is not green.
+ *
+ * @param {{status: string, is_gone: boolean, code?: string}} guest
+ */
+export function guestState({ status, is_gone: isGone, code }) {
+  if (isGone) return state('Destroyed', 'off');
+  if (status !== 'running') return state(sentence(status), 'off');
+  return state('Running', code ? 'warn' : 'on');
+}
+
+/** @param {string} tag */
+export const tagLink = (tag) => link(linkTo('guests', { tag }), badge(tag), 'tag');
+
+/** @param {GuestSummary} guest Published ones first. */
+export const addressesOf = (guest) => [...guest.addresses, ...(guest.unpublished_addresses || [])];
+
+/**
+ * Its names: the one that it has in Proxmox first, wildcards and services last.
+ *
+ * @param {{name?: string, names: string[]}} guest
+ */
+export function namesOf({ name = '', names }) {
+  /** @param {string} one */
+  const rank = (one) => Number(/^[*_]/.test(one)) - Number(one.startsWith(`${name}.`));
+  return names.map(undotted).sort((one, other) => rank(one) - rank(other));
+}
+
+/**
+ * Links to a guest's own web server, and to its console in Proxmox.
+ *
+ * @param {{vmid: number, type: string, node: string, name?: string, names: string[],
+ *   addresses: string[], unpublished_addresses?: string[], is_gone: boolean}} guest
+ * @param {Session} session
+ * @param {string} style
+ */
+export function guestLinks(guest, session, style) {
+  /** @type {(text: string, href: string, label: string) => HTMLElement} */
+  const away = (text, href, label) =>
+    element(
+      'a',
+      { class: style, href, target: '_blank', rel: 'noreferrer', 'aria-label': label },
+      text,
+    );
+  const hosts = [...namesOf(guest), ...guest.addresses, ...(guest.unpublished_addresses || [])];
+  const host = hosts.find((one) => /^[\da-z:][\w.:-]*$/i.test(one));
+  const { proxmox_port: port, proxmox_url: url } = session;
+  const proxmox = port ? `https://${location.hostname}:${port}` : url;
+  const query = new URLSearchParams({
+    ...(guest.type === 'lxc' ? { console: 'lxc', xtermjs: '1' } : { console: 'kvm', novnc: '1' }),
+    vmid: String(guest.vmid),
+    vmname: guest.name || '',
+    node: guest.node,
+  });
+  if (guest.is_gone) return [];
+  return [
+    host && away('Open', `http://${host.includes(':') ? `[${host}]` : host}/`, `Open ${host}`),
+    proxmox && away('Console', `${proxmox}/?${query}`, `Console of ${guestName(guest)}`),
+  ];
+}
+
+/**
+ * @param {string[]} all
+ * @param {number} shown
+ */
+const further = (all, shown) =>
+  all.length > shown &&
+  element(
+    'span',
+    { class: 'further', title: all.slice(shown, 20).join('\n') },
+    ` +${all.length - shown}`,
+  );
+
+/**
+ * @param {GuestSummary[]} guests
+ * @param {Session} session
+ * @param {(text: string) => boolean} [isSought] Names and addresses to show before others.
+ */
+export function guestTable(guests, session, isSought = () => false) {
+  /** @param {string[]} all */
+  const soughtFirst = (all) => [...new Set([...all.filter(isSought), ...all])];
+  const rows = guests.map((guest) => {
+    const [names, addresses] = [namesOf(guest), addressesOf(guest)].map(soughtFirst);
+    const told = sentence(withoutCommands(guest.reason || '') || 'none');
+    const reason = guest.code === 'network_unmapped' ? 'Its network has no domain' : told;
+    const tags = guest.tags || [];
+    return [
+      link(`#/guests/${guest.vmid}`, guestName(guest), 'strong fit'),
+      muted(`${guest.type === 'lxc' ? 'CT' : 'VM'} ${guest.vmid}`),
+      names.length
+        ? [copyable(names[0]), further(names, 1)]
+        : element('span', { class: guest.code ? 'reason warn' : 'reason', title: reason }, reason),
+      addresses.length > 0 && [copyable(addresses[0]), further(addresses, 1)],
+      (guest.vlans || []).join(', '),
+      guest.node,
+      [...tags.slice(0, 2).map(tagLink), further(tags, 2)],
+      guestState(guest),
+      guestLinks(guest, session, 'away'),
+    ];
+  });
+  const columns = [
+    ...['Guest', 'ID|whole minor', 'Name in DNS|minor', 'Address|address', 'VLAN|extra'],
+    ...['Host|whole extra', 'Tags|whole extra', 'State', '|whole end minor'],
+  ];
+  const keys = guests.map((guest) => guest.vmid);
+  const made = table(columns, rows, keys);
+  made.className = 'dense';
+  return made;
+}

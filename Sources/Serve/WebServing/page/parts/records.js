@@ -1,0 +1,31 @@
+// The operator's own records as rows.
+
+import { badge, button, buttons, copyable, folded, muted, table } from '../dom.js';
+import { askToRemoveRecord } from '../forms/record.js';
+import { undotted } from '../words.js';
+
+/**
+ * @param {import('../types.js').FoundRecord[]} sets
+ * @param {boolean} mayChange
+ */
+export function recordTable(sets, mayChange) {
+  const records = sets.flatMap((set) => set.data.map((data) => ({ set, data })));
+  const made = table(
+    ['Name|name', 'Type|whole', 'Data|wide', '|end'],
+    records.map(({ set, data }) => {
+      const what = `${undotted(set.name)} ${set.type}${set.data.length > 1 ? ` ${data}` : ''}`;
+      const actions = buttons(
+        button('Remove', () => askToRemoveRecord(set, data), 'small', `Remove ${what}`),
+      );
+      return [
+        copyable(undotted(set.name)),
+        badge(set.type),
+        folded(data),
+        set.is_provisioned ? muted('Foreman’s') : mayChange && actions,
+      ];
+    }),
+    records.map(({ set, data }) => `${set.name} ${set.type} ${data}`),
+  );
+  made.className = 'stacks';
+  return made;
+}

@@ -1,0 +1,48 @@
+// Changes of record sets, done or planned.
+
+import { badge, element, folded, line, muted, table } from '../dom.js';
+import { amount, sentence, undotted } from '../words.js';
+
+/** @typedef {import('../types.js').RecordDifference & {action?: string}} Step */
+
+const LISTED = 500;
+
+/** @param {Step} step */
+function actionOf({ action, from, to }) {
+  if (action) return action;
+  if (!to.length) return 'remove';
+  return from.length ? 'change' : 'create';
+}
+
+/** @param {Step} step */
+export const isRemoval = (step) => actionOf(step) === 'remove';
+
+/** @param {{from: string[], to: string[]}} change */
+export function fromTo({ from, to }) {
+  /** @param {string[]} side */
+  const text = (side) => folded(side.join(', '), (whole) => whole);
+  return element(
+    'div',
+    { class: 'mono' },
+    from.length > 0 && element(to.length ? 'span' : 'del', { class: 'muted' }, text(from)),
+    from.length > 0 && to.length > 0 && ' → ',
+    text(to),
+  );
+}
+
+/** @param {Step[]} steps Removals come first. */
+export function stepTable(steps) {
+  const ordered = [...steps.filter(isRemoval), ...steps.filter((step) => !isRemoval(step))];
+  return line(
+    table(
+      ['Step|whole', 'Name', 'Data'],
+      ordered.slice(0, LISTED).map((step) => [
+        badge(sentence(actionOf(step)), isRemoval(step) ? 'conflict' : 'record'),
+        [element('span', { class: 'mono fit' }, undotted(step.name)), ' ', muted(step.type)],
+        fromTo(step),
+      ]),
+    ),
+    steps.length > LISTED &&
+      element('p', { class: 'more' }, `And ${amount(steps.length - LISTED)} more.`),
+  );
+}

@@ -1,0 +1,85 @@
+// The parts of the cluster: hosts, zones and providers, and all their problems.
+
+import { get } from '../api.js';
+import { aside, copyable, element, link, nothing, section, state, table, title } from '../dom.js';
+import { hostState } from '../parts/hosts.js';
+import { problemWithGuests } from '../parts/problems.js';
+import { linkTo } from '../place.js';
+import { amount, sentence, undotted } from '../words.js';
+
+/** @typedef {import('../types.js').ReportedProblem} Problem */
+
+const LISTED_ZONES = 50;
+
+/**
+ * @param {import('../types.js').Provider} provider
+ * @param {Problem[]} problems
+ */
+function providerState({ name, state: word }, problems) {
+  if (word === 'failing') return state('Failing', 'bad');
+  if (word !== 'in_step') return state(sentence(word.replace('_', ' ')), 'warn');
+  const hasProblem = problems.some(({ subject }) => subject?.provider === name);
+  return hasProblem ? state('Has a problem', 'warn') : state('In step', 'good');
+}
+
+/** @param {import('../types.js').ZoneSummary[]} zones */
+function zoneSection(zones) {
+  const rows = [...zones]
+    .sort((one, other) => Number(one.is_reverse) - Number(other.is_reverse))
+    .slice(0, LISTED_ZONES)
+    .map((zone) => [copyable(undotted(zone.name)), amount(zone.records)]);
+  const rest = zones.length - rows.length;
+  return section(
+    'Zones',
+    table(['Zone', 'Records|end whole'], rows),
+    rest > 0 && element('p', { class: 'more' }, `And ${amount(rest)} more.`),
+  );
+}
+
+/** @param {import('../place.js').Place} place */
+export async function clusterView({ session }) {
+  /**
+   * @type {[import('../types.js').StatusAnswer, import('../types.js').HostListAnswer,
+   *   import('../types.js').ZoneListAnswer]}
+   */
+  const [status, { hosts }, { zones }] = await Promise.all([
+    get('/v1/status'),
+    get('/v1/hosts'),
+    get('/v1/zones'),
+  ]);
+  const problems = [...status.problems, ...(status.notices || [])];
+  const hostRows = hosts.map((host) => [
+    [
+      link(linkTo('guests', { host: host.name }), host.name),
+      aside(host.addresses.slice(0, 1).map(copyable)),
+    ],
+    amount(host.guests),
+    hostState(host, status),
+  ]);
+  const providerRows = status.providers.map((provider) => [
+    link('#/plans', provider.name),
+    provider.server,
+    providerState(provider, problems),
+  ]);
+  const notes = problems.map((problem) => problemWithGuests(problem, [], session.may_change));
+  return [
+    title(
+      'Cluster',
+      `pipam ${status.version} on ${status.host}.${problems.length ? '' : ' Nothing needs you.'}`,
+    ),
+    element(
+      'div',
+      { class: 'columns' },
+      section(
+        'Hosts',
+        hosts.length
+          ? table(['Host', 'Guests', 'Agent'], hostRows)
+          : nothing('No host is known yet.'),
+      ),
+      zoneSection(zones),
+    ),
+    providerRows.length > 0 &&
+      section('Providers', table(['Provider', 'Server|minor', 'State'], providerRows)),
+    problems.length > 0 && section('Needs you', notes),
+  ];
+}

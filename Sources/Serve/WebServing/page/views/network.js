@@ -1,0 +1,95 @@
+// One network: its map, and its addresses.
+
+import { get } from '../api.js';
+import { button, buttons, copyable, element, facts, link, section, title } from '../dom.js';
+import { askToUseAddress } from '../forms/address.js';
+import {
+  askToDeclareNetwork,
+  askToEditNetwork,
+  askToRemoveNetwork,
+  rangesText,
+} from '../forms/network.js';
+import { addressGrid, addressTable } from '../parts/addresses.js';
+import { nested, networkTable, portsOf } from '../parts/networks.js';
+import { linkTo, networkLink } from '../place.js';
+import { amount, undotted } from '../words.js';
+
+/** @typedef {import('../types.js').NetworkSummary} Network */
+/** @typedef {import('../types.js').AddressRow} Row */
+
+/** The shortest prefix of IPv4 that gets a map, and as many rows as it can have. */
+const MAP = { prefixLength: 22, rows: 1024 };
+const LIST_ROWS = 256;
+
+/** @param {Network} network */
+function networkButtons(network) {
+  return buttons(
+    !network.is_declared && button('Declare', () => askToDeclareNetwork(network)),
+    network.is_added && [
+      button('Edit network', () => askToEditNetwork(network)),
+      button('Remove network', () => askToRemoveNetwork(network)),
+    ],
+  );
+}
+
+/**
+ * @param {Network} network
+ * @param {Network[]} outer
+ */
+function networkFacts(network, outer) {
+  const parent = outer[outer.length - 1];
+  return facts([
+    ['In use', amount(network.used)],
+    ['To give out', amount(network.available)],
+    ['On', portsOf(network)],
+    ['Gateway', network.gateway && copyable(network.gateway)],
+    ['Domain', network.no_names ? 'No names' : undotted(network.domain || '')],
+    ['DHCP pool', rangesText(network.dhcp)],
+    ['Given out from', rangesText(network.ranges)],
+    ['Inside', parent && link(networkLink(parent), parent.name || parent.prefix, 'away')],
+    ['Guests', link(linkTo('guests', { network: network.prefix }), 'List them', 'away')],
+  ]);
+}
+
+/** @param {import('../place.js').Place} place */
+export async function networkView({ name, query, session }) {
+  const from = query.get('from');
+  const hasMap = !from && !name.includes(':') && Number(name.split('/')[1]) >= MAP.prefixLength;
+  /** @type {[import('../types.js').NetworkAnswer, import('../types.js').NetworkListAnswer]} */
+  const [{ network, conflicts, rows, next }, { networks }] = await Promise.all([
+    get('/v1/networks/addresses', {
+      network: name,
+      routing_domain: query.get('routing_domain'),
+      from,
+      limit: hasMap ? MAP.rows : LIST_ROWS,
+    }),
+    get('/v1/networks'),
+  ]);
+  const others = networks.filter((one) => networkLink(one) !== networkLink(network));
+  const tree = nested([network, ...others]);
+  const outer = tree.filter((one) => one.network === network).flatMap((one) => one.outer);
+  const inner = tree.filter((one) => one.outer.includes(network)).map((one) => one.network);
+  const use = session.may_change && ((address = '') => askToUseAddress(address, network));
+  /** @type {(address: string, row: Row) => void} */
+  const choose = (address, row) => {
+    const vmid = !row.is_conflict && row.holder?.vmid;
+    if (use && row.last && !row.holder) use(address);
+    else location.hash = vmid ? `#/guests/${vmid}` : linkTo('search', { q: address });
+  };
+  return [
+    title(
+      network.name || network.prefix,
+      [network.name && network.prefix, network.description].filter(Boolean).join(' · '),
+      session.may_change && networkButtons(network),
+    ),
+    networkFacts(network, outer),
+    conflicts.length > 0 && section('Conflicts', addressTable(conflicts)),
+    hasMap && section('Map', addressGrid(rows, choose)),
+    inner.length > 0 && section('Networks in it', networkTable(inner)),
+    section(
+      'Addresses',
+      addressTable(rows, use),
+      next && element('p', { class: 'more' }, link(networkLink(network, next), `Go on at ${next}`)),
+    ),
+  ];
+}

@@ -1,0 +1,209 @@
+#!/usr/bin/env python3
+"""Everyday jobs on the page, in Chromium, before a real agent.
+
+    page_jobs.py
+
+Prints a line for each check, and ends with 1 if one fails.
+"""
+
+import csv
+import pathlib
+import sys
+
+sys.dont_write_bytecode = True
+import page_lab  # noqa: E402
+from page_lab import check, container, wait_for  # noqa: E402
+from page_visit import CHANGING, LOOKING, MARKUP, Visit, expect_outcome, press, submit  # noqa: E402
+from playwright.sync_api import Page, expect  # noqa: E402
+
+SETTINGS = """\
+[mapping."lab.example"]
+networks = ["10.0.5.0/24"]
+[network.lan]
+prefix = "10.0.5.0/24"
+gateway = "10.0.5.1"
+"""
+GUESTS = [
+    container(101, "web", "10.0.5.71/24", tags="shop"),
+    container(102, "db", "10.0.5.9/24"),
+    container(103, "cam", "10.0.20.5/24,tag=20"),
+    container(104, "=cmd", "10.0.5.14/24,tag=20"),
+    {"vmid": 105, "name": "silent", "config": {"net0": "virtio=BC:24:11:00:00:69,bridge=vmbr0"}},
+]
+
+
+def expect_guests(page: Page, *names: str) -> None:
+    expect(page.locator("main tbody td:first-child")).to_have_text(list(names))
+
+
+def guest_list(visit: Visit, page: Page) -> None:
+    visit.go(page, "", "2 of 5 have a name")
+    page.get_by_role("link", name="Address").click()
+    expect_guests(page, "db", "=cmd", "web", "cam", "silent")
+    page.get_by_label("VLAN").select_option("20")
+    expect_guests(page, "=cmd", "cam")
+    page.reload()
+    with page.expect_download() as saved:
+        press(page, "Export CSV")
+    rows = csv.DictReader(pathlib.Path(saved.value.path()).read_text().splitlines())
+    check(
+        "the list is sorted, filtered and exported, without formulas",
+        [(row["name"], row["addresses"]) for row in rows],
+        [("'=cmd", "10.0.5.14"), ("cam", "10.0.20.5")],
+    )
+    visit.go(page, "guests?network=lan&tag=shop&state=running&host=pve1", "1 of 5 guests")
+    links = [page.get_by_role("link", name=name) for name in ("Open web", "Console of web")]
+    query = "console=lxc&xtermjs=1&vmid=101&vmname=web&node=pve1"
+    check(
+        "a guest links to itself and to its console",
+        [link.get_attribute("href") for link in links],
+        ["http://web.lab.example/", f"{visit.lab.proxmox.facts['url']}/?{query}"],
+    )
+
+
+def finding(visit: Visit, page: Page) -> None:
+    visit.node.ctl("record", "add", "wifi.lab.example", "A", "10.0.5.7")
+    box = page.get_by_role("searchbox")
+    box.fill("10.0.5.7")
+    expect(page.locator("main tbody tr").first).to_contain_text("wifi")
+    for key, text in (("ArrowDown", "wifi"), ("ArrowDown", "web"), ("ArrowUp", "wifi")):
+        page.keyboard.press(key)
+        expect(page.locator("tr:focus-within")).to_contain_text(text)
+    box.fill("web")
+    expect(page.locator("h1")).to_contain_text("“web”")
+    held = []
+    page.route("**/v1/search*", lambda route: held.append(route))
+    box.fill("db")
+    page.keyboard.press("Enter")
+    wait_for(lambda: page.wait_for_timeout(50) or held, "the search")
+    held[0].continue_()
+    page.unroute("**/v1/search*")
+    expect(page.locator("h1")).to_have_text("db")
+    print("the holder is first, arrow keys move, and Enter waits for its own results")
+
+
+def networks(visit: Visit, page: Page) -> None:
+    visit.go(page, "", "No domain: 10.0.20.0/24")
+    check("the first screen names no command", "pipamctl" in page.inner_text("main"), False)
+    press(page, "Name this network")
+    submit(page, "Save", {})
+    expect(page.locator("main")).to_contain_text("cam.lab.example")
+    visit.go(page, "networks", "vlan20")
+    press(page, "Declare a network")
+    submit(page, "Declare", {"Name": "vlan20", "Prefix": "10.0.0.0/16"})
+    expect(page.get_by_role("alert")).to_contain_text("is there already")
+    check("an error names no command", "pipamctl" in page.inner_text("dialog"), False)
+    submit(page, "Declare", {"Name": "site", "DHCP pool": "10.0.9.1 - 10.0.9.99"})
+    expect(page.locator("tr", has_text="vlan20")).to_contain_text("inside 10.0.0.0/16")
+    page.get_by_role("link", name="site").click()
+    press(page, "Edit network")
+    submit(page, "Save", {"Gateway": "10.0.0.1"})
+    expect_outcome(page, "is changed")
+    site = visit.node.ask("network", "show", "site")["network"]
+    check(
+        "a network is declared with its pool, and changed",
+        (site["gateway"], site["dhcp"]),
+        ("10.0.0.1", [{"first": "10.0.9.1", "last": "10.0.9.99"}]),
+    )
+    visit.go(page, "networks/10.0.20.0/24", "vlan20")
+    press(page, "Remove network")
+    submit(page, "Remove", {})
+    expect_outcome(page, "waits for approval", "cam.lab.example")
+    page.get_by_role("link", name="Review").click()
+    press(page, "Approve the settings")
+    submit(page, "Approve", {})
+    expect_outcome(page, "in force")
+    check("a removal waits for approval", "10.0.20.5" in visit.records(), False)
+
+
+def records(visit: Visit, page: Page) -> None:
+    visit.go(page, "records", "wifi.lab.example")
+    for fields, told in (
+        ({"Type": "MX", "Name": "@", "Target (mail server)": "web"}, "10 web.lab.example."),
+        ({"Type": "SRV", "Name": "_ldap._tcp", "Port": "389", "Target": "db"}, "10 0 389 db."),
+        ({"Type": "CAA", "Name": "@", "Value": "ca.example"}, '0 issue "ca.example"'),
+        ({"Type": "TXT", "Name": "key", "Data (text)": "p=" + "Ab" * 300}, "p=AbAb"),
+        ({"Type": "CNAME", "Name": "shop", "Target": "wbe"}, "shop.lab.example CNAME"),
+    ):
+        press(page, "Add a record")
+        submit(page, "Add", {**fields, "Why, for the history": MARKUP})
+        expect_outcome(page, told)
+    expect(page.locator("#outcome .note")).to_contain_text("wbe.lab.example")
+    row = page.locator("main tr", has_text="key.lab.example")
+    check("a long text folds", row.bounding_box()["height"] < 60, True)
+    press(page, "Add a record")
+    submit(page, "Add", {"Name": "db", "Data (IPv4 address)": "10.0.5.99"})
+    expect(page.get_by_role("alert")).to_contain_text("102 (db.lab.example. A)")
+    check("a guest's name is not taken unasked", "--" in page.inner_text("dialog"), False)
+    press(page, "Cancel", "dialog")
+
+
+def staying_true(visit: Visit, page: Page) -> None:
+    visit.go(page, "records", "wifi.lab.example")
+    remove = page.get_by_role("button", name="Remove wifi.lab.example A")
+    page.locator("main summary").click()
+    remove.focus()
+    visit.node.ctl("record", "add", "aaa.lab.example", "A", "10.0.5.8")
+    expect(page.locator("main")).to_contain_text("aaa.lab.example")
+    expect(remove).to_be_focused()
+    expect(page.locator("main details[open]")).to_have_count(1)
+    sent = []
+    page.on("request", lambda request: request.method == "POST" and sent.append(request))
+    remove.dblclick()
+    page.locator("dialog").get_by_role("button", name="Remove").dblclick()
+    expect_outcome(page, "wifi.lab.example A is removed")
+    check(
+        "focus stays, and a double click acts once",
+        [request.post_data_json.get("dry_run") for request in sent],
+        [True, None],
+    )
+
+
+def tabs(visit: Visit, ticket: str) -> None:
+    first = visit.open(ticket)
+    expect(first.locator("main")).to_contain_text("web")
+    others = [first.context.new_page() for _ in range(6)]
+    for tab in others:
+        visit.go(tab, "records", "aaa.lab.example")
+    first.close()
+    visit.node.ctl("record", "add", "late.lab.example", "TXT", "late")
+    for tab in others:
+        expect(tab.locator("main")).to_contain_text("late.lab.example")
+    first.context.close()
+    print("seven tabs follow the events, also when the first one is closed")
+
+
+def reader(visit: Visit) -> None:
+    page = visit.open(visit.ticket("eve@pve", LOOKING))
+    offered = set()
+    for path, text in (
+        ("", "No guest agent"),
+        ("guests/105", "no name"),
+        ("networks", "site"),
+        ("networks/10.0.0.0/16", "DHCP pool"),
+        ("records", "aaa.lab.example"),
+        ("activity?hours=24&who=ann@pve", MARKUP),
+    ):
+        visit.go(page, path, text)
+        offered.update(page.locator("main button.button").all_inner_texts())
+    check("a reader is offered no change", offered, {"Export CSV"})
+    check("markup stays text", page.locator("#planted").count(), 0)
+
+
+def main() -> None:
+    expect.set_options(timeout=page_lab.DEADLINE * 1000)
+    with page_lab.Lab(GUESTS, SETTINGS) as lab, page_lab.chromium() as browser:
+        visit = Visit(lab, browser)
+        wait_for(lambda: "10.0.5.71" in visit.records(), "the first name")
+        ticket = visit.ticket("ann@pve", CHANGING)
+        page = visit.open(ticket)
+        for job in (guest_list, finding, networks, records, staying_true):
+            job(visit, page)
+        page.context.close()
+        tabs(visit, ticket)
+        reader(visit)
+        check("no error in a script, no request to elsewhere", visit.complaints, [])
+
+
+if __name__ == "__main__":
+    main()
