@@ -1,4 +1,5 @@
 import ClusterState
+import Foundation
 import Inventory
 import Planning
 import Testing
@@ -15,7 +16,7 @@ import Zones
     }
 
     private func entry(_ text: String) throws -> AddressEntry {
-        cluster.state.entry(of: ScopedAddress(try #require(IPAddress(text))))
+        cluster.state.addressTable.entry(of: ScopedAddress(try #require(IPAddress(text))))
     }
 
     private mutating func start(
@@ -49,11 +50,11 @@ import Zones
         let gateway = try #require(IPAddress("10.0.5.1"))
         try start(100, "10.0.5.5") { $0.interfaces[0].gateways = [gateway] }
         try start(101, "10.0.5.6") { $0.settings.isIgnored = true }
-        let host = Host(name: "pve1", addresses: [try #require(IPAddress("10.0.5.7"))])
+        let host = Inventory.Host(name: "pve1", addresses: [try #require(IPAddress("10.0.5.7"))])
         try cluster.apply(.reportHosts([host]), by: 1)
         try cluster.restart()
         #expect(try claim(.token("new")) == "10.0.5.8")
-        let holders = try (1...8).map { try entry("10.0.5.\($0)").holder.map { "\($0.user)" } }
+        let holders = try (1...8).map { try entry("10.0.5.\($0)").holder.map { "\($0)" } }
         #expect(
             holders == [
                 "a gateway", "a name server", "in the DHCP range 10.0.5.3-10.0.5.4",
@@ -68,7 +69,7 @@ import Zones
         try start(101, "10.0.5.9") { $0.interfaces[0].gateways = [gateway] }
         let found = try entry("10.0.5.1")
         #expect(found.holder?.guest?.vmid == 100 && !found.isConflict)
-        #expect(found.others.map(\.user) == [.gateway(.guests(1))])
+        #expect(found.others.map(\.usedBy) == [.gateway(.guests(1))])
         #expect(cluster.state.zones.namedOwner(of: found.address) == found.holder?.guest)
     }
 
@@ -76,10 +77,11 @@ import Zones
         try start(100, "10.0.5.5")
         try start(101, "10.0.5.5")
         #expect(try entry("10.0.5.5").holder?.guest?.vmid == 100)
-        #expect(cluster.state.conflictingAddresses == [try entry("10.0.5.5")])
+        #expect(
+            cluster.state.addressTable.conflicts.map(\.address) == [try entry("10.0.5.5").address])
         try destroy(100)
         #expect(try entry("10.0.5.5").holder?.guest?.vmid == 101)
-        #expect(cluster.state.conflictingAddresses.isEmpty)
+        #expect(cluster.state.addressTable.conflicts.isEmpty)
     }
 
     @Test mutating func aClaimFollowsItsGuestAndTheNextOne() throws {
@@ -121,6 +123,13 @@ import Zones
         #expect(try entry("10.0.5.1").holder?.guest?.vmid == 101)
     }
 
+    @Test func theManualPrintsTheMatrix() throws {
+        let manual = URL(fileURLWithPath: #filePath).deletingLastPathComponent()
+            .appendingPathComponent("../../docs/NETWORKS.md")
+        let text = try String(contentsOf: manual, encoding: .utf8)
+        #expect(text.contains(AddressTable.printedRows.joined(separator: "\n") + "\n\n"))
+    }
+
     @Test mutating func rowsJoinGapsAndEndAtRanges() throws {
         var network = Network(pool.subnet)
         network.dhcpRanges = [try #require(AddressRange(text: "10.0.5.10-10.0.5.12"))]
@@ -128,7 +137,7 @@ import Zones
         try cluster.apply(.configure(cluster.settings), by: 1)
         try start(100, "10.0.5.5")
         let usage = NetworkUsage(of: network, in: cluster.state)
-        #expect((usage.size, usage.usedCount, usage.availableCount) == (14, 1, 10))
+        #expect((usage.size, usage.usedCount, usage.availableCount) == (14, 1, 8))
         let rows = usage.rows(from: nil, limit: 4)
         let texts = rows.rows.map { row in
             switch row {
@@ -160,7 +169,8 @@ import Zones
             let read = try ReplicatedState(snapshot: state.snapshot())
             let addresses = state.usedAddresses { _ in true }
             #expect(read.usedAddresses { _ in true } == addresses)
-            #expect(addresses.map(read.entry) == addresses.map(state.entry))
+            #expect(
+                addresses.map(read.addressTable.entry) == addresses.map(state.addressTable.entry))
         }
         #expect(compared > 0)
     }
@@ -172,14 +182,14 @@ import Zones
         guard let claim = state.claim(of: request.key, in: request.pool),
             before.claim(of: request.key, in: request.pool)?.address != claim.address
         else { return }
-        let entry = state.entry(of: claim.scopedAddress)
+        let entry = state.addressTable.entry(of: claim.scopedAddress)
         for use in [entry.holder].compactMap(\.self) + entry.others {
-            switch use.user {
+            switch use.usedBy {
             case .claim(let found): #expect(found == claim)
             case .guest(let id, _, let mac, _):
                 #expect(
                     state.guests[id]?.goneAtSeconds != nil || mac != nil && mac == claim.key.mac)
-            default: Issue.record("\(claim.address) was given out, and is \(use.user)")
+            default: Issue.record("\(claim.address) was given out, and is \(use.usedBy)")
             }
         }
     }
@@ -190,11 +200,13 @@ import Zones
         for (id, guest) in state.ipamGuests where !guest.isDestroyed {
             for address in guest.interfaces.flatMap(\.addresses) {
                 count += 1
-                let entry = state.entry(of: address.scoped)
+                let entry = state.addressTable.entry(of: address.scoped)
                 // IPAM servers show the address with its holder, and with nobody else.
                 #expect((address.rival == nil) == (entry.holder?.guest == id), "\(entry)")
                 // Foreman is told of the same guest.
-                if address.rival == nil { #expect(state.occupant(of: address.scoped)?.guest == id) }
+                if address.rival == nil {
+                    #expect(state.addressTable.occupant(of: address.scoped)?.guest == id)
+                }
                 // DNS names the holder, unless a host, claim or reservation is that.
                 guard address.name != nil, let holder = entry.holder?.guest else { continue }
                 #expect(holder == id, "\(entry)")

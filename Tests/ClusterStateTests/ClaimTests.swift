@@ -142,7 +142,7 @@ import Testing
         try cluster.restart()
         try cluster.advance(by: 1_000)
         #expect(cluster.state.claims.map(\.key) == [.token("b")])
-        #expect(try text(claim(.token("c"))) == "10.0.5.1")
+        #expect(try text(claim(.token("c"), .exactly(address("10.0.5.1")))) == "10.0.5.1")
     }
 
     @Test mutating func anotherGrantIsLeftAlone() throws {
@@ -197,7 +197,7 @@ import Testing
         #expect(try text(claim(.token("a"))) == "10.0.5.1")
         #expect(try text(claim(.token("a"), in: blue)) == "10.0.5.1")
         // Pools that overlap share their addresses.
-        #expect(try text(claim(.token("a"), in: wider)) == "10.0.5.2")
+        #expect(try text(claim(.token("b"), in: wider)) == "10.0.5.2")
     }
 
     @Test mutating func nonsenseIsRefused() throws {

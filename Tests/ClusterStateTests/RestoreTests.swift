@@ -46,6 +46,41 @@ import Zones
         }
     }
 
+    @Test func guestsThatAreNotBackKeepEverythingForAMonth() throws {
+        var lost = try StateUnderTest()
+        let pool = ClaimPool(try #require(CIDR("10.0.0.0/24")))
+        let request = ClaimRequest(
+            pool: pool, key: .token("web"), strategy: .sequential, followsGuest: true)
+        try lost.apply(.claim(request))
+        let reports = try (1...4).map { try lost.report(100 + $0, "g\($0)", "10.0.0.\($0)") }
+        try lost.apply(.reportGuests(reports))
+        try lost.apply(.hideGuest(GuestHiding(reports[2].guest.id, isHidden: true)))
+        var state = try newCluster(atSeconds: lost.time)
+        try restore(lost.state, into: &state)
+        func apply(_ body: Command.Body, days: UInt64) throws {
+            _ = try state.apply(Command(body, atSeconds: lost.time + days * 86_400))
+            state = try ReplicatedState(snapshot: state.snapshot())
+        }
+        try apply(.reportGone(state.guests.keys.sorted()), days: 0)
+        try apply(.advance, days: 29)
+        #expect(state.guests.values.count(where: \.isMissing) == 4)
+        #expect(state.claim(of: .token("web"), in: pool)?.expiresAtSeconds == nil)
+        try apply(
+            .claim(ClaimRequest(pool: pool, key: .token("new"), strategy: .sequential)), days: 29)
+        #expect(state.claim(of: .token("new"), in: pool)?.address == IPAddress("10.0.0.5"))
+        // One comes back with another identity, and a new one takes the name of another.
+        var back = reports[2]
+        back.guest.id = GuestID(cluster: Self.successor, vmid: 103, incarnation: "restored")
+        try see(back, in: &state)
+        try see(try lost.report(200, "g2", "10.0.0.20"), in: &state)
+        #expect(
+            try ["g1", "g2", "g3"].map { try addresses("\($0).example.com", in: state) } == [
+                ["10.0.0.1"], ["10.0.0.20"], [],
+            ])
+        try apply(.advance, days: 31)
+        #expect(state.guests.keys.map(\.vmid).sorted() == [103, 200])
+    }
+
     @Test(arguments: 0..<25 as Range<UInt64>) func anyStateComesBack(seed: UInt64) throws {
         var lost = ReplicatedState()
         for command in RandomCommands.list(seed: seed, count: 150) { _ = try lost.follow(command) }

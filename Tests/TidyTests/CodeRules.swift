@@ -57,6 +57,20 @@ enum CodeRules {
         }
     }
 
+    /// Only the table of addresses decides by the kind of a use, and one file puts it into words.
+    static func decisionsByUse(_ file: SourceFile) -> [String] {
+        let allowed = [
+            "Sources/Core/ClusterState/Addresses/Table/",
+            "Sources/Agent/ControlAnswers/Addresses/AddressRow+State.swift",
+        ]
+        guard file.path.hasPrefix("Sources/"), !allowed.contains(where: file.path.hasPrefix) else {
+            return []
+        }
+        return breaches(file, file.code, "the kind of a use; ask AddressTable") {
+            $0.contains(#/\.usedBy\b|\.useKind\b|\bUseKind\b/#)
+        }
+    }
+
     /// A task for later names who knows of it and when it is due: `TODO(name, condition):`.
     static func looseEnds(_ file: SourceFile) -> [String] {
         // Written apart, since this file is searched as well.

@@ -116,6 +116,14 @@ import Testing
         #expect(CodeRules.bannedCode(source("fatalError(\"\")", at: "Tests/A/A.swift")).isEmpty)
     }
 
+    @Test func aSwitchOnAUseBelongsInTheTable() {
+        let (text, table) = (
+            "switch use.usedBy {", "Sources/Core/ClusterState/Addresses/Table/A.swift"
+        )
+        #expect(CodeRules.decisionsByUse(source(text)).count == 1)
+        #expect(CodeRules.decisionsByUse(source(text, at: table)).isEmpty)
+    }
+
     @Test func looseEndsAreFound() {
         let mark = "TO" + "DO"
         #expect(CodeRules.looseEnds(source("// \(mark): later")).count == 1)

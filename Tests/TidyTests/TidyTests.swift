@@ -34,6 +34,8 @@ import Testing
 
     @Test func codeIsFreeOfBannedWords() throws { try expectNone(CodeRules.bannedCode) }
 
+    @Test func onlyTheTableDecidesByUses() throws { try expectNone(CodeRules.decisionsByUse) }
+
     @Test func tasksForLaterHaveNameAndCondition() throws { try expectNone(CodeRules.looseEnds) }
 
     @Test func declarationsAreDocumented() throws { try expectNone(CodeRules.undocumented) }

@@ -34,9 +34,10 @@ package struct AddressClaims: Sendable {
         }
         try await checkPause()
         var request = request
-        // The server knows nothing of declared ranges.
+        // The server knows nothing of declared ranges, nor of claims that have ended.
         let hasRanges = await stateStore.read { [request] state in
             state.settings.networks.contains { $0.pool == request.pool && !$0.ranges.isEmpty }
+                || state.hasEndedClaims(in: request.pool)
         }
         if request.takesNext, !hasRanges, let receipt = try await takeNext(request, giver) {
             return receipt
@@ -47,12 +48,12 @@ package struct AddressClaims: Sendable {
             do throws(ClaimFailure) {
                 if try await isMade(claim, giver) { return receipt }
             } catch {
-                if isNew { try await release(claim) }
+                if isNew { try await withdraw(claim) }
                 throw error
             }
             // A claim without an end was confirmed before the server was asked, so it stays.
             guard claim.expiresAtSeconds != nil else { return receipt }
-            try await release(claim)
+            try await withdraw(claim)
             request = request.with(excluded: request.excluded + [AddressRange(claim.address)])
         }
         return Self.refused(.subnetFull, "\(request.pool)")
@@ -91,7 +92,7 @@ package struct AddressClaims: Sendable {
         if let receipt = try await holding(request) { return (receipt, false) }
         let held = try await held(in: request.pool, entries)
         var last = Self.refused(.subnetFull, "\(request.pool)")
-        for part in request.sparing(held) {
+        for part in await parts(of: request, sparing: held) {
             last = try await submit(.claim(part))
             switch last.outcomes.first {
             case .claimed(let claim): return (last, claim.grantedAtIndex == last.index)
@@ -109,13 +110,38 @@ package struct AddressClaims: Sendable {
         return (last, false)
     }
 
+    /// The requests to make in turn. One that may give the key its former address comes first, and
+    /// none takes an ended claim's address while a later one may find a free one.
+    private func parts(
+        of request: ClaimRequest, sparing held: [AddressRange]
+    ) async -> [ClaimRequest] {
+        let parts = request.sparing(held)
+        let (remembers, former) = await stateStore.read { state in
+            (
+                state.hasEndedClaims(in: request.pool),
+                state.endedClaim(of: request.key, in: request.pool)
+            )
+        }
+        guard parts.count > 1, remembers else { return parts }
+        let first = parts.filter { part in
+            former.flatMap { part.range?.contains($0.address) } ?? false
+        }
+        return (first + parts).map { part in
+            var part = part
+            part.hasAlternatives = true
+            return part
+        } + parts
+    }
+
     /// A receipt for the claim that the key already has; `nil` if none fits the request.
     private func holding(_ request: ClaimRequest) async throws(ClaimFailure) -> Receipt? {
         let (held, isGuests) = await stateStore.read { state in
             (state.claim(of: request.key, in: request.pool), state.isGuests(request))
         }
         guard let held else { return isGuests ? try await submit(.claim(request)) : nil }
-        if case .exactly(let address) = request.strategy, address != held.address { return nil }
+        if case .exactly(let address) = request.strategy, address != held.address {
+            return isGuests ? try await submit(.claim(request)) : nil
+        }
         let receipt = try await submit(.claim(request.with(strategy: .onlyHeld)))
         return receipt.outcomes.first?.refusal?.reason == .noClaim ? nil : receipt
     }
@@ -177,9 +203,10 @@ package struct AddressClaims: Sendable {
             state.isAllocated(scoped) || !state.guests(using: scoped).isEmpty
         }
         if isThere { return true }
-        let request = ClaimRequest(
+        var request = ClaimRequest(
             pool: claim.pool, key: claim.key, strategy: .outside([claim.address]),
             isOffer: claim.isOffer, followsGuest: claim.followsGuest)
+        (request.guest, request.maker) = (claim.guest, claim.maker)
         switch try await make(claim.address, for: request, giver) {
         case .kept: return true
         case .refused(let receipt):
@@ -215,7 +242,7 @@ package struct AddressClaims: Sendable {
         do throws(ProviderError) {
             made = try await giver.allocate(
                 address, in: AddressPlace(request.pool),
-                as: AddressLabel(allocation.number, for: "\(request.key)"))
+                as: AddressLabel(allocation.number, for: request.holder))
         } catch {
             // `AllocationDuty` finds out later whether the server created the address.
             throw .server(error)
@@ -246,11 +273,13 @@ package struct AddressClaims: Sendable {
 
     // MARK: Asking the cluster
 
-    private func release(_ claim: Claim) async throws(ClaimFailure) {
+    /// Takes back a claim whose key was never told the address.
+    package func withdraw(_ claim: Claim) async throws(ClaimFailure) {
+        let remembers = await stateStore.read(\.rules.tiesClaimsToGuests)
         _ = try await submit(
             .settleClaim(
                 ClaimSettlement(
-                    .release, pool: claim.pool, key: claim.key,
+                    remembers ? .withdraw : .release, pool: claim.pool, key: claim.key,
                     grantedAtIndex: claim.grantedAtIndex)))
     }
 

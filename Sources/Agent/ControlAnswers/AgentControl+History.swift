@@ -42,7 +42,7 @@ extension AgentControl {
             let state = copy state
             let used = state.usedAddresses { $0.address == address }
             return (used.isEmpty ? [ScopedAddress(address)] : used).map {
-                AddressRow(state.entry(of: $0), in: state)
+                AddressRow(state.addressTable.entry(of: $0), in: state)
             }
         }
     }

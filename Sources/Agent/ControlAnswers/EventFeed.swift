@@ -129,7 +129,7 @@ package struct EventFeed: Sendable {
         case .provisionRecord, .reserveAddress, .freeAddress, .allocate:
             [(body.provisioningText, nil)]
         case .claim(let request):
-            [("\(request.key) asked for an address of \(request.pool)", nil)]
+            [("\(request.holder) asked for an address of \(request.pool)", nil)]
         case .settleClaim(let settlement):
             [
                 (

@@ -15,27 +15,46 @@ extension AgentControl {
     ) async throws(ControlError) -> AddressAnswer {
         let pool = try await pool(request.subnet, request.routingDomain)
         let (strategy, range) = (try Self.strategy(request), try Self.range(request.range))
-        let key = try await key(request.key, of: nil)
-        let follows = request.followGuest ?? (key.user != nil)
-        if key.user != nil { try await admitToken(to: pool, wanting: range, strategy) }
+        let key = try await key(request.key, isID: request.isID, of: nil)
+        let user = RemoteCaller.current.flatMap { $0.user.hasToken ? $0.user.name : nil }
+        let guest = try await claimedGuest(of: request)
+        let follows = request.followGuest ?? (user != nil || request.isID || guest != nil)
+        try await admitToken(to: pool)
         if follows { try await requireAddressTable(for: "a claim that follows its guest") }
-        let isChosenHere = request.strategy == .sequential || request.strategy == .random
-        let advice = await advice(in: pool)
+        var claim = ClaimRequest(
+            pool: pool, key: key, range: range, strategy: strategy, lifeSeconds: request.ttlSeconds,
+            followsGuest: follows)
+        (claim.guest, claim.maker) = (guest, request.isID ? user : nil)
+        // Which guest's address it gets depends on the key's last claim, made on any host.
+        if guest != nil { try await catchUp() }
+        return try await grant(try await admitted(claim))
+    }
+
+    /// Claims an address that the caller may ask for.
+    func grant(_ wanted: ClaimRequest) async throws(ControlError) -> AddressAnswer {
+        let advice = await advice(in: wanted.pool)
+        let former = await stateStore.read { $0.endedClaim(of: wanted.key, in: wanted.pool) }
+        let request =
+            wanted.isChosenHere
+            ? wanted.with(
+                range: wanted.range ?? advice.range,
+                excluded: advice.spared + (wanted.range == nil ? advice.likelyGateways : []))
+            : wanted
         let receipt: Receipt
         do throws(ClaimFailure) {
             receipt = try await AddressClaims(stateStore: stateStore, servers: addressServers)
-                .claim(probing: isChosenHere ? probe : nil) {
-                    ClaimRequest(
-                        pool: pool, key: key, range: range ?? (isChosenHere ? advice.range : nil),
-                        excluded: isChosenHere ? advice.spared : [], strategy: strategy,
-                        lifeSeconds: request.ttlSeconds, followsGuest: follows)
-                }
+                .claim(probing: wanted.isChosenHere ? probe : nil) { request }
         } catch {
             throw ControlError(error)
         }
-        return try Self.answer(receipt, advice) { claim in
-            isChosenHere ? advice.warning(of: claim, hasRange: range != nil) : nil
+        let claim = try await claim(in: receipt)
+        var warnings = await stateStore.read { $0.warnings(about: claim, wanted, former: former) }
+        if wanted.isChosenHere,
+            let warning = advice.warning(of: claim, hasRange: wanted.range != nil)
+        {
+            warnings.append(warning)
         }
+        return AddressAnswer(claim, index: receipt.index, advice, warnings: warnings)
     }
 
     private func advice(in pool: ClaimPool) async -> AddressAdvice {
@@ -52,12 +71,21 @@ extension AgentControl {
             remedy: "upgrade all hosts; pipamctl cluster members shows their versions")
     }
 
+    /// The same for level 4.
+    func requireLatestLevel(for wish: String) async throws(ControlError) {
+        guard await !stateStore.read(\.rules.tiesClaimsToGuests) else { return }
+        throw .unavailable(
+            "\(wish) has to wait for the upgrade: it needs version 0.4.0 on every host",
+            remedy: "upgrade the hosts that pipamctl cluster members shows with an older one")
+    }
+
     package func confirmAddress(
         _ request: AddressSettleRequest
     ) async throws(ControlError) -> AddressAnswer {
         let settlement = try await settlement(.confirm, request)
         let receipt = try await submit(.settleClaim(settlement))
-        return try Self.answer(receipt, await advice(in: settlement.pool)) { _ in nil }
+        return AddressAnswer(
+            try await claim(in: receipt), index: receipt.index, await advice(in: settlement.pool))
     }
 
     package func releaseAddress(
@@ -70,7 +98,7 @@ extension AgentControl {
         case .claimed(let claim): released = claim
         // The claim is gone already, as when a request is repeated because the answer was lost.
         case .refused(let refusal) where refusal.reason == .noClaim: released = nil
-        case .refused(let refusal): throw Self.error(refusal)
+        case .refused(let refusal): throw await error(refusal)
         default: throw .broken("the address was not released", remedy: "")
         }
         return AddressReleaseAnswer(
@@ -90,8 +118,8 @@ extension AgentControl {
         return await stateStore.read { state in
             let state = copy state
             let claims = state.claims.filter { claim in
-                (owner == nil || claim.key.user == owner)
-                    && (subnet == nil || claim.pool.subnet == subnet)
+                (owner == nil || claim.user == owner)
+                    && subnet?.contains(claim.address) ?? true
                     && (domain == nil || claim.pool.routingDomain == domain)
             }
             var answer = AddressListAnswer(
@@ -102,7 +130,7 @@ extension AgentControl {
             answer.addresses = state.usedAddresses { address in
                 subnet?.contains(address.address) ?? true
                     && address.routingDomain == domain ?? address.routingDomain
-            }.map { AddressRow(state.entry(of: $0), in: state) }
+            }.map { AddressRow(state.addressTable.entry(of: $0), in: state) }
             return answer
         }
     }
@@ -119,17 +147,10 @@ extension AgentControl {
         }
     }
 
-    private static func answer(
-        _ receipt: Receipt, _ advice: AddressAdvice, warning: (Claim) -> String?
-    ) throws(ControlError) -> AddressAnswer {
+    private func claim(in receipt: Receipt) async throws(ControlError) -> Claim {
         switch receipt.outcomes.first {
-        case .claimed(let claim):
-            var answer = AddressAnswer(
-                index: receipt.index, time: WallClock.nowSeconds(), claim: AddressClaim(claim),
-                warning: warning(claim))
-            answer.guest = advice.settings(for: claim)
-            return answer
-        case .refused(let refusal): throw error(refusal)
+        case .claimed(let claim): return claim
+        case .refused(let refusal): throw await error(refusal)
         default: throw .broken("the address was not claimed", remedy: "")
         }
     }
@@ -138,7 +159,8 @@ extension AgentControl {
         _ action: ClaimSettlement.Action, _ request: AddressSettleRequest
     ) async throws(ControlError) -> ClaimSettlement {
         let pool = try await pool(request.subnet, request.routingDomain)
-        let key = try await key(request.key, of: request.user)
+        let key = try await key(request.key, isID: request.isID, of: request.user)
+        try await admitToken(to: pool)
         var fence = request.fence
         if let text = request.address {
             guard let address = IPAddress(text) else { throw Self.invalid("address", text) }
@@ -162,9 +184,15 @@ extension AgentControl {
     }
 
     /// - `user`: the user whose key the request names, if any.
-    private func key(_ text: String, of user: String?) async throws(ControlError) -> ClaimKey {
+    private func key(
+        _ text: String, isID: Bool, of user: String?
+    ) async throws(ControlError) -> ClaimKey {
         guard (1...ClaimKey.tokenLimitOctets).contains(text.utf8.count) else {
             throw Self.invalid("key", text)
+        }
+        if isID {
+            try await requireLatestLevel(for: "a claim with an id")
+            return .id(text)
         }
         guard let owner = try await owner(named: user) else {
             // Claims exist whose keys, such as 1-2-3-4-5-6, only look like a short MAC address.
@@ -200,7 +228,7 @@ extension AgentControl {
         }
     }
 
-    private static func error(_ refusal: Refusal) -> ControlError {
+    private func error(_ refusal: Refusal) async -> ControlError {
         let kind: AddressConflict.Reason
         switch refusal.reason {
         case .held: kind = .held
@@ -226,9 +254,10 @@ extension AgentControl {
                 remedy: "release some, or widen its ranges; see pipamctl network show",
                 AddressConflict(kind))
         }
-        let holder = kind == .held || kind == .inUse ? refusal.detail : nil
+        if kind == .inUse { return await inUse(byGuest: refusal.detail) }
         return .addressConflict(
-            "\(refusal)", remedy: "pipamctl address list", AddressConflict(kind, holder: holder))
+            "\(refusal)", remedy: "pipamctl address list",
+            AddressConflict(kind, holder: kind == .held ? refusal.detail : nil))
     }
 }
 
@@ -241,16 +270,29 @@ extension ControlError {
     }
 }
 
+extension AddressAnswer {
+    fileprivate init(
+        _ claim: Claim, index: UInt64, _ advice: AddressAdvice, warnings: [String] = []
+    ) {
+        self.init(
+            index: index, time: WallClock.nowSeconds(), claim: AddressClaim(claim),
+            warning: warnings.isEmpty ? nil : warnings.joined(separator: "; "))
+        guest = advice.settings(for: claim)
+    }
+}
+
 extension AddressClaim {
     /// The claim as the API shows it.
     init(_ claim: Claim) {
         self.init(
             address: claim.address.description, subnet: claim.pool.subnet.description,
-            routingDomain: claim.pool.routingDomain.description, key: claim.key.shownText ?? "",
+            routingDomain: claim.pool.routingDomain.description, key: claim.shownKey ?? "",
             state: claim.expiresAtSeconds == nil ? .confirmed : .held,
             fence: claim.grantedAtIndex, grantedAt: claim.grantedAtSeconds,
             expiresAt: claim.expiresAtSeconds)
         followsGuest = claim.followsGuest ? true : nil
-        user = claim.key.user
+        user = claim.user
+        if case .id = claim.key { isId = true }
+        (name, vmid) = (claim.guest?.name, claim.guest.flatMap { $0.vmid ?? $0.matchedVMID })
     }
 }

@@ -21,10 +21,9 @@ extension AgentControl {
         return owner
     }
 
-    /// Throws unless the caller may attach guests to the network, and stays within its ranges.
-    func admitToken(
-        to pool: ClaimPool, wanting range: AddressRange?, _ strategy: ClaimStrategy
-    ) async throws(ControlError) {
+    /// Throws for a token that may not attach guests to the network.
+    func admitToken(to pool: ClaimPool) async throws(ControlError) {
+        guard RemoteCaller.current?.user.hasToken ?? false else { return }
         let network = await stateStore.read { $0.settings.networks.first { $0.pool == pool } }
         guard let network, !network.bridges.isEmpty else {
             throw .notPermitted(
@@ -36,16 +35,31 @@ extension AgentControl {
             ofOne: network.bridges.map { bridge in
                 "/sdn/zones/\(network.zone ?? zoneOfVNet(bridge) ?? "localnetwork")/\(bridge)\(tag)"
             })
-        var wanted = range
-        if case .exactly(let address) = strategy { wanted = AddressRange(address) }
-        guard let wanted, !network.ranges.isEmpty,
-            !network.ranges.contains(where: {
-                $0.contains(wanted.first) && $0.contains(wanted.last)
-            })
+    }
+
+    /// Throws if a token asks for something outside the network's ranges that its key has not had.
+    func requireRanges(of request: ClaimRequest) async throws(ControlError) {
+        guard RemoteCaller.current?.user.hasToken ?? false else { return }
+        let pool = request.pool
+        let (ranges, wanted) = await stateStore.read { state in
+            let ranges = state.settings.networks.first { $0.pool == pool }?.ranges ?? []
+            guard case .exactly(let address) = request.strategy else {
+                return (ranges, request.range)
+            }
+            let last =
+                state.claim(of: request.key, in: pool)
+                ?? state.endedClaim(of: request.key, in: pool)
+            let scoped = ScopedAddress(address, in: pool.routingDomain)
+            // The cluster refuses it, and names the holder.
+            let isTaken = state.claim(on: scoped) != nil || !state.guests(using: scoped).isEmpty
+            return (ranges, last?.address == address || isTaken ? nil : AddressRange(address))
+        }
+        guard let wanted, !ranges.isEmpty,
+            !ranges.contains(where: { $0.contains(wanted.first) && $0.contains(wanted.last) })
         else { return }
         throw .addressConflict(
             "\(wanted) lies outside the ranges of \(pool)",
-            remedy: "stay within \(network.ranges.map(\.description).joined(separator: " or "))",
+            remedy: "stay within \(ranges.map(\.description).joined(separator: " or "))",
             AddressConflict(.outsideRange))
     }
 }

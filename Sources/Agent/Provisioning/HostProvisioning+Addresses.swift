@@ -91,7 +91,12 @@ extension HostProvisioning {
         let near = Set(wish.network.routers + routers.current()).filter(network.contains)
         let leased = leases.current().filter { $0.mac != wish.mac }.map(\.address)
             .filter(network.contains)
-        let ranges = AddressRange.joining(near.union(leased))
+        let isOpen = near.isEmpty && wish.from == nil && wish.to == nil
+        let ends = await stateStore.read {
+            $0.knownNetwork(wish.network.pool).network.likelyGateways
+        }
+        let ranges = AddressRange.joining(
+            near.union(leased).union(isOpen && wish.network.range == nil ? ends : []))
         return Array(ranges.prefix(ClaimRequest.excludedLimit))
     }
 
@@ -116,7 +121,8 @@ extension HostProvisioning {
         return await stateStore.read { state in
             // The guest that took an offer is the host that Foreman is making.
             guard !state.isOffered(scoped),
-                case .guest(let id, _, let mac?, _)? = state.occupant(of: scoped)?.user
+                let use = state.addressTable.occupant(of: scoped), let id = use.guest,
+                let mac = use.interface?.mac
             else { return [] }
             let claim = state.zones.hostClaims(of: id).first { $0.address == address }
             let name =
@@ -180,7 +186,12 @@ extension HostProvisioning {
         if isHeld { return true }
         let since = WallClock.nowSeconds() - Self.offerSeconds
         return try await read { state in
-            state.isTaken(ScopedAddress(address), leasedTo: lease?.mac, fromHostSince: since)
+            let scoped = ScopedAddress(address)
+            // Older reservations are those of other hosts than the one that Foreman is making.
+            let recent = state.reservations(of: scoped).filter { $0.sinceSeconds >= since }
+            let own = Set(recent.compactMap(\.key.mac))
+            return lease.map { !own.contains($0.mac) } ?? false
+                || state.addressTable.objection(to: scoped, for: .foreman(own)) != nil
         }
     }
 
@@ -212,37 +223,6 @@ extension HostProvisioning {
 
     package func verifiedName(of address: String) async throws(ProvisioningError) -> String {
         try await HostNameLookup.verifiedName(of: address)
-    }
-}
-
-extension ReplicatedState {
-    fileprivate func isOffered(_ address: ScopedAddress) -> Bool {
-        claim(on: address).map { $0.isOffer && $0.expiresAtSeconds != nil } ?? false
-    }
-
-    /// Whether somebody else has an address than the host that Foreman is making. Foreman registers
-    /// it last: by then the host may have a reservation, records and a lease, and run.
-    ///
-    /// - `since`: reservations from before this time are of other hosts.
-    fileprivate func isTaken(
-        _ address: ScopedAddress, leasedTo lease: MACAddress?, fromHostSince since: UInt64
-    ) -> Bool {
-        let own = Set(
-            reservations(of: address).filter { $0.sinceSeconds >= since }.compactMap(\.key.mac))
-        if let lease, !own.contains(lease) { return true }
-        let entry = entry(of: address)
-        return ([entry.holder].compactMap(\.self) + entry.others).contains { use in
-            switch use.user {
-            case .guest(let id, _, let mac, _):
-                guests[id]?.goneAtSeconds == nil && !isOffered(address)
-                    && !(mac.map(own.contains) ?? false)
-            case .reservation(let reservation): !(reservation.key.mac.map(own.contains) ?? false)
-            case .claim(let claim):
-                claim.expiresAtSeconds == nil || rules.sharesAddressTable && !claim.isOffer
-            case .record(_, let isProvisioned): !isProvisioned && own.isEmpty
-            case .host, .gateway, .nameServer, .range: true
-            }
-        }
     }
 }
 

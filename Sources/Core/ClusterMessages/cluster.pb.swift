@@ -649,6 +649,157 @@ package nonisolated struct MessageHostLinks: Sendable {
   package init() {}
 }
 
+/// A device that is no guest, at one address. From level 4 on.
+package nonisolated struct MessageDevice: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var address: String = String()
+
+  package var mac: UInt64 = 0
+
+  /// It has only answered for the address, as an ARP proxy does too.
+  package var isReply: Bool = false
+
+  package var conflict: MessageDevice.Conflict {
+    get {_conflict ?? MessageDevice.Conflict()}
+    set {_conflict = newValue}
+  }
+  /// Returns true if `conflict` has been explicitly set.
+  package var hasConflict: Bool {self._conflict != nil}
+  /// Clears the value of `conflict`. Subsequent reads from it will return its default value.
+  package mutating func clearConflict() {self._conflict = nil}
+
+  /// The rest is only in snapshots.
+  package var firstSeconds: UInt64 = 0
+
+  package var lastSeconds: UInt64 = 0
+
+  /// It was first heard together with many others.
+  package var isBulk: Bool = false
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  /// It used the address while the holder did.
+  package nonisolated struct Conflict: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    package var holderMac: UInt64 = 0
+
+    package var seconds: UInt64 = 0
+
+    /// A scan has found it to be over.
+    package var isOver: Bool = false
+
+    package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    package init() {}
+  }
+
+  package init() {}
+
+  fileprivate var _conflict: MessageDevice.Conflict? = nil
+}
+
+/// The devices that a host has seen in one network. From level 4 on.
+package nonisolated struct MessageReportDevices: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var pool: MessageAddressPool {
+    get {_pool ?? MessageAddressPool()}
+    set {_pool = newValue}
+  }
+  /// Returns true if `pool` has been explicitly set.
+  package var hasPool: Bool {self._pool != nil}
+  /// Clears the value of `pool`. Subsequent reads from it will return its default value.
+  package mutating func clearPool() {self._pool = nil}
+
+  package var devices: [MessageDevice] = []
+
+  /// They answered a probe or a scan.
+  package var wasAsked: Bool = false
+
+  /// The addresses that a scan asked for.
+  package var scanned: MessageAddressRange {
+    get {_scanned ?? MessageAddressRange()}
+    set {_scanned = newValue}
+  }
+  /// Returns true if `scanned` has been explicitly set.
+  package var hasScanned: Bool {self._scanned != nil}
+  /// Clears the value of `scanned`. Subsequent reads from it will return its default value.
+  package mutating func clearScanned() {self._scanned = nil}
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+
+  fileprivate var _pool: MessageAddressPool? = nil
+  fileprivate var _scanned: MessageAddressRange? = nil
+}
+
+/// The devices of one network. From level 4 on.
+package nonisolated struct MessageNetworkDevices: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var pool: MessageAddressPool {
+    get {_pool ?? MessageAddressPool()}
+    set {_pool = newValue}
+  }
+  /// Returns true if `pool` has been explicitly set.
+  package var hasPool: Bool {self._pool != nil}
+  /// Clears the value of `pool`. Subsequent reads from it will return its default value.
+  package mutating func clearPool() {self._pool = nil}
+
+  /// Sorted by address and MAC address.
+  package var devices: [MessageDevice] = []
+
+  /// MAC addresses that were seen at too many addresses, sorted.
+  package var proxies: [MessageNetworkDevices.Proxy] = []
+
+  /// How many new devices were heard since a time.
+  package var arrivals: UInt32 = 0
+
+  package var arrivalsSinceSeconds: UInt64 = 0
+
+  /// When too many were last heard.
+  package var floodSeconds: UInt64 {
+    get {_floodSeconds ?? 0}
+    set {_floodSeconds = newValue}
+  }
+  /// Returns true if `floodSeconds` has been explicitly set.
+  package var hasFloodSeconds: Bool {self._floodSeconds != nil}
+  /// Clears the value of `floodSeconds`. Subsequent reads from it will return its default value.
+  package mutating func clearFloodSeconds() {self._floodSeconds = nil}
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package nonisolated struct Proxy: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    package var mac: UInt64 = 0
+
+    package var seconds: UInt64 = 0
+
+    package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    package init() {}
+  }
+
+  package init() {}
+
+  fileprivate var _pool: MessageAddressPool? = nil
+  fileprivate var _floodSeconds: UInt64? = nil
+}
+
 /// Who asked for a command, as the kernel of that host reports it.
 package nonisolated struct MessageAuthor: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
@@ -2170,6 +2321,15 @@ package nonisolated struct MessageClaimKey: Sendable {
     set {key = .owned(newValue)}
   }
 
+  /// Whoever knows it, whichever user that is. From level 4 on.
+  package var id: String {
+    get {
+      if case .id(let v)? = key {return v}
+      return String()
+    }
+    set {key = .id(newValue)}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package nonisolated enum OneOf_Key: Equatable, Sendable {
@@ -2177,6 +2337,8 @@ package nonisolated struct MessageClaimKey: Sendable {
     case token(String)
     /// From level 3 on.
     case owned(MessageClaimKey.Owned)
+    /// Whoever knows it, whichever user that is. From level 4 on.
+    case id(String)
 
   }
 
@@ -2198,98 +2360,192 @@ package nonisolated struct MessageClaimKey: Sendable {
   package init() {}
 }
 
-package nonisolated struct MessageClaimAddress: Sendable {
+/// The guest that a claim is for. From level 4 on.
+package nonisolated struct MessageClaimedGuest: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var vmid: UInt32 {
+    get {_vmid ?? 0}
+    set {_vmid = newValue}
+  }
+  /// Returns true if `vmid` has been explicitly set.
+  package var hasVmid: Bool {self._vmid != nil}
+  /// Clears the value of `vmid`. Subsequent reads from it will return its default value.
+  package mutating func clearVmid() {self._vmid = nil}
+
+  package var name: String {
+    get {_name ?? String()}
+    set {_name = newValue}
+  }
+  /// Returns true if `name` has been explicitly set.
+  package var hasName: Bool {self._name != nil}
+  /// Clears the value of `name`. Subsequent reads from it will return its default value.
+  package mutating func clearName() {self._name = nil}
+
+  /// The guest that was found by the name.
+  package var matchedVmid: UInt32 {
+    get {_matchedVmid ?? 0}
+    set {_matchedVmid = newValue}
+  }
+  /// Returns true if `matchedVmid` has been explicitly set.
+  package var hasMatchedVmid: Bool {self._matchedVmid != nil}
+  /// Clears the value of `matchedVmid`. Subsequent reads from it will return its default value.
+  package mutating func clearMatchedVmid() {self._matchedVmid = nil}
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+
+  fileprivate var _vmid: UInt32? = nil
+  fileprivate var _name: String? = nil
+  fileprivate var _matchedVmid: UInt32? = nil
+}
+
+package nonisolated struct MessageClaimAddress: @unchecked Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
   package var pool: MessageAddressPool {
-    get {_pool ?? MessageAddressPool()}
-    set {_pool = newValue}
+    get {_storage._pool ?? MessageAddressPool()}
+    set {_uniqueStorage()._pool = newValue}
   }
   /// Returns true if `pool` has been explicitly set.
-  package var hasPool: Bool {self._pool != nil}
+  package var hasPool: Bool {_storage._pool != nil}
   /// Clears the value of `pool`. Subsequent reads from it will return its default value.
-  package mutating func clearPool() {self._pool = nil}
+  package mutating func clearPool() {_uniqueStorage()._pool = nil}
 
   package var key: MessageClaimKey {
-    get {_key ?? MessageClaimKey()}
-    set {_key = newValue}
+    get {_storage._key ?? MessageClaimKey()}
+    set {_uniqueStorage()._key = newValue}
   }
   /// Returns true if `key` has been explicitly set.
-  package var hasKey: Bool {self._key != nil}
+  package var hasKey: Bool {_storage._key != nil}
   /// Clears the value of `key`. Subsequent reads from it will return its default value.
-  package mutating func clearKey() {self._key = nil}
+  package mutating func clearKey() {_uniqueStorage()._key = nil}
 
   package var range: MessageAddressRange {
-    get {_range ?? MessageAddressRange()}
-    set {_range = newValue}
+    get {_storage._range ?? MessageAddressRange()}
+    set {_uniqueStorage()._range = newValue}
   }
   /// Returns true if `range` has been explicitly set.
-  package var hasRange: Bool {self._range != nil}
+  package var hasRange: Bool {_storage._range != nil}
   /// Clears the value of `range`. Subsequent reads from it will return its default value.
-  package mutating func clearRange() {self._range = nil}
+  package mutating func clearRange() {_uniqueStorage()._range = nil}
 
-  package var excluded: [MessageAddressRange] = []
+  package var excluded: [MessageAddressRange] {
+    get {_storage._excluded}
+    set {_uniqueStorage()._excluded = newValue}
+  }
 
-  package var strategy: MessageClaimAddress.OneOf_Strategy? = nil
+  package var strategy: OneOf_Strategy? {
+    get {return _storage._strategy}
+    set {_uniqueStorage()._strategy = newValue}
+  }
 
   package var onlyHeld: MessageClaimAddress.OnlyHeld {
     get {
-      if case .onlyHeld(let v)? = strategy {return v}
+      if case .onlyHeld(let v)? = _storage._strategy {return v}
       return MessageClaimAddress.OnlyHeld()
     }
-    set {strategy = .onlyHeld(newValue)}
+    set {_uniqueStorage()._strategy = .onlyHeld(newValue)}
   }
 
   package var sequential: MessageClaimAddress.Sequential {
     get {
-      if case .sequential(let v)? = strategy {return v}
+      if case .sequential(let v)? = _storage._strategy {return v}
       return MessageClaimAddress.Sequential()
     }
-    set {strategy = .sequential(newValue)}
+    set {_uniqueStorage()._strategy = .sequential(newValue)}
   }
 
   package var random: MessageClaimAddress.Random {
     get {
-      if case .random(let v)? = strategy {return v}
+      if case .random(let v)? = _storage._strategy {return v}
       return MessageClaimAddress.Random()
     }
-    set {strategy = .random(newValue)}
+    set {_uniqueStorage()._strategy = .random(newValue)}
   }
 
   package var interfaceIdentifier: MessageClaimAddress.InterfaceIdentifier {
     get {
-      if case .interfaceIdentifier(let v)? = strategy {return v}
+      if case .interfaceIdentifier(let v)? = _storage._strategy {return v}
       return MessageClaimAddress.InterfaceIdentifier()
     }
-    set {strategy = .interfaceIdentifier(newValue)}
+    set {_uniqueStorage()._strategy = .interfaceIdentifier(newValue)}
   }
 
   package var exactly: String {
     get {
-      if case .exactly(let v)? = strategy {return v}
+      if case .exactly(let v)? = _storage._strategy {return v}
       return String()
     }
-    set {strategy = .exactly(newValue)}
+    set {_uniqueStorage()._strategy = .exactly(newValue)}
   }
 
   package var outside: MessageClaimAddress.Outside {
     get {
-      if case .outside(let v)? = strategy {return v}
+      if case .outside(let v)? = _storage._strategy {return v}
       return MessageClaimAddress.Outside()
     }
-    set {strategy = .outside(newValue)}
+    set {_uniqueStorage()._strategy = .outside(newValue)}
   }
 
-  package var lifeSeconds: UInt64 = 0
+  package var lifeSeconds: UInt64 {
+    get {_storage._lifeSeconds}
+    set {_uniqueStorage()._lifeSeconds = newValue}
+  }
 
   /// The address is only offered: a reservation for another interface may take it over. From level
   /// 2 on.
-  package var offer: Bool = false
+  package var offer: Bool {
+    get {_storage._offer}
+    set {_uniqueStorage()._offer = newValue}
+  }
 
   /// The claim lasts as long as a guest shows the address. From level 3 on.
-  package var followsGuest: Bool = false
+  package var followsGuest: Bool {
+    get {_storage._followsGuest}
+    set {_uniqueStorage()._followsGuest = newValue}
+  }
+
+  /// From level 4 on, as are those below.
+  package var guest: MessageClaimedGuest {
+    get {_storage._guest ?? MessageClaimedGuest()}
+    set {_uniqueStorage()._guest = newValue}
+  }
+  /// Returns true if `guest` has been explicitly set.
+  package var hasGuest: Bool {_storage._guest != nil}
+  /// Clears the value of `guest`. Subsequent reads from it will return its default value.
+  package mutating func clearGuest() {_uniqueStorage()._guest = nil}
+
+  /// The VMID of a guest whose address the claim may have.
+  package var takesOver: UInt32 {
+    get {_storage._takesOver ?? 0}
+    set {_uniqueStorage()._takesOver = newValue}
+  }
+  /// Returns true if `takesOver` has been explicitly set.
+  package var hasTakesOver: Bool {_storage._takesOver != nil}
+  /// Clears the value of `takesOver`. Subsequent reads from it will return its default value.
+  package mutating func clearTakesOver() {_uniqueStorage()._takesOver = nil}
+
+  /// The user of Proxmox who asks with an id.
+  package var maker: String {
+    get {_storage._maker ?? String()}
+    set {_uniqueStorage()._maker = newValue}
+  }
+  /// Returns true if `maker` has been explicitly set.
+  package var hasMaker: Bool {_storage._maker != nil}
+  /// Clears the value of `maker`. Subsequent reads from it will return its default value.
+  package mutating func clearMaker() {_uniqueStorage()._maker = nil}
+
+  /// Other ranges are still to be tried.
+  package var isPartial: Bool {
+    get {_storage._isPartial}
+    set {_uniqueStorage()._isPartial = newValue}
+  }
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -2359,9 +2615,7 @@ package nonisolated struct MessageClaimAddress: Sendable {
 
   package init() {}
 
-  fileprivate var _pool: MessageAddressPool? = nil
-  fileprivate var _key: MessageClaimKey? = nil
-  fileprivate var _range: MessageAddressRange? = nil
+  fileprivate var _storage = _StorageClass.defaultInstance
 }
 
 /// Confirms or releases a claim.
@@ -2407,6 +2661,9 @@ package nonisolated struct MessageClaimAction: Sendable {
     case unspecified // = 0
     case confirm // = 1
     case release // = 2
+
+    /// As a release, but the claim is not remembered. From level 4 on.
+    case withdraw // = 3
     case UNRECOGNIZED(Int)
 
     package init() {
@@ -2418,6 +2675,7 @@ package nonisolated struct MessageClaimAction: Sendable {
       case 0: self = .unspecified
       case 1: self = .confirm
       case 2: self = .release
+      case 3: self = .withdraw
       default: self = .UNRECOGNIZED(rawValue)
       }
     }
@@ -2427,6 +2685,7 @@ package nonisolated struct MessageClaimAction: Sendable {
       case .unspecified: return 0
       case .confirm: return 1
       case .release: return 2
+      case .withdraw: return 3
       case .UNRECOGNIZED(let i): return i
       }
     }
@@ -2436,6 +2695,7 @@ package nonisolated struct MessageClaimAction: Sendable {
       .unspecified,
       .confirm,
       .release,
+      .withdraw,
     ]
 
   }
@@ -2491,6 +2751,24 @@ package nonisolated struct MessageClaim: Sendable {
 
   package var followsGuest: Bool = false
 
+  package var guest: MessageClaimedGuest {
+    get {_guest ?? MessageClaimedGuest()}
+    set {_guest = newValue}
+  }
+  /// Returns true if `guest` has been explicitly set.
+  package var hasGuest: Bool {self._guest != nil}
+  /// Clears the value of `guest`. Subsequent reads from it will return its default value.
+  package mutating func clearGuest() {self._guest = nil}
+
+  package var maker: String {
+    get {_maker ?? String()}
+    set {_maker = newValue}
+  }
+  /// Returns true if `maker` has been explicitly set.
+  package var hasMaker: Bool {self._maker != nil}
+  /// Clears the value of `maker`. Subsequent reads from it will return its default value.
+  package mutating func clearMaker() {self._maker = nil}
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -2498,6 +2776,8 @@ package nonisolated struct MessageClaim: Sendable {
   fileprivate var _pool: MessageAddressPool? = nil
   fileprivate var _key: MessageClaimKey? = nil
   fileprivate var _expiresAtSeconds: UInt64? = nil
+  fileprivate var _guest: MessageClaimedGuest? = nil
+  fileprivate var _maker: String? = nil
 }
 
 /// The outcome of one command.
@@ -2811,6 +3091,122 @@ package nonisolated struct MessageReportSDN: Sendable {
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
+}
+
+/// What has changed in Proxmox's SDN. From level 4 on.
+package nonisolated struct MessageChangeSDN: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  /// Absent if it stays.
+  package var layout: MessageChangeSDN.Layout {
+    get {_layout ?? MessageChangeSDN.Layout()}
+    set {_layout = newValue}
+  }
+  /// Returns true if `layout` has been explicitly set.
+  package var hasLayout: Bool {self._layout != nil}
+  /// Clears the value of `layout`. Subsequent reads from it will return its default value.
+  package mutating func clearLayout() {self._layout = nil}
+
+  package var entries: [MessageChangeSDN.Entry] = []
+
+  package var removed: [MessageChangeSDN.Entry] = []
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package nonisolated struct VNet: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    package var name: String = String()
+
+    package var zone: String = String()
+
+    /// 0 unless the zone is of type "vlan".
+    package var vlan: UInt32 = 0
+
+    package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    package init() {}
+  }
+
+  package nonisolated struct Subnet: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    package var vnet: String = String()
+
+    package var prefix: String = String()
+
+    /// One at most.
+    package var gateways: [String] = []
+
+    package var dhcpRanges: [MessageAddressRange] = []
+
+    package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    package init() {}
+  }
+
+  /// The routing domain of a bridge, VLAN, vnet or zone.
+  package nonisolated struct Placement: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    package var name: String = String()
+
+    package var routingDomain: String = String()
+
+    package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    package init() {}
+  }
+
+  package nonisolated struct Layout: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    package var vnets: [MessageChangeSDN.VNet] = []
+
+    package var subnets: [MessageChangeSDN.Subnet] = []
+
+    package var placements: [MessageChangeSDN.Placement] = []
+
+    package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    package init() {}
+  }
+
+  /// An address in Proxmox's IPAM.
+  package nonisolated struct Entry: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    package var zone: String = String()
+
+    package var address: String = String()
+
+    /// 0 for none, as is the VMID.
+    package var mac: UInt64 = 0
+
+    package var vmid: UInt32 = 0
+
+    package var hostName: String = String()
+
+    package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    package init() {}
+  }
+
+  package init() {}
+
+  fileprivate var _layout: MessageChangeSDN.Layout? = nil
 }
 
 package nonisolated struct MessageReportHosts: Sendable {
@@ -3799,6 +4195,23 @@ package nonisolated struct MessageSettings: @unchecked Sendable {
   /// Clears the value of `guests`. Subsequent reads from it will return its default value.
   package mutating func clearGuests() {_uniqueStorage()._guests = nil}
 
+  /// Whether IPv6 addresses outside the mappings get the names of IPv4 addresses; absent if global
+  /// ones do. From level 4 on.
+  package var inheritsIpv4Names: Bool {
+    get {_storage._inheritsIpv4Names ?? false}
+    set {_uniqueStorage()._inheritsIpv4Names = newValue}
+  }
+  /// Returns true if `inheritsIpv4Names` has been explicitly set.
+  package var hasInheritsIpv4Names: Bool {_storage._inheritsIpv4Names != nil}
+  /// Clears the value of `inheritsIpv4Names`. Subsequent reads from it will return its default value.
+  package mutating func clearInheritsIpv4Names() {_uniqueStorage()._inheritsIpv4Names = nil}
+
+  /// VMs are named by the host names that their guest agents report. From level 4 on.
+  package var usesHostNames: Bool {
+    get {_storage._usesHostNames}
+    set {_uniqueStorage()._usesHostNames = newValue}
+  }
+
   /// The IPAM servers that guests are documented at. From level 2 on.
   package var ipamServers: [MessageSettings.Provider] {
     get {_storage._ipamServers}
@@ -3860,11 +4273,29 @@ package nonisolated struct MessageSettings: @unchecked Sendable {
     /// Clears the value of `guests`. Subsequent reads from it will return its default value.
     package mutating func clearGuests() {self._guests = nil}
 
+    /// From level 4 on.
+    package var serviceRecords: [MessageSettings.ServiceRecord] = []
+
     package var unknownFields = SwiftProtobuf.UnknownStorage()
 
     package init() {}
 
     fileprivate var _guests: MessageGuestFilter? = nil
+  }
+
+  /// One name for the addresses of all guests in a network.
+  package nonisolated struct ServiceRecord: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    package var network: String = String()
+
+    package var name: String = String()
+
+    package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    package init() {}
   }
 
   package nonisolated struct NameServer: Sendable {
@@ -4222,6 +4653,15 @@ package nonisolated struct MessageSnapshotRecord: Sendable {
     set {record = .claim(newValue)}
   }
 
+  /// After the claims; its expiry is its end. From level 4 on.
+  package var endedClaim: MessageClaim {
+    get {
+      if case .endedClaim(let v)? = record {return v}
+      return MessageClaim()
+    }
+    set {record = .endedClaim(newValue)}
+  }
+
   package var brake: MessageZoneBrake {
     get {
       if case .brake(let v)? = record {return v}
@@ -4349,6 +4789,7 @@ package nonisolated struct MessageSnapshotRecord: Sendable {
     set {record = .hostLinks(newValue)}
   }
 
+  /// After the links.
   /// In several pieces if there are many.
   package var providerMarks: MessageProviderMarks {
     get {
@@ -4401,6 +4842,8 @@ package nonisolated struct MessageSnapshotRecord: Sendable {
     case serial(MessageZoneSerial)
     case guest(MessageGuestEntry)
     case claim(MessageClaim)
+    /// After the claims; its expiry is its end. From level 4 on.
+    case endedClaim(MessageClaim)
     case brake(MessageZoneBrake)
     case provider(MessageProviderLedger)
     /// Record sets that are owed to the last provider before them.
@@ -4423,6 +4866,7 @@ package nonisolated struct MessageSnapshotRecord: Sendable {
     /// In several pieces if much is owed.
     case guestLedger(MessageGuestLedger)
     case hostLinks(MessageHostLinks)
+    /// After the links.
     /// In several pieces if there are many.
     case providerMarks(MessageProviderMarks)
     case provisionedRecords(MessageProvisionedRecords)
@@ -4662,6 +5106,16 @@ package nonisolated struct MessageSnapshotHeader: @unchecked Sendable {
   /// Clears the value of `sdn`. Subsequent reads from it will return its default value.
   package mutating func clearSdn() {_uniqueStorage()._sdn = nil}
 
+  /// The networks of Proxmox's SDN, as a change of none. From level 4 on.
+  package var sdnNetworks: MessageChangeSDN {
+    get {_storage._sdnNetworks ?? MessageChangeSDN()}
+    set {_uniqueStorage()._sdnNetworks = newValue}
+  }
+  /// Returns true if `sdnNetworks` has been explicitly set.
+  package var hasSdnNetworks: Bool {_storage._sdnNetworks != nil}
+  /// Clears the value of `sdnNetworks`. Subsequent reads from it will return its default value.
+  package mutating func clearSdnNetworks() {_uniqueStorage()._sdnNetworks = nil}
+
   package var isPublishingPaused: Bool {
     get {_storage._isPublishingPaused}
     set {_uniqueStorage()._isPublishingPaused = newValue}
@@ -4749,62 +5203,88 @@ package nonisolated struct MessageOwedSets: Sendable {
   package init() {}
 }
 
-package nonisolated struct MessageGuestEntry: Sendable {
+package nonisolated struct MessageGuestEntry: @unchecked Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
   package var guest: MessageGuest {
-    get {_guest ?? MessageGuest()}
-    set {_guest = newValue}
+    get {_storage._guest ?? MessageGuest()}
+    set {_uniqueStorage()._guest = newValue}
   }
   /// Returns true if `guest` has been explicitly set.
-  package var hasGuest: Bool {self._guest != nil}
+  package var hasGuest: Bool {_storage._guest != nil}
   /// Clears the value of `guest`. Subsequent reads from it will return its default value.
-  package mutating func clearGuest() {self._guest = nil}
+  package mutating func clearGuest() {_uniqueStorage()._guest = nil}
 
-  package var names: [MessageGuestEntry.HeldName] = []
+  package var names: [MessageGuestEntry.HeldName] {
+    get {_storage._names}
+    set {_uniqueStorage()._names = newValue}
+  }
 
-  package var addresses: [MessageGuestEntry.HeldAddress] = []
+  package var addresses: [MessageGuestEntry.HeldAddress] {
+    get {_storage._addresses}
+    set {_uniqueStorage()._addresses = newValue}
+  }
 
   /// When it was proven to be destroyed.
   package var goneAtSeconds: UInt64 {
-    get {_goneAtSeconds ?? 0}
-    set {_goneAtSeconds = newValue}
+    get {_storage._goneAtSeconds ?? 0}
+    set {_uniqueStorage()._goneAtSeconds = newValue}
   }
   /// Returns true if `goneAtSeconds` has been explicitly set.
-  package var hasGoneAtSeconds: Bool {self._goneAtSeconds != nil}
+  package var hasGoneAtSeconds: Bool {_storage._goneAtSeconds != nil}
   /// Clears the value of `goneAtSeconds`. Subsequent reads from it will return its default value.
-  package mutating func clearGoneAtSeconds() {self._goneAtSeconds = nil}
+  package mutating func clearGoneAtSeconds() {_uniqueStorage()._goneAtSeconds = nil}
 
   /// When its claims were last derived.
-  package var derivedAtSeconds: UInt64 = 0
+  package var derivedAtSeconds: UInt64 {
+    get {_storage._derivedAtSeconds}
+    set {_uniqueStorage()._derivedAtSeconds = newValue}
+  }
 
   /// From level 2 on.
   package var past: MessageGuestEntry.Past {
-    get {_past ?? MessageGuestEntry.Past()}
-    set {_past = newValue}
+    get {_storage._past ?? MessageGuestEntry.Past()}
+    set {_uniqueStorage()._past = newValue}
   }
   /// Returns true if `past` has been explicitly set.
-  package var hasPast: Bool {self._past != nil}
+  package var hasPast: Bool {_storage._past != nil}
   /// Clears the value of `past`. Subsequent reads from it will return its default value.
-  package mutating func clearPast() {self._past = nil}
+  package mutating func clearPast() {_uniqueStorage()._past = nil}
 
   /// The operator hides it. From level 2 on.
   package var hiding: MessageGuestEntry.Hiding {
-    get {_hiding ?? MessageGuestEntry.Hiding()}
-    set {_hiding = newValue}
+    get {_storage._hiding ?? MessageGuestEntry.Hiding()}
+    set {_uniqueStorage()._hiding = newValue}
   }
   /// Returns true if `hiding` has been explicitly set.
-  package var hasHiding: Bool {self._hiding != nil}
+  package var hasHiding: Bool {_storage._hiding != nil}
   /// Clears the value of `hiding`. Subsequent reads from it will return its default value.
-  package mutating func clearHiding() {self._hiding = nil}
+  package mutating func clearHiding() {_uniqueStorage()._hiding = nil}
 
   /// Somebody else has the host name that it reports. From level 3 on.
-  package var isHostNameTaken: Bool = false
+  package var isHostNameTaken: Bool {
+    get {_storage._isHostNameTaken}
+    set {_uniqueStorage()._isHostNameTaken = newValue}
+  }
 
   /// The rise to level 3 gave it a name, or may give it one.
-  package var isNamedByUpgrade: Bool = false
+  package var isNamedByUpgrade: Bool {
+    get {_storage._isNamedByUpgrade}
+    set {_uniqueStorage()._isNamedByUpgrade = newValue}
+  }
+
+  /// It is from a restored backup, has not been seen since, and is kept until then. From level 4
+  /// on.
+  package var awaitedUntilSeconds: UInt64 {
+    get {_storage._awaitedUntilSeconds ?? 0}
+    set {_uniqueStorage()._awaitedUntilSeconds = newValue}
+  }
+  /// Returns true if `awaitedUntilSeconds` has been explicitly set.
+  package var hasAwaitedUntilSeconds: Bool {_storage._awaitedUntilSeconds != nil}
+  /// Clears the value of `awaitedUntilSeconds`. Subsequent reads from it will return its default value.
+  package mutating func clearAwaitedUntilSeconds() {_uniqueStorage()._awaitedUntilSeconds = nil}
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -4922,10 +5402,7 @@ package nonisolated struct MessageGuestEntry: Sendable {
 
   package init() {}
 
-  fileprivate var _guest: MessageGuest? = nil
-  fileprivate var _goneAtSeconds: UInt64? = nil
-  fileprivate var _past: MessageGuestEntry.Past? = nil
-  fileprivate var _hiding: MessageGuestEntry.Hiding? = nil
+  fileprivate var _storage = _StorageClass.defaultInstance
 }
 
 package nonisolated struct MessageZoneSerial: Sendable {
@@ -6290,6 +6767,253 @@ nonisolated extension MessageHostLinks.Link: SwiftProtobuf.Message, SwiftProtobu
 
 nonisolated extension MessageHostLinks.Link.Kind: SwiftProtobuf._ProtoNameProviding {
   package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{2}\0KIND_UNSPECIFIED\0\u{1}KIND_CARD\0\u{1}KIND_BRIDGE\0\u{1}KIND_VLAN_BRIDGE\0\u{1}KIND_BOND\0\u{1}KIND_VLAN\0\u{1}KIND_VXLAN\0\u{1}KIND_OTHER\0")
+}
+
+nonisolated extension MessageDevice: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".Device"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}address\0\u{1}mac\0\u{3}is_reply\0\u{1}conflict\0\u{3}first_seconds\0\u{3}last_seconds\0\u{3}is_bulk\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularStringField(value: &self.address) }()
+      case 2: try { try decoder.decodeSingularFixed64Field(value: &self.mac) }()
+      case 3: try { try decoder.decodeSingularBoolField(value: &self.isReply) }()
+      case 4: try { try decoder.decodeSingularMessageField(value: &self._conflict) }()
+      case 5: try { try decoder.decodeSingularUInt64Field(value: &self.firstSeconds) }()
+      case 6: try { try decoder.decodeSingularUInt64Field(value: &self.lastSeconds) }()
+      case 7: try { try decoder.decodeSingularBoolField(value: &self.isBulk) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    if !self.address.isEmpty {
+      try visitor.visitSingularStringField(value: self.address, fieldNumber: 1)
+    }
+    if self.mac != 0 {
+      try visitor.visitSingularFixed64Field(value: self.mac, fieldNumber: 2)
+    }
+    if self.isReply != false {
+      try visitor.visitSingularBoolField(value: self.isReply, fieldNumber: 3)
+    }
+    try { if let v = self._conflict {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 4)
+    } }()
+    if self.firstSeconds != 0 {
+      try visitor.visitSingularUInt64Field(value: self.firstSeconds, fieldNumber: 5)
+    }
+    if self.lastSeconds != 0 {
+      try visitor.visitSingularUInt64Field(value: self.lastSeconds, fieldNumber: 6)
+    }
+    if self.isBulk != false {
+      try visitor.visitSingularBoolField(value: self.isBulk, fieldNumber: 7)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageDevice, rhs: MessageDevice) -> Bool {
+    if lhs.address != rhs.address {return false}
+    if lhs.mac != rhs.mac {return false}
+    if lhs.isReply != rhs.isReply {return false}
+    if lhs._conflict != rhs._conflict {return false}
+    if lhs.firstSeconds != rhs.firstSeconds {return false}
+    if lhs.lastSeconds != rhs.lastSeconds {return false}
+    if lhs.isBulk != rhs.isBulk {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageDevice.Conflict: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = MessageDevice.protoMessageName + ".Conflict"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}holder_mac\0\u{1}seconds\0\u{3}is_over\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularFixed64Field(value: &self.holderMac) }()
+      case 2: try { try decoder.decodeSingularUInt64Field(value: &self.seconds) }()
+      case 3: try { try decoder.decodeSingularBoolField(value: &self.isOver) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if self.holderMac != 0 {
+      try visitor.visitSingularFixed64Field(value: self.holderMac, fieldNumber: 1)
+    }
+    if self.seconds != 0 {
+      try visitor.visitSingularUInt64Field(value: self.seconds, fieldNumber: 2)
+    }
+    if self.isOver != false {
+      try visitor.visitSingularBoolField(value: self.isOver, fieldNumber: 3)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageDevice.Conflict, rhs: MessageDevice.Conflict) -> Bool {
+    if lhs.holderMac != rhs.holderMac {return false}
+    if lhs.seconds != rhs.seconds {return false}
+    if lhs.isOver != rhs.isOver {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageReportDevices: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".ReportDevices"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}pool\0\u{1}devices\0\u{3}was_asked\0\u{1}scanned\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularMessageField(value: &self._pool) }()
+      case 2: try { try decoder.decodeRepeatedMessageField(value: &self.devices) }()
+      case 3: try { try decoder.decodeSingularBoolField(value: &self.wasAsked) }()
+      case 4: try { try decoder.decodeSingularMessageField(value: &self._scanned) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    try { if let v = self._pool {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
+    } }()
+    if !self.devices.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.devices, fieldNumber: 2)
+    }
+    if self.wasAsked != false {
+      try visitor.visitSingularBoolField(value: self.wasAsked, fieldNumber: 3)
+    }
+    try { if let v = self._scanned {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 4)
+    } }()
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageReportDevices, rhs: MessageReportDevices) -> Bool {
+    if lhs._pool != rhs._pool {return false}
+    if lhs.devices != rhs.devices {return false}
+    if lhs.wasAsked != rhs.wasAsked {return false}
+    if lhs._scanned != rhs._scanned {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageNetworkDevices: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".NetworkDevices"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}pool\0\u{1}devices\0\u{1}proxies\0\u{1}arrivals\0\u{3}arrivals_since_seconds\0\u{3}flood_seconds\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularMessageField(value: &self._pool) }()
+      case 2: try { try decoder.decodeRepeatedMessageField(value: &self.devices) }()
+      case 3: try { try decoder.decodeRepeatedMessageField(value: &self.proxies) }()
+      case 4: try { try decoder.decodeSingularUInt32Field(value: &self.arrivals) }()
+      case 5: try { try decoder.decodeSingularUInt64Field(value: &self.arrivalsSinceSeconds) }()
+      case 6: try { try decoder.decodeSingularUInt64Field(value: &self._floodSeconds) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    try { if let v = self._pool {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
+    } }()
+    if !self.devices.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.devices, fieldNumber: 2)
+    }
+    if !self.proxies.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.proxies, fieldNumber: 3)
+    }
+    if self.arrivals != 0 {
+      try visitor.visitSingularUInt32Field(value: self.arrivals, fieldNumber: 4)
+    }
+    if self.arrivalsSinceSeconds != 0 {
+      try visitor.visitSingularUInt64Field(value: self.arrivalsSinceSeconds, fieldNumber: 5)
+    }
+    try { if let v = self._floodSeconds {
+      try visitor.visitSingularUInt64Field(value: v, fieldNumber: 6)
+    } }()
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageNetworkDevices, rhs: MessageNetworkDevices) -> Bool {
+    if lhs._pool != rhs._pool {return false}
+    if lhs.devices != rhs.devices {return false}
+    if lhs.proxies != rhs.proxies {return false}
+    if lhs.arrivals != rhs.arrivals {return false}
+    if lhs.arrivalsSinceSeconds != rhs.arrivalsSinceSeconds {return false}
+    if lhs._floodSeconds != rhs._floodSeconds {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageNetworkDevices.Proxy: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = MessageNetworkDevices.protoMessageName + ".Proxy"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}mac\0\u{1}seconds\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularFixed64Field(value: &self.mac) }()
+      case 2: try { try decoder.decodeSingularUInt64Field(value: &self.seconds) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if self.mac != 0 {
+      try visitor.visitSingularFixed64Field(value: self.mac, fieldNumber: 1)
+    }
+    if self.seconds != 0 {
+      try visitor.visitSingularUInt64Field(value: self.seconds, fieldNumber: 2)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageNetworkDevices.Proxy, rhs: MessageNetworkDevices.Proxy) -> Bool {
+    if lhs.mac != rhs.mac {return false}
+    if lhs.seconds != rhs.seconds {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
 }
 
 nonisolated extension MessageAuthor: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
@@ -8877,7 +9601,7 @@ nonisolated extension MessageAddressRange: SwiftProtobuf.Message, SwiftProtobuf.
 
 nonisolated extension MessageClaimKey: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".ClaimKey"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}mac\0\u{1}token\0\u{1}owned\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}mac\0\u{1}token\0\u{1}owned\0\u{1}id\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -8914,6 +9638,14 @@ nonisolated extension MessageClaimKey: SwiftProtobuf.Message, SwiftProtobuf._Mes
           self.key = .owned(v)
         }
       }()
+      case 4: try {
+        var v: String?
+        try decoder.decodeSingularStringField(value: &v)
+        if let v = v {
+          if self.key != nil {try decoder.handleConflictingOneOf()}
+          self.key = .id(v)
+        }
+      }()
       default: break
       }
     }
@@ -8936,6 +9668,10 @@ nonisolated extension MessageClaimKey: SwiftProtobuf.Message, SwiftProtobuf._Mes
     case .owned?: try {
       guard case .owned(let v)? = self.key else { preconditionFailure() }
       try visitor.visitSingularMessageField(value: v, fieldNumber: 3)
+    }()
+    case .id?: try {
+      guard case .id(let v)? = self.key else { preconditionFailure() }
+      try visitor.visitSingularStringField(value: v, fieldNumber: 4)
     }()
     case nil: break
     }
@@ -8984,9 +9720,9 @@ nonisolated extension MessageClaimKey.Owned: SwiftProtobuf.Message, SwiftProtobu
   }
 }
 
-nonisolated extension MessageClaimAddress: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
-  package static let protoMessageName: String = _protobuf_package + ".ClaimAddress"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}pool\0\u{1}key\0\u{1}range\0\u{1}excluded\0\u{3}only_held\0\u{1}sequential\0\u{1}random\0\u{3}interface_identifier\0\u{1}exactly\0\u{1}outside\0\u{3}life_seconds\0\u{3}follows_guest\0\u{2}U\u{5}offer\0")
+nonisolated extension MessageClaimedGuest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".ClaimedGuest"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}vmid\0\u{1}name\0\u{3}matched_vmid\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -8994,86 +9730,9 @@ nonisolated extension MessageClaimAddress: SwiftProtobuf.Message, SwiftProtobuf.
       // allocates stack space for every case branch when no optimizations are
       // enabled. https://github.com/apple/swift-protobuf/issues/1034
       switch fieldNumber {
-      case 1: try { try decoder.decodeSingularMessageField(value: &self._pool) }()
-      case 2: try { try decoder.decodeSingularMessageField(value: &self._key) }()
-      case 3: try { try decoder.decodeSingularMessageField(value: &self._range) }()
-      case 4: try { try decoder.decodeRepeatedMessageField(value: &self.excluded) }()
-      case 5: try {
-        var v: MessageClaimAddress.OnlyHeld?
-        var hadOneofValue = false
-        if let current = self.strategy {
-          hadOneofValue = true
-          if case .onlyHeld(let m) = current {v = m}
-        }
-        try decoder.decodeSingularMessageField(value: &v)
-        if let v = v {
-          if hadOneofValue {try decoder.handleConflictingOneOf()}
-          self.strategy = .onlyHeld(v)
-        }
-      }()
-      case 6: try {
-        var v: MessageClaimAddress.Sequential?
-        var hadOneofValue = false
-        if let current = self.strategy {
-          hadOneofValue = true
-          if case .sequential(let m) = current {v = m}
-        }
-        try decoder.decodeSingularMessageField(value: &v)
-        if let v = v {
-          if hadOneofValue {try decoder.handleConflictingOneOf()}
-          self.strategy = .sequential(v)
-        }
-      }()
-      case 7: try {
-        var v: MessageClaimAddress.Random?
-        var hadOneofValue = false
-        if let current = self.strategy {
-          hadOneofValue = true
-          if case .random(let m) = current {v = m}
-        }
-        try decoder.decodeSingularMessageField(value: &v)
-        if let v = v {
-          if hadOneofValue {try decoder.handleConflictingOneOf()}
-          self.strategy = .random(v)
-        }
-      }()
-      case 8: try {
-        var v: MessageClaimAddress.InterfaceIdentifier?
-        var hadOneofValue = false
-        if let current = self.strategy {
-          hadOneofValue = true
-          if case .interfaceIdentifier(let m) = current {v = m}
-        }
-        try decoder.decodeSingularMessageField(value: &v)
-        if let v = v {
-          if hadOneofValue {try decoder.handleConflictingOneOf()}
-          self.strategy = .interfaceIdentifier(v)
-        }
-      }()
-      case 9: try {
-        var v: String?
-        try decoder.decodeSingularStringField(value: &v)
-        if let v = v {
-          if self.strategy != nil {try decoder.handleConflictingOneOf()}
-          self.strategy = .exactly(v)
-        }
-      }()
-      case 10: try {
-        var v: MessageClaimAddress.Outside?
-        var hadOneofValue = false
-        if let current = self.strategy {
-          hadOneofValue = true
-          if case .outside(let m) = current {v = m}
-        }
-        try decoder.decodeSingularMessageField(value: &v)
-        if let v = v {
-          if hadOneofValue {try decoder.handleConflictingOneOf()}
-          self.strategy = .outside(v)
-        }
-      }()
-      case 11: try { try decoder.decodeSingularUInt64Field(value: &self.lifeSeconds) }()
-      case 12: try { try decoder.decodeSingularBoolField(value: &self.followsGuest) }()
-      case 353: try { try decoder.decodeSingularBoolField(value: &self.offer) }()
+      case 1: try { try decoder.decodeSingularUInt32Field(value: &self._vmid) }()
+      case 2: try { try decoder.decodeSingularStringField(value: &self._name) }()
+      case 3: try { try decoder.decodeSingularUInt32Field(value: &self._matchedVmid) }()
       default: break
       }
     }
@@ -9084,66 +9743,265 @@ nonisolated extension MessageClaimAddress: SwiftProtobuf.Message, SwiftProtobuf.
     // allocates stack space for every if/case branch local when no optimizations
     // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
     // https://github.com/apple/swift-protobuf/issues/1182
-    try { if let v = self._pool {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
+    try { if let v = self._vmid {
+      try visitor.visitSingularUInt32Field(value: v, fieldNumber: 1)
     } }()
-    try { if let v = self._key {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
+    try { if let v = self._name {
+      try visitor.visitSingularStringField(value: v, fieldNumber: 2)
     } }()
-    try { if let v = self._range {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 3)
+    try { if let v = self._matchedVmid {
+      try visitor.visitSingularUInt32Field(value: v, fieldNumber: 3)
     } }()
-    if !self.excluded.isEmpty {
-      try visitor.visitRepeatedMessageField(value: self.excluded, fieldNumber: 4)
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageClaimedGuest, rhs: MessageClaimedGuest) -> Bool {
+    if lhs._vmid != rhs._vmid {return false}
+    if lhs._name != rhs._name {return false}
+    if lhs._matchedVmid != rhs._matchedVmid {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageClaimAddress: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".ClaimAddress"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}pool\0\u{1}key\0\u{1}range\0\u{1}excluded\0\u{3}only_held\0\u{1}sequential\0\u{1}random\0\u{3}interface_identifier\0\u{1}exactly\0\u{1}outside\0\u{3}life_seconds\0\u{3}follows_guest\0\u{1}guest\0\u{3}takes_over\0\u{1}maker\0\u{3}is_partial\0\u{2}Q\u{5}offer\0")
+
+  fileprivate class _StorageClass {
+    var _pool: MessageAddressPool? = nil
+    var _key: MessageClaimKey? = nil
+    var _range: MessageAddressRange? = nil
+    var _excluded: [MessageAddressRange] = []
+    var _strategy: MessageClaimAddress.OneOf_Strategy?
+    var _lifeSeconds: UInt64 = 0
+    var _offer: Bool = false
+    var _followsGuest: Bool = false
+    var _guest: MessageClaimedGuest? = nil
+    var _takesOver: UInt32? = nil
+    var _maker: String? = nil
+    var _isPartial: Bool = false
+
+      // This property is used as the initial default value for new instances of the type.
+      // The type itself is protecting the reference to its storage via CoW semantics.
+      // This will force a copy to be made of this reference when the first mutation occurs;
+      // hence, it is safe to mark this as `nonisolated(unsafe)`.
+      static nonisolated(unsafe) let defaultInstance = _StorageClass()
+
+    private init() {}
+
+    init(copying source: _StorageClass) {
+      _pool = source._pool
+      _key = source._key
+      _range = source._range
+      _excluded = source._excluded
+      _strategy = source._strategy
+      _lifeSeconds = source._lifeSeconds
+      _offer = source._offer
+      _followsGuest = source._followsGuest
+      _guest = source._guest
+      _takesOver = source._takesOver
+      _maker = source._maker
+      _isPartial = source._isPartial
     }
-    switch self.strategy {
-    case .onlyHeld?: try {
-      guard case .onlyHeld(let v)? = self.strategy else { preconditionFailure() }
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 5)
-    }()
-    case .sequential?: try {
-      guard case .sequential(let v)? = self.strategy else { preconditionFailure() }
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 6)
-    }()
-    case .random?: try {
-      guard case .random(let v)? = self.strategy else { preconditionFailure() }
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 7)
-    }()
-    case .interfaceIdentifier?: try {
-      guard case .interfaceIdentifier(let v)? = self.strategy else { preconditionFailure() }
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 8)
-    }()
-    case .exactly?: try {
-      guard case .exactly(let v)? = self.strategy else { preconditionFailure() }
-      try visitor.visitSingularStringField(value: v, fieldNumber: 9)
-    }()
-    case .outside?: try {
-      guard case .outside(let v)? = self.strategy else { preconditionFailure() }
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 10)
-    }()
-    case nil: break
+  }
+
+  fileprivate mutating func _uniqueStorage() -> _StorageClass {
+    if !isKnownUniquelyReferenced(&_storage) {
+      _storage = _StorageClass(copying: _storage)
     }
-    if self.lifeSeconds != 0 {
-      try visitor.visitSingularUInt64Field(value: self.lifeSeconds, fieldNumber: 11)
+    return _storage
+  }
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    _ = _uniqueStorage()
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      while let fieldNumber = try decoder.nextFieldNumber() {
+        // The use of inline closures is to circumvent an issue where the compiler
+        // allocates stack space for every case branch when no optimizations are
+        // enabled. https://github.com/apple/swift-protobuf/issues/1034
+        switch fieldNumber {
+        case 1: try { try decoder.decodeSingularMessageField(value: &_storage._pool) }()
+        case 2: try { try decoder.decodeSingularMessageField(value: &_storage._key) }()
+        case 3: try { try decoder.decodeSingularMessageField(value: &_storage._range) }()
+        case 4: try { try decoder.decodeRepeatedMessageField(value: &_storage._excluded) }()
+        case 5: try {
+          var v: MessageClaimAddress.OnlyHeld?
+          var hadOneofValue = false
+          if let current = _storage._strategy {
+            hadOneofValue = true
+            if case .onlyHeld(let m) = current {v = m}
+          }
+          try decoder.decodeSingularMessageField(value: &v)
+          if let v = v {
+            if hadOneofValue {try decoder.handleConflictingOneOf()}
+            _storage._strategy = .onlyHeld(v)
+          }
+        }()
+        case 6: try {
+          var v: MessageClaimAddress.Sequential?
+          var hadOneofValue = false
+          if let current = _storage._strategy {
+            hadOneofValue = true
+            if case .sequential(let m) = current {v = m}
+          }
+          try decoder.decodeSingularMessageField(value: &v)
+          if let v = v {
+            if hadOneofValue {try decoder.handleConflictingOneOf()}
+            _storage._strategy = .sequential(v)
+          }
+        }()
+        case 7: try {
+          var v: MessageClaimAddress.Random?
+          var hadOneofValue = false
+          if let current = _storage._strategy {
+            hadOneofValue = true
+            if case .random(let m) = current {v = m}
+          }
+          try decoder.decodeSingularMessageField(value: &v)
+          if let v = v {
+            if hadOneofValue {try decoder.handleConflictingOneOf()}
+            _storage._strategy = .random(v)
+          }
+        }()
+        case 8: try {
+          var v: MessageClaimAddress.InterfaceIdentifier?
+          var hadOneofValue = false
+          if let current = _storage._strategy {
+            hadOneofValue = true
+            if case .interfaceIdentifier(let m) = current {v = m}
+          }
+          try decoder.decodeSingularMessageField(value: &v)
+          if let v = v {
+            if hadOneofValue {try decoder.handleConflictingOneOf()}
+            _storage._strategy = .interfaceIdentifier(v)
+          }
+        }()
+        case 9: try {
+          var v: String?
+          try decoder.decodeSingularStringField(value: &v)
+          if let v = v {
+            if _storage._strategy != nil {try decoder.handleConflictingOneOf()}
+            _storage._strategy = .exactly(v)
+          }
+        }()
+        case 10: try {
+          var v: MessageClaimAddress.Outside?
+          var hadOneofValue = false
+          if let current = _storage._strategy {
+            hadOneofValue = true
+            if case .outside(let m) = current {v = m}
+          }
+          try decoder.decodeSingularMessageField(value: &v)
+          if let v = v {
+            if hadOneofValue {try decoder.handleConflictingOneOf()}
+            _storage._strategy = .outside(v)
+          }
+        }()
+        case 11: try { try decoder.decodeSingularUInt64Field(value: &_storage._lifeSeconds) }()
+        case 12: try { try decoder.decodeSingularBoolField(value: &_storage._followsGuest) }()
+        case 13: try { try decoder.decodeSingularMessageField(value: &_storage._guest) }()
+        case 14: try { try decoder.decodeSingularUInt32Field(value: &_storage._takesOver) }()
+        case 15: try { try decoder.decodeSingularStringField(value: &_storage._maker) }()
+        case 16: try { try decoder.decodeSingularBoolField(value: &_storage._isPartial) }()
+        case 353: try { try decoder.decodeSingularBoolField(value: &_storage._offer) }()
+        default: break
+        }
+      }
     }
-    if self.followsGuest != false {
-      try visitor.visitSingularBoolField(value: self.followsGuest, fieldNumber: 12)
-    }
-    if self.offer != false {
-      try visitor.visitSingularBoolField(value: self.offer, fieldNumber: 353)
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every if/case branch local when no optimizations
+      // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+      // https://github.com/apple/swift-protobuf/issues/1182
+      try { if let v = _storage._pool {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
+      } }()
+      try { if let v = _storage._key {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
+      } }()
+      try { if let v = _storage._range {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 3)
+      } }()
+      if !_storage._excluded.isEmpty {
+        try visitor.visitRepeatedMessageField(value: _storage._excluded, fieldNumber: 4)
+      }
+      switch _storage._strategy {
+      case .onlyHeld?: try {
+        guard case .onlyHeld(let v)? = _storage._strategy else { preconditionFailure() }
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 5)
+      }()
+      case .sequential?: try {
+        guard case .sequential(let v)? = _storage._strategy else { preconditionFailure() }
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 6)
+      }()
+      case .random?: try {
+        guard case .random(let v)? = _storage._strategy else { preconditionFailure() }
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 7)
+      }()
+      case .interfaceIdentifier?: try {
+        guard case .interfaceIdentifier(let v)? = _storage._strategy else { preconditionFailure() }
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 8)
+      }()
+      case .exactly?: try {
+        guard case .exactly(let v)? = _storage._strategy else { preconditionFailure() }
+        try visitor.visitSingularStringField(value: v, fieldNumber: 9)
+      }()
+      case .outside?: try {
+        guard case .outside(let v)? = _storage._strategy else { preconditionFailure() }
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 10)
+      }()
+      case nil: break
+      }
+      if _storage._lifeSeconds != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._lifeSeconds, fieldNumber: 11)
+      }
+      if _storage._followsGuest != false {
+        try visitor.visitSingularBoolField(value: _storage._followsGuest, fieldNumber: 12)
+      }
+      try { if let v = _storage._guest {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 13)
+      } }()
+      try { if let v = _storage._takesOver {
+        try visitor.visitSingularUInt32Field(value: v, fieldNumber: 14)
+      } }()
+      try { if let v = _storage._maker {
+        try visitor.visitSingularStringField(value: v, fieldNumber: 15)
+      } }()
+      if _storage._isPartial != false {
+        try visitor.visitSingularBoolField(value: _storage._isPartial, fieldNumber: 16)
+      }
+      if _storage._offer != false {
+        try visitor.visitSingularBoolField(value: _storage._offer, fieldNumber: 353)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: MessageClaimAddress, rhs: MessageClaimAddress) -> Bool {
-    if lhs._pool != rhs._pool {return false}
-    if lhs._key != rhs._key {return false}
-    if lhs._range != rhs._range {return false}
-    if lhs.excluded != rhs.excluded {return false}
-    if lhs.strategy != rhs.strategy {return false}
-    if lhs.lifeSeconds != rhs.lifeSeconds {return false}
-    if lhs.offer != rhs.offer {return false}
-    if lhs.followsGuest != rhs.followsGuest {return false}
+    if lhs._storage !== rhs._storage {
+      let storagesAreEqual: Bool = withExtendedLifetime((lhs._storage, rhs._storage)) { (_args: (_StorageClass, _StorageClass)) in
+        let _storage = _args.0
+        let rhs_storage = _args.1
+        if _storage._pool != rhs_storage._pool {return false}
+        if _storage._key != rhs_storage._key {return false}
+        if _storage._range != rhs_storage._range {return false}
+        if _storage._excluded != rhs_storage._excluded {return false}
+        if _storage._strategy != rhs_storage._strategy {return false}
+        if _storage._lifeSeconds != rhs_storage._lifeSeconds {return false}
+        if _storage._offer != rhs_storage._offer {return false}
+        if _storage._followsGuest != rhs_storage._followsGuest {return false}
+        if _storage._guest != rhs_storage._guest {return false}
+        if _storage._takesOver != rhs_storage._takesOver {return false}
+        if _storage._maker != rhs_storage._maker {return false}
+        if _storage._isPartial != rhs_storage._isPartial {return false}
+        return true
+      }
+      if !storagesAreEqual {return false}
+    }
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -9316,12 +10174,12 @@ nonisolated extension MessageClaimAction: SwiftProtobuf.Message, SwiftProtobuf._
 }
 
 nonisolated extension MessageClaimAction.Action: SwiftProtobuf._ProtoNameProviding {
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{2}\0ACTION_UNSPECIFIED\0\u{1}ACTION_CONFIRM\0\u{1}ACTION_RELEASE\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{2}\0ACTION_UNSPECIFIED\0\u{1}ACTION_CONFIRM\0\u{1}ACTION_RELEASE\0\u{1}ACTION_WITHDRAW\0")
 }
 
 nonisolated extension MessageClaim: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Claim"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}pool\0\u{1}key\0\u{1}address\0\u{3}granted_at_index\0\u{3}granted_at_seconds\0\u{3}expires_at_seconds\0\u{3}follows_guest\0\u{2}[\u{5}offer\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}pool\0\u{1}key\0\u{1}address\0\u{3}granted_at_index\0\u{3}granted_at_seconds\0\u{3}expires_at_seconds\0\u{3}follows_guest\0\u{1}guest\0\u{1}maker\0\u{2}Y\u{5}offer\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -9336,6 +10194,8 @@ nonisolated extension MessageClaim: SwiftProtobuf.Message, SwiftProtobuf._Messag
       case 5: try { try decoder.decodeSingularUInt64Field(value: &self.grantedAtSeconds) }()
       case 6: try { try decoder.decodeSingularUInt64Field(value: &self._expiresAtSeconds) }()
       case 7: try { try decoder.decodeSingularBoolField(value: &self.followsGuest) }()
+      case 8: try { try decoder.decodeSingularMessageField(value: &self._guest) }()
+      case 9: try { try decoder.decodeSingularStringField(value: &self._maker) }()
       case 354: try { try decoder.decodeSingularBoolField(value: &self.offer) }()
       default: break
       }
@@ -9368,6 +10228,12 @@ nonisolated extension MessageClaim: SwiftProtobuf.Message, SwiftProtobuf._Messag
     if self.followsGuest != false {
       try visitor.visitSingularBoolField(value: self.followsGuest, fieldNumber: 7)
     }
+    try { if let v = self._guest {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 8)
+    } }()
+    try { if let v = self._maker {
+      try visitor.visitSingularStringField(value: v, fieldNumber: 9)
+    } }()
     if self.offer != false {
       try visitor.visitSingularBoolField(value: self.offer, fieldNumber: 354)
     }
@@ -9383,6 +10249,8 @@ nonisolated extension MessageClaim: SwiftProtobuf.Message, SwiftProtobuf._Messag
     if lhs._expiresAtSeconds != rhs._expiresAtSeconds {return false}
     if lhs.offer != rhs.offer {return false}
     if lhs.followsGuest != rhs.followsGuest {return false}
+    if lhs._guest != rhs._guest {return false}
+    if lhs._maker != rhs._maker {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -10007,6 +10875,260 @@ nonisolated extension MessageReportSDN: SwiftProtobuf.Message, SwiftProtobuf._Me
   package static func ==(lhs: MessageReportSDN, rhs: MessageReportSDN) -> Bool {
     if lhs.zones != rhs.zones {return false}
     if lhs.hasReverse_p != rhs.hasReverse_p {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageChangeSDN: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".ChangeSDN"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}layout\0\u{1}entries\0\u{1}removed\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularMessageField(value: &self._layout) }()
+      case 2: try { try decoder.decodeRepeatedMessageField(value: &self.entries) }()
+      case 3: try { try decoder.decodeRepeatedMessageField(value: &self.removed) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    try { if let v = self._layout {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
+    } }()
+    if !self.entries.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.entries, fieldNumber: 2)
+    }
+    if !self.removed.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.removed, fieldNumber: 3)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageChangeSDN, rhs: MessageChangeSDN) -> Bool {
+    if lhs._layout != rhs._layout {return false}
+    if lhs.entries != rhs.entries {return false}
+    if lhs.removed != rhs.removed {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageChangeSDN.VNet: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = MessageChangeSDN.protoMessageName + ".VNet"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{1}zone\0\u{1}vlan\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularStringField(value: &self.name) }()
+      case 2: try { try decoder.decodeSingularStringField(value: &self.zone) }()
+      case 3: try { try decoder.decodeSingularUInt32Field(value: &self.vlan) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.name.isEmpty {
+      try visitor.visitSingularStringField(value: self.name, fieldNumber: 1)
+    }
+    if !self.zone.isEmpty {
+      try visitor.visitSingularStringField(value: self.zone, fieldNumber: 2)
+    }
+    if self.vlan != 0 {
+      try visitor.visitSingularUInt32Field(value: self.vlan, fieldNumber: 3)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageChangeSDN.VNet, rhs: MessageChangeSDN.VNet) -> Bool {
+    if lhs.name != rhs.name {return false}
+    if lhs.zone != rhs.zone {return false}
+    if lhs.vlan != rhs.vlan {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageChangeSDN.Subnet: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = MessageChangeSDN.protoMessageName + ".Subnet"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}vnet\0\u{1}prefix\0\u{1}gateways\0\u{3}dhcp_ranges\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularStringField(value: &self.vnet) }()
+      case 2: try { try decoder.decodeSingularStringField(value: &self.prefix) }()
+      case 3: try { try decoder.decodeRepeatedStringField(value: &self.gateways) }()
+      case 4: try { try decoder.decodeRepeatedMessageField(value: &self.dhcpRanges) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.vnet.isEmpty {
+      try visitor.visitSingularStringField(value: self.vnet, fieldNumber: 1)
+    }
+    if !self.prefix.isEmpty {
+      try visitor.visitSingularStringField(value: self.prefix, fieldNumber: 2)
+    }
+    if !self.gateways.isEmpty {
+      try visitor.visitRepeatedStringField(value: self.gateways, fieldNumber: 3)
+    }
+    if !self.dhcpRanges.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.dhcpRanges, fieldNumber: 4)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageChangeSDN.Subnet, rhs: MessageChangeSDN.Subnet) -> Bool {
+    if lhs.vnet != rhs.vnet {return false}
+    if lhs.prefix != rhs.prefix {return false}
+    if lhs.gateways != rhs.gateways {return false}
+    if lhs.dhcpRanges != rhs.dhcpRanges {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageChangeSDN.Placement: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = MessageChangeSDN.protoMessageName + ".Placement"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{3}routing_domain\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularStringField(value: &self.name) }()
+      case 2: try { try decoder.decodeSingularStringField(value: &self.routingDomain) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.name.isEmpty {
+      try visitor.visitSingularStringField(value: self.name, fieldNumber: 1)
+    }
+    if !self.routingDomain.isEmpty {
+      try visitor.visitSingularStringField(value: self.routingDomain, fieldNumber: 2)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageChangeSDN.Placement, rhs: MessageChangeSDN.Placement) -> Bool {
+    if lhs.name != rhs.name {return false}
+    if lhs.routingDomain != rhs.routingDomain {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageChangeSDN.Layout: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = MessageChangeSDN.protoMessageName + ".Layout"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}vnets\0\u{1}subnets\0\u{1}placements\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeRepeatedMessageField(value: &self.vnets) }()
+      case 2: try { try decoder.decodeRepeatedMessageField(value: &self.subnets) }()
+      case 3: try { try decoder.decodeRepeatedMessageField(value: &self.placements) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.vnets.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.vnets, fieldNumber: 1)
+    }
+    if !self.subnets.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.subnets, fieldNumber: 2)
+    }
+    if !self.placements.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.placements, fieldNumber: 3)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageChangeSDN.Layout, rhs: MessageChangeSDN.Layout) -> Bool {
+    if lhs.vnets != rhs.vnets {return false}
+    if lhs.subnets != rhs.subnets {return false}
+    if lhs.placements != rhs.placements {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageChangeSDN.Entry: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = MessageChangeSDN.protoMessageName + ".Entry"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}zone\0\u{1}address\0\u{1}mac\0\u{1}vmid\0\u{3}host_name\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularStringField(value: &self.zone) }()
+      case 2: try { try decoder.decodeSingularStringField(value: &self.address) }()
+      case 3: try { try decoder.decodeSingularFixed64Field(value: &self.mac) }()
+      case 4: try { try decoder.decodeSingularUInt32Field(value: &self.vmid) }()
+      case 5: try { try decoder.decodeSingularStringField(value: &self.hostName) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.zone.isEmpty {
+      try visitor.visitSingularStringField(value: self.zone, fieldNumber: 1)
+    }
+    if !self.address.isEmpty {
+      try visitor.visitSingularStringField(value: self.address, fieldNumber: 2)
+    }
+    if self.mac != 0 {
+      try visitor.visitSingularFixed64Field(value: self.mac, fieldNumber: 3)
+    }
+    if self.vmid != 0 {
+      try visitor.visitSingularUInt32Field(value: self.vmid, fieldNumber: 4)
+    }
+    if !self.hostName.isEmpty {
+      try visitor.visitSingularStringField(value: self.hostName, fieldNumber: 5)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageChangeSDN.Entry, rhs: MessageChangeSDN.Entry) -> Bool {
+    if lhs.zone != rhs.zone {return false}
+    if lhs.address != rhs.address {return false}
+    if lhs.mac != rhs.mac {return false}
+    if lhs.vmid != rhs.vmid {return false}
+    if lhs.hostName != rhs.hostName {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -11292,7 +12414,7 @@ nonisolated extension MessageMappingOverride: SwiftProtobuf.Message, SwiftProtob
 
 nonisolated extension MessageSettings: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Settings"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}zones\0\u{1}mappings\0\u{3}reserved_names\0\u{3}withdraws_stopped\0\u{1}skipped\0\u{1}translations\0\u{3}reverse_networks\0\u{3}is_classless\0\u{3}name_servers\0\u{1}contact\0\u{1}times\0\u{3}grace_seconds\0\u{1}providers\0\u{1}brake\0\u{1}subnets\0\u{3}restricts_claims\0\u{3}added_networks\0\u{2}\u{d}catalog\0\u{2}\u{14}guests\0\u{4}V\u{2}ipam_servers\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}zones\0\u{1}mappings\0\u{3}reserved_names\0\u{3}withdraws_stopped\0\u{1}skipped\0\u{1}translations\0\u{3}reverse_networks\0\u{3}is_classless\0\u{3}name_servers\0\u{1}contact\0\u{1}times\0\u{3}grace_seconds\0\u{1}providers\0\u{1}brake\0\u{1}subnets\0\u{3}restricts_claims\0\u{3}added_networks\0\u{2}\u{d}catalog\0\u{2}\u{14}guests\0\u{4}V\u{2}ipam_servers\0\u{4}H\u{3}inherits_ipv4_names\0\u{3}uses_host_names\0")
 
   fileprivate class _StorageClass {
     var _zones: [String] = []
@@ -11313,6 +12435,8 @@ nonisolated extension MessageSettings: SwiftProtobuf.Message, SwiftProtobuf._Mes
     var _restrictsClaims: Bool = false
     var _catalog: String? = nil
     var _guests: MessageGuestFilter? = nil
+    var _inheritsIpv4Names: Bool? = nil
+    var _usesHostNames: Bool = false
     var _ipamServers: [MessageSettings.Provider] = []
     var _addedNetworks: [MessageAddedNetwork] = []
 
@@ -11343,6 +12467,8 @@ nonisolated extension MessageSettings: SwiftProtobuf.Message, SwiftProtobuf._Mes
       _restrictsClaims = source._restrictsClaims
       _catalog = source._catalog
       _guests = source._guests
+      _inheritsIpv4Names = source._inheritsIpv4Names
+      _usesHostNames = source._usesHostNames
       _ipamServers = source._ipamServers
       _addedNetworks = source._addedNetworks
     }
@@ -11383,6 +12509,8 @@ nonisolated extension MessageSettings: SwiftProtobuf.Message, SwiftProtobuf._Mes
         case 30: try { try decoder.decodeSingularStringField(value: &_storage._catalog) }()
         case 50: try { try decoder.decodeSingularMessageField(value: &_storage._guests) }()
         case 200: try { try decoder.decodeRepeatedMessageField(value: &_storage._ipamServers) }()
+        case 400: try { try decoder.decodeSingularBoolField(value: &_storage._inheritsIpv4Names) }()
+        case 401: try { try decoder.decodeSingularBoolField(value: &_storage._usesHostNames) }()
         default: break
         }
       }
@@ -11455,6 +12583,12 @@ nonisolated extension MessageSettings: SwiftProtobuf.Message, SwiftProtobuf._Mes
       if !_storage._ipamServers.isEmpty {
         try visitor.visitRepeatedMessageField(value: _storage._ipamServers, fieldNumber: 200)
       }
+      try { if let v = _storage._inheritsIpv4Names {
+        try visitor.visitSingularBoolField(value: v, fieldNumber: 400)
+      } }()
+      if _storage._usesHostNames != false {
+        try visitor.visitSingularBoolField(value: _storage._usesHostNames, fieldNumber: 401)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -11482,6 +12616,8 @@ nonisolated extension MessageSettings: SwiftProtobuf.Message, SwiftProtobuf._Mes
         if _storage._restrictsClaims != rhs_storage._restrictsClaims {return false}
         if _storage._catalog != rhs_storage._catalog {return false}
         if _storage._guests != rhs_storage._guests {return false}
+        if _storage._inheritsIpv4Names != rhs_storage._inheritsIpv4Names {return false}
+        if _storage._usesHostNames != rhs_storage._usesHostNames {return false}
         if _storage._ipamServers != rhs_storage._ipamServers {return false}
         if _storage._addedNetworks != rhs_storage._addedNetworks {return false}
         return true
@@ -11530,7 +12666,7 @@ nonisolated extension MessageSettings.Translation: SwiftProtobuf.Message, SwiftP
 
 nonisolated extension MessageSettings.Mapping: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = MessageSettings.protoMessageName + ".Mapping"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}domain\0\u{1}networks\0\u{3}routing_domain\0\u{3}trusts_all\0\u{3}trusted_pools\0\u{3}trusted_tags\0\u{1}services\0\u{3}is_public\0\u{3}has_reverse\0\u{2})guests\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}domain\0\u{1}networks\0\u{3}routing_domain\0\u{3}trusts_all\0\u{3}trusted_pools\0\u{3}trusted_tags\0\u{1}services\0\u{3}is_public\0\u{3}has_reverse\0\u{2})guests\0\u{4}^\u{5}service_records\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -11548,6 +12684,7 @@ nonisolated extension MessageSettings.Mapping: SwiftProtobuf.Message, SwiftProto
       case 8: try { try decoder.decodeSingularBoolField(value: &self.isPublic) }()
       case 9: try { try decoder.decodeSingularBoolField(value: &self.hasReverse_p) }()
       case 50: try { try decoder.decodeSingularMessageField(value: &self._guests) }()
+      case 400: try { try decoder.decodeRepeatedMessageField(value: &self.serviceRecords) }()
       default: break
       }
     }
@@ -11588,6 +12725,9 @@ nonisolated extension MessageSettings.Mapping: SwiftProtobuf.Message, SwiftProto
     try { if let v = self._guests {
       try visitor.visitSingularMessageField(value: v, fieldNumber: 50)
     } }()
+    if !self.serviceRecords.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.serviceRecords, fieldNumber: 400)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -11602,6 +12742,42 @@ nonisolated extension MessageSettings.Mapping: SwiftProtobuf.Message, SwiftProto
     if lhs.isPublic != rhs.isPublic {return false}
     if lhs.hasReverse_p != rhs.hasReverse_p {return false}
     if lhs._guests != rhs._guests {return false}
+    if lhs.serviceRecords != rhs.serviceRecords {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageSettings.ServiceRecord: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = MessageSettings.protoMessageName + ".ServiceRecord"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}network\0\u{1}name\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularStringField(value: &self.network) }()
+      case 2: try { try decoder.decodeSingularStringField(value: &self.name) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.network.isEmpty {
+      try visitor.visitSingularStringField(value: self.network, fieldNumber: 1)
+    }
+    if !self.name.isEmpty {
+      try visitor.visitSingularStringField(value: self.name, fieldNumber: 2)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageSettings.ServiceRecord, rhs: MessageSettings.ServiceRecord) -> Bool {
+    if lhs.network != rhs.network {return false}
+    if lhs.name != rhs.name {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -12107,7 +13283,7 @@ nonisolated extension MessageGuestFilter: SwiftProtobuf.Message, SwiftProtobuf._
 
 nonisolated extension MessageSnapshotRecord: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".SnapshotRecord"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}header\0\u{1}member\0\u{3}pending_join\0\u{1}proposals\0\u{1}serial\0\u{1}guest\0\u{1}claim\0\u{1}brake\0\u{1}provider\0\u{1}owed\0\u{3}former_provider\0\u{1}end\0\u{1}journal\0\u{4}\u{7}static_zone\0\u{1}statics\0\u{1}stage\0\u{4}\u{8}signed_zone\0\u{3}signed_sets\0\u{2}\u{9}secret\0\u{4}<zone_change\0\u{4}d\u{1}guest_ledger\0\u{4}\u{14}provisioned_records\0\u{1}reservation\0\u{4}\u{16}backup_part\0\u{4}\u{11}provider_marks\0\u{4}\u{14}host_links\0\u{2}<allocation\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}header\0\u{1}member\0\u{3}pending_join\0\u{1}proposals\0\u{1}serial\0\u{1}guest\0\u{1}claim\0\u{1}brake\0\u{1}provider\0\u{1}owed\0\u{3}former_provider\0\u{1}end\0\u{1}journal\0\u{3}ended_claim\0\u{4}\u{6}static_zone\0\u{1}statics\0\u{1}stage\0\u{4}\u{8}signed_zone\0\u{3}signed_sets\0\u{2}\u{9}secret\0\u{4}<zone_change\0\u{4}d\u{1}guest_ledger\0\u{4}\u{14}provisioned_records\0\u{1}reservation\0\u{4}\u{16}backup_part\0\u{4}\u{11}provider_marks\0\u{4}\u{14}host_links\0\u{2}<allocation\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -12282,6 +13458,19 @@ nonisolated extension MessageSnapshotRecord: SwiftProtobuf.Message, SwiftProtobu
         if let v = v {
           if hadOneofValue {try decoder.handleConflictingOneOf()}
           self.record = .journal(v)
+        }
+      }()
+      case 14: try {
+        var v: MessageClaim?
+        var hadOneofValue = false
+        if let current = self.record {
+          hadOneofValue = true
+          if case .endedClaim(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.record = .endedClaim(v)
         }
       }()
       case 20: try {
@@ -12528,6 +13717,10 @@ nonisolated extension MessageSnapshotRecord: SwiftProtobuf.Message, SwiftProtobu
     case .journal?: try {
       guard case .journal(let v)? = self.record else { preconditionFailure() }
       try visitor.visitSingularMessageField(value: v, fieldNumber: 13)
+    }()
+    case .endedClaim?: try {
+      guard case .endedClaim(let v)? = self.record else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 14)
     }()
     case .staticZone?: try {
       guard case .staticZone(let v)? = self.record else { preconditionFailure() }
@@ -12867,7 +14060,7 @@ nonisolated extension MessageRecordStage: SwiftProtobuf.Message, SwiftProtobuf._
 
 nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".SnapshotHeader"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}index\0\u{3}clock_seconds\0\u{3}advanced_seconds\0\u{1}level\0\u{3}leader_term\0\u{1}cluster\0\u{1}settings\0\u{3}settings_version\0\u{3}last_settings_version\0\u{3}pending_settings\0\u{1}hosts\0\u{1}sdn\0\u{3}is_publishing_paused\0\u{1}voters\0\u{1}learners\0\u{1}replaceable\0\u{3}former_members\0\u{3}before_leap_seconds\0\u{4}\u{c}static_version\0\u{2}R\u{3}marks\0\u{3}order_offset\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}index\0\u{3}clock_seconds\0\u{3}advanced_seconds\0\u{1}level\0\u{3}leader_term\0\u{1}cluster\0\u{1}settings\0\u{3}settings_version\0\u{3}last_settings_version\0\u{3}pending_settings\0\u{1}hosts\0\u{1}sdn\0\u{3}is_publishing_paused\0\u{1}voters\0\u{1}learners\0\u{1}replaceable\0\u{3}former_members\0\u{3}before_leap_seconds\0\u{4}\u{c}static_version\0\u{2}R\u{3}marks\0\u{3}order_offset\0\u{4}_\u{2}sdn_networks\0")
 
   fileprivate class _StorageClass {
     var _index: UInt64 = 0
@@ -12882,6 +14075,7 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
     var _pendingSettings: MessagePendingSettings? = nil
     var _hosts: [MessageHost] = []
     var _sdn: MessageReportSDN? = nil
+    var _sdnNetworks: MessageChangeSDN? = nil
     var _isPublishingPaused: Bool = false
     var _voters: [UInt64] = []
     var _learners: [UInt64] = []
@@ -12913,6 +14107,7 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
       _pendingSettings = source._pendingSettings
       _hosts = source._hosts
       _sdn = source._sdn
+      _sdnNetworks = source._sdnNetworks
       _isPublishingPaused = source._isPublishingPaused
       _voters = source._voters
       _learners = source._learners
@@ -12961,6 +14156,7 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
         case 30: try { try decoder.decodeSingularUInt64Field(value: &_storage._staticVersion) }()
         case 240: try { try decoder.decodeSingularMessageField(value: &_storage._marks) }()
         case 241: try { try decoder.decodeSingularUInt64Field(value: &_storage._orderOffset) }()
+        case 400: try { try decoder.decodeSingularMessageField(value: &_storage._sdnNetworks) }()
         default: break
         }
       }
@@ -13036,6 +14232,9 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
       if _storage._orderOffset != 0 {
         try visitor.visitSingularUInt64Field(value: _storage._orderOffset, fieldNumber: 241)
       }
+      try { if let v = _storage._sdnNetworks {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 400)
+      } }()
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -13057,6 +14256,7 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
         if _storage._pendingSettings != rhs_storage._pendingSettings {return false}
         if _storage._hosts != rhs_storage._hosts {return false}
         if _storage._sdn != rhs_storage._sdn {return false}
+        if _storage._sdnNetworks != rhs_storage._sdnNetworks {return false}
         if _storage._isPublishingPaused != rhs_storage._isPublishingPaused {return false}
         if _storage._voters != rhs_storage._voters {return false}
         if _storage._learners != rhs_storage._learners {return false}
@@ -13137,73 +14337,132 @@ nonisolated extension MessageOwedSets: SwiftProtobuf.Message, SwiftProtobuf._Mes
 
 nonisolated extension MessageGuestEntry: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".GuestEntry"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}guest\0\u{1}names\0\u{1}addresses\0\u{3}gone_at_seconds\0\u{3}derived_at_seconds\0\u{3}is_host_name_taken\0\u{3}is_named_by_upgrade\0\u{2}+past\0\u{2}~\u{2}hiding\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}guest\0\u{1}names\0\u{1}addresses\0\u{3}gone_at_seconds\0\u{3}derived_at_seconds\0\u{3}is_host_name_taken\0\u{3}is_named_by_upgrade\0\u{3}awaited_until_seconds\0\u{2}*past\0\u{2}~\u{2}hiding\0")
+
+  fileprivate class _StorageClass {
+    var _guest: MessageGuest? = nil
+    var _names: [MessageGuestEntry.HeldName] = []
+    var _addresses: [MessageGuestEntry.HeldAddress] = []
+    var _goneAtSeconds: UInt64? = nil
+    var _derivedAtSeconds: UInt64 = 0
+    var _past: MessageGuestEntry.Past? = nil
+    var _hiding: MessageGuestEntry.Hiding? = nil
+    var _isHostNameTaken: Bool = false
+    var _isNamedByUpgrade: Bool = false
+    var _awaitedUntilSeconds: UInt64? = nil
+
+      // This property is used as the initial default value for new instances of the type.
+      // The type itself is protecting the reference to its storage via CoW semantics.
+      // This will force a copy to be made of this reference when the first mutation occurs;
+      // hence, it is safe to mark this as `nonisolated(unsafe)`.
+      static nonisolated(unsafe) let defaultInstance = _StorageClass()
+
+    private init() {}
+
+    init(copying source: _StorageClass) {
+      _guest = source._guest
+      _names = source._names
+      _addresses = source._addresses
+      _goneAtSeconds = source._goneAtSeconds
+      _derivedAtSeconds = source._derivedAtSeconds
+      _past = source._past
+      _hiding = source._hiding
+      _isHostNameTaken = source._isHostNameTaken
+      _isNamedByUpgrade = source._isNamedByUpgrade
+      _awaitedUntilSeconds = source._awaitedUntilSeconds
+    }
+  }
+
+  fileprivate mutating func _uniqueStorage() -> _StorageClass {
+    if !isKnownUniquelyReferenced(&_storage) {
+      _storage = _StorageClass(copying: _storage)
+    }
+    return _storage
+  }
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
-    while let fieldNumber = try decoder.nextFieldNumber() {
-      // The use of inline closures is to circumvent an issue where the compiler
-      // allocates stack space for every case branch when no optimizations are
-      // enabled. https://github.com/apple/swift-protobuf/issues/1034
-      switch fieldNumber {
-      case 1: try { try decoder.decodeSingularMessageField(value: &self._guest) }()
-      case 2: try { try decoder.decodeRepeatedMessageField(value: &self.names) }()
-      case 3: try { try decoder.decodeRepeatedMessageField(value: &self.addresses) }()
-      case 4: try { try decoder.decodeSingularUInt64Field(value: &self._goneAtSeconds) }()
-      case 5: try { try decoder.decodeSingularUInt64Field(value: &self.derivedAtSeconds) }()
-      case 6: try { try decoder.decodeSingularBoolField(value: &self.isHostNameTaken) }()
-      case 7: try { try decoder.decodeSingularBoolField(value: &self.isNamedByUpgrade) }()
-      case 50: try { try decoder.decodeSingularMessageField(value: &self._past) }()
-      case 240: try { try decoder.decodeSingularMessageField(value: &self._hiding) }()
-      default: break
+    _ = _uniqueStorage()
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      while let fieldNumber = try decoder.nextFieldNumber() {
+        // The use of inline closures is to circumvent an issue where the compiler
+        // allocates stack space for every case branch when no optimizations are
+        // enabled. https://github.com/apple/swift-protobuf/issues/1034
+        switch fieldNumber {
+        case 1: try { try decoder.decodeSingularMessageField(value: &_storage._guest) }()
+        case 2: try { try decoder.decodeRepeatedMessageField(value: &_storage._names) }()
+        case 3: try { try decoder.decodeRepeatedMessageField(value: &_storage._addresses) }()
+        case 4: try { try decoder.decodeSingularUInt64Field(value: &_storage._goneAtSeconds) }()
+        case 5: try { try decoder.decodeSingularUInt64Field(value: &_storage._derivedAtSeconds) }()
+        case 6: try { try decoder.decodeSingularBoolField(value: &_storage._isHostNameTaken) }()
+        case 7: try { try decoder.decodeSingularBoolField(value: &_storage._isNamedByUpgrade) }()
+        case 8: try { try decoder.decodeSingularUInt64Field(value: &_storage._awaitedUntilSeconds) }()
+        case 50: try { try decoder.decodeSingularMessageField(value: &_storage._past) }()
+        case 240: try { try decoder.decodeSingularMessageField(value: &_storage._hiding) }()
+        default: break
+        }
       }
     }
   }
 
   package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
-    // The use of inline closures is to circumvent an issue where the compiler
-    // allocates stack space for every if/case branch local when no optimizations
-    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
-    // https://github.com/apple/swift-protobuf/issues/1182
-    try { if let v = self._guest {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
-    } }()
-    if !self.names.isEmpty {
-      try visitor.visitRepeatedMessageField(value: self.names, fieldNumber: 2)
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every if/case branch local when no optimizations
+      // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+      // https://github.com/apple/swift-protobuf/issues/1182
+      try { if let v = _storage._guest {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
+      } }()
+      if !_storage._names.isEmpty {
+        try visitor.visitRepeatedMessageField(value: _storage._names, fieldNumber: 2)
+      }
+      if !_storage._addresses.isEmpty {
+        try visitor.visitRepeatedMessageField(value: _storage._addresses, fieldNumber: 3)
+      }
+      try { if let v = _storage._goneAtSeconds {
+        try visitor.visitSingularUInt64Field(value: v, fieldNumber: 4)
+      } }()
+      if _storage._derivedAtSeconds != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._derivedAtSeconds, fieldNumber: 5)
+      }
+      if _storage._isHostNameTaken != false {
+        try visitor.visitSingularBoolField(value: _storage._isHostNameTaken, fieldNumber: 6)
+      }
+      if _storage._isNamedByUpgrade != false {
+        try visitor.visitSingularBoolField(value: _storage._isNamedByUpgrade, fieldNumber: 7)
+      }
+      try { if let v = _storage._awaitedUntilSeconds {
+        try visitor.visitSingularUInt64Field(value: v, fieldNumber: 8)
+      } }()
+      try { if let v = _storage._past {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 50)
+      } }()
+      try { if let v = _storage._hiding {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 240)
+      } }()
     }
-    if !self.addresses.isEmpty {
-      try visitor.visitRepeatedMessageField(value: self.addresses, fieldNumber: 3)
-    }
-    try { if let v = self._goneAtSeconds {
-      try visitor.visitSingularUInt64Field(value: v, fieldNumber: 4)
-    } }()
-    if self.derivedAtSeconds != 0 {
-      try visitor.visitSingularUInt64Field(value: self.derivedAtSeconds, fieldNumber: 5)
-    }
-    if self.isHostNameTaken != false {
-      try visitor.visitSingularBoolField(value: self.isHostNameTaken, fieldNumber: 6)
-    }
-    if self.isNamedByUpgrade != false {
-      try visitor.visitSingularBoolField(value: self.isNamedByUpgrade, fieldNumber: 7)
-    }
-    try { if let v = self._past {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 50)
-    } }()
-    try { if let v = self._hiding {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 240)
-    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: MessageGuestEntry, rhs: MessageGuestEntry) -> Bool {
-    if lhs._guest != rhs._guest {return false}
-    if lhs.names != rhs.names {return false}
-    if lhs.addresses != rhs.addresses {return false}
-    if lhs._goneAtSeconds != rhs._goneAtSeconds {return false}
-    if lhs.derivedAtSeconds != rhs.derivedAtSeconds {return false}
-    if lhs._past != rhs._past {return false}
-    if lhs._hiding != rhs._hiding {return false}
-    if lhs.isHostNameTaken != rhs.isHostNameTaken {return false}
-    if lhs.isNamedByUpgrade != rhs.isNamedByUpgrade {return false}
+    if lhs._storage !== rhs._storage {
+      let storagesAreEqual: Bool = withExtendedLifetime((lhs._storage, rhs._storage)) { (_args: (_StorageClass, _StorageClass)) in
+        let _storage = _args.0
+        let rhs_storage = _args.1
+        if _storage._guest != rhs_storage._guest {return false}
+        if _storage._names != rhs_storage._names {return false}
+        if _storage._addresses != rhs_storage._addresses {return false}
+        if _storage._goneAtSeconds != rhs_storage._goneAtSeconds {return false}
+        if _storage._derivedAtSeconds != rhs_storage._derivedAtSeconds {return false}
+        if _storage._past != rhs_storage._past {return false}
+        if _storage._hiding != rhs_storage._hiding {return false}
+        if _storage._isHostNameTaken != rhs_storage._isHostNameTaken {return false}
+        if _storage._isNamedByUpgrade != rhs_storage._isNamedByUpgrade {return false}
+        if _storage._awaitedUntilSeconds != rhs_storage._awaitedUntilSeconds {return false}
+        return true
+      }
+      if !storagesAreEqual {return false}
+    }
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -149,6 +149,7 @@ extension ReplicatedState {
     private mutating func expireParts() {
         reviewGuests()
         expiredClaims = claimTable.expire(atSeconds: advancedSeconds)
+        remember(ended: expiredClaims)
         staticIndex.expire(atSeconds: advancedSeconds)
         expirePendingJoins()
         expireBackupStage()

@@ -76,6 +76,8 @@ package struct ReplicatedState: Sendable {
     var formerGuestLedgers: [String: GuestLedger] = [:]
     /// The addresses that keys have claimed.
     var claimTable = ClaimTable()
+    /// The last claim on each address that has none now.
+    var endedClaims = ClaimTable()
     /// The addresses that are reserved for hosts.
     var reservationTable = ReservationTable()
     /// The addresses that IPAM servers make for claims.
@@ -188,7 +190,9 @@ package struct ReplicatedState: Sendable {
 
     /// The report would change something.
     package func isChange(_ report: GuestReport) -> Bool {
-        guard let entry = guests[report.guest.id], entry.goneAtSeconds == nil else { return true }
+        guard let entry = guests[report.guest.id], entry.goneAtSeconds == nil,
+            entry.awaitedUntilSeconds == nil
+        else { return true }
         return entry.guest.updated(by: report, under: rules) != entry.guest
     }
 }

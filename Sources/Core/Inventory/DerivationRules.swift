@@ -139,6 +139,16 @@ package struct DerivationRules: Hashable, Sendable {
     /// guest that does not run.
     package var weighsEvidence: Bool { level >= 4 }
 
+    /// A claim can say which guest it is for, have an id, and take over its guest's address. It
+    /// outlasts changes of its network's prefix, and keeps its place after its end.
+    package var tiesClaimsToGuests: Bool { level >= 4 }
+
+    /// No claim gets the own or the broadcast address of a network that lies inside its own.
+    package var sparesInnerEdges: Bool { level >= 4 }
+
+    /// Guests of a restored backup keep what they have while Proxmox does not have them yet.
+    package var awaitsRestoredGuests: Bool { level >= 4 }
+
     /// Networks can be added by command, beside those of the settings file.
     package var addsNetworks: Bool { level >= 4 }
 }

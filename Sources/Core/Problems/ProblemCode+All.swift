@@ -18,6 +18,7 @@ extension ProblemCode {
         providerAbandoned, leaderProblem, zoneBrake, zoneNotSigned, keyWaitsForParent,
         signaturesEnding, keysOnTooFewHosts, keysNotReadable, networkNotApplied, networkDrift,
         addressInUseTwice, tokenMissing, listeningFailed, publishingPaused, guestsNotRecorded,
+        addressContested, guestsNotBack,
         guestAddressDoubted, guestAddressRefused, networkUnmapped, guestNoAgent,
         guestAgentNotRunning, guestLocked, guestNoAddress, guestNoUsableName, guestNameTaken,
         guestNameWithheld, memberSilent, leaderSilent, versionsDiffer, twoHosts, recordsLeftBehind,
@@ -303,7 +304,8 @@ extension ProblemCode {
         "A guest's interface is not connected as it is configured.",
         remedy: "pipamctl topology lists what is not as configured")
     package static let addressInUseTwice = Self(
-        "address_in_use_twice", .error, .network, "Two running guests have the same address.",
+        "address_in_use_twice", .error, .network,
+        "A running guest has the address of another one, or of a host.",
         remedy: "give one of them another, or see pipamctl topology")
     package static let tokenMissing = Self(
         "token_missing", .error, .network,
@@ -326,6 +328,16 @@ extension ProblemCode {
 // MARK: - Notices
 
 extension ProblemCode {
+    package static let addressContested = Self(
+        "address_contested", .notice, .guests,
+        "The address of a running guest is also that of a stopped one, or is kept for somebody "
+            + "else.",
+        remedy: "give one of them another address before both use it")
+    package static let guestsNotBack = Self(
+        "guests_not_back", .notice, .guests,
+        "Proxmox does not have guests of the restored backup yet.",
+        remedy: "restore them in Proxmox; for those that will not come back, run pipamctl guest "
+            + "forget")
     package static let guestAddressDoubted = Self(
         "guest_address_doubted", .notice, .guests,
         "A VM has been heard for a minute with another address, and not with its published one.",

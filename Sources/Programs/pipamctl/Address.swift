@@ -20,10 +20,21 @@ struct Address: AsyncParsableCommand {
 
         @Option(
             help: "The key that holds the address: the guest's name, a MAC address, or any text.")
-        var key: String
+        var key: String?
+
+        @Option(help: "In place of a key: the id of a claim that OpenTofu made.")
+        var id: String?
 
         @Option(help: "The routing domain, where several networks use the same addresses.")
         var routingDomain: String?
+
+        func validate() throws {
+            guard (key == nil) != (id == nil) else {
+                throw ValidationError("Give either '--key <key>' or '--id <id>'.")
+            }
+        }
+
+        var text: String { key ?? id ?? "" }
     }
 
     /// `pipamctl address claim`
@@ -49,6 +60,12 @@ struct Address: AsyncParsableCommand {
         @Flag(help: "Keep the address while a guest shows it, and free it ten minutes after.")
         var followGuest = false
 
+        @Option(help: "The name of the guest that it is for; another guest there is a conflict.")
+        var name: String?
+
+        @Option(help: "The guest that it is for. If that has an address there, the claim gets it.")
+        var vmid: UInt32?
+
         @Option(name: .customLong("print"), help: "Print this alone, for qm and pct.")
         var part: ClaimPart?
 
@@ -59,12 +76,13 @@ struct Address: AsyncParsableCommand {
         }
 
         func run() async throws {
-            let request = AddressClaimRequest(
-                subnet: holder.subnet, key: holder.key,
+            var request = AddressClaimRequest(
+                subnet: holder.subnet, key: holder.text,
                 strategy: strategy ?? (address == nil ? .sequential : .exact), address: address,
                 range: range, routingDomain: holder.routingDomain, ttlSeconds: ttl.seconds,
                 followGuest: followGuest ? true : nil)
-            let answer = try await common.withClient { client in
+            (request.isID, request.name, request.vmid) = (holder.id != nil, name, vmid)
+            let answer = try await common.withClient { [request] client in
                 try await common.print(
                     try .claimAddress(request), of: client, text: part?.line ?? \.text)
             }
@@ -88,9 +106,11 @@ struct Address: AsyncParsableCommand {
         var user: String?
 
         var request: AddressSettleRequest {
-            AddressSettleRequest(
-                subnet: holder.subnet, key: holder.key, address: address, fence: fence,
+            var request = AddressSettleRequest(
+                subnet: holder.subnet, key: holder.text, address: address, fence: fence,
                 routingDomain: holder.routingDomain, user: user)
+            request.isID = holder.id != nil
+            return request
         }
     }
 

@@ -8,6 +8,8 @@ private struct ErrorMessage: Encodable {
     /// Only with the code "address_conflict".
     let reason: AddressConflict.Reason?
     let holder: String?
+    let vmid: UInt32?
+    let guestName: String?
 }
 
 extension ControlError {
@@ -67,7 +69,8 @@ extension ControlError {
         if case .addressConflict(_, _, let details) = self { conflict = details }
         let message = ErrorMessage(
             code: code.rawValue, error: problem, remedy: remedy, oldest: oldest,
-            reason: conflict?.reason, holder: conflict?.holder)
+            reason: conflict?.reason, holder: conflict?.holder, vmid: conflict?.vmid,
+            guestName: conflict?.guestName)
         do {
             return try JSONText.encode(message)
         } catch {

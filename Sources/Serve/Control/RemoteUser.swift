@@ -11,8 +11,8 @@ package struct RemoteUser: Hashable, Sendable {
     package let right: Right
     /// The user came with an API token, and not with a browser.
     package let hasToken: Bool
-    /// A path in Proxmox on which the user was found to have `SDN.Use`.
-    package var granted: String?
+    /// The paths in Proxmox on which the user was found to have `privilege(on:)`.
+    package var granted: [String]
 
     /// The names of the headers. With `needs`, a refusal names the paths that would do for
     /// `granted`.
@@ -21,11 +21,16 @@ package struct RemoteUser: Hashable, Sendable {
         needs: "Pipam-Needs"
     )
 
-    package init(_ name: String, right: Right, hasToken: Bool = false, granted: String? = nil) {
+    package init(_ name: String, right: Right, hasToken: Bool = false, granted: [String] = []) {
         self.name = name
         self.right = right
         self.hasToken = hasToken
         self.granted = granted
+    }
+
+    /// What a claim needs on a path: that of a guest, or that of a bridge.
+    package static func privilege(on path: String) -> String {
+        path.hasPrefix("/vms/") ? "VM.Config.Network" : "SDN.Use"
     }
 
     /// The user as the agent gets it.
@@ -33,6 +38,6 @@ package struct RemoteUser: Hashable, Sendable {
         [
             (Self.headers.name, PercentCoding.encoded(name)), (Self.headers.right, right.rawValue),
             (Self.headers.token, "\(hasToken)"),
-        ] + (granted.map { [(Self.headers.granted, $0)] } ?? [])
+        ] + (granted.isEmpty ? [] : [(Self.headers.granted, granted.joined(separator: " "))])
     }
 }

@@ -8,7 +8,7 @@ package final class RemoteCaller: Sendable {
     @TaskLocal package static var current: RemoteCaller?
 
     package let user: RemoteUser
-    /// Paths in Proxmox, of which the request needs `SDN.Use` on one.
+    /// Paths in Proxmox, of which the request needs a privilege on one.
     let needs = Mutex<[String]>([])
 
     package init(_ user: RemoteUser) {
@@ -18,11 +18,19 @@ package final class RemoteCaller: Sendable {
     /// Throws unless the user was found to have `SDN.Use` on one of the paths. `pipam web` then
     /// asks Proxmox about them, and repeats the request.
     package func requireUse(ofOne paths: [String]) throws(ControlError) {
-        guard !(user.granted.map(paths.contains) ?? false) else { return }
+        guard !user.granted.contains(where: paths.contains) else { return }
         needs.withLock { $0 = paths }
         throw .notPermitted(
             "the token of \(user.name) lacks SDN.Use on \(paths.joined(separator: " or "))",
             remedy: "give it the role PVESDNUser there, and its user too")
+    }
+
+    /// The user was found to have `VM.Config.Network` on the guest. If not, and the request is
+    /// refused, `pipam web` asks Proxmox and repeats it.
+    package func mayChangeNetwork(ofGuest vmid: UInt32) -> Bool {
+        let path = "/vms/\(vmid)"
+        if !user.granted.contains(path) { needs.withLock { $0 = [path] } }
+        return user.granted.contains(path)
     }
 }
 
@@ -42,7 +50,7 @@ extension RemoteCaller {
         let user = RemoteUser(
             name, right: request.header(headers.right).flatMap(RemoteUser.Right.init) ?? .nothing,
             hasToken: request.header(headers.token) == "true",
-            granted: request.header(headers.granted))
+            granted: request.header(headers.granted)?.split(separator: " ").map(String.init) ?? [])
         if operation.remote == .claiming, user.hasToken { return RemoteCaller(user) }
         let isChange = operation.kind == .action
         guard user.right == .change || user.right == .look && !isChange else {

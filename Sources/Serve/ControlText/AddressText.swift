@@ -66,9 +66,15 @@ extension AddressClaim {
         return table.text
     }
 
+    /// Whom it is for, where the key does not say so.
+    private var remark: String {
+        let parts = [name == key ? nil : name, user].compactMap(\.self)
+        return parts.isEmpty ? "" : " (\(parts.joined(separator: " of ")))"
+    }
+
     fileprivate func cells(now: UInt64) -> [String] {
         [
-            address, subnet, routingDomain, key + (user.map { " (\($0))" } ?? ""),
+            address, subnet, routingDomain, key + remark,
             Wording.words(state), "\(fence)",
             expiresAt == nil && followsGuest == true
                 ? "with its guest" : Wording.future(expiresAt, now: now),

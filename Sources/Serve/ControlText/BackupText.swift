@@ -21,8 +21,16 @@ extension RestoreAnswer {
         let hosts = members.joined(separator: ", ").printable
         return "Backup of \(Wording.time(time)), cluster \(cluster), hosts \(hosts).\n"
             + "\(isDryRun ? "It has" : "Restored:") \(parts.joined(separator: ", ")).\n"
-            + section("To do", problems.map(\.line)) + (file ?? "")
+            + (isDryRun ? "" : Self.afterwards) + section("To do", problems.map(\.line))
+            + (file ?? "")
     }
+
+    private static let afterwards = """
+        Guests that Proxmox does not have yet keep their names, addresses and claims for 30 days.
+        If the hosts were installed anew, give the new /var/lib/pipam-web/ca.crt to browsers, \
+        OpenTofu, Ansible and Prometheus.
+
+        """
 }
 
 extension GuestHideAnswer {

@@ -19,7 +19,7 @@ extension GuestListAnswer: TabularAnswer {
                 table.append(
                     isFirst ? "\(guest.vmid)" : "", isFirst ? guest.type : "",
                     isFirst ? guest.node : "",
-                    isFirst ? (guest.isGone ? "destroyed" : guest.status) : "",
+                    isFirst ? guest.state : "",
                     isFirst ? guest.name ?? Wording.nothing : "",
                     name.isEmpty && isFirst ? Wording.nothing : name,
                     address.isEmpty && isFirst ? Wording.nothing : address,
@@ -130,4 +130,9 @@ extension GuestAnswer {
         }
         return table.isEmpty ? "" : "\n" + table.text
     }
+}
+
+extension GuestListAnswer.GuestSummary {
+    /// Whether it runs, or why it is not there.
+    var state: String { isMissing == true ? "not back yet" : isGone ? "destroyed" : status }
 }

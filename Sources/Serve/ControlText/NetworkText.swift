@@ -100,7 +100,7 @@ extension SearchAnswer {
         for guest in guests {
             table.append(
                 "\(guest.vmid)", guest.name ?? Wording.nothing,
-                guest.isGone ? "destroyed" : guest.status, guest.node,
+                guest.state, guest.node,
                 guest.names.first ?? Wording.nothing,
                 list(guest.addresses + (guest.unpublishedAddresses ?? [])), list(guest.macs ?? []),
                 list(guest.tags ?? []))

@@ -197,15 +197,13 @@ struct WebResponder: Sendable {
         let needed = try? result.get().header(RemoteUser.headers.needs)
         // A token that is barred may still claim addresses, so the agent decides.
         if let barrier, needed == nil, (try? result.get())?.status == 403 { throw barrier }
-        if let credential, let needed {
-            for path in needed.split(separator: " ").map(String.init) where user.granted == nil {
-                let privileges = try await logins.privileges(
-                    of: credential, on: path, from: request.clientKey)
-                if privileges.contains("SDN.Use") { user.granted = path }
-            }
-            if user.granted != nil {
-                result = await agent.send(request.target, body: body, for: user)
-            }
+        // First the bridge, then the guest whose address is claimed.
+        for _ in 0..<2 {
+            guard let credential, let paths = try? result.get().header(RemoteUser.headers.needs),
+                let path = try await grantedPath(among: paths, to: credential, for: request)
+            else { break }
+            user.granted.append(path)
+            result = await agent.send(request.target, body: body, for: user)
         }
         switch result {
         case .failure(let error): return ServedResponse(error)
@@ -216,6 +214,18 @@ struct WebResponder: Sendable {
                 answer.body, type: isJSON ? "application/json" : "text/plain; charset=utf-8",
                 status: answer.status)
         }
+    }
+
+    /// The first of the paths on which Proxmox gives the privilege that a claim needs there.
+    private func grantedPath(
+        among paths: String, to credential: Credential, for request: ServedRequest
+    ) async throws(WebRefusal) -> String? {
+        for path in paths.split(separator: " ").map(String.init) {
+            let privileges = try await logins.privileges(
+                of: credential, on: path, from: request.clientKey)
+            if privileges.contains(RemoteUser.privilege(on: path)) { return path }
+        }
+        return nil
     }
 
     private func body(

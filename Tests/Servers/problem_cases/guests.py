@@ -92,6 +92,35 @@ def one_of_two_guests_gets_another_address(lab):
     problem.ends()
 
 
+@case('address_contested')
+def a_guest_leaves_an_address_that_is_claimed_for_another(lab):
+    lab.leader.run('pipamctl address claim 10.0.5.0/24 --key shop --name shop --address 10.0.5.226')
+    lab.proxmox.add_container(lab.follower, 226, 'squatter', '10.0.5.226')
+    problem = lab.see('address_contested')
+    problem.says('give the guest another address')
+    lab.proxmox.set_address(226, '10.0.5.227')
+    problem.ends()
+
+
+@case('guests_not_back', slow=True)
+def guests_of_a_backup_come_back_or_are_forgotten(lab):
+    for vmid in (228, 229):
+        lab.proxmox.add_container(lab.follower, vmid, f'lost{vmid}', f'10.0.5.{vmid}')
+        is_named(lab, f'lost{vmid}', f'10.0.5.{vmid}')
+    lab.leader.run('pipamctl backup /run/before-the-loss')
+    # A VMID that is taken again ends its former guest at once, so the cluster no longer knows them.
+    lab.proxmox.destroy(228, 229)
+    lab.reconfigure({'': {'delete_grace': 0}})
+    wait('they are forgotten', lambda: 'lost22' not in lab.leader.run('pipamctl guest list'))
+    lab.leader.run('pipamctl restore /run/before-the-loss', status=(0, 2))
+    problem = lab.see('guests_not_back', words='2 guests')
+    lab.proxmox.add_container(lab.follower, 228, 'lost228', '10.0.5.228')
+    problem = lab.see('guests_not_back', words='1 guest')
+    problem.type('pipamctl guest forget', lab.follower)
+    problem.ends()
+    is_named(lab, 'lost228', '10.0.5.228')
+
+
 @case('network_not_applied')
 def a_change_of_the_network_is_reverted(lab):
     pending = lab.hosts[2].path('/etc/network/interfaces.new')

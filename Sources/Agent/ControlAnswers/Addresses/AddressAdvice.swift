@@ -10,6 +10,9 @@ package struct AddressAdvice: Sendable {
     /// Where to choose, if only this host's file says so.
     package let range: AddressRange?
 
+    /// Where a router that nobody knows of would be. Not meant for a request with a range.
+    package let likelyGateways: [AddressRange]
+
     private let known: KnownNetwork
     private let gateway: IPAddress?
 
@@ -32,6 +35,11 @@ package struct AddressAdvice: Sendable {
         let unused = (near + (local?.gateways ?? []) + (local?.nameServers ?? [])).filter {
             state.guests(using: ScopedAddress($0, in: pool.routingDomain)).isEmpty
         }
+        let ends = gateway == nil && range == nil ? known.network.likelyGateways : []
+        // What a guest has, or a key has had, is no router's.
+        likelyGateways = ends.map { ScopedAddress($0, in: pool.routingDomain) }
+            .filter { state.guests(using: $0).isEmpty && state.endedClaim(on: $0) == nil }
+            .map { AddressRange($0.address) }
         spared = unused.prefix(ClaimRequest.excludedLimit).map { AddressRange($0) }
     }
 

@@ -22,7 +22,7 @@ extension AddressRow {
     init(_ row: NetworkUsage.Row, of network: Network, in state: ReplicatedState) {
         switch row {
         case .address(let address):
-            self.init(state.entry(of: address), in: state)
+            self.init(state.addressTable.entry(of: address), in: state)
             // Only this host's file knows why it is used.
             guard holder == nil, others.isEmpty else { return }
             let kind: AddressHolder.Kind =
@@ -40,7 +40,7 @@ extension AddressRow {
 
 extension AddressHolder {
     fileprivate init(_ use: AddressUse, at address: ScopedAddress, in state: ReplicatedState) {
-        switch use.user {
+        switch use.usedBy {
         case .host(let name): self.init(.host, name: name, evidence: "a Proxmox host")
         case .guest(let id, let key, let mac, let origin):
             let entry = state.guests[id]
@@ -48,7 +48,7 @@ extension AddressHolder {
                 .guest, name: entry.map { $0.guest.name ?? $0.guest.syntheticName } ?? "\(id)",
                 evidence: origin.sentence)
             (vmid, interface, self.mac) = (id.vmid, key, mac?.description)
-            status = entry?.goneAtSeconds == nil ? entry?.guest.runState.rawValue : "destroyed"
+            status = entry?.statusWord
             dnsName = state.zones.name(of: state.published(address), for: id)?.description
         case .reservation(let reservation):
             self.init(
@@ -56,7 +56,9 @@ extension AddressHolder {
                 evidence: "reserved by \(reservation.requester)")
             mac = reservation.key.mac?.description
         case .claim(let claim):
-            self.init(.claim, name: claim.key.shownText ?? "", evidence: claim.evidence)
+            self.init(
+                .claim, name: claim.guest?.description ?? claim.shownKey ?? "",
+                evidence: claim.evidence)
             mac = claim.key.mac?.description
         case .gateway(let evidence): self.init(.gateway, name: "", evidence: evidence.phrase)
         case .record(let key, let isProvisioned):
@@ -65,22 +67,28 @@ extension AddressHolder {
                 .record, name: (key.type == .ptr ? target : nil) ?? "\(key.owner)",
                 evidence: "\(isProvisioned ? "Foreman's" : "your own") \(key.type) record")
         case .nameServer: self.init(.nameServer, name: "", evidence: "named in the settings")
-        case .range(let range, let isDHCP):
-            self.init(isDHCP ? .dhcp : .reserved, name: "\(range)", evidence: "declared")
+        case .range(let range, .edge): self.init(.reserved, name: "\(range)", evidence: "\(use)")
+        case .range(let range, let purpose):
+            self.init(purpose == .dhcp ? .dhcp : .reserved, name: "\(range)", evidence: "declared")
         }
         since = use.sinceSeconds
     }
 }
 
-extension ClaimKey {
-    /// The key, if the caller may read it: of a user's keys, others see nothing.
-    package var shownText: String? {
-        guard let user, let caller = RemoteCaller.current else { return text }
-        return caller.user.name == user ? text : nil
+extension GuestEntry {
+    fileprivate var statusWord: String {
+        isMissing ? "not back yet" : goneAtSeconds == nil ? guest.runState.rawValue : "destroyed"
     }
 }
 
 extension Claim {
+    /// The key, if the caller may read it: of a user's keys and of ids, others see nothing.
+    package var shownKey: String? {
+        guard let caller = RemoteCaller.current else { return key.text }
+        if case .id = key, user == nil { return nil }
+        return user ?? caller.user.name == caller.user.name ? key.text : nil
+    }
+
     fileprivate var evidence: String {
         let state =
             switch (expiresAtSeconds, followsGuest) {
@@ -88,7 +96,7 @@ extension Claim {
             case (nil, false): "claimed for good"
             case (let end?, _): "\(isOffer ? "offered" : "claimed") until \(UTCText.minute(end))"
             }
-        return state + (key.user.map { " by \($0)" } ?? "")
+        return state + (user.map { " by \($0)" } ?? "")
     }
 }
 
@@ -104,7 +112,7 @@ extension AddressUse.GatewayEvidence {
 
 extension NetworkSummary {
     /// - `conflicts`: those of all networks.
-    init(_ known: KnownNetwork, _ usage: NetworkUsage, conflicts: [AddressEntry]) {
+    init(_ known: KnownNetwork, _ usage: NetworkUsage, conflicts: [UseConflict]) {
         let network = known.network
         self.init(prefix: "\(network.prefix)", routingDomain: network.routingDomain.name)
         (name, isDeclared, bridges) = (network.name, known.isDeclared, network.bridges)

@@ -23,12 +23,15 @@ extension AgentControl {
             let state = copy state
             let known = state.knownNetwork(pool, besides: ownNetworks)
             let usage = NetworkUsage(of: known.network, in: state)
-            let conflicts = state.conflictingAddresses.filter { known.network.contains($0.address) }
+            let table = state.addressTable
+            let conflicts = table.conflicts.filter { known.network.contains($0.address) }
             let (rows, next) = usage.rows(from: from, limit: query.limit)
             return NetworkAnswer(
                 index: state.index, time: WallClock.nowSeconds(),
                 network: NetworkSummary(known, usage, conflicts: conflicts),
-                conflicts: conflicts.prefix(query.limit).map { AddressRow($0, in: state) },
+                conflicts: conflicts.prefix(query.limit).map {
+                    AddressRow(table.entry(of: $0.address), in: state)
+                },
                 rows: rows.map { AddressRow($0, of: known.network, in: state) },
                 next: next?.description)
         }
@@ -59,7 +62,7 @@ extension AgentControl {
 extension ReplicatedState {
     /// How full each of these networks is.
     package func summaries(of networks: some Collection<KnownNetwork>) -> [NetworkSummary] {
-        let conflicts = networks.isEmpty ? [] : conflictingAddresses
+        let conflicts = networks.isEmpty ? [] : addressTable.conflicts
         return networks.map {
             NetworkSummary($0, NetworkUsage(of: $0.network, in: self), conflicts: conflicts)
         }

@@ -35,7 +35,7 @@ private struct Search {
             addresses, networks(besides: ownNetworks), records.filter { $0.type != .ptr }
         )
         answer.addresses = addresses.prefix(limit).map {
-            AddressRow(state.entry(of: $0), in: state)
+            AddressRow(state.addressTable.entry(of: $0), in: state)
         }
         answer.networks = state.summaries(of: networks.prefix(limit))
         answer.records = shown(records)
@@ -98,7 +98,8 @@ private struct Search {
         }
         let claimed = state.claims.filter { claim in
             (claim.key.mac.map { pattern.match($0) }
-                ?? claim.key.shownText.flatMap { pattern.match($0) }) != nil
+                ?? claim.shownKey.flatMap { pattern.match($0) }
+                ?? claim.guest?.name.flatMap { pattern.match($0) }) != nil
         }
         let reserved = state.reservations.filter { reservation in
             reservation.option("hostname").flatMap { pattern.match($0) } != nil

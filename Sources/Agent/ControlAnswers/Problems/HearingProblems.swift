@@ -79,7 +79,7 @@ struct HearingProblems {
     private func notice(about guest: Guest, _ refused: RefusedAddress) -> Problem {
         let verb = refused.heard.evidence >= .lease ? "was leased" : "uses"
         var reason = "\(refused.objection)"
-        if case .held(.guest(let other, _, _, _)) = refused.objection {
+        if case .held(let use) = refused.objection, let other = use.guest {
             let isStopped = state.guests[other]?.guest.runState == .stopped
             reason =
                 "guest \(state.label(of: [other]))\(isStopped ? ", which is stopped," : "") has it"
@@ -95,14 +95,15 @@ struct HearingProblems {
         let (address, key) = (refused.heard.address, refused.interface.key)
         let agent = "install the QEMU guest agent in it"
         switch refused.objection {
-        case .held(.guest(let other, _, _, _)):
-            return "give one of the two guests another address; if guest \(other) has given it "
-                + "up, start it or ping its new address"
-        case .held(.claim), .held(.reservation):
-            return "give the guest another address, or free this one with pipamctl address "
-                + "release; pipamctl search \(address) shows whose it is"
-        case .held:
-            return "give the guest another address, and keep \(address) out of the DHCP pool"
+        case .held(let use):
+            if let other = use.guest {
+                return "give one of the two guests another address; if guest \(other) has given it "
+                    + "up, start it or ping its new address"
+            }
+            return use.canBeReleased
+                ? "give the guest another address, or free this one with pipamctl address "
+                    + "release; pipamctl search \(address) shows whose it is"
+                : "give the guest another address, and keep \(address) out of the DHCP pool"
         case .vlanNotCarried(let tag):
             return "take the tag off in the guest, or let \(key) carry VLAN \(tag): remove its "
                 + "own tag in Proxmox, and list \(tag) in trunks if it has that option"

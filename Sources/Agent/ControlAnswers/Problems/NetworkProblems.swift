@@ -1,7 +1,7 @@
 import ClusterState
-import Control
 import Inventory
 import Problems
+import TerminalText
 
 extension ReplicatedState {
     /// Problems in the hosts' networks, one for each kind.
@@ -18,8 +18,8 @@ extension ReplicatedState {
         }
         let settled = drifts.filter { $0.0.derivedAtSeconds <= settledSeconds }
         let drift = Self.problem(of: settled.map { ($0.0.guest.id, $0.1) })
-        let problems = [pendingProblem, drift, duplicateProblem, hasAPI ? nil : tokenAdvice]
-        return (problems.compactMap(\.self), settled.count < drifts.count)
+        let problems = [pendingProblem, drift, missingProblem, hasAPI ? nil : tokenAdvice]
+        return (problems.compactMap(\.self) + conflictProblems, settled.count < drifts.count)
     }
 
     /// Advises to make a token for Proxmox's API where the addresses of virtual machines are
@@ -56,16 +56,14 @@ extension ReplicatedState {
             "guest \(id) \(first.interface): \(first.drift)\(Self.others(drifts.count - 1))")
     }
 
-    private var duplicateProblem: Problem? {
-        let duplicates = duplicateAddresses.filter(\.isInUseTwice)
-        guard let first = duplicates.first else { return nil }
-        let line = TopologyAnswer.Duplicate(first, in: self)
-        let holders = line.holders.filter(\.isRunning).map { "\($0.vmid)" }
-        let rest = holders.count > 2 ? " (and \(holders.count - 2) more)" : ""
+    private var missingProblem: Problem? {
+        let missing = guests.values.filter(\.isMissing)
+        guard let end = missing.compactMap(\.awaitedUntilSeconds).min() else { return nil }
         return Problem(
-            .addressInUseTwice, .guests,
-            "guests \(holders.prefix(2).joined(separator: " and "))\(rest) both have "
-                + "\(line.address)\(Self.others(duplicates.count - 1))")
+            .guestsNotBack, .guests,
+            "\(Wording.count(missing.count, "guest")) of the restored backup not back yet: "
+                + "\(label(of: missing.map(\.guest.id).sorted())); names, addresses and claims are "
+                + "kept until \(Wording.time(end))")
     }
 
     private static func others(_ count: Int) -> String {

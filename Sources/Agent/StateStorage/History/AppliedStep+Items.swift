@@ -19,7 +19,7 @@ extension AppliedStep {
             HistoryItem(origin, .zone, "zone \($0)", from: ["served"], zone: "\($0)")
         }
         items += sets.map { $0.item(origin) }
-        items += expiredClaims.map { HistoryItem(origin, claim: $0, from: "\($0.key)", to: nil) }
+        items += expiredClaims.map { HistoryItem(origin, claim: $0, from: $0.holder, to: nil) }
         if furtherSets > 0 {
             items.append(
                 HistoryItem(origin, .record, "\(furtherSets) further record sets", to: ["changed"]))
@@ -146,17 +146,17 @@ extension AppliedStep {
         guard case .claimed(let claim) = outcome else { return [] }
         let isReleased =
             if case .settleClaim(let settlement) = command.body {
-                settlement.action == .release
+                settlement.action != .confirm
             } else { false }
-        if isReleased { return [HistoryItem(origin, claim: claim, from: "\(claim.key)", to: nil)] }
+        if isReleased { return [HistoryItem(origin, claim: claim, from: claim.holder, to: nil)] }
         var items: [HistoryItem] = []
         if let former = context.claim, former.address != claim.address {
-            items.append(HistoryItem(origin, claim: former, from: "\(former.key)", to: nil))
+            items.append(HistoryItem(origin, claim: former, from: former.holder, to: nil))
         } else if context.claim != nil {
             // The key keeps the address that it has, which is no change.
             return []
         }
-        return items + [HistoryItem(origin, claim: claim, from: nil, to: "\(claim.key)")]
+        return items + [HistoryItem(origin, claim: claim, from: nil, to: claim.holder)]
     }
 
     /// A reservation of an address for a provisioned host.

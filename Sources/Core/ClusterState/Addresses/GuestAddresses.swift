@@ -14,6 +14,8 @@ struct GuestAddresses: Sendable {
     private(set) var living = AddressIndex<GuestID>()
     /// Destroyed guests, until their grace time is over.
     private(set) var destroyed = AddressIndex<GuestID>()
+    /// Guests of a restored backup that are not back yet.
+    private(set) var missing = AddressIndex<GuestID>()
     /// What was heard on the ports of living guests, whether it counts or not.
     private(set) var heard = AddressIndex<GuestID>()
     /// How many interfaces of living guests show each.
@@ -25,9 +27,9 @@ struct GuestAddresses: Sendable {
     /// Those of them that a guest has given up.
     var left: Set<ScopedAddress> = []
 
-    /// Living and destroyed guests that have an address, sorted.
+    /// All guests that have an address, living or not; sorted.
     subscript(address: ScopedAddress) -> [GuestID] {
-        let gone = destroyed[address]
+        let gone = missing[address] + destroyed[address]
         return gone.isEmpty ? living[address] : (living[address] + gone).sorted()
     }
 
@@ -38,11 +40,15 @@ struct GuestAddresses: Sendable {
         touched.formUnion(before)
         touched.formUnion(after)
         left.formUnion(before.subtracting(after))
-        guard wasGone != isGone || former?.guest.interfaces != entry?.guest.interfaces else {
-            return
-        }
+        let (wasMissing, isMissing) = (former?.isMissing ?? false, entry?.isMissing ?? false)
+        guard
+            wasGone != isGone || wasMissing != isMissing
+                || former?.guest.interfaces != entry?.guest.interfaces
+        else { return }
         living.move(id, from: wasGone ? [] : before, to: isGone ? [] : after)
-        destroyed.move(id, from: wasGone ? before : [], to: isGone ? after : [])
+        missing.move(id, from: wasMissing ? before : [], to: isMissing ? after : [])
+        destroyed.move(
+            id, from: wasGone && !wasMissing ? before : [], to: isGone && !isMissing ? after : [])
         heard.move(id, from: former?.heardAddresses ?? [], to: entry?.heardAddresses ?? [])
         if let former, !wasGone { count(former.guest, by: -1) }
         if let entry, !isGone { count(entry.guest, by: 1) }

@@ -10,7 +10,7 @@ package enum HearingObjection: Hashable, Sendable, CustomStringConvertible {
     case unmapped
     case otherNetwork
     case gateway
-    case held(by: AddressUse.User)
+    case held(by: AddressUse)
 
     package var description: String {
         switch self {
@@ -22,7 +22,7 @@ package enum HearingObjection: Hashable, Sendable, CustomStringConvertible {
         case .unmapped: "inside no network of [mapping]"
         case .otherNetwork: "outside the networks of its bridge and VLAN"
         case .gateway: "a gateway's, which counts only from ARP requests"
-        case .held(let user): "\(user) has it"
+        case .held(let use): "\(use) has it"
         }
     }
 }
@@ -33,7 +33,7 @@ package struct HearingJudge {
     let state: ReplicatedState
     private lazy var networks = state.knownNetworks()
     /// What guests were given by reports that the state does not have yet.
-    private var given: [ScopedAddress: AddressUse.User] = [:]
+    private var given: [ScopedAddress: AddressUse] = [:]
 
     /// Keep it briefly: it holds the state.
     package init(_ state: ReplicatedState) {
@@ -46,7 +46,7 @@ package struct HearingJudge {
     package mutating func give(_ address: IPAddress, to interface: GuestInterface, of guest: Guest)
     {
         given[ScopedAddress(address, in: interface.routingDomain)] =
-            .guest(guest.id, interface: interface.key, mac: interface.mac, origin: .heard)
+            AddressUse(heardOn: interface, of: guest.id)
     }
 
     /// `nil` if the interface may have the address. It gets a name only if it `isMapped` too.
@@ -129,35 +129,11 @@ package struct HearingJudge {
         against heard: HeardAddress, on interface: GuestInterface, of guest: Guest
     ) -> HearingObjection? {
         let address = ScopedAddress(heard.address, in: interface.routingDomain)
-        let isClaimedForIt = state.hardwareAddresses(keeping: address).contains {
-            $0 == interface.mac
+        let applicant = Applicant.heard(heard, on: interface, of: guest)
+        if let use = state.addressTable.objection(to: address, for: applicant) {
+            return use.isGateway ? .gateway : .held(by: use)
         }
-        for user in state.uses(of: address).map(\.user) + [given[address]].compactMap(\.self) {
-            switch user {
-            case .host: return .held(by: user)
-            case .guest(let other, _, _, _):
-                guard other.vmid != guest.id.vmid else { continue }
-                if given[address] == user || !yields(other, address, to: heard) {
-                    return .held(by: user)
-                }
-            case .claim(let claim):
-                if !isClaimedForIt, claim.key.mac != interface.mac { return .held(by: user) }
-            case .reservation: if !isClaimedForIt { return .held(by: user) }
-            case .gateway: if heard.evidence != .request { return .gateway }
-            case .record, .nameServer, .range: break
-            }
-        }
-        return nil
-    }
-
-    /// The guest was destroyed; or a DHCP server granted its address to another one, and it is
-    /// stopped or has given the address up.
-    private func yields(_ id: GuestID, _ address: ScopedAddress, to heard: HeardAddress) -> Bool {
-        guard let entry = state.guests[id], entry.goneAtSeconds == nil else { return true }
-        guard heard.evidence == .grant, rules.weighsEvidence else { return false }
-        return entry.guest.runState == .stopped
-            || entry.guest.interfaces.flatMap(\.addresses)
-                .allSatisfy { $0.address.address != address.address || $0.isGivenUp }
+        return given[address].flatMap { $0.guest?.vmid == guest.id.vmid ? nil : .held(by: $0) }
     }
 
     /// A bridge that is not VLAN aware passes every tag on, unless the port is in a VLAN itself.

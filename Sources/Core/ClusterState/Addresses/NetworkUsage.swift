@@ -16,17 +16,23 @@ package struct NetworkUsage: Sendable {
     /// Those of destroyed guests, which are shown and given out.
     private let left: [ClosedRange<UInt128>]
     private let kept: [(range: AddressRange, use: AddressUse)]
+    /// What no claim is given.
+    private let taken: [ClosedRange<UInt128>]
 
     /// Takes time for each run of neighbouring addresses in the network.
     package init(of network: Network, in state: borrowing ReplicatedState) {
         self.network = network
-        let (pool, all) = (network.pool, network.prefix.numbers)
+        let (pool, table) = (network.pool, state.addressTable)
         let own = (network.gateways + network.nameServers).filter(network.prefix.contains)
-        used =
-            (state.indexes(in: pool.space).flatMap { $0.runs(in: all) }
-            + state.fixedNumbers(in: pool) + own.map { $0.number...$0.number }).joined(within: all)
-        left = state.guestAddresses.destroyed.numbers(in: pool.space).runs(in: all)
-        kept = state.declaredNetworks(overlapping: pool).flatMap(\.rangeUses)
+        let numbers = { (addresses: [IPAddress]) in addresses.map { $0.number...$0.number } }
+        used = TakenNumbers(usedIn: pool, of: table, besides: numbers(own)).runs
+        taken =
+            TakenNumbers(
+                forClaimsIn: pool, of: table, isLastResort: true,
+                besides: numbers(own + network.likelyGateways)
+            ).runs
+        left = state.guestAddresses.destroyed.numbers(in: pool.space).runs(in: pool.subnet.numbers)
+        kept = state.declaredNetworks(overlapping: pool).flatMap(table.rangeUses)
     }
 
     /// How many addresses hosts may have.
@@ -39,7 +45,6 @@ package struct NetworkUsage: Sendable {
     package var availableCount: UInt128 {
         let hosts = network.prefix.hostNumbers
         let ranges = (network.ranges.isEmpty ? [hosts] : network.ranges.map(\.numbers))
-        let taken = used + kept.map(\.range.numbers)
         return ranges.joined(within: hosts).reduce(0) { count, range in
             count + Self.count([range]) - Self.count(taken.joined(within: range))
         }
@@ -81,6 +86,18 @@ package struct NetworkUsage: Sendable {
     }
 }
 
+extension Network {
+    /// How many host bits a network needs before its ends are left to a router.
+    private static let leastHostBits = 4
+
+    /// The first and the last address, where most networks have their router, if nothing is known
+    /// of this one's. Claims are not given them.
+    package var likelyGateways: [IPAddress] {
+        let isLarge = prefix.network.bitWidth - prefix.prefixLength >= Self.leastHostBits
+        return isLarge && ranges.isEmpty && gateways.isEmpty ? pool.ends : []
+    }
+}
+
 extension ReplicatedState {
     /// The addresses with a use other than a range that meet a condition, sorted. Link-local ones
     /// are left out, since every interface has one.
@@ -90,6 +107,7 @@ extension ReplicatedState {
             found.formUnion(addresses.lazy.filter { !$0.address.isLinkLocal }.filter(isWanted))
         }
         add(guestAddresses.living.all.lazy.map(\.key))
+        add(guestAddresses.missing.all.lazy.map(\.key))
         add(guestAddresses.destroyed.all.lazy.map(\.key))
         add(claims.lazy.map(\.scopedAddress))
         add(zones.statics.addresses.all.lazy.map(\.key))

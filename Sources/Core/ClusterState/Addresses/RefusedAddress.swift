@@ -49,11 +49,11 @@ extension HearingJudge {
             counted.contains(where: { $0.origin == .heard && $0.address.address == heard.address }),
             state.guests(using: ScopedAddress(heard.address, in: interface.routingDomain)).count
                 > 1,
-            case .held(let user)? = objection(
+            case .held(let use)? = objection(
                 to: heard, on: interface, of: guest, hasAnswered: true),
-            case .guest(let other, _, _, _) = user,
+            let other = use.guest,
             state.guests[other]?.guest.runState != .stopped || !state.zones.hasName(guest.id)
         else { return nil }
-        return .held(by: user)
+        return .held(by: use)
     }
 }

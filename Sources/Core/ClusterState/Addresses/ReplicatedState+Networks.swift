@@ -34,7 +34,11 @@ extension ReplicatedState {
         let sightings = Dictionary(grouping: sightings, by: \.key.pool)
         var declared: [ClaimPool: Network] = [:]
         for network in own + settings.networks { declared[network.pool] = network }
-        let seen = Set(sightings.keys).union(declared.keys).union(claimTable.poolCounts.keys)
+        // Claims that were made before a network's prefix changed keep the former one.
+        let claimed = claimTable.poolCounts.keys.filter { pool in
+            !declared.keys.contains(where: pool.overlaps)
+        }
+        let seen = Set(sightings.keys).union(declared.keys).union(claimed)
         // A wide mapping is a range that holds networks, and none itself.
         let mapped = mappedPools.filter { pool in
             pool.subnet.isOneNetwork
@@ -58,6 +62,9 @@ extension ReplicatedState {
             mapping.networks.map { ClaimPool($0, in: mapping.routingDomain) }
         }
     }
+
+    /// The networks that guests' interfaces and hosts' links show.
+    var shownPools: Set<ClaimPool> { Set(sightings.map(\.key.pool)) }
 
     private typealias Sightings = [(key: GuestAddresses.Sighting, value: Int)]
 

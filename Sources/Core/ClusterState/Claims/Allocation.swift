@@ -94,12 +94,19 @@ extension ReplicatedState {
         return Array(idle.sorted { $0.number < $1.number }.prefix(limit))
     }
 
-    /// The key is the hardware address of a guest, and the request would give it the guest's
-    /// address.
+    /// The request would get the address of its own guest, whatever IPAM servers say of that.
     package func isGuests(_ request: ClaimRequest) -> Bool {
+        let isForGuest = { (address: IPAddress) in
+            addressTable.isForGuest(
+                at: ScopedAddress(address, in: request.pool.routingDomain), request)
+        }
         switch request.strategy {
-        case .sequential, .random: own(for: request) != nil
-        case .onlyHeld, .interfaceIdentifier, .exactly, .outside: false
+        case .sequential, .random:
+            let ended = endedClaim(of: request.key, in: request.pool)
+            return own(for: request) != nil
+                || former(for: request) != nil && ended.map { isForGuest($0.address) } ?? false
+        case .exactly(let address): return isForGuest(address)
+        case .onlyHeld, .interfaceIdentifier, .outside: return false
         }
     }
 

@@ -5,10 +5,11 @@ extension ClaimRequest {
     package func with(
         strategy: ClaimStrategy? = nil, range: AddressRange? = nil, excluded: [AddressRange]? = nil
     ) -> ClaimRequest {
-        ClaimRequest(
-            pool: pool, key: key, range: range ?? self.range, excluded: excluded ?? self.excluded,
-            strategy: strategy ?? self.strategy, lifeSeconds: lifeSeconds, isOffer: isOffer,
-            followsGuest: followsGuest)
+        var request = self
+        request.strategy = strategy ?? self.strategy
+        request.range = range ?? self.range
+        request.excluded = excluded ?? self.excluded
+        return request
     }
 
     /// The request without the addresses in `held`, which others have. One request can leave out
@@ -42,6 +43,14 @@ extension ClaimRequest {
     ) -> AddressRange? {
         AddressRange(
             first: space.address(numbers.lowerBound), last: space.address(numbers.upperBound))
+    }
+
+    /// pipam is to choose the address.
+    package var isChosenHere: Bool {
+        switch strategy {
+        case .sequential, .random: true
+        case .onlyHeld, .interfaceIdentifier, .exactly, .outside: false
+        }
     }
 
     /// Any address of the network will do, the lowest first.

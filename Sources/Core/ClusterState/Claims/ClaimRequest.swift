@@ -18,6 +18,12 @@ extension ClaimPool {
         [subnet.hostNumbers.lowerBound, subnet.hostNumbers.upperBound].map(space.address)
     }
 
+    /// The two have addresses in common.
+    package func overlaps(_ other: ClaimPool) -> Bool {
+        routingDomain == other.routingDomain
+            && (subnet.contains(other.subnet) || other.subnet.contains(subnet))
+    }
+
     package var space: AddressSpace {
         AddressSpace(routingDomain, bitWidth: subnet.network.bitWidth)
     }
@@ -48,6 +54,8 @@ package enum ClaimKey: Hashable, Sendable {
     case token(String)
     /// The same for a user of Proxmox. Others may use the same text, and never see this one.
     case owned(String, by: String)
+    /// Whoever knows this text, whichever user that is. From level 4 on.
+    case id(String)
 
     /// Longer tokens are refused.
     package static let tokenLimitOctets = 128
@@ -68,8 +76,14 @@ package enum ClaimKey: Hashable, Sendable {
     package var text: String {
         switch self {
         case .mac(let mac): "\(mac)"
-        case .token(let text), .owned(let text, _): text
+        case .token(let text), .owned(let text, _), .id(let text): text
         }
+    }
+
+    /// Whom a claim of this key is for, as everybody may know it.
+    fileprivate func holder(_ guest: ClaimedGuest?, user: String?) -> String {
+        guard let guest else { return "\(self)" }
+        return "\(guest)" + (user.map { " of \($0)" } ?? "")
     }
 }
 
@@ -77,21 +91,23 @@ extension ClaimKey: Comparable {
     package static func < (left: Self, right: Self) -> Bool {
         switch (left, right) {
         case (.mac(let left), .mac(let right)): left < right
-        case (.token(let left), .token(let right)):
+        case (.token(let left), .token(let right)), (.id(let left), .id(let right)):
             left.utf8.lexicographicallyPrecedes(right.utf8)
         case (.owned(let leftText, let left), .owned(let rightText, let right)):
             left.utf8.elementsEqual(right.utf8)
                 ? leftText.utf8.lexicographicallyPrecedes(rightText.utf8)
                 : left.utf8.lexicographicallyPrecedes(right.utf8)
-        case (.mac, _), (.token, .owned): true
-        case (.token, .mac), (.owned, _): false
+        case (.mac, _), (.token, .owned), (_, .id): true
+        case (.token, .mac), (.owned, _), (.id, _): false
         }
     }
 }
 
 extension ClaimKey: CustomStringConvertible {
-    /// What everybody may know of it: of a user's key, only the user.
-    package var description: String { user ?? text }
+    /// What everybody may know of it: of a user's key only the user, of an id its beginning.
+    package var description: String {
+        if case .id(let text) = self { "id \(text.prefix(8))" } else { user ?? text }
+    }
 }
 
 /// How an address is chosen. Random numbers and what other servers say are part of the command, so
@@ -118,10 +134,10 @@ package struct ClaimRequest: Hashable, Sendable {
     /// gets the same one.
     package let key: ClaimKey
     /// Which addresses may be given; `nil` for all but the network's own and the broadcast one.
-    package let range: AddressRange?
+    package internal(set) var range: AddressRange?
     /// Addresses that may not be given, such as the gateway's; at most `excludedLimit` ranges.
-    package let excluded: [AddressRange]
-    package let strategy: ClaimStrategy
+    package internal(set) var excluded: [AddressRange]
+    package internal(set) var strategy: ClaimStrategy
     /// How long the claim lasts unless it is confirmed; 1...`lifeLimitSeconds`.
     package let lifeSeconds: UInt64
     /// The address is only offered: until the claim is confirmed, a reservation for another
@@ -130,6 +146,15 @@ package struct ClaimRequest: Hashable, Sendable {
     /// The claim is confirmed while a guest shows the address, and ends `Claim.afterGuestSeconds`
     /// after the last one.
     package let followsGuest: Bool
+    /// The guest that the claim is for; `nil` for any. From level 4 on, as are those below.
+    package var guest: ClaimedGuest?
+    /// The VMID of a guest whose address the claim may have: its caller may change that guest's
+    /// network.
+    package var takesOver: UInt32?
+    /// The user of Proxmox who asks with an id.
+    package var maker: String?
+    /// Other ranges are still to be tried, so no address is given as a last resort.
+    package var hasAlternatives = false
 
     /// The most ranges in `excluded`, and the most addresses in `ClaimStrategy.outside`.
     package static let excludedLimit = 256
@@ -150,6 +175,12 @@ package struct ClaimRequest: Hashable, Sendable {
         self.isOffer = isOffer
         self.followsGuest = followsGuest
     }
+
+    /// The user of Proxmox that the claim would count for.
+    var user: String? { key.user ?? maker }
+
+    /// Whom it is for, as everybody may know it.
+    package var holder: String { key.holder(guest, user: user) }
 }
 
 /// Confirms or releases a claim.
@@ -158,8 +189,10 @@ package struct ClaimSettlement: Hashable, Sendable {
     package enum Action: Hashable, Sendable {
         /// The address is in use: the claim no longer expires.
         case confirm
-        /// The address is free again.
+        /// The claim ends.
         case release
+        /// It ends, and is not remembered: its key was never told the address. From level 4 on.
+        case withdraw
     }
 
     package let pool: ClaimPool
@@ -181,19 +214,24 @@ package struct ClaimSettlement: Hashable, Sendable {
 
 /// An address that a key holds.
 package struct Claim: Hashable, Sendable {
-    package let pool: ClaimPool
+    /// The network in which it was last asked for.
+    package internal(set) var pool: ClaimPool
     package let key: ClaimKey
     package let address: IPAddress
     /// The index of the command that granted it.
     package let grantedAtIndex: UInt64
     /// The time of that command, in seconds since 1970.
-    package let grantedAtSeconds: UInt64
-    /// When the claim expires; `nil` once it is confirmed.
+    package internal(set) var grantedAtSeconds: UInt64
+    /// When the claim expires, or has ended; `nil` once it is confirmed.
     package internal(set) var expiresAtSeconds: UInt64?
     /// As in `ClaimRequest`; means nothing once the claim is confirmed.
     package internal(set) var isOffer = false
     /// As in `ClaimRequest`, until somebody confirms the claim for good.
     package internal(set) var followsGuest = false
+    /// As in `ClaimRequest`.
+    package internal(set) var guest: ClaimedGuest?
+    /// As in `ClaimRequest`.
+    package internal(set) var maker: String?
 
     /// How long a claim outlasts the guest that it follows, so that a replacement gets the address.
     package static let afterGuestSeconds: UInt64 = 600
@@ -204,4 +242,12 @@ package struct Claim: Hashable, Sendable {
     package var scopedAddress: ScopedAddress {
         ScopedAddress(address, in: pool.routingDomain)
     }
+
+    /// The user of Proxmox that it counts for; `nil` if it was made on a host.
+    package var user: String? { key.user ?? maker }
+
+    /// Whom it is for, as everybody may know it.
+    package var holder: String { key.holder(guest, user: user) }
+
+    var slot: ClaimTable.Slot { ClaimTable.Slot(pool: pool, key: key) }
 }

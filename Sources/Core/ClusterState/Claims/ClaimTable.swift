@@ -46,7 +46,7 @@ struct ClaimTable: Sendable {
 extension ClaimTable {
     /// Puts a claim in, in place of the one that its key had in the pool.
     mutating func put(_ claim: Claim) {
-        let slot = Slot(pool: claim.pool, key: claim.key)
+        let slot = claim.slot
         remove(slot)
         claims[slot] = claim
         digest.add(claim.digest)
@@ -78,7 +78,7 @@ extension ClaimTable {
     private mutating func count(_ claim: Claim, by change: Int) {
         touched.insert(claim.scopedAddress)
         poolCounts.add(change, to: claim.pool)
-        if let user = claim.key.user { userCounts.add(change, to: user) }
+        if let user = claim.user { userCounts.add(change, to: user) }
     }
 }
 

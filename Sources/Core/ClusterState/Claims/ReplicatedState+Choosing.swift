@@ -1,5 +1,4 @@
 package import Inventory
-package import Records
 import Zones
 
 /// An address, or the reason why there is none.
@@ -12,7 +11,7 @@ extension ReplicatedState {
     /// Why a request is not valid, or not allowed in its pool; `nil` if nothing is wrong with it.
     func objection(to request: ClaimRequest) -> Refusal? {
         let subnet = request.pool.subnet
-        let texts = [request.key.text, request.key.user].compactMap(\.self)
+        let texts = [request.key.text, request.user].compactMap(\.self)
         guard texts.allSatisfy({ (1...ClaimKey.tokenLimitOctets).contains($0.utf8.count) }) else {
             return Refusal(.unusableClaim, "a token has 1 to 128 octets")
         }
@@ -46,7 +45,7 @@ extension ReplicatedState {
         switch request.strategy {
         case .onlyHeld: return .failure(Refusal(.noClaim, "\(request.key)"))
         case .exactly(let address): return choice(of: [address], for: request)
-        case .outside(let candidates): return choice(of: candidates, for: request)
+        case .outside(let candidates): return choice(of: candidates, for: request, isChosen: true)
         case .interfaceIdentifier:
             guard let mac = request.key.mac, case .v6(let network) = request.pool.subnet.network,
                 request.pool.subnet.prefixLength == 64
@@ -57,18 +56,20 @@ extension ReplicatedState {
             let address = IPv6Address(high: network.high, low: mac.modifiedEUI64)
             return choice(of: [.v6(address)], for: request)
         case .sequential:
-            return own(for: request) ?? search(request, seed: nil)
+            return own(for: request) ?? former(for: request) ?? search(request, seed: nil)
         case .random(let seed):
-            return own(for: request) ?? search(request, seed: seed)
+            return own(for: request) ?? former(for: request) ?? search(request, seed: seed)
         }
     }
 
     /// The first candidate that the request can have, or the reason why it cannot have the last
     /// one.
-    private func choice(of candidates: [IPAddress], for request: ClaimRequest) -> Choice {
+    private func choice(
+        of candidates: [IPAddress], for request: ClaimRequest, isChosen: Bool = false
+    ) -> Choice {
         var refusal = Refusal(.subnetFull, "\(request.pool)")
         for candidate in candidates {
-            guard let objection = objection(to: candidate, for: request) else {
+            guard let objection = objection(to: candidate, for: request, isChosen: isChosen) else {
                 return .success(candidate)
             }
             refusal = objection
@@ -78,11 +79,21 @@ extension ReplicatedState {
 
     /// Why a request cannot have an address; `nil` if it can.
     ///
-    /// - `isOwn`: whether a record set is that of the host that asks, and so no obstacle.
+    /// - `isChosen`: the request does not name the address itself.
+    /// - `reservation`: the one that the claim is to hold the address for.
     package func objection(
-        to address: IPAddress, for request: ClaimRequest,
-        isOwn: (RecordSetKey) -> Bool = { _ in false }
+        to address: IPAddress, for request: ClaimRequest, isChosen: Bool = false,
+        reserving reservation: Reservation? = nil
     ) -> Refusal? {
+        let applicant: Applicant =
+            isChosen ? .chosen(request) : .byNumber(request, for: reservation)
+        let scoped = ScopedAddress(address, in: request.pool.routingDomain)
+        return objection(toPlaceOf: address, for: request)
+            ?? addressTable.refusal(of: scoped, for: applicant)
+    }
+
+    /// Why the request itself rules an address out.
+    private func objection(toPlaceOf address: IPAddress, for request: ClaimRequest) -> Refusal? {
         guard request.pool.subnet.contains(address) else {
             return Refusal(.outsideRange, "\(address)")
         }
@@ -93,35 +104,15 @@ extension ReplicatedState {
         guard !isExcluded, request.pool.subnet.hostNumbers.contains(address.number) else {
             return Refusal(.excluded, "\(address)")
         }
-        let scoped = ScopedAddress(address, in: request.pool.routingDomain)
-        if let claim = claimTable.claim(on: scoped),
-            claim.key != request.key || claim.pool != request.pool
-        {
-            return Refusal(.held, "\(claim.key)")
-        }
-        let users = rules.sharesAddressTable ? guests(using: scoped) : guestAddresses[scoped]
-        if let other = users.first(where: { !has($0, request.key.mac, at: scoped) }) {
-            return Refusal(.inUse, "\(other)")
-        }
-        // A guest keeps what it has, also a gateway's address: it may be the firewall.
-        guard rules.sharesAddressTable, users.isEmpty else { return nil }
-        let use = uses(of: scoped).first { use in
-            switch use.user {
-            case .guest, .claim, .reservation: false
-            case .record(let key, _): !isOwn(key)
-            case .host, .gateway, .nameServer, .range: true
-            }
-        }
-        return use.map { Refusal(.excluded, "\(address), \($0.user),") }
+        return nil
     }
 
-    /// A guest has the hardware address on an interface that carries the address.
-    private func has(_ guest: GuestID, _ mac: MACAddress?, at address: ScopedAddress) -> Bool {
-        guard let mac else { return false }
-        return guests[guest]?.guest.interfaces.contains { interface in
-            interface.mac == mac && interface.routingDomain == address.routingDomain
-                && interface.addresses.contains { $0.address.address == address.address }
-        } ?? false
+    /// The address that the key had before, if it can have it again.
+    func former(for request: ClaimRequest) -> Choice? {
+        guard let address = endedClaim(of: request.key, in: request.pool)?.address else {
+            return nil
+        }
+        return objection(to: address, for: request) == nil ? .success(address) : nil
     }
 
     /// The lowest address in the pool that the guest with this hardware address has and may claim;
@@ -162,11 +153,38 @@ extension ReplicatedState {
     /// How many random numbers are tried before the next free one after the last of them is taken.
     private static let draws = 16
 
-    /// The lowest free address, or a random one if there is a seed.
+    /// The lowest free address, or a random one if there is a seed. When none is left, the one that
+    /// has been unused for longest.
     private func search(_ request: ClaimRequest, seed: UInt64?) -> Choice {
+        var found = free(for: request, seed: seed, isLastResort: false)
+        if found == nil, rules.tiesClaimsToGuests, !request.hasAlternatives {
+            found =
+                longestUnused(for: request) ?? free(for: request, seed: seed, isLastResort: true)
+        }
+        let range = request.range.map { ", \($0.first) to \($0.last)" } ?? ""
+        return found.map(Choice.success)
+            ?? .failure(Refusal(.subnetFull, "\(request.pool)\(range)"))
+    }
+
+    private func longestUnused(for request: ClaimRequest) -> IPAddress? {
+        let (table, ranges) = (addressTable, ranges(for: request))
+        let ended = endedClaims.claims.values.filter { claim in
+            claim.pool.space == request.pool.space
+                && ranges.contains { $0.contains(claim.address.number) }
+        }
+        let age = { (claim: Claim) in (claim.expiresAtSeconds ?? 0, claim.grantedAtIndex) }
+        return ended.sorted { age($0) == age($1) ? $0.address < $1.address : age($0) < age($1) }
+            .first { claim in
+                objection(toPlaceOf: claim.address, for: request) == nil
+                    && table.isOnlyRemembered(claim.scopedAddress, for: request)
+            }?.address
+    }
+
+    private func free(for request: ClaimRequest, seed: UInt64?, isLastResort: Bool) -> IPAddress? {
         let hosts = request.pool.subnet.hostNumbers
         let taken = TakenNumbers(
-            of: request.pool, in: self, besides: excluded(for: request))
+            forClaimsIn: request.pool, of: addressTable, isLastResort: isLastResort,
+            besides: excluded(for: request))
         for wanted in ranges(for: request) where wanted.overlaps(hosts) {
             let range = wanted.clamped(to: hosts)
             var start = range.lowerBound
@@ -180,10 +198,9 @@ extension ReplicatedState {
             let found =
                 taken.firstFree(in: start...range.upperBound)
                 ?? taken.firstFree(in: range.lowerBound...start)
-            if let found { return .success(request.pool.space.address(found)) }
+            if let found { return request.pool.space.address(found) }
         }
-        let range = request.range.map { ", \($0.first) to \($0.last)" } ?? ""
-        return .failure(Refusal(.subnetFull, "\(request.pool)\(range)"))
+        return nil
     }
 
     /// Where to search: in the request's range, else in the network's, else everywhere.

@@ -8,7 +8,22 @@ extension ReplicatedState {
 
     /// What a key holds in a pool.
     package func claim(of key: ClaimKey, in pool: ClaimPool) -> Claim? {
-        claimTable.claims[ClaimTable.Slot(pool: pool, key: key)]
+        claim(of: key, in: pool, among: claimTable)
+    }
+
+    /// A claim outlasts a change of its network's prefix: it is found by its address, unless both
+    /// prefixes are declared as networks.
+    func claim(of key: ClaimKey, in pool: ClaimPool, among table: ClaimTable) -> Claim? {
+        if let claim = table.claims[ClaimTable.Slot(pool: pool, key: key)] { return claim }
+        guard rules.tiesClaimsToGuests else { return nil }
+        let isDeclared = { (pool: ClaimPool) in settings.networks.contains { $0.pool == pool } }
+        return table.poolCounts.keys.filter(pool.overlaps).sorted()
+            .compactMap { table.claims[ClaimTable.Slot(pool: $0, key: key)] }
+            .first { claim in
+                pool.subnet.hostNumbers.contains(claim.address.number)
+                    && !(isDeclared(pool) && isDeclared(claim.pool))
+                    && reservations(of: claim.scopedAddress).isEmpty
+            }
     }
 
     /// Who holds an address.
@@ -22,73 +37,111 @@ extension ReplicatedState {
     /// one only if the first was never confirmed and does not fit the request.
     mutating func take(_ request: ClaimRequest) -> Outcome {
         if let refusal = objection(to: request) { return .refused(refusal) }
-        let slot = ClaimTable.Slot(pool: request.pool, key: request.key)
-        if let held = claimTable.claims[slot] {
-            let isWanted = request.accepts(held.address)
-            if isWanted || held.expiresAtSeconds == nil {
-                guard isWanted else {
-                    return .refused(Refusal(.held, "\(request.key) at \(held.address)"))
-                }
-                let kept = renewed(held, by: request)
-                claimTable.put(kept)
-                return .claimed(kept)
-            }
-        } else if claimTable.claims.count >= ClaimTable.limit {
-            return .refused(Refusal(.claimsFull, "\(ClaimTable.limit)"))
-        } else if let user = request.key.user, claimTable.userCounts[user] ?? 0 >= Claim.userLimit {
-            return .refused(Refusal(.claimsFull, "\(Claim.userLimit) of \(user)'s"))
+        let held = claim(of: request.key, in: request.pool)
+        if let refusal = held == nil ? objection(toAnother: request) : nil {
+            return .refused(refusal)
+        }
+        if let held, request.accepts(held.address) { return renew(held, by: request) }
+        if let held, held.expiresAtSeconds == nil {
+            return .refused(Refusal(.held, "\(held.holder) at \(held.address)"))
         }
         switch choice(for: request) {
         case .failure(let refusal): return .refused(refusal)
         case .success(let address):
-            let claim = Claim(
-                pool: request.pool, key: request.key, address: address, grantedAtIndex: index,
-                grantedAtSeconds: clockSeconds,
-                expiresAtSeconds: clockSeconds.adding(request.lifeSeconds),
-                isOffer: request.isOffer && rules.provisionsHosts,
-                followsGuest: request.followsGuest)
-            claimTable.put(following(claim))
-            return .claimed(following(claim))
+            if let held { claimTable.remove(held.slot) }
+            return .claimed(grant(address, to: request))
         }
     }
 
-    /// The claim, kept for longer if it was not confirmed.
-    private func renewed(_ held: Claim, by request: ClaimRequest) -> Claim {
+    /// Why there can be no further claim; `nil` if there can.
+    private func objection(toAnother request: ClaimRequest) -> Refusal? {
+        guard claimTable.claims.count < ClaimTable.limit else {
+            return Refusal(.claimsFull, "\(ClaimTable.limit)")
+        }
+        guard let user = request.user, claimTable.userCounts[user] ?? 0 >= Claim.userLimit else {
+            return nil
+        }
+        return Refusal(.claimsFull, "\(Claim.userLimit) of \(user)'s")
+    }
+
+    private mutating func grant(_ address: IPAddress, to request: ClaimRequest) -> Claim {
+        var claim = Claim(
+            pool: request.pool, key: request.key, address: address, grantedAtIndex: index,
+            grantedAtSeconds: clockSeconds,
+            expiresAtSeconds: clockSeconds.adding(request.lifeSeconds),
+            isOffer: request.isOffer && rules.provisionsHosts, followsGuest: request.followsGuest,
+            guest: request.guest, maker: request.maker)
+        if let ended = endedClaim(of: request.key, in: request.pool) {
+            if ended.address == address { claim.guest = request.guest(after: ended.guest) }
+            endedClaims.remove(ended.slot)
+        }
+        claim = following(claim)
+        claimTable.put(claim)
+        return claim
+    }
+
+    /// Keeps a claim for longer if it was not confirmed. Refuses if another guest than its own is
+    /// at the address.
+    private mutating func renew(_ held: Claim, by request: ClaimRequest) -> Outcome {
         var kept = held
+        kept.pool = request.pool
+        kept.guest = request.guest(after: held.guest)
+        if let stranger = addressTable.stranger(at: kept) {
+            return .refused(Refusal(.inUse, "\(stranger)"))
+        }
         kept.isOffer = held.isOffer && request.isOffer
         if let expiry = held.expiresAtSeconds {
             kept.expiresAtSeconds = max(expiry, clockSeconds.adding(request.lifeSeconds))
             kept.followsGuest = held.followsGuest || request.followsGuest
         }
-        return following(kept)
+        kept = following(kept)
+        claimTable.remove(held.slot)
+        claimTable.put(kept)
+        return .claimed(kept)
     }
 
     /// The claim, confirmed if it follows a guest that shows its address, and with an end if the
     /// last such guest is gone.
     func following(_ claim: Claim) -> Claim {
-        guard claim.followsGuest else { return claim }
         var claim = claim
-        let isShown = guestAddresses.living[claim.scopedAddress].contains {
-            guests[$0]?.guest.isTemplate == false
-        }
+        claim.guest = refound(claim.guest, at: claim.scopedAddress)
+        guard claim.followsGuest else { return claim }
+        let isShown = !guests(at: claim.scopedAddress, for: claim.guest).isEmpty
         claim.expiresAtSeconds =
             isShown ? nil : claim.expiresAtSeconds ?? clockSeconds.adding(Claim.afterGuestSeconds)
         return claim
     }
 
+    /// A claim's guest, with the VMID that it has now.
+    func refound(_ wanted: ClaimedGuest?, at address: ScopedAddress) -> ClaimedGuest? {
+        guard var wanted else { return nil }
+        let known = wanted.matchedVMID.flatMap { guest(numbered: $0) }
+        if known.map({ $0.goneAtSeconds == nil || $0.isMissing }) ?? false { return wanted }
+        wanted.matchedVMID = nil
+        wanted.matchedVMID = guests(at: address, for: wanted).first?.id.vmid
+        return wanted
+    }
+
+    /// The guests at an address that a claim may follow; those that are not back yet count.
+    private func guests(at address: ScopedAddress, for wanted: ClaimedGuest?) -> [Guest] {
+        (guestAddresses.living[address] + guestAddresses.missing[address])
+            .compactMap { guests[$0]?.guest }
+            .filter { !$0.isTemplate && wanted?.matches($0) ?? true }
+    }
+
     /// Confirms or releases what a key holds.
     mutating func take(_ settlement: ClaimSettlement) -> Outcome {
-        let slot = ClaimTable.Slot(pool: settlement.pool, key: settlement.key)
-        guard var claim = claimTable.claims[slot] else {
+        guard var claim = claim(of: settlement.key, in: settlement.pool) else {
             return .refused(Refusal(.noClaim, "\(settlement.key)"))
         }
         if let index = settlement.grantedAtIndex, index != claim.grantedAtIndex {
             return .refused(Refusal(.otherGrant, "\(claim.grantedAtIndex)"))
         }
         switch settlement.action {
-        case .release:
-            claimTable.remove(slot)
+        case .release, .withdraw:
+            claimTable.remove(claim.slot)
             endReservations(of: claim)
+            if settlement.action == .release { remember(ended: [claim]) }
         case .confirm:
             (claim.expiresAtSeconds, claim.followsGuest) = (nil, false)
             claimTable.put(claim)
@@ -98,6 +151,13 @@ extension ReplicatedState {
 }
 
 extension ClaimRequest {
+    /// The guest that the claim is for from now on. One that was found under an earlier name stays.
+    fileprivate func guest(after former: ClaimedGuest?) -> ClaimedGuest? {
+        guard var new = guest else { return former }
+        new.matchedVMID = new.matchedVMID ?? former?.matchedVMID
+        return new
+    }
+
     /// The address, which the key holds already, fits the request.
     fileprivate func accepts(_ address: IPAddress) -> Bool {
         if let range, !range.contains(address) { return false }

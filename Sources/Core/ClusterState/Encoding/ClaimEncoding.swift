@@ -52,6 +52,7 @@ extension ClaimKey {
         case .mac(let bits): self = .mac(try FieldReading.mac(bits, "claim_key.mac"))
         case .token(let token): self = .token(token)
         case .owned(let owned): self = .owned(owned.name, by: owned.user)
+        case .id(let text): self = .id(text)
         case nil: throw .meaningless(field: "claim_key")
         }
     }
@@ -62,7 +63,24 @@ extension ClaimKey {
         case .mac(let mac): message.mac = mac.bits
         case .token(let token): message.token = token
         case .owned(let name, let user): (message.owned.name, message.owned.user) = (name, user)
+        case .id(let text): message.id = text
         }
+        return message
+    }
+}
+
+extension ClaimedGuest {
+    fileprivate init(_ message: MessageClaimedGuest) {
+        self.init(
+            vmid: message.hasVmid ? message.vmid : nil, name: message.hasName ? message.name : nil)
+        matchedVMID = message.hasMatchedVmid ? message.matchedVmid : nil
+    }
+
+    fileprivate var message: MessageClaimedGuest {
+        var message = MessageClaimedGuest()
+        if let vmid { message.vmid = vmid }
+        if let name { message.name = name }
+        if let matchedVMID { message.matchedVmid = matchedVMID }
         return message
     }
 }
@@ -117,6 +135,10 @@ extension ClaimRequest {
             excluded: try AddressRange.list(message.excluded, "claim_address.excluded"),
             strategy: try ClaimStrategy(message.strategy), lifeSeconds: message.lifeSeconds,
             isOffer: message.offer, followsGuest: message.followsGuest)
+        guest = message.hasGuest ? ClaimedGuest(message.guest) : nil
+        takesOver = message.hasTakesOver ? message.takesOver : nil
+        maker = message.hasMaker ? message.maker : nil
+        hasAlternatives = message.isPartial
     }
 
     var message: MessageClaimAddress {
@@ -127,6 +149,10 @@ extension ClaimRequest {
         message.excluded = excluded.map(\.message)
         message.strategy = strategy.message
         message.lifeSeconds = lifeSeconds
+        if let guest { message.guest = guest.message }
+        if let takesOver { message.takesOver = takesOver }
+        if let maker { message.maker = maker }
+        message.isPartial = hasAlternatives
         message.offer = isOffer
         message.followsGuest = followsGuest
         return message
@@ -139,6 +165,7 @@ extension ClaimSettlement {
         switch message.action {
         case .confirm: action = .confirm
         case .release: action = .release
+        case .withdraw: action = .withdraw
         case .unspecified, .UNRECOGNIZED: throw .unknownCommand
         }
         self.init(
@@ -154,6 +181,7 @@ extension ClaimSettlement {
         switch action {
         case .confirm: message.action = .confirm
         case .release: message.action = .release
+        case .withdraw: message.action = .withdraw
         }
         return message
     }
@@ -166,7 +194,9 @@ extension Claim {
             address: try FieldReading.address(message.address, "claim.address"),
             grantedAtIndex: message.grantedAtIndex, grantedAtSeconds: message.grantedAtSeconds,
             expiresAtSeconds: message.hasExpiresAtSeconds ? message.expiresAtSeconds : nil,
-            isOffer: message.offer, followsGuest: message.followsGuest)
+            isOffer: message.offer, followsGuest: message.followsGuest,
+            guest: message.hasGuest ? ClaimedGuest(message.guest) : nil,
+            maker: message.hasMaker ? message.maker : nil)
         guard pool.subnet.contains(address) else {
             throw .meaningless(field: "claim.address")
         }
@@ -180,6 +210,8 @@ extension Claim {
         message.grantedAtIndex = grantedAtIndex
         message.grantedAtSeconds = grantedAtSeconds
         if let expiresAtSeconds { message.expiresAtSeconds = expiresAtSeconds }
+        if let guest { message.guest = guest.message }
+        if let maker { message.maker = maker }
         message.offer = isOffer
         message.followsGuest = followsGuest
         return message

@@ -14,6 +14,7 @@ extension GuestEntry {
                 order: held.order, seconds: held.sinceSeconds)
         }
         goneAtSeconds = message.hasGoneAtSeconds ? message.goneAtSeconds : nil
+        awaitedUntilSeconds = message.hasAwaitedUntilSeconds ? message.awaitedUntilSeconds : nil
         derivedAtSeconds = message.derivedAtSeconds
         isHostNameTaken = message.isHostNameTaken
         isNamedByUpgrade = message.isNamedByUpgrade
@@ -30,6 +31,7 @@ extension GuestEntry {
         message.names = nameStamps.sorted { $0.key < $1.key }.map { $1.message(of: $0) }
         message.addresses = addressStamps.sorted { $0.key < $1.key }.map { $1.message(of: $0) }
         if let goneAtSeconds { message.goneAtSeconds = goneAtSeconds }
+        if let awaitedUntilSeconds { message.awaitedUntilSeconds = awaitedUntilSeconds }
         message.derivedAtSeconds = derivedAtSeconds
         message.isHostNameTaken = isHostNameTaken
         message.isNamedByUpgrade = isNamedByUpgrade

@@ -33,6 +33,9 @@ package struct GuestEntry: Hashable, Sendable {
     package internal(set) var addressStamps: [ScopedAddress: Stamp] = [:]
     /// When it was proven to be destroyed; `nil` as long as it lives.
     package internal(set) var goneAtSeconds: UInt64?
+    /// It is from a restored backup and has not been seen since: until when it keeps what it has,
+    /// in seconds since 1970.
+    package internal(set) var awaitedUntilSeconds: UInt64?
     /// When its claims were last derived, in seconds since 1970.
     package internal(set) var derivedAtSeconds: UInt64 = 0
     /// Why the operator hides it; `nil` if nobody does.
@@ -49,6 +52,25 @@ package struct GuestEntry: Hashable, Sendable {
 
     init(_ guest: Guest) {
         self.guest = guest
+    }
+
+    /// How long a guest of a restored backup may take to come back.
+    static let awaitedSeconds: UInt64 = 30 * 86_400
+
+    /// It is from a restored backup, and Proxmox does not have it yet.
+    package var isMissing: Bool { goneAtSeconds != nil && awaitedUntilSeconds != nil }
+
+    /// When it is removed, in seconds since 1970; `nil` as long as it lives.
+    func removalSeconds(grace: UInt64) -> UInt64? {
+        goneAtSeconds.map { max($0.adding(grace), awaitedUntilSeconds ?? 0) }
+    }
+
+    /// A report under the same VMID is about this guest, made anew from Proxmox's own backup. That
+    /// keeps the name, and unless it is told otherwise the MAC addresses.
+    func isRestored(as other: Guest) -> Bool {
+        let macs = Set(guest.interfaces.compactMap(\.mac))
+        let hasMAC = other.interfaces.contains { $0.mac.map(macs.contains) ?? false }
+        return guest.name == other.name && (hasMAC || awaitedUntilSeconds != nil)
     }
 
     /// The addresses on its interfaces, as the guest has them and not as they are published.

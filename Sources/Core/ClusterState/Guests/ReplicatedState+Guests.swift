@@ -53,14 +53,18 @@ extension ReplicatedState {
         let id = report.guest.id
         // A VMID has one guest at a time: another guest with it proves that the former one was
         // destroyed.
-        if let former = idsByNumber[id.vmid], former != id {
+        let before = guest(numbered: id.vmid)
+        if let former = before?.guest.id, former != id {
             remove(former)
         }
         idsByNumber[id.vmid] = id
         var entry = guests[id] ?? GuestEntry(Guest(id: id, kind: report.guest.kind, node: ""))
+        if rules.awaitsRestoredGuests, let before, before.isRestored(as: report.guest) {
+            entry.hiding = before.hiding
+        }
         let (former, used) = (entry.guest, awaitsAddresses ? entry.usedAddresses : [])
         entry.guest = former.updated(by: report, under: rules)
-        entry.goneAtSeconds = nil
+        (entry.goneAtSeconds, entry.awaitedUntilSeconds) = (nil, nil)
         guard rules.remembersGuests else { return derive(entry, atSeconds: clockSeconds) }
         entry.past.note(entry.guest, after: former, atSeconds: clockSeconds)
         if awaitsAddresses {
@@ -89,16 +93,14 @@ extension ReplicatedState {
     }
 
     private mutating func review(_ id: GuestID) {
-        if let goneAt = guests[id]?.goneAtSeconds,
-            goneAt.adding(settings.graceSeconds) <= advancedSeconds
-        {
+        if guests[id]?.removalSeconds(grace: settings.graceSeconds) ?? .max <= advancedSeconds {
             remove(id)
         } else {
             derive(id)
         }
     }
 
-    private mutating func remove(_ id: GuestID) {
+    mutating func remove(_ id: GuestID) {
         keep(nil, as: id)
         dueSeconds[id] = nil
         if idsByNumber[id.vmid] == id {
@@ -169,7 +171,7 @@ extension ReplicatedState {
 
     private mutating func schedule(_ id: GuestID) {
         guard let entry = guests[id] else { return }
-        let removal = entry.goneAtSeconds.map { $0.adding(settings.graceSeconds) }
+        let removal = entry.removalSeconds(grace: settings.graceSeconds)
         dueSeconds[id] = [removal, entry.reviewAtSeconds].compactMap { $0 }.min()
     }
 

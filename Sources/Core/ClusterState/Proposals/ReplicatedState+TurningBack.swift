@@ -55,6 +55,9 @@ extension ReplicatedState {
         for id in guests.keys.sorted() {
             guard var entry = guests[id], entry.derivedAtSeconds > now else { continue }
             entry.goneAtSeconds = entry.goneAtSeconds.map { min($0, now) }
+            entry.awaitedUntilSeconds = entry.awaitedUntilSeconds.map {
+                min($0, now.adding(GuestEntry.awaitedSeconds))
+            }
             entry.nameStamps = entry.nameStamps.mapValues { $0.notLater(than: now) }
             entry.addressStamps = entry.addressStamps.mapValues { $0.notLater(than: now) }
             entry.past.turnClockBack(to: now, graceSeconds: settings.graceSeconds)
@@ -66,10 +69,9 @@ extension ReplicatedState {
 extension Claim {
     /// The same claim, with the same life, granted at an earlier time.
     fileprivate func granted(atSeconds seconds: UInt64) -> Claim {
-        Claim(
-            pool: pool, key: key, address: address, grantedAtIndex: grantedAtIndex,
-            grantedAtSeconds: seconds,
-            expiresAtSeconds: expiresAtSeconds.map { $0 - min($0, grantedAtSeconds - seconds) },
-            isOffer: isOffer, followsGuest: followsGuest)
+        var claim = self
+        claim.grantedAtSeconds = seconds
+        claim.expiresAtSeconds = expiresAtSeconds.map { $0 - min($0, grantedAtSeconds - seconds) }
+        return claim
     }
 }

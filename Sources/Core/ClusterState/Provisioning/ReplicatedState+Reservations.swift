@@ -1,5 +1,4 @@
 package import Inventory
-import Records
 import Zones
 
 // MARK: - Queries
@@ -16,6 +15,11 @@ extension ReplicatedState {
     /// Sorted by key: several interfaces of one host may share an address.
     package func reservations(of address: ScopedAddress) -> [Reservation] {
         reservationTable.reservations(of: address)
+    }
+
+    /// The address was offered to a host that Foreman is making.
+    package func isOffered(_ address: ScopedAddress) -> Bool {
+        claim(on: address).map { $0.isOffer && $0.expiresAtSeconds != nil } ?? false
     }
 }
 
@@ -73,18 +77,16 @@ extension ReplicatedState {
         let held = claimTable.claim(on: wanted.scopedAddress)
         let offer = held.flatMap { isOpen($0, to: wanted) ? $0 : nil }
         if let offer {
-            claimTable.remove(ClaimTable.Slot(pool: offer.pool, key: offer.key))
+            claimTable.remove(offer.slot)
         } else if var claim = held {
             guard isOfHost(claim, wanted, takesOffer: takesOffer) else {
-                return Refusal(.held, "\(claim.key)")
+                return Refusal(.held, claim.holder)
             }
             (claim.expiresAtSeconds, claim.followsGuest) = (nil, false)
             claimTable.put(claim)
             return nil
         }
-        if let refusal = objection(
-            to: wanted.address, for: request, isOwn: { isRecord($0, of: wanted) })
-        {
+        if let refusal = objection(to: wanted.address, for: request, reserving: wanted) {
             if let offer { claimTable.put(offer) }
             return refusal
         }
@@ -93,13 +95,6 @@ extension ReplicatedState {
                 pool: wanted.pool, key: wanted.key, address: wanted.address, grantedAtIndex: index,
                 grantedAtSeconds: clockSeconds, expiresAtSeconds: nil))
         return nil
-    }
-
-    /// Foreman made the record set, or it is the operator's record of the same host.
-    private func isRecord(_ key: RecordSetKey, of wanted: Reservation) -> Bool {
-        guard let set = zones.statics.sets[key] else { return true }
-        guard let name = wanted.hostName else { return false }
-        return key.owner == name || set.data == [name.wire]
     }
 
     /// The claim is an offer that the reservation may take over. Foreman asks in the name of a
@@ -143,7 +138,7 @@ extension ReplicatedState {
         guard !left.contains(where: { $0.key == claim.key && $0.pool == claim.pool }) else {
             return
         }
-        claimTable.remove(ClaimTable.Slot(pool: claim.pool, key: claim.key))
+        claimTable.remove(claim.slot)
         guard let heir = left.first else { return }
         // A key holds one address of a pool. If this one holds another, a token holds the address.
         let isFree = claimTable.claims[heir.slot] == nil

@@ -5,8 +5,9 @@ import Zones
 extension ReplicatedState {
     /// Every guest that an IPAM server should show.
     package var ipamGuests: [GuestID: IPAMGuest] {
-        let shared = Dictionary(
-            uniqueKeysWithValues: guestAddresses.living.shared.map { ($0, entry(of: $0).holder) })
+        let table = addressTable
+        let holders = guestAddresses.living.shared.map { ($0, table.entry(of: $0).holder) }
+        let shared = Dictionary(uniqueKeysWithValues: holders)
         return guests.keys.reduce(into: [:]) { $0[$1] = ipamGuest($1, knowing: shared) }
     }
 
@@ -54,12 +55,12 @@ extension ReplicatedState {
                 addresses: (verdicts[interface.key] ?? []).map { verdict in
                     let address = ScopedAddress(
                         verdict.found.address.address, in: interface.routingDomain)
-                    let holder = holders[address] ?? self.entry(of: address).holder
+                    let holder = holders[address] ?? addressTable.entry(of: address).holder
+                    let isRival = holder?.isRivalAtServers(of: id, isDestroyed: shown.isDestroyed)
                     return IPAMGuest.Address(
                         scoped: address, prefixLength: verdict.found.address.prefixLength,
                         name: names[verdict.address],
-                        rival: holder == nil
-                            ? "another guest" : holder?.rival(of: id, shown.isDestroyed))
+                        rival: isRival ?? true ? holder?.description ?? "another guest" : nil)
                 })
         }
         shown.primary = shown.primaryAddresses(on: guest.settings.primaryMAC)
@@ -90,18 +91,6 @@ extension IPAMGuest {
         }
         let first = { (bits: Int) in addresses.first { $0.address.bitWidth == bits } }
         return [first(32), first(128)].compactMap(\.self)
-    }
-}
-
-extension AddressUse {
-    /// This holder in words, if it keeps a guest from having the address at an IPAM server.
-    fileprivate func rival(of id: GuestID, _ isDestroyed: Bool) -> String? {
-        switch user {
-        case .guest(id, _, _, _), .gateway, .record, .nameServer, .range: nil
-        // What waits for the end of a grace time is in no claim's way.
-        case .claim, .reservation: isDestroyed ? nil : "\(user)"
-        case .host, .guest: "\(user)"
-        }
     }
 }
 

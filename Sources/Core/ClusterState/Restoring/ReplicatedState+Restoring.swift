@@ -115,9 +115,19 @@ extension ReplicatedState {
         }
     }
 
-    /// What the new cluster has seen counts as reported after the backup.
+    /// What the new cluster has seen counts as reported after the backup. The other guests of the
+    /// backup may still be on their way.
     private mutating func keepGuests(of present: ReplicatedState) {
-        for (id, entry) in present.guests.sorted(by: { $0.key < $1.key }) {
+        for id in rules.awaitsRestoredGuests ? guests.keys.sorted() : [] {
+            guard var entry = guests[id], entry.goneAtSeconds == nil || entry.isMissing else {
+                continue
+            }
+            entry.awaitedUntilSeconds = clockSeconds.adding(GuestEntry.awaitedSeconds)
+            derive(entry, atSeconds: clockSeconds)
+        }
+        // What an earlier restore still waits for has not been seen.
+        for (id, entry) in present.guests.sorted(by: { $0.key < $1.key })
+        where entry.awaitedUntilSeconds == nil {
             // A guest that was made anew from Proxmox's own backup may have another identity.
             let hiding = entry.hiding ?? guest(numbered: id.vmid)?.hiding
             let guest = entry.guest
@@ -136,7 +146,7 @@ extension ReplicatedState {
     /// What the new cluster has given out stays with its holders.
     private mutating func keepAddresses(of present: ReplicatedState) {
         for rival in present.claimsDisplaced(in: self) {
-            claimTable.remove(ClaimTable.Slot(pool: rival.pool, key: rival.key))
+            claimTable.remove(rival.slot)
             endReservations(of: rival)
         }
         for claim in present.claims {
@@ -144,6 +154,8 @@ extension ReplicatedState {
             let known = self.claim(of: claim.key, in: claim.pool)
             if known == nil || known?.expiresAtSeconds != nil { claimTable.put(claim) }
         }
+        let ended = present.endedClaims.claims.values.filter { claim(on: $0.scopedAddress) == nil }
+        remember(ended: ended.sorted { $0.slot < $1.slot })
         for reservation in present.reservations {
             reservationTable.remove(reservation.slot)
             reservationTable.put(reservation)

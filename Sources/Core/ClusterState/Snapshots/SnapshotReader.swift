@@ -108,6 +108,7 @@ extension SnapshotReader {
             serials[apex] = SerialNumber(zone.serial)
         case .guest(let message): try take(message)
         case .claim(let message): try state.restore(try Claim(message))
+        case .endedClaim(let message): state.endedClaims.put(try Claim(message))
         case .brake(let brake):
             let apex = try FieldReading.name(brake.apex, "zone_brake.apex")
             brakes[apex] = try ZoneBrake(brake, apex: apex)
@@ -202,7 +203,7 @@ extension SnapshotReader {
             case .proposals, .secret: 4
             case .serial: 5
             case .guest: 6
-            case .claim: 7
+            case .claim, .endedClaim: 7
             case .brake: 8
             case .journal: 9
             case .provider, .owed: 10
@@ -249,8 +250,7 @@ extension ReplicatedState {
     }
 
     fileprivate mutating func restore(_ claim: Claim) throws(ClusterStateError) {
-        guard self.claim(of: claim.key, in: claim.pool) == nil,
-            self.claim(on: claim.scopedAddress) == nil
+        guard claimTable.claims[claim.slot] == nil, self.claim(on: claim.scopedAddress) == nil
         else { throw .meaningless(field: "snapshot.claims") }
         claimTable.put(claim)
     }

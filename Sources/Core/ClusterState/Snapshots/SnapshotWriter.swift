@@ -23,6 +23,7 @@ package struct SnapshotWriter: Sendable {
         case records([MessageSnapshotRecord])
         case guests([GuestID])
         case claims([ClaimTable.Slot])
+        case endedClaims([ClaimTable.Slot])
         case owed([RecordSetKey], provider: String)
         case journal([ZoneJournal.Step], start: ZoneJournal.Start, apex: DomainName)
         case statics([StaticKey])
@@ -31,7 +32,7 @@ package struct SnapshotWriter: Sendable {
 
     /// The sections of a snapshot.
     private enum Section {
-        case head, serials, guests, claims, brakes, formerProviders
+        case head, serials, guests, claims, endedClaims, brakes, formerProviders
         case staticZones, statics, stages, zoneChanges, guestLedgers, links, marks
         case provisioned, reservations, allocations, backupParts, end
         case journal(DomainName)
@@ -55,7 +56,8 @@ package struct SnapshotWriter: Sendable {
             [Section.provider($0), .owed($0)]
         }
         let journals = state.zones.journals.keys.sorted().map { Section.journal($0) }
-        sections = [.head, .serials, .guests, .claims, .brakes] + journals + providers
+        sections =
+            [.head, .serials, .guests, .claims, .endedClaims, .brakes] + journals + providers
         sections += [.formerProviders, .staticZones, .statics, .stages]
         for apex in state.zones.signed.keys.sorted() {
             sections += [.signedZone(apex), .signedSets(apex)]
@@ -100,6 +102,11 @@ package struct SnapshotWriter: Sendable {
                 return nil
             }
             record.claim = claim.message
+        case .endedClaims(let slots):
+            guard place < slots.count, let claim = state.endedClaims.claims[slots[place]] else {
+                return nil
+            }
+            record.endedClaim = claim.message
         case .statics(let keys):
             let batch = keys.dropFirst(place * Self.owedBatch).prefix(Self.owedBatch)
             guard !batch.isEmpty else { return nil }
@@ -132,6 +139,7 @@ package struct SnapshotWriter: Sendable {
         case .serials: return .records(state.serialRecords)
         case .guests: return .guests(state.guests.keys.sorted())
         case .claims: return .claims(state.claimTable.claims.keys.sorted())
+        case .endedClaims: return .endedClaims(state.endedClaims.claims.keys.sorted())
         case .brakes: return .records(state.brakeRecords)
         case .journal(let apex):
             guard let journal = state.zones.journals[apex] else { return .records([]) }

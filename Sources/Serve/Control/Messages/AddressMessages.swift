@@ -18,6 +18,12 @@ package struct AddressClaimRequest: Encodable, Hashable, Sendable {
     /// The claim is confirmed while a guest shows the address, and ends ten minutes after the last
     /// one. Missing for no, which agents of earlier versions can read.
     package let followGuest: Bool?
+    /// `key` is an id: whoever knows it has the claim, whichever user that is.
+    package var isID = false
+    /// The name in Proxmox of the guest that the claim is for.
+    package var name: String?
+    /// The VMID of that guest; it goes before the name.
+    package var vmid: UInt32?
 
     /// The default for `ttlSeconds`, enough to install a machine.
     package static let defaultLifeSeconds: UInt64 = 1_800
@@ -25,6 +31,8 @@ package struct AddressClaimRequest: Encodable, Hashable, Sendable {
     package static let lifeSecondsBounds: ClosedRange<UInt64> = 1...2_592_000
     /// The longest key, in octets.
     package static let maximumKeyOctets = 128
+    /// The shortest id, so that nobody can guess one.
+    package static let minimumIDOctets = 16
 
     package init(
         subnet: String, key: String, strategy: AddressStrategy = .sequential,
@@ -39,6 +47,25 @@ package struct AddressClaimRequest: Encodable, Hashable, Sendable {
         self.routingDomain = routingDomain
         self.ttlSeconds = ttlSeconds
         self.followGuest = followGuest
+    }
+
+    private enum CodingKeys: CodingKey {
+        case subnet, key, id, strategy, address, range, routingDomain, ttlSeconds, followGuest
+        case name, vmid
+    }
+
+    package func encode(to encoder: any Encoder) throws {
+        var fields = encoder.container(keyedBy: CodingKeys.self)
+        try fields.encode(subnet, forKey: .subnet)
+        try fields.encode(key, forKey: isID ? .id : .key)
+        try fields.encode(strategy, forKey: .strategy)
+        try fields.encodeIfPresent(address, forKey: .address)
+        try fields.encodeIfPresent(range, forKey: .range)
+        try fields.encodeIfPresent(routingDomain, forKey: .routingDomain)
+        try fields.encode(ttlSeconds, forKey: .ttlSeconds)
+        try fields.encodeIfPresent(followGuest, forKey: .followGuest)
+        try fields.encodeIfPresent(name, forKey: .name)
+        try fields.encodeIfPresent(vmid, forKey: .vmid)
     }
 }
 
@@ -80,6 +107,8 @@ package struct AddressSettleRequest: Encodable, Hashable, Sendable {
     package let routingDomain: String?
     /// The user of Proxmox whose key is meant; missing for the caller's own.
     package let user: String?
+    /// `key` is an id.
+    package var isID = false
 
     package init(
         subnet: String, key: String, address: String? = nil, fence: UInt64? = nil,
@@ -91,6 +120,20 @@ package struct AddressSettleRequest: Encodable, Hashable, Sendable {
         self.address = address
         self.fence = fence
         self.routingDomain = routingDomain
+    }
+
+    private enum CodingKeys: CodingKey {
+        case subnet, key, id, address, fence, routingDomain, user
+    }
+
+    package func encode(to encoder: any Encoder) throws {
+        var fields = encoder.container(keyedBy: CodingKeys.self)
+        try fields.encode(subnet, forKey: .subnet)
+        try fields.encode(key, forKey: isID ? .id : .key)
+        try fields.encodeIfPresent(address, forKey: .address)
+        try fields.encodeIfPresent(fence, forKey: .fence)
+        try fields.encodeIfPresent(routingDomain, forKey: .routingDomain)
+        try fields.encodeIfPresent(user, forKey: .user)
     }
 }
 
@@ -118,6 +161,12 @@ package struct AddressClaim: Codable, Hashable, Sendable {
     package var followsGuest: Bool?
     /// The user of Proxmox that it belongs to; missing if it was made on a host.
     package var user: String?
+    /// `true` if the key is an id; otherwise missing.
+    package var isId: Bool?
+    /// The name of the guest that it is for, if that was given.
+    package var name: String?
+    /// That guest's VMID, if it is known.
+    package var vmid: UInt32?
 
     package init(
         address: String, subnet: String, routingDomain: String = "global", key: String,
@@ -222,6 +271,10 @@ package struct AddressConflict: Codable, Hashable, Sendable {
     package let reason: Reason
     /// Who or what uses the address, a key or "guest 101"; missing if nobody does.
     package let holder: String?
+    /// The VMID of the guest that uses it.
+    package var vmid: UInt32?
+    /// That guest's name in Proxmox.
+    package var guestName: String?
 
     package init(_ reason: Reason, holder: String? = nil) {
         self.reason = reason

@@ -25,6 +25,8 @@ extension GuestListAnswer {
         package let name: String?
         /// The guest was destroyed, and its records are about to be removed.
         package let isGone: Bool
+        /// `true` if it is gone only since a restore, and may come back; otherwise missing.
+        package var isMissing: Bool?
         /// Its published names, sorted.
         package let names: [String]
         /// Its published addresses, sorted.

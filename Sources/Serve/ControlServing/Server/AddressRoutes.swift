@@ -101,13 +101,26 @@ extension RequestFields {
             maximumLength: NetworkRequest.maximumItemLength)
     }
 
-    private mutating func key() throws(ControlError) -> String {
-        try requiredText("key", maximumOctets: AddressClaimRequest.maximumKeyOctets)
+    /// The key, or the id in its place.
+    private mutating func key() throws(ControlError) -> (text: String, isID: Bool) {
+        let (least, most) = (
+            AddressClaimRequest.minimumIDOctets, AddressClaimRequest.maximumKeyOctets
+        )
+        guard let id = try text("id", maximumOctets: most) else {
+            return (try requiredText("key", maximumOctets: most), false)
+        }
+        guard !has("key") else {
+            throw .invalid("key and id exclude each other", remedy: "give one")
+        }
+        guard id.utf8.count >= least else {
+            throw .invalid("id is shorter than \(least) characters", remedy: "take a UUID")
+        }
+        return (id, true)
     }
 
     fileprivate mutating func claim() throws(ControlError) -> AddressClaimRequest {
         let subnet = try requiredNetwork("subnet")
-        let key = try key()
+        let (key, isID) = try key()
         let strategy = try word("strategy", of: AddressStrategy.self) ?? .sequential
         let address = try address("address", in: subnet)
         guard (address != nil) == (strategy == .exact) else {
@@ -118,12 +131,16 @@ extension RequestFields {
         if strategy == .eui64, let prefix = subnet.prefix {
             try Self.checkInterfaceIdentifier(key, prefix)
         }
-        return AddressClaimRequest(
+        var request = AddressClaimRequest(
             subnet: subnet.text, key: key, strategy: strategy, address: address?.text,
             range: try range(in: subnet), routingDomain: try routingDomain(),
             ttlSeconds: try integer("ttl_seconds", in: AddressClaimRequest.lifeSecondsBounds)
                 ?? AddressClaimRequest.defaultLifeSeconds,
             followGuest: try flagIfGiven("follow_guest"))
+        request.isID = isID
+        request.name = try text("name", maximumOctets: Self.maximumNodeOctets)
+        request.vmid = try integer("vmid", in: 1...UInt64(UInt32.max)).map { UInt32($0) }
+        return request
     }
 
     /// An address by RFC 4291 appendix A needs a prefix of 64 bits and a MAC address.
@@ -141,10 +158,13 @@ extension RequestFields {
 
     fileprivate mutating func settlement() throws(ControlError) -> AddressSettleRequest {
         let subnet = try requiredNetwork("subnet")
-        return AddressSettleRequest(
-            subnet: subnet.text, key: try key(), address: try address("address", in: subnet)?.text,
+        let (key, isID) = try key()
+        var request = AddressSettleRequest(
+            subnet: subnet.text, key: key, address: try address("address", in: subnet)?.text,
             fence: try integer("fence", in: 0...UInt64(Int64.max)),
             routingDomain: try routingDomain(),
             user: try phrase("user", maximumOctets: AddressClaimRequest.maximumKeyOctets))
+        request.isID = isID
+        return request
     }
 }

@@ -1,0 +1,64 @@
+import ClusterState
+import Inventory
+import Problems
+
+extension ReplicatedState {
+    /// So many conflicts are told one by one, of errors and of notices each.
+    private static let toldConflicts = 20
+
+    /// A problem for each conflict of the address table in which a running guest takes part. It is
+    /// an error only if two machines answer at the address.
+    var conflictProblems: [Problem] {
+        let conflicts = addressTable.conflicts.filter { !running(in: $0).isEmpty }
+        return problems(of: conflicts.filter(\.isInUseTwice), .addressInUseTwice, as: error)
+            + problems(of: conflicts.filter { !$0.isInUseTwice }, .addressContested, as: notice)
+    }
+
+    private func problems(
+        of conflicts: [UseConflict], _ code: ProblemCode, as problem: (UseConflict) -> Problem
+    ) -> [Problem] {
+        let told = conflicts.prefix(Self.toldConflicts).map(problem)
+        guard conflicts.count > told.count else { return told }
+        let rest = Problem(
+            code, .guests, "so it is at \(conflicts.count - told.count) more addresses",
+            remedy: "pipamctl network show NETWORK lists them")
+        return told + [rest]
+    }
+
+    private func running(in conflict: UseConflict) -> [GuestID] {
+        conflict.guests.compactMap(\.guest).filter { guests[$0]?.guest.runState == .running }
+    }
+
+    private func error(about conflict: UseConflict) -> Problem {
+        let ids = conflict.answering.compactMap(\.guest)
+        guard ids.count > 1 else {
+            return Problem(
+                .addressInUseTwice, .guests,
+                "guest \(label(of: ids)) has \(conflict.address), the address of "
+                    + (conflict.other?.description ?? "a host"),
+                remedy: "give the guest another address")
+        }
+        let rest = ids.count > 2 ? " (and \(ids.count - 2) more)" : ""
+        return Problem(
+            .addressInUseTwice, .guests,
+            "guests \(ids[0].vmid) and \(ids[1].vmid)\(rest) both have \(conflict.address)")
+    }
+
+    private func notice(about conflict: UseConflict) -> Problem {
+        let running = running(in: conflict)
+        let first = conflict.answering.first?.guest ?? running[0]
+        let start = "guest \(label(of: [first])) has \(conflict.address)"
+        if let other = conflict.other {
+            let release =
+                other.canBeReleased ? ", or end the claim with pipamctl address release" : ""
+            return Problem(
+                .addressContested, .guest(first.vmid), "\(start), and so has \(other)",
+                remedy: "give the guest another address\(release)")
+        }
+        let rest = conflict.guests.compactMap(\.guest).filter { $0 != first }
+        let state = running.count > 1 ? "which does not use it now" : "which does not run"
+        return Problem(
+            .addressContested, .guest(first.vmid),
+            "\(start), and so has guest \(label(of: rest)), \(state)")
+    }
+}

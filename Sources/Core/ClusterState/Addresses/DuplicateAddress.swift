@@ -1,0 +1,61 @@
+package import Inventory
+
+/// An interface of a guest with an address that another guest has too.
+package struct DuplicateHolder: Hashable, Sendable, Comparable {
+    package let guest: GuestID
+    /// The configuration's key, `net0`.
+    package let interface: String
+    /// The guest runs, so that the address is in use.
+    package let isRunning: Bool
+
+    package static func < (left: Self, right: Self) -> Bool {
+        (left.guest, left.interface) < (right.guest, right.interface)
+    }
+}
+
+/// A hardware address or an IP address that several guests have.
+package struct DuplicateAddress: Hashable, Sendable {
+    /// What they share.
+    package enum Subject: Hashable, Sendable {
+        case mac(MACAddress)
+        case address(ScopedAddress)
+    }
+
+    package let subject: Subject
+    /// At least two, sorted.
+    package let holders: [DuplicateHolder]
+
+    /// At least two running guests have it.
+    package var isInUseTwice: Bool { Set(holders.filter(\.isRunning).map(\.guest)).count > 1 }
+}
+
+extension ReplicatedState {
+    /// The hardware addresses that several guests have, and the IP addresses at which several
+    /// answer; sorted.
+    package var duplicateAddresses: [DuplicateAddress] {
+        let conflicts = addressTable.conflicts(at: guestAddresses.living.shared)
+        let addresses = conflicts.filter { $0.answering.count > 1 }.map { conflict in
+            let holders = conflict.answering.compactMap { use in
+                use.guest.map {
+                    DuplicateHolder(guest: $0, interface: use.interface?.key ?? "", isRunning: true)
+                }
+            }
+            return DuplicateAddress(subject: .address(conflict.address), holders: holders)
+        }
+        let macs = guestsByMAC.filter { $0.value.count > 1 }.sorted { $0.key < $1.key }
+        return macs.compactMap(duplicate) + addresses
+    }
+
+    /// Templates never run, and other cards may be on inner networks: neither counts.
+    private func duplicate(of mac: MACAddress, among ids: Set<GuestID>) -> DuplicateAddress? {
+        let living = ids.compactMap { guests[$0] }.filter { $0.goneAtSeconds == nil }
+        let holders = living.map(\.guest).filter { !$0.isTemplate }.flatMap { guest in
+            guest.interfaces.filter { $0.mac == mac && !$0.isOtherCard }.map {
+                DuplicateHolder(
+                    guest: guest.id, interface: $0.key, isRunning: guest.runState == .running)
+            }
+        }
+        guard Set(holders.map(\.guest)).count > 1 else { return nil }
+        return DuplicateAddress(subject: .mac(mac), holders: holders.sorted())
+    }
+}

@@ -1,0 +1,92 @@
+package import Inventory
+import Zones
+
+// The state keeps an index by address for each kind of use, beside what it follows from.
+// `AddressTable` joins them.
+
+extension ReplicatedState {
+    /// Keep it briefly: it holds the state.
+    package var addressTable: AddressTable { AddressTable(state: self) }
+
+    /// The living guests that have an address on an interface, sorted.
+    package func guests(using address: ScopedAddress) -> [GuestID] {
+        guestAddresses.living[address]
+    }
+
+    /// The hardware addresses that an address is claimed or reserved for, sorted. An offer is made
+    /// before it is known which interface gets the address, and does not count.
+    func hardwareAddresses(keeping address: ScopedAddress) -> [MACAddress] {
+        guard let claim = claimTable.claim(on: address) else { return [] }
+        let reserved = reservationTable.reservations(of: address).filter { $0.key.mac != nil }
+        let keys = reserved.map(\.key) + (claim.isOffer ? [] : [claim.key])
+        return Set(keys.compactMap(\.mac) + reserved.flatMap(\.relatedMACs)).sorted()
+    }
+
+    /// The address as DNS has it, after the operator's translations.
+    package func published(_ address: ScopedAddress) -> ScopedAddress {
+        ScopedAddress(
+            settings.naming.selection.published(for: address.address), in: address.routingDomain)
+    }
+
+    func declaredNetworks(overlapping pool: ClaimPool) -> [Network] {
+        settings.networks.filter { $0.pool.overlaps(pool) }
+    }
+}
+
+// MARK: - Keeping the indexes up
+
+extension ReplicatedState {
+    /// So many guests with one address are an inner network, or a mistake that they all know of.
+    private static let rivalLimit = 64
+
+    /// Brings up to date what follows from the addresses that a command has touched: claims that
+    /// follow guests, the PTR records that are kept, and what IPAM servers show.
+    mutating func settleAddresses() {
+        let touched = guestAddresses.touched.union(claimTable.touched)
+        defer { forgetTouchedAddresses() }
+        guard rules.sharesAddressTable else { return }
+        for address in touched {
+            let claim = claimTable.claim(on: address)
+            if let claim, following(claim) != claim { claimTable.put(following(claim)) }
+            settleEndedClaim(on: address)
+            let kept = hardwareAddresses(keeping: address)
+            let isKeptAnew = kept != zones.keptPointers[address] ?? []
+            zones.keepPointer(of: address, for: kept)
+            let users = guestAddresses[address]
+            let mayPass = users.count > 1 || isKeptAnew || guestAddresses.left.contains(address)
+            if mayPass, users.count <= Self.rivalLimit { oweToIPAM(users) }
+        }
+    }
+
+    private mutating func forgetTouchedAddresses() {
+        (guestAddresses.touched, guestAddresses.left) = ([], [])
+        (claimTable.touched, endedClaims.touched) = ([], [])
+    }
+
+    /// Completes the table after a snapshot was read, which has nothing left to settle.
+    mutating func restoreAddressTable() {
+        forgetTouchedAddresses()
+        indexHostAddresses()
+        keepAllPointers()
+    }
+
+    /// Keeps the PTR records of all claims for their hardware addresses.
+    mutating func keepAllPointers() {
+        guard rules.sharesAddressTable else { return }
+        for claim in claimTable.claims.values {
+            let address = claim.scopedAddress
+            zones.keepPointer(of: address, for: hardwareAddresses(keeping: address))
+        }
+    }
+
+    /// Called when the hosts or their links have changed.
+    mutating func indexHostAddresses() {
+        let linked = links.values.map { ($0.node, $0.links.flatMap(\.addresses).map(\.address)) }
+        hostAddresses = [:]
+        for (name, addresses) in hosts.map({ ($0.name, $0.addresses) }) + linked {
+            for address in addresses.map({ ScopedAddress($0) }) {
+                hostAddresses[address] = min(name, hostAddresses[address] ?? name)
+            }
+        }
+    }
+}

@@ -1,0 +1,79 @@
+package import Inventory
+import Zones
+
+/// Users of one address that cannot all have it. At least one of them is a guest.
+package struct UseConflict: Hashable, Sendable {
+    package let address: ScopedAddress
+    /// Sorted by their numbers.
+    package let guests: [AddressUse]
+    /// Those of them that answer at the address now.
+    package let answering: [AddressUse]
+    /// What else has the address: a host, or a claim or reservation for somebody else.
+    package let other: AddressUse?
+    /// Two machines answer at the address now.
+    package let isInUseTwice: Bool
+}
+
+extension AddressTable {
+    /// The conflicts, sorted by address.
+    package var conflicts: [UseConflict] {
+        let claimed = state.claimTable.claims.values.lazy.filter { stranger(at: $0) != nil }
+        return conflicts(
+            at: state.guestAddresses.living.shared.union(state.hostAddresses.keys)
+                .union(state.zones.keptPointers.keys).union(claimed.map(\.scopedAddress)))
+    }
+
+    func conflicts(at addresses: Set<ScopedAddress>) -> [UseConflict] {
+        addresses.filter { !state.guests(using: $0).isEmpty && !$0.address.isLinkLocal }.sorted()
+            .compactMap(conflict)
+    }
+
+    /// `nil` if the address is in no conflict.
+    package func conflict(at address: ScopedAddress) -> UseConflict? {
+        conflict(at: address, among: uses(of: address))
+    }
+
+    func conflict(at address: ScopedAddress, among uses: [AddressUse]) -> UseConflict? {
+        guard uses.count > 1 else { return nil }
+        let living = uses.filter { $0.useKind == .guest }
+        let rivals = rivals(among: living, at: address)
+        guard !rivals.isEmpty else { return nil }
+        let other = uses.first { use in
+            switch use.usedBy {
+            // A node of the cluster may itself be a virtual machine in it.
+            case .host(let name): rivals.contains { !$0.entry.guest.isCalled(name) }
+            case .reservation: isDisplaced(owner(of: address, among: living), at: address)
+            case .claim(let claim):
+                isDisplaced(owner(of: address, among: living), at: address)
+                    || stranger(at: claim) != nil
+            case .guest, .gateway, .record, .nameServer, .range: false
+            }
+        }
+        guard rivals.count > 1 || other != nil else { return nil }
+        let answering = rivals.filter(\.isOnWire)
+        return UseConflict(
+            address: address, guests: rivals.map(\.use), answering: answering.map(\.use),
+            other: other, isInUseTwice: answering.count + (other?.useKind == .host ? 1 : 0) > 1)
+    }
+
+    /// A guest that does not run, and only had the address from a DHCP server, will ask for one
+    /// again.
+    private func rivals(among living: [AddressUse], at address: ScopedAddress) -> [GuestUse] {
+        let all = living.compactMap { GuestUse($0, at: address, in: state) }.filter(\.isRival)
+        guard all.count > 1, all.contains(where: \.isLeased) else { return all }
+        return all.filter { $0.isRunning || $0.isConfigured }
+    }
+
+    /// A guest at the address of a claim that is for another one, while that one is not there.
+    func stranger(at claim: Claim) -> GuestID? {
+        guard let wanted = claim.guest else { return nil }
+        let address = claim.scopedAddress
+        let there = state.guests(using: address)
+        guard !there.contains(where: { state.guests[$0].map { wanted.matches($0.guest) } ?? false })
+        else { return nil }
+        return there.first { id in
+            guestUse(.guest, of: address, by: id).flatMap { GuestUse($0, at: address, in: state) }?
+                .isRival ?? false
+        }
+    }
+}

@@ -1,0 +1,109 @@
+import Inventory
+import Records
+import Zones
+
+extension AddressTable {
+    /// Every use of an address, in the order of their kinds.
+    func uses(of address: ScopedAddress) -> [AddressUse] {
+        let declared = state.settings.networks.filter { $0.contains(address) }
+        return Self.kinds.flatMap { uses($0, of: address, declared) }
+    }
+
+    private static let kinds = UseKind.allCases
+
+    /// - `declared`: the declared networks that have the address.
+    private func uses(
+        _ kind: UseKind, of address: ScopedAddress, _ declared: [Network]
+    ) -> [AddressUse] {
+        switch kind {
+        case .host: state.hostAddresses[address].map { [AddressUse(kind, .host($0))] } ?? []
+        case .guest: guestUses(kind, of: address, in: state.guestAddresses.living)
+        case .missingGuest: guestUses(kind, of: address, in: state.guestAddresses.missing)
+        case .destroyedGuest: guestUses(kind, of: address, in: state.guestAddresses.destroyed)
+        case .reservation:
+            state.reservationTable.reservations(of: address).map {
+                AddressUse(kind, .reservation($0), sinceSeconds: $0.sinceSeconds)
+            }
+        case .claim: claimUses(kind, state.claimTable.claim(on: address))
+        case .endedClaim: claimUses(kind, state.endedClaims.claim(on: address))
+        case .gateway:
+            gatewayEvidence(of: address, declared).map { [AddressUse(kind, .gateway($0))] } ?? []
+        case .record: records(naming: address)
+        case .nameServer: isNameServer(address, declared) ? [AddressUse(kind, .nameServer)] : []
+        case .range:
+            declared.flatMap(rangeUses).filter { $0.range.contains(address.address) }.map(\.use)
+        }
+    }
+
+    private func claimUses(_ kind: UseKind, _ claim: Claim?) -> [AddressUse] {
+        claim.map { [AddressUse(kind, .claim($0), sinceSeconds: $0.grantedAtSeconds)] } ?? []
+    }
+
+    private func guestUses(
+        _ kind: UseKind, of address: ScopedAddress, in index: AddressIndex<GuestID>
+    ) -> [AddressUse] {
+        index[address].compactMap { guestUse(kind, of: address, by: $0) }
+    }
+
+    func guestUse(_ kind: UseKind, of address: ScopedAddress, by id: GuestID) -> AddressUse? {
+        guard let entry = state.guests[id] else { return nil }
+        for interface in entry.guest.interfaces
+        where interface.routingDomain == address.routingDomain {
+            let found = interface.addresses.lazy.filter { $0.address.address == address.address }
+            guard let origin = found.map(\.origin).max() else { continue }
+            return AddressUse(
+                kind, .guest(id, interface: interface.key, mac: interface.mac, origin: origin),
+                sinceSeconds: entry.addressStamps[state.published(address)]?.seconds)
+        }
+        return nil
+    }
+
+    private func records(naming address: ScopedAddress) -> [AddressUse] {
+        let own = state.zones.statics.addresses[address].map { key in
+            (key, false, state.staticIndex.notes[StaticKey(key)]?.seconds)
+        }
+        let provisioned = state.zones.provisioned.addresses[address].map { key in
+            (key, true, state.provisionNotes[key]?.sinceSeconds)
+        }
+        // A forward record says more to people than a reverse one.
+        let all = own + provisioned
+        return (all.filter { $0.0.type != .ptr } + all.filter { $0.0.type == .ptr }).map {
+            AddressUse(.record, .record($0, isProvisioned: $1), sinceSeconds: $2)
+        }
+    }
+
+    private func gatewayEvidence(
+        of address: ScopedAddress, _ declared: [Network]
+    ) -> AddressUse.GatewayEvidence? {
+        if declared.contains(where: { $0.gateways.contains(address.address) }) { return .declared }
+        if let count = state.guestAddresses.gateways[address] { return .guests(count) }
+        guard address.routingDomain == .global else { return nil }
+        return state.links.values.filter { $0.routers.contains(address.address) }.map(\.node).min()
+            .map(AddressUse.GatewayEvidence.host)
+    }
+
+    private func isNameServer(_ address: ScopedAddress, _ declared: [Network]) -> Bool {
+        declared.contains { $0.nameServers.contains(address.address) }
+            || address.routingDomain == .global
+                && state.settings.zones.nameServers.contains {
+                    $0.addresses.contains(address.address)
+                }
+    }
+
+    /// The ranges of a network to keep away from. Its own and its broadcast address matter where it
+    /// lies inside another network.
+    func rangeUses(of network: Network) -> [(range: AddressRange, use: AddressUse)] {
+        let ranges: [(AddressRange, AddressUse.RangePurpose)] =
+            network.dhcpRanges.map { ($0, .dhcp) } + network.reservedRanges.map { ($0, .reserved) }
+            + edges(of: network.pool).map { (AddressRange($0), .edge(of: network.prefix)) }
+        return ranges.map { ($0, AddressUse(.range, .range($0, $1))) }
+    }
+
+    /// The addresses of a network that none of its hosts can have.
+    func edges(of pool: ClaimPool) -> [IPAddress] {
+        guard state.rules.sparesInnerEdges else { return [] }
+        let all = pool.subnet.numbers
+        return [all.lowerBound, all.upperBound].filter { !pool.subnet.hostNumbers.contains($0) }
+            .map(pool.space.address)
+    }
+}

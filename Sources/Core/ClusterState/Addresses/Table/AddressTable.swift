@@ -1,0 +1,112 @@
+package import Inventory
+import Zones
+
+/// Every use of every address. It answers three questions, and nobody else does:
+///
+/// - who holds an address: `entry(of:)`
+/// - which conflicts there are: `conflicts`
+/// - what speaks against giving an address to an applicant: `objection(to:for:)`
+package struct AddressTable {
+    let state: ReplicatedState
+
+    /// An address with its holder: the first use in the order of `UseKind`. Of several guests that
+    /// is the one that gets the address, and none if it is claimed for another hardware address.
+    package func entry(of address: ScopedAddress) -> AddressEntry {
+        var uses = uses(of: address).filter { $0.useKind != .endedClaim }
+        let isConflict = conflict(at: address, among: uses) != nil
+        // A reservation stands for the claim that holds its address.
+        if uses.contains(where: { $0.useKind == .reservation }) {
+            uses.removeAll { $0.useKind == .claim }
+        }
+        let living = uses.filter { $0.useKind == .guest }
+        let owner = owner(of: address, among: living)
+        let place =
+            if uses.first?.useKind == .guest, !isDisplaced(owner, at: address) {
+                owner.flatMap(uses.firstIndex)
+            } else {
+                uses.firstIndex { $0.useKind != .guest }
+            }
+        let holder = place.map { uses.remove(at: $0) }
+        return AddressEntry(address: address, holder: holder, others: uses, isConflict: isConflict)
+    }
+
+    /// The living guest that answers at an address: its holder, else the first of those that
+    /// contest it.
+    package func occupant(of address: ScopedAddress) -> AddressUse? {
+        let entry = entry(of: address)
+        let use = entry.holder ?? entry.others.first
+        return use?.useKind == .guest ? use : nil
+    }
+
+    /// The address is claimed or reserved for other hardware addresses than the guest's.
+    func isDisplaced(_ guest: AddressUse?, at address: ScopedAddress) -> Bool {
+        let kept = state.hardwareAddresses(keeping: address)
+        guard let guest, !kept.isEmpty else { return false }
+        return !(guest.interface?.mac.map(kept.contains) ?? false)
+    }
+
+    /// Of living guests, the one that gets the address. Those that have a name for it come first,
+    /// so that a guest which is not published takes no record away.
+    func owner(of address: ScopedAddress, among uses: [AddressUse]) -> AddressUse? {
+        guard uses.count > 1 else { return uses.first }
+        let owner =
+            state.zones.namedOwner(of: state.published(address))
+            ?? AddressClaimant.owner(among: uses.compactMap { claimant($0, at: address) })
+        return uses.first { $0.guest == owner }
+    }
+
+    private func claimant(_ use: AddressUse, at address: ScopedAddress) -> AddressClaimant? {
+        guard let user = GuestUse(use, at: address, in: state) else { return nil }
+        let (entry, origins) = (user.entry, user.found.map(\.origin))
+        let evidence = Publication.Evidence(
+            mac: user.interface.mac, isRunning: entry.guest.runState == .running,
+            isConfigured: origins.contains(where: \.isConfigured),
+            isPluggedIn: !user.interface.isLinkDown, isWeak: origins == [.heard] || !user.isRival,
+            isLeased: user.isLeased)
+        return AddressClaimant(
+            entry.guest.id, evidence: evidence,
+            order: entry.addressStamps[state.published(address)]?.order ?? .max,
+            presence: entry.presence(by: state.rules))
+    }
+}
+
+/// A guest's use of an address, with what the state knows about it.
+struct GuestUse {
+    let use: AddressUse
+    let entry: GuestEntry
+    let interface: GuestInterface
+    /// Each way in which the address was found on the interface.
+    let found: [GuestAddress]
+    private let address: IPAddress
+
+    /// `nil` for other uses.
+    init?(_ use: AddressUse, at address: ScopedAddress, in state: borrowing ReplicatedState) {
+        guard let id = use.guest, let entry = state.guests[id],
+            let interface = entry.guest.interfaces.first(where: { $0.key == use.interface?.key })
+        else { return nil }
+        (self.use, self.entry, self.interface) = (use, entry, interface)
+        self.address = address.address
+        found = interface.addresses.filter { $0.address.address == address.address }
+    }
+
+    var isRunning: Bool { entry.guest.runState == .running }
+    var isLeased: Bool { interface.isLeased(address) }
+    var isConfigured: Bool { interface.isConfigured(address) }
+
+    /// The guest has the address for itself. Templates never run, other cards may be inner
+    /// networks, and a virtual router's address is there to be shared.
+    var isRival: Bool {
+        !entry.guest.isTemplate && !interface.isOtherCard && !address.isLinkLocal
+            && found.contains { $0.deviceMAC == nil && !$0.isGivenUp }
+    }
+
+    /// As far as anybody knows, it answers at the address now.
+    var isOnWire: Bool {
+        let guest = entry.guest
+        return isRunning && !interface.isLinkDown
+            && found.contains {
+                guest.hasInUse($0) || $0.origin == .heard
+                    || $0.origin.isConfigured && !guest.hasBeenObserved
+            }
+    }
+}

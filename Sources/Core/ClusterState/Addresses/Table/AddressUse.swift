@@ -1,0 +1,116 @@
+package import Inventory
+package import Records
+
+/// One reason to take an address for used.
+package struct AddressUse: Hashable, Sendable {
+    /// Who or what uses it.
+    package enum User: Hashable, Sendable {
+        case host(String)
+        /// A guest's interface, and how the address was found there.
+        case guest(GuestID, interface: String, mac: MACAddress?, origin: GuestAddress.Origin)
+        case reservation(Reservation)
+        case claim(Claim)
+        case gateway(GatewayEvidence)
+        /// A record of the operator's, or one that Foreman made.
+        case record(RecordSetKey, isProvisioned: Bool)
+        /// One that the settings name.
+        case nameServer
+        /// A range to keep away from.
+        case range(AddressRange, RangePurpose)
+    }
+
+    /// Why an address is taken for a gateway's.
+    package enum GatewayEvidence: Hashable, Sendable {
+        case declared
+        /// This many interfaces of guests are configured with it.
+        case guests(Int)
+        /// This host routes through it.
+        case host(String)
+    }
+
+    /// Why claims keep away from a range.
+    package enum RangePurpose: Hashable, Sendable {
+        case dhcp, reserved
+        /// It is the own or the broadcast address of this network.
+        case edge(of: CIDR)
+    }
+
+    /// Its row in the matrix. Only the table decides by it.
+    let useKind: UseKind
+    /// Only the table decides by it; the control API puts it into words.
+    package let usedBy: User
+    /// Since when, in seconds since 1970; `nil` if that is not kept.
+    package var sinceSeconds: UInt64?
+
+    init(_ useKind: UseKind, _ user: User, sinceSeconds: UInt64? = nil) {
+        self.useKind = useKind
+        usedBy = user
+        self.sinceSeconds = sinceSeconds
+    }
+
+    /// What a guest was heard with, and is about to get.
+    init(heardOn interface: GuestInterface, of guest: GuestID) {
+        self.init(
+            .guest, .guest(guest, interface: interface.key, mac: interface.mac, origin: .heard))
+    }
+
+    /// The guest, if it is one.
+    package var guest: GuestID? {
+        guard case .guest(let id, _, _, _) = usedBy else { return nil }
+        return id
+    }
+
+    /// The key of the guest's interface, and its MAC address.
+    package var interface: (key: String, mac: MACAddress?)? {
+        guard case .guest(_, let key, let mac, _) = usedBy else { return nil }
+        return (key, mac)
+    }
+
+    /// The claim, if it is one.
+    package var claim: Claim? {
+        guard case .claim(let claim) = usedBy else { return nil }
+        return claim
+    }
+
+    /// `pipamctl address release` would end it.
+    package var canBeReleased: Bool { useKind == .claim || useKind == .reservation }
+
+    /// It is a gateway's, and nobody's in particular.
+    var isGateway: Bool { useKind == .gateway }
+
+    /// It keeps a guest from having the address at an IPAM server.
+    ///
+    /// - `isDestroyed`: what waits for the end of a grace time is in no claim's way.
+    func isRivalAtServers(of id: GuestID, isDestroyed: Bool) -> Bool {
+        guest.map { $0 != id } ?? (useKind == .host || canBeReleased && !isDestroyed)
+    }
+}
+
+extension AddressUse: CustomStringConvertible {
+    package var description: String {
+        switch usedBy {
+        case .host(let name): "host \(name)"
+        case .guest(let id, _, _, _): "guest \(id)"
+        case .reservation(let reservation): "Foreman's reservation for \(reservation.key)"
+        case .claim(let claim): "the claim of \(claim.holder)"
+        case .gateway: "a gateway"
+        case .record(let key, _): "the record \(key)"
+        case .nameServer: "a name server"
+        case .range(let range, .dhcp): "in the DHCP range \(range)"
+        case .range(let range, .reserved): "in the reserved range \(range)"
+        case .range(let range, .edge(let prefix)):
+            "the \(range.first == prefix.network ? "network" : "broadcast") address of \(prefix)"
+        }
+    }
+}
+
+/// One address of the table.
+package struct AddressEntry: Hashable, Sendable {
+    package let address: ScopedAddress
+    /// The use that holds it; `nil` if it has none, or if several guests have an equal right.
+    package let holder: AddressUse?
+    /// Every other use.
+    package let others: [AddressUse]
+    /// Two users cannot both have it.
+    package let isConflict: Bool
+}

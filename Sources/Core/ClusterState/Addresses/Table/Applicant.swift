@@ -1,0 +1,179 @@
+package import Inventory
+import Records
+import Zones
+
+/// Whoever wants an address: the columns of the matrix in `UseKind`.
+package enum Applicant {
+    /// A claim for which pipam or an IPAM server chooses the address.
+    case chosen(ClaimRequest)
+    /// A claim that names the address or has had it, perhaps for a reservation of Foreman's.
+    case byNumber(ClaimRequest, for: Reservation? = nil)
+    /// The host that Foreman is making. Foreman registers its address last: by then the host may
+    /// have a reservation, records and a lease, and run. These are the MAC addresses of that
+    /// reservation.
+    case foreman(Set<MACAddress>)
+    /// A guest that was heard with the address. It can forge every frame of its own.
+    case heard(HeardAddress, on: GuestInterface, of: Guest)
+}
+
+extension AddressTable {
+    /// What speaks against giving an address to an applicant; `nil` if nothing does.
+    package func objection(to address: ScopedAddress, for applicant: Applicant) -> AddressUse? {
+        objections(to: address, for: applicant).first
+    }
+
+    /// The same for a claim, in the words of the log. Another claim is named before a guest, and a
+    /// guest before the rest.
+    func refusal(of address: ScopedAddress, for applicant: Applicant) -> Refusal? {
+        let uses = objections(to: address, for: applicant)
+        if let claim = uses.first(where: { $0.useKind == .claim })?.claim {
+            return Refusal(.held, claim.holder)
+        }
+        if let guest = uses.compactMap(\.guest).min() { return Refusal(.inUse, "\(guest)") }
+        return uses.first.map { Refusal(.excluded, "\(address.address), \($0),") }
+    }
+
+    /// Only the memory of a claim speaks against choosing the address.
+    func isOnlyRemembered(_ address: ScopedAddress, for request: ClaimRequest) -> Bool {
+        objections(to: address, for: .chosen(request)).allSatisfy { $0.useKind == .endedClaim }
+    }
+
+    private func objections(to address: ScopedAddress, for applicant: Applicant) -> [AddressUse] {
+        let uses = uses(of: address)
+        return uses.filter { use in
+            switch verdict(on: use.useKind, for: applicant) {
+            case .yes: false
+            case .no: true
+            case .own, .last: !isOwn(use, at: address, among: uses, to: applicant)
+            }
+        }
+    }
+
+    private func verdict(on kind: UseKind, for applicant: Applicant) -> UseKind.Verdict {
+        switch applicant {
+        case .chosen: earlierVerdict(on: kind) ?? kind.row.chosen
+        case .byNumber: earlierVerdict(on: kind) ?? kind.row.byNumber
+        case .foreman: kind.row.foreman
+        case .heard: kind.row.heard
+        }
+    }
+
+    /// Where claims of earlier levels differ from the matrix.
+    func earlierVerdict(on kind: UseKind) -> UseKind.Verdict? {
+        guard state.rules.sharesAddressTable else {
+            return [.claim, .guest, .destroyedGuest].contains(kind) ? .own : .yes
+        }
+        return kind == .host && !state.rules.tiesClaimsToGuests ? .own : nil
+    }
+}
+
+// MARK: - What is an applicant's own
+
+extension AddressTable {
+    private func isOwn(
+        _ use: AddressUse, at address: ScopedAddress, among uses: [AddressUse],
+        to applicant: Applicant
+    ) -> Bool {
+        switch applicant {
+        case .chosen(let request): isOwn(use, at: address, among: uses, to: request, nil)
+        case .byNumber(let request, let reservation):
+            isOwn(use, at: address, among: uses, to: request, reservation)
+        case .foreman(let macs): isOwn(use, at: address, toHostWith: macs)
+        case .heard(let heard, let interface, let guest):
+            isOwn(use, at: address, hearing: heard, on: interface, of: guest)
+        }
+    }
+
+    private func isOwn(
+        _ use: AddressUse, at address: ScopedAddress, among uses: [AddressUse],
+        to request: ClaimRequest, _ reservation: Reservation?
+    ) -> Bool {
+        // A guest keeps what it has, also a gateway's address: it may be the firewall.
+        let hasGuest = uses.contains { $0.useKind == .guest }
+        switch use.usedBy {
+        case .claim(let claim):
+            return claim.key == request.key
+                && (claim.pool == request.pool || use.useKind == .endedClaim)
+        // The claim that holds its address speaks for it.
+        case .reservation: return true
+        case .guest(let id, _, _, _):
+            return has(id, request.key.mac, at: address) || isForGuest(at: address, request)
+        case .record(let key, _):
+            return hasGuest || reservation.map { isRecord(key, of: $0) } ?? false
+        case .host, .gateway, .nameServer, .range: return hasGuest
+        }
+    }
+
+    /// A guest has the hardware address on an interface that carries the address.
+    private func has(_ guest: GuestID, _ mac: MACAddress?, at address: ScopedAddress) -> Bool {
+        guard let mac else { return false }
+        return state.guests[guest]?.guest.interfaces.contains { interface in
+            interface.mac == mac && interface.routingDomain == address.routingDomain
+                && interface.addresses.contains { $0.address.address == address.address }
+        } ?? false
+    }
+
+    /// The claim's own guest is at the address: its caller may change that guest's network, or the
+    /// key has had the address for it.
+    func isForGuest(at address: ScopedAddress, _ request: ClaimRequest) -> Bool {
+        let ended = state.endedClaims.claim(on: address).flatMap { claim in
+            claim.key == request.key ? claim.guest ?? ClaimedGuest(name: claim.key.text) : nil
+        }
+        let there = state.guests(using: address) + state.guestAddresses.missing[address]
+        return there.compactMap { state.guests[$0]?.guest }.contains { guest in
+            guest.id.vmid == request.takesOver || ended?.matches(guest) ?? false
+        }
+    }
+
+    /// Foreman made the record set, or it is the operator's record of the same host.
+    private func isRecord(_ key: RecordSetKey, of wanted: Reservation) -> Bool {
+        guard let set = state.zones.statics.sets[key] else { return true }
+        guard let name = wanted.hostName else { return false }
+        return key.owner == name || set.data == [name.wire]
+    }
+
+    private func isOwn(
+        _ use: AddressUse, at address: ScopedAddress, toHostWith macs: Set<MACAddress>
+    ) -> Bool {
+        let isHosts = { (mac: MACAddress?) in mac.map(macs.contains) ?? false }
+        switch use.usedBy {
+        case .guest(_, _, let mac, _): return isHosts(mac) || state.isOffered(address)
+        case .reservation(let reservation): return isHosts(reservation.key.mac)
+        case .claim(let claim):
+            return !state.reservations(of: address).isEmpty
+                || claim.expiresAtSeconds != nil
+                    && (claim.isOffer || !state.rules.sharesAddressTable)
+        case .record(_, let isProvisioned): return isProvisioned || !macs.isEmpty
+        case .host, .gateway, .nameServer, .range: return false
+        }
+    }
+
+    private func isOwn(
+        _ use: AddressUse, at address: ScopedAddress, hearing heard: HeardAddress,
+        on interface: GuestInterface, of guest: Guest
+    ) -> Bool {
+        let isKeptForIt = state.hardwareAddresses(keeping: address).contains { $0 == interface.mac }
+        switch use.usedBy {
+        case .guest(let other, _, _, _):
+            return other.vmid == guest.id.vmid || yields(other, address, to: heard)
+        case .claim(let claim):
+            return isKeptForIt || claim.key.mac == interface.mac
+                || claim.guest?.matches(guest) ?? false
+        case .reservation: return isKeptForIt
+        // Every guest may answer for its gateway, but only the gateway asks from its address.
+        case .gateway: return heard.evidence == .request
+        case .host, .record, .nameServer, .range: return false
+        }
+    }
+
+    /// A DHCP server granted the guest's address to another one, and it is stopped or has given the
+    /// address up.
+    private func yields(_ id: GuestID, _ address: ScopedAddress, to heard: HeardAddress) -> Bool {
+        guard heard.evidence == .grant, state.rules.weighsEvidence,
+            let guest = state.guests[id]?.guest
+        else { return false }
+        return guest.runState == .stopped
+            || guest.interfaces.flatMap(\.addresses)
+                .allSatisfy { $0.address.address != address.address || $0.isGivenUp }
+    }
+}

@@ -1,0 +1,111 @@
+import Inventory
+import Zones
+
+/// The addresses of one pool that have a use of certain kinds, as numbers.
+struct TakenNumbers {
+    private let bounds: ClosedRange<UInt128>
+    /// The parts of the table that may be large.
+    private var indexes: [NumberRuns] = []
+    /// The rest, joined and in order.
+    private var ranges: [ClosedRange<UInt128>] = []
+
+    /// - `besides`: further numbers.
+    private init(
+        _ kinds: [UseKind], in pool: ClaimPool, of table: AddressTable,
+        besides: [ClosedRange<UInt128>]
+    ) {
+        bounds = pool.subnet.numbers
+        ranges = besides
+        for kind in kinds { add(kind, in: pool, of: table) }
+        ranges = ranges.joined(within: bounds)
+    }
+
+    /// The addresses that no claim is given.
+    ///
+    /// - `isLastResort`: without those that are given when nothing else is left.
+    init(
+        forClaimsIn pool: ClaimPool, of table: AddressTable, isLastResort: Bool,
+        besides: [ClosedRange<UInt128>] = []
+    ) {
+        let kinds = UseKind.allCases.filter { kind in
+            let verdict = table.earlierVerdict(on: kind) ?? kind.row.chosen
+            return verdict != .yes && (verdict != .last || !isLastResort)
+        }
+        self.init(kinds, in: pool, of: table, besides: besides)
+    }
+
+    /// The addresses that count as used.
+    init(usedIn pool: ClaimPool, of table: AddressTable, besides: [ClosedRange<UInt128>]) {
+        self.init(UseKind.allCases.filter(\.countsAsUsed), in: pool, of: table, besides: besides)
+    }
+
+    private mutating func add(_ kind: UseKind, in pool: ClaimPool, of table: AddressTable) {
+        let (state, space) = (table.state, pool.space)
+        let declared = state.declaredNetworks(overlapping: pool)
+        switch kind {
+        case .guest: indexes.append(state.guestAddresses.living.numbers(in: space))
+        case .missingGuest: indexes.append(state.guestAddresses.missing.numbers(in: space))
+        case .destroyedGuest: indexes.append(state.guestAddresses.destroyed.numbers(in: space))
+        // A claim holds the address of each.
+        case .reservation: break
+        case .claim: indexes.append(state.claimTable.numbers(in: space))
+        case .endedClaim: indexes.append(state.endedClaims.numbers(in: space))
+        case .record:
+            indexes.append(state.zones.statics.addresses.numbers(in: space))
+            indexes.append(state.zones.provisioned.addresses.numbers(in: space))
+        case .host: add(state.hostAddresses.keys, in: pool)
+        case .gateway:
+            add(declared.flatMap { $0.scoped($0.gateways) }, in: pool)
+            add(state.guestAddresses.gateways.keys, in: pool)
+            add(state.links.values.flatMap(\.routers).map { ScopedAddress($0) }, in: pool)
+        case .nameServer:
+            add(declared.flatMap { $0.scoped($0.nameServers) }, in: pool)
+            let servers = state.settings.zones.nameServers.flatMap(\.addresses)
+            add(servers.map { ScopedAddress($0) }, in: pool)
+        case .range:
+            ranges += declared.flatMap(table.rangeUses).map(\.range.numbers)
+            // Guests and hosts may show a network inside that nobody has declared.
+            let shown = state.shownPools.filter(pool.overlaps)
+            ranges += shown.flatMap(table.edges).map { $0.number...$0.number }
+        }
+    }
+
+    private mutating func add(_ addresses: some Sequence<ScopedAddress>, in pool: ClaimPool) {
+        for address in addresses
+        where address.routingDomain == pool.routingDomain && pool.subnet.contains(address.address) {
+            ranges.append(address.address.number...address.address.number)
+        }
+    }
+
+    /// All of them, joined and in order. Takes time for each run.
+    var runs: [ClosedRange<UInt128>] {
+        (indexes.flatMap { $0.runs(in: bounds) } + ranges).joined(within: bounds)
+    }
+
+    /// The first number of a range that is not taken.
+    func firstFree(in range: ClosedRange<UInt128>) -> UInt128? {
+        var candidate = range.lowerBound
+        var rest = ranges[...]
+        while candidate <= range.upperBound {
+            let start = candidate
+            for index in indexes {
+                guard let next = index.firstFree(from: candidate) else { return nil }
+                candidate = next
+            }
+            rest = rest.drop { $0.upperBound < candidate }
+            if let gap = rest.first, gap.contains(candidate) {
+                guard gap.upperBound < range.upperBound else { return nil }
+                candidate = gap.upperBound + 1
+            }
+            if candidate == start { return candidate }
+        }
+        return nil
+    }
+}
+
+extension Network {
+    /// Those of the addresses that lie in the network.
+    fileprivate func scoped(_ addresses: [IPAddress]) -> [ScopedAddress] {
+        addresses.filter(prefix.contains).map { ScopedAddress($0, in: routingDomain) }
+    }
+}

@@ -1,0 +1,69 @@
+/// The kinds of use: the rows of the matrix of use by applicant. Of the uses of one address, that
+/// of the earliest kind holds it.
+///
+/// A new kind needs a row here, its uses in `AddressTable+Uses.swift`, its numbers in
+/// `TakenNumbers.swift`, and a line in docs/NETWORKS.md.
+enum UseKind: CaseIterable, Sendable {
+    case host, guest, reservation, claim, gateway, record, nameServer
+    case missingGuest, destroyedGuest, range, endedClaim
+
+    /// Whether an applicant may have an address that has such a use.
+    enum Verdict: String {
+        case no, yes
+        /// Only if the use is the applicant's own, see `Applicant.swift`.
+        case own
+        /// As `own`, but others too when nothing else is left.
+        case last
+    }
+
+    /// What the use means for each applicant.
+    struct Row {
+        let title: String
+        /// A claim for which pipam or an IPAM server chooses the address.
+        let chosen: Verdict
+        /// A claim or reservation that names the address, or has had it.
+        let byNumber: Verdict
+        /// Foreman's question whether the address is free.
+        let foreman: Verdict
+        /// A guest that was heard with the address.
+        let heard: Verdict
+
+        fileprivate init(
+            _ title: String, _ chosen: Verdict, _ byNumber: Verdict, _ foreman: Verdict,
+            _ heard: Verdict
+        ) {
+            self.title = title
+            (self.chosen, self.byNumber) = (chosen, byNumber)
+            (self.foreman, self.heard) = (foreman, heard)
+        }
+    }
+
+    var row: Row {
+        switch self {
+        case .host: Row("a host", .no, .no, .no, .no)
+        case .guest: Row("a guest", .own, .own, .own, .own)
+        case .reservation: Row("a reservation of Foreman's", .own, .own, .own, .own)
+        case .claim: Row("a claim", .own, .own, .own, .own)
+        case .gateway: Row("a gateway", .own, .own, .no, .own)
+        case .record: Row("a record", .own, .own, .own, .yes)
+        case .nameServer: Row("a name server", .own, .own, .no, .yes)
+        case .missingGuest: Row("a guest that is not back after a restore", .own, .own, .own, .yes)
+        case .destroyedGuest: Row("a destroyed guest", .yes, .yes, .yes, .yes)
+        case .range: Row("a DHCP or reserved range, a broadcast address", .own, .own, .no, .yes)
+        case .endedClaim: Row("a claim that has ended", .last, .yes, .yes, .yes)
+        }
+    }
+
+    /// Addresses with such a use count as used in their network.
+    var countsAsUsed: Bool { ![.destroyedGuest, .range, .endedClaim].contains(self) }
+}
+
+extension AddressTable {
+    /// The rows of the matrix, as docs/NETWORKS.md prints them.
+    package static var printedRows: [String] {
+        UseKind.allCases.map(\.row).map { row in
+            let verdicts = [row.chosen, row.byNumber, row.foreman, row.heard].map(\.rawValue)
+            return "| " + ([row.title] + verdicts).joined(separator: " | ") + " |"
+        }
+    }
+}

@@ -1,0 +1,36 @@
+package import Inventory
+
+/// The guest that a claim is for.
+package struct ClaimedGuest: Hashable, Sendable {
+    /// If it is given, the name says nothing.
+    package let vmid: UInt32?
+    /// Its name in Proxmox, with or without a domain.
+    package let name: String?
+    /// The guest that was found by the name, as long as it exists: it may be renamed.
+    package var matchedVMID: UInt32?
+
+    package init(vmid: UInt32? = nil, name: String? = nil) {
+        self.vmid = vmid
+        self.name = name
+    }
+
+    /// It is that guest.
+    package func matches(_ guest: Guest) -> Bool {
+        if let vmid { return guest.id.vmid == vmid }
+        return guest.id.vmid == matchedVMID || name.map(guest.isCalled) ?? false
+    }
+}
+
+extension ClaimedGuest: CustomStringConvertible {
+    package var description: String { name ?? "guest \(vmid ?? matchedVMID ?? 0)" }
+}
+
+extension Guest {
+    /// It has this name in Proxmox, in any letter case; one of the two may lack the domain.
+    func isCalled(_ text: String) -> Bool {
+        guard let name = name?.lowercased() else { return false }
+        let text = text.lowercased()
+        return name == text || name.prefix { $0 != "." } == text
+            || text.prefix { $0 != "." } == name
+    }
+}

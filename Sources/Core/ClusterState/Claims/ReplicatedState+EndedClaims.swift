@@ -1,0 +1,53 @@
+package import Inventory
+
+// A claim that has ended keeps its place, as an expired lease does at a DHCP server: its key gets
+// the address back, and others get it only by number or when nothing else is left.
+
+extension Claim {
+    /// The most ended claims that are remembered; those that ended first are forgotten.
+    static let endedLimit = 100_000
+}
+
+extension ReplicatedState {
+    /// The last claim that a key had in a network, if it has ended and nobody has had its address
+    /// since.
+    package func endedClaim(of key: ClaimKey, in pool: ClaimPool) -> Claim? {
+        claim(of: key, in: pool, among: endedClaims)
+    }
+
+    /// The last claim on an address, if it has ended.
+    package func endedClaim(on address: ScopedAddress) -> Claim? { endedClaims.claim(on: address) }
+
+    /// Some addresses of the network are kept for keys that had them.
+    package func hasEndedClaims(in pool: ClaimPool) -> Bool {
+        endedClaims.poolCounts.keys.contains(where: pool.overlaps)
+    }
+
+    /// Offers are not remembered: nobody has used their addresses.
+    mutating func remember(ended claims: [Claim]) {
+        guard rules.tiesClaimsToGuests else { return }
+        for var claim in claims where !claim.isOffer {
+            forgetEndedClaim(on: claim.scopedAddress)
+            claim.expiresAtSeconds = min(claim.expiresAtSeconds ?? .max, clockSeconds)
+            endedClaims.put(claim)
+        }
+        while endedClaims.claims.count > Claim.endedLimit, let next = endedClaims.nextExpirySeconds
+        {
+            _ = endedClaims.expire(atSeconds: next)
+        }
+    }
+
+    mutating func forgetEndedClaim(on address: ScopedAddress) {
+        if let ended = endedClaims.claim(on: address) { endedClaims.remove(ended.slot) }
+    }
+
+    /// A new claim takes the place of an ended one, and a guest at its address makes it younger.
+    mutating func settleEndedClaim(on address: ScopedAddress) {
+        guard var ended = endedClaims.claim(on: address) else { return }
+        guard claimTable.claim(on: address) == nil else { return endedClaims.remove(ended.slot) }
+        guard guestAddresses.touched.contains(address) else { return }
+        ended.expiresAtSeconds = clockSeconds
+        ended.guest = refound(ended.guest, at: address)
+        endedClaims.put(ended)
+    }
+}
