@@ -15,6 +15,8 @@ import { amount, guestName, naturally, sentence } from '../words.js';
 /** @typedef {import('../types.js').StatusAnswer} Status */
 
 const ROWS = 200;
+/** Of more guests, all are fetched only to filter, sort or export them. */
+const FETCHED_AT_ONCE = 5000;
 
 /** @param {Guest} guest */
 const statesOf = (guest) => [
@@ -159,42 +161,60 @@ function hostList(hosts, status) {
   return element('ul', { class: 'hosts', 'aria-label': 'Agents' }, items);
 }
 
+/** @returns {Promise<Guest[]>} */
+const allGuests = async () => (await get('/v1/guests')).guests;
+
+/**
+ * @param {number} limit
+ * @param {boolean} needsAll
+ */
+async function hostsAndGuests(limit, needsAll) {
+  /** @type {import('../types.js').HostListAnswer} */
+  const { hosts } = await get('/v1/hosts');
+  if (needsAll || hosts.reduce((sum, host) => sum + host.guests, 0) <= FETCHED_AT_ONCE) {
+    const guests = await allGuests();
+    return { hosts, guests, count: guests.length };
+  }
+  /** @type {import('../types.js').SearchAnswer} */
+  const { guests, guest_count: count } = await get('/v1/search', { limit });
+  return { hosts, guests, count };
+}
+
 /** @param {import('../place.js').Place} place */
 export async function guestListView(place) {
   const { query, session } = place;
-  /**
-   * @type {[import('../types.js').GuestListAnswer, Status, import('../types.js').HostListAnswer,
-   *   import('../types.js').NetworkListAnswer]}
-   */
-  const [{ guests }, status, { hosts }, { networks }] = await Promise.all([
-    get('/v1/guests'),
-    get('/v1/status'),
-    get('/v1/hosts'),
-    get('/v1/networks'),
-  ]);
-  const problems = [...status.problems, ...(status.notices || [])];
-  const chosen = chosenOf(guests, networks, query);
   const isFiltered = [...Object.keys(TRAITS), 'network'].some((name) => query.get(name));
   const limit = limitOf(place, ROWS);
+  const [{ hosts, guests, count }, status, { networks }] = await Promise.all([
+    hostsAndGuests(limit, isFiltered || query.has('sort')),
+    /** @type {Promise<Status>} */ (get('/v1/status')),
+    /** @type {Promise<import('../types.js').NetworkListAnswer>} */ (get('/v1/networks')),
+  ]);
+  const isPart = guests.length < count;
+  const clear = link(linkTo(place.path, { sort: query.get('sort') || '' }), 'Clear', 'away');
+  if (isPart) query.set('sort', 'vmid');
+  const problems = [...status.problems, ...(status.notices || [])];
+  const chosen = chosenOf(guests, networks, query);
+  const save = async () => exportGuests(isPart ? await allGuests() : chosen);
   const tools = element(
     'div',
     { class: 'tools' },
     filters(guests, networks, query),
-    isFiltered && link(linkTo(place.path, { sort: query.get('sort') || '' }), 'Clear', 'away'),
-    muted(isFiltered && `${amount(chosen.length)} of `, amount(guests.length, 'guest')),
-    button('Export CSV', () => exportGuests(chosen), 'small'),
+    isFiltered && clear,
+    muted(isFiltered && `${amount(chosen.length)} of `, amount(count, 'guest')),
+    button('Export CSV', save, 'small'),
   );
   return [
     title('Guests', headline(status)),
-    problems.length > 0 && problemStrip(problems, guests, session.may_change),
+    problems.length > 0 && problemStrip(problems, isPart ? [] : guests, session.may_change),
     element(
       'section',
       { class: 'close', 'data-key': 'guests' },
       tools,
       chosen.length
         ? sortable(guestTable(chosen.slice(0, limit), session), query)
-        : nothing(guests.length ? 'No guest matches these filters.' : 'No guest is known yet.'),
-      chosen.length > limit && moreLink(limit),
+        : nothing(count ? 'No guest matches these filters.' : 'No guest is known yet.'),
+      (isPart || chosen.length > limit) && moreLink(limit),
     ),
     hostList(hosts, status),
   ];
