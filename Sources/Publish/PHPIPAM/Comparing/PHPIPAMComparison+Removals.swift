@@ -45,13 +45,14 @@ extension PHPIPAMComparison {
         }
     }
 
-    /// Takes the mark off. An address that its guest no longer has gets the tag Offline.
+    /// Takes the mark off. An address that its guest no longer has gets the tag Offline, and loses
+    /// the MAC address that we wrote, which would keep every other guest from having it.
     private mutating func release(
         _ row: PHPIPAMRow, of mark: GuestMark, _ end: ObjectEnd, since reason: String
     ) {
-        let isOffline = end == .gone && settings.fields.contains(.tag)
+        let left: FieldValues = end == .gone ? [.tag: Self.offline, .mac: ""] : [:]
         let merge = FieldMerge(
-            current: row.fields, wanted: isOffline ? [.tag: Self.offline] : [:],
+            current: row.fields, wanted: left.filter { settings.fields.contains($0.key) },
             written: row.mark?.written ?? [:])
         var operation = PHPIPAMOperation(action: .change(row), body: merge.writes.body)
         if let field = networks.markField { operation.body[field] = .string("") }

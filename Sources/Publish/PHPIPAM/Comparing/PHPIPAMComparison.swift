@@ -175,7 +175,10 @@ extension PHPIPAMComparison {
         }
         let merge = FieldMerge(
             current: row.fields, wanted: wanted, written: [:], isTakenOver: true)
-        let written = merge.takenOver(row.fields, wanted: wanted, written: [:])
+        var written = merge.takenOver(row.fields, wanted: wanted, written: [:])
+        for field in wasReleased(row, by: guest) ? [PHPIPAMField.owner, .tag] : [] {
+            written[field.rawValue] = PHPIPAMField.digest(row.fields[field] ?? "")
+        }
         var operation = PHPIPAMOperation(action: .change(row))
         let mark = AddressMark(
             mark(of: guest.id), of: row.address, written: written, isCreated: false)
@@ -210,9 +213,21 @@ extension PHPIPAMComparison {
             networks.markField != nil || row.fields[.owner] == ""
         else { return false }
         let mac = row.fields[.mac] ?? ""
-        guard mac.isEmpty else { return mac == interface.mac?.description }
+        guard mac.isEmpty || mac != interface.mac?.description && wasReleased(row, by: guest) else {
+            return mac == interface.mac?.description
+        }
         let name = (row.fields[.hostname] ?? "").lowercased()
         return name.isEmpty || name == wanted[.hostname] || name == guest.name.lowercased()
+    }
+
+    /// The row is as we leave that of a former guest with this name: Offline, and with the owner
+    /// that we wrote. Earlier versions left its MAC address too.
+    private func wasReleased(_ row: PHPIPAMRow, by guest: IPAMGuest) -> Bool {
+        let owner = row.fields[.owner] ?? ""
+        guard row.fields[.tag] == Self.offline,
+            let vmid = owner.split(separator: "(").last.flatMap({ UInt32($0.dropLast()) })
+        else { return false }
+        return owner == Self.owner(guest.name, vmid)
     }
 
     private mutating func create(
@@ -274,6 +289,11 @@ extension PHPIPAMComparison {
     /// The length of `owner` in databases from before version 1.5, in characters.
     private static let maximumOwner = 32
 
+    private static func owner(_ name: String, _ vmid: UInt32) -> String {
+        let number = " (\(vmid))"
+        return name.prefix(maximumOwner - number.count) + number
+    }
+
     private func fields(
         of address: IPAMGuest.Address, on interface: IPAMGuest.Interface, of guest: IPAMGuest
     ) -> FieldValues {
@@ -281,8 +301,7 @@ extension PHPIPAMComparison {
         let name = address.name?.description.lowercased() ?? guest.name.lowercased()
         fields[.hostname] = name.hasSuffix(".") ? String(name.dropLast()) : name
         fields[.mac] = interface.mac?.description
-        let number = " (\(guest.id.vmid))"
-        fields[.owner] = guest.name.prefix(Self.maximumOwner - number.count) + number
+        fields[.owner] = Self.owner(guest.name, guest.id.vmid)
         switch guest.runState {
         case .running, .paused: fields[.tag] = Self.used
         case .stopped: fields[.tag] = Self.offline
