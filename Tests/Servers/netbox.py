@@ -56,8 +56,8 @@ DEFAULTS = {
     'dcim.site': dict(region=None),
     'extras.tag': dict(object_types=[]),
     'extras.customfield': dict(required=False, default=None),
-    'ipam.prefix': dict(vrf=None, status='active'),
-    'ipam.iprange': dict(vrf=None, status='active', mark_populated=False),
+    'ipam.prefix': dict(vrf=None, status='active', mark_utilized=False),
+    'ipam.iprange': dict(vrf=None, status='active', mark_populated=False, mark_utilized=False),
     'ipam.vlan': dict(group=None, site=None),
     'ipam.vlangroup': dict(scope_type=None, scope_id=None),
 }
@@ -277,7 +277,7 @@ class NetBox(canned.CannedServer):
         if name == 'mac_address' and model == INTERFACE:
             known = {value.lower() for value in values}
             return any(mac['mac_address'].lower() in known for mac in self.macs_of(row))
-        if name in ('required', 'mark_populated'):
+        if name in ('required', 'mark_populated', 'mark_utilized'):
             return row[name]
         if name == 'available_at_site':
             return self.is_available(row, int(values[0]))

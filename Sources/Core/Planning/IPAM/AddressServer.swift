@@ -9,6 +9,9 @@ package protocol AddressServer: Sendable {
     /// The addresses in a network that others have; those with our mark are left out. Reads only.
     func held(in pool: AddressPlace) async throws(ProviderError) -> [ClosedRange<IPAddress>]
 
+    /// Whether the server's own choice of the next address avoids everything that `held` returns.
+    func choosesFreeAddress(in pool: AddressPlace) async throws(ProviderError) -> Bool
+
     /// Makes an address at the server that is free there: the given one, or the next one by the
     /// server's own choice. Returns `nil` if somebody has the given one.
     ///
@@ -22,6 +25,13 @@ package protocol AddressServer: Sendable {
 
     /// Removes the address that was made under a number, unless a guest has it since.
     func remove(_ number: UInt64) async throws(ProviderError)
+}
+
+extension AddressServer {
+    /// Most servers hold single addresses alone, which they never choose.
+    package func choosesFreeAddress(in pool: AddressPlace) async throws(ProviderError) -> Bool {
+        true
+    }
 }
 
 /// A network in a routing domain.

@@ -26,7 +26,8 @@ package struct NetBoxAddresses: AddressServer {
 
     // MARK: Others' addresses
 
-    /// Addresses without our mark, and ranges that are reserved or marked as populated.
+    /// Addresses without our mark, ranges that are reserved or marked as populated, and ranges and
+    /// prefixes that are marked as utilized.
     package func held(
         in place: AddressPlace
     ) async throws(ProviderError) -> [ClosedRange<IPAddress>] {
@@ -37,18 +38,58 @@ package struct NetBoxAddresses: AddressServer {
         let others = addresses.filter { row in
             row.vrf == vrf && !(row.mark?.belongs(to: cluster) ?? false)
         }.compactMap(\.host).filter(place.network.contains)
+        return try await others.map { $0...$0 } + ranges(in: place, vrf: vrf).map(\.addresses)
+            + utilizedPrefixes(in: place, vrf: vrf)
+    }
+
+    /// NetBox's own choice avoids only the ranges that are marked as populated.
+    package func choosesFreeAddress(in place: AddressPlace) async throws(ProviderError) -> Bool {
+        let vrf = try await table(of: place)
+        guard try await ranges(in: place, vrf: vrf).allSatisfy(\.isPopulated) else { return false }
+        return try await utilizedPrefixes(in: place, vrf: vrf).isEmpty
+    }
+
+    /// The ranges to keep away from.
+    private func ranges(
+        in place: AddressPlace, vrf: Int?
+    ) async throws(ProviderError) -> [(addresses: ClosedRange<IPAddress>, isPopulated: Bool)] {
         // A filter by network would leave out those that only begin or end in it.
-        let ranges = try await client.list(
-            .addressRange, fields: "id,start_address,end_address,status,vrf,mark_populated")
-        return others.map { $0...$0 }
-            + ranges.compactMap { Self.reserved($0, vrf: vrf, in: place.network) }
+        try await client.list(
+            .addressRange,
+            fields: "id,start_address,end_address,status,vrf,mark_populated,mark_utilized"
+        ).compactMap { range in
+            Self.reserved(range, vrf: vrf, in: place.network).map {
+                ($0, range["mark_populated"]?.flag ?? false)
+            }
+        }
+    }
+
+    /// A prefix around the network counts only if the network has none of its own: otherwise the
+    /// mark says that the larger one was divided up.
+    private func utilizedPrefixes(
+        in place: AddressPlace, vrf: Int?
+    ) async throws(ProviderError) -> [ClosedRange<IPAddress>] {
+        let marked = try await prefixes(where: ("mark_utilized", "true"), vrf: vrf)
+        let inside = marked.filter { place.network.contains($0) }.map(\.addresses)
+        guard marked.contains(where: { $0.contains(place.network) }),
+            try await prefixes(where: ("prefix", "\(place.network)"), vrf: vrf).isEmpty
+        else { return inside }
+        return [place.network.addresses]
+    }
+
+    private func prefixes(
+        where filter: (name: String, value: String), vrf: Int?
+    ) async throws(ProviderError) -> [CIDR] {
+        try await client.list(.prefix, fields: "id,prefix,vrf", where: [filter])
+            .filter { $0["vrf"]?["id"]?.integer == vrf }
+            .compactMap { $0["prefix"]?.text.flatMap { CIDR($0) } }
     }
 
     private static func reserved(
         _ range: JSONValue, vrf: Int?, in network: CIDR
     ) -> ClosedRange<IPAddress>? {
-        let isReserved =
-            range["status"]?["value"]?.text == "reserved" || range["mark_populated"]?.flag ?? false
+        let isMarked = ["mark_populated", "mark_utilized"].contains { range[$0]?.flag ?? false }
+        let isReserved = isMarked || range["status"]?["value"]?.text == "reserved"
         guard isReserved, range["vrf"]?["id"]?.integer == vrf,
             let first = range["start_address"]?.text.flatMap({ InterfaceAddress($0)?.address }),
             let last = range["end_address"]?.text.flatMap({ InterfaceAddress($0)?.address }),
