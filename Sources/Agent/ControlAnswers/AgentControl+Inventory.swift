@@ -31,19 +31,21 @@ extension AgentControl {
         let filter = GuestFilter(
             onlyTags: choice.tag.map { [$0] } ?? [], onlyPools: choice.pool.map { [$0] } ?? [])
         return await stateStore.read { state in
-            let zones = state.zones
+            let state = copy state
+            let labels = choice.includesUnnamed ? state.singleLabels : []
             return state.guests.values.compactMap { entry -> NamedGuest? in
                 let guest = entry.guest
-                guard entry.goneAtSeconds == nil, filter.objection(to: guest) == nil else {
-                    return nil
+                guard filter.objection(to: guest) == nil,
+                    let (address, name) = state.primaryAddress(of: guest.id),
+                    name != nil || choice.includesUnnamed
+                else { return nil }
+                let label = guest.name.flatMap { HostLabel($0) }.flatMap {
+                    labels.contains($0) ? $0.text : nil
                 }
-                let named = entry.addressStamps.keys.sorted { $0.address < $1.address }.lazy
-                    .compactMap { address in
-                        zones.name(of: address, for: guest.id).map { ($0, address.address) }
-                    }
-                guard let (name, address) = named.first else { return nil }
                 var shown = NamedGuest(
-                    vmid: guest.id.vmid, name: String("\(name)".dropLast()), address: "\(address)")
+                    vmid: guest.id.vmid,
+                    name: name.map { String("\($0)".dropLast()) } ?? label
+                        ?? "guest_\(guest.id.vmid)", address: "\(address)")
                 (shown.type, shown.node, shown.status) = (
                     guest.kind.rawValue, guest.node, guest.runState.rawValue
                 )
@@ -51,5 +53,19 @@ extension AgentControl {
                 return shown
             }.sorted { $0.vmid < $1.vmid }
         }
+    }
+}
+
+extension ReplicatedState {
+    /// The names in Proxmox that one guest alone has, and that mean nothing else to Ansible.
+    fileprivate var singleLabels: Set<HostLabel> {
+        let living = guests.values.filter { $0.goneAtSeconds == nil }
+        let labels = living.compactMap { $0.guest.name.flatMap { HostLabel($0) } }
+        let taken: Set = [
+            "localhost", "all", "ungrouped", "running", "stopped", "paused", "unknown",
+        ]
+        return Set(
+            Dictionary(grouping: labels, by: \.self)
+                .filter { $0.value.count == 1 && !taken.contains($0.key.text) }.keys)
     }
 }

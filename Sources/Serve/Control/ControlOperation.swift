@@ -34,7 +34,7 @@ package struct ControlOperation: Hashable, Sendable {
         case looking
         /// Users who also have `Sys.Modify` on `/`.
         case changing
-        /// Those, and every API token, for the claims of its own user.
+        /// Those, and every API token: for the claims of its own user, and for the API's document.
         case claiming
         /// `pipam web` itself, and none of its users.
         case server
@@ -87,7 +87,7 @@ extension ControlOperation {
     package static let health = Self(.question, "/v1/health").open(to: .looking)
     /// Events, one JSON object per line.
     package static let events = Self(.question, "/v1/events").open(to: .looking)
-    package static let document = Self(.question, "/v1/openapi.yaml").open(to: .looking)
+    package static let document = Self(.question, "/v1/openapi.yaml").open(to: .claiming)
     /// Changes: who made them, when, on which host and why.
     package static let history = Self(.question, "/v1/history", isForwardable: true).open(
         to: .looking)

@@ -34,19 +34,21 @@ package struct GuestChoice: Hashable, Sendable {
     package let tag: String?
     /// A pool, with those below it.
     package let pool: String?
+    /// Guests without a name in DNS are wanted too.
+    package let includesUnnamed: Bool
 
-    package init(tag: String? = nil, pool: String? = nil) {
+    package init(tag: String? = nil, pool: String? = nil, includesUnnamed: Bool = false) {
+        self.includesUnnamed = includesUnnamed
         self.tag = tag
         self.pool = pool
     }
 }
 
-/// A guest with its name in DNS.
+/// A guest with its primary address, and a name that no other guest has.
 package struct NamedGuest: Hashable, Sendable {
     package let vmid: UInt32
-    /// Without the dot at the end.
+    /// Its name in DNS, without the dot at the end; else that in Proxmox, or "guest_101".
     package let name: String
-    /// An address of that name, IPv4 if it has one.
     package let address: String
     package var type = "qemu"
     package var node = ""

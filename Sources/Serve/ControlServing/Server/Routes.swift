@@ -193,7 +193,8 @@ extension Route.Arguments {
 extension RequestFields {
     fileprivate mutating func guestChoice() throws(ControlError) -> GuestChoice {
         GuestChoice(
-            tag: try text("tag", maximumOctets: 255), pool: try text("pool", maximumOctets: 255))
+            tag: try text("tag", maximumOctets: 255), pool: try text("pool", maximumOctets: 255),
+            includesUnnamed: try flag("unnamed"))
     }
 
     fileprivate mutating func provider() throws(ControlError) -> String? {
