@@ -42,7 +42,7 @@ extension ConfigurationKey {
             "network.<name>.sdn_zone", .text, default: "(as the host's files have it)",
             "The SDN zone of that vnet, for agents that do not run on a Proxmox host."),
         ConfigurationKey(
-            "network.<name>.routing_domain", .text, default: "\"global\"",
+            "network.<name>.routing_domain", .text, default: "(that of its bridge and VLAN)",
             "Where several networks use the same addresses: the one that is meant."),
         ConfigurationKey(
             "network.<name>.description", .text, default: "(none)", "A description for people."),

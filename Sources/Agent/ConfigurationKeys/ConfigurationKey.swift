@@ -215,7 +215,8 @@ extension ConfigurationKey {
         ConfigurationKey(
             "proxmox.routing_domains.<name>", .text, default: "\"global\"",
             "The routing domain of a bridge, vnet or SDN zone of that name, or of one VLAN, such "
-                + "as \"vmbr0.20\". For an IPAM server it is the name of a VRF."),
+                + "as \"vmbr0.20\". For an IPAM server it is the name of a VRF. Set the same on "
+                + "every host."),
     ]
 
     private static let mapping = [

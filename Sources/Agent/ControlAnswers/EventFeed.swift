@@ -104,6 +104,7 @@ package struct EventFeed: Sendable {
         case .releaseBrake(.zones): [("the brake in our own zones released", nil)]
         case .releaseBrake(.provider(let name, let zone)):
             [("the brake for \(zone) at \(name) released", nil)]
+        case .changeSDN: [("the networks or addresses of Proxmox's SDN changed", nil)]
         case .reportSDN(let sdn):
             [("Proxmox's SDN publishes itself: \(Wording.count(sdn.zones.count, "zone"))", nil)]
         case .pausePublishing(let isPaused):

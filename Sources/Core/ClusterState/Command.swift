@@ -33,6 +33,8 @@ package struct Command: Hashable, Sendable {
         case owe(provider: String, keys: [RecordSetKey])
         /// Record what Proxmox's own networking publishes.
         case reportSDN(SDNPublishing)
+        /// Record what has changed in the subnets and the IPAM of Proxmox's SDN. From level 4 on.
+        case changeSDN(SDNChange)
         /// Let a zone of a provider be written to, since a person has seen and approved the first
         /// plan.
         case approve(provider: String, zone: String)

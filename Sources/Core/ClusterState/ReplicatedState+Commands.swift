@@ -68,6 +68,7 @@ extension ReplicatedState {
         case .turnClockBack: return (.done, turnClockBack(to: command.timeSeconds))
         case .found, .reportGuests, .reportGone, .recordWrites, .owe, .approve,
             .releaseBrake(.provider), .pausePublishing, .reportSDN, .reportMember, .requestJoin,
+            .changeSDN,
             .allowReplacement, .claim, .settleClaim, .editRecords, .stageRecords, .signZone,
             .keepSecret, .shareSecret, .oweGuests, .recordGuests, .reportLinks, .hideGuest,
             .keepMarks, .forgetProvider, .provisionRecord, .reserveAddress, .freeAddress,
@@ -93,6 +94,7 @@ extension ReplicatedState {
             clearWindow(of: zone, at: provider)
         case .pausePublishing(let isPaused): pausePublishing(isPaused)
         case .reportSDN(let publishing): sdnPublishing = publishing
+        case .changeSDN(let change): apply(change)
         case .reportMember(let report): return take(report, by: node)
         case .requestJoin(let request): return take(request)
         case .allowReplacement(let name): return allowReplacement(of: name)
@@ -187,6 +189,7 @@ extension Command.Body {
             true
         case .found, .configure, .settleSettings, .reportGuests, .reportHosts, .reportGone,
             .approve, .releaseBrake, .pausePublishing, .reportSDN, .reportMember, .requestJoin,
+            .changeSDN,
             .allowReplacement, .claim, .settleClaim, .editRecords, .stageRecords, .importZone,
             .removeZone, .reverseZone, .signZone, .unsignZone, .shareSecret, .hideGuest,
             .restoreState, .reportLinks, .forgetProvider, .provisionRecord, .reserveAddress,

@@ -44,9 +44,14 @@ package struct ReplicatedState: Sendable {
 
     /// The settings of the file, and beside them the networks that commands added.
     package internal(set) var givenSettings = ClusterSettings() {
-        didSet { settings = givenSettings.joined }
+        didSet { settings = givenSettings.joined.placed(by: sdn.layout) }
     }
-    /// The settings in force, in which the two are joined.
+    /// The subnets of Proxmox's SDN, and the entries of its IPAM.
+    package internal(set) var sdn = SDNTable() {
+        didSet { settings = givenSettings.joined.placed(by: sdn.layout) }
+    }
+    /// The settings in force, in which the two are joined, and networks have the routing domains of
+    /// their bridges.
     package private(set) var settings = ClusterSettings()
     /// The version of `settings`. Versions count all changes, also those that were never in force.
     package internal(set) var settingsVersion: UInt64 = 0

@@ -149,6 +149,10 @@ package struct DerivationRules: Hashable, Sendable {
     /// Guests of a restored backup keep what they have while Proxmox does not have them yet.
     package var awaitsRestoredGuests: Bool { level >= 4 }
 
+    /// The subnets of Proxmox's SDN and the entries of its IPAM are kept, and a network has the
+    /// routing domain of its bridge and VLAN.
+    package var knowsSDN: Bool { level >= 4 }
+
     /// Networks can be added by command, beside those of the settings file.
     package var addsNetworks: Bool { level >= 4 }
 }

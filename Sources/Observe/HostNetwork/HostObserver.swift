@@ -263,6 +263,10 @@ package final class HostObserver {
         listen(to: changes.guests, now)
         if changes.changesPlaces { server.tell(.places) }
         if changes.changesZones { server.tell(.zones) }
+        if changes.changesSDN {
+            server.tell(.sdnLayout)
+            server.tell(.sdnEntries)
+        }
         if files.hasPendingNetwork != model.hasPendingChanges {
             model.hasPendingChanges.toggle()
             server.tell(.links)
@@ -316,6 +320,8 @@ package final class HostObserver {
         case .begin: .begin(node: model.files.node ?? "")
         case .places: .places(model.files.places)
         case .zones: .zones(model.files.groups.zones)
+        case .sdnLayout: model.files.sdn.layout.map(HostFrame.sdnLayout)
+        case .sdnEntries: model.files.sdn.entries.map(HostFrame.sdnEntries)
         case .links:
             .links(
                 HostLinks(

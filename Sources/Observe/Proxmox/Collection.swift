@@ -84,6 +84,9 @@ package struct Collection: Sendable {
     package var lookTimes: [UInt32: ContinuousClock.Instant] = [:]
     /// What Proxmox's own networking publishes; `nil` until it could be read.
     package var sdnPublishing: SDNPublishing?
+    /// The subnets of SDN and the entries of its IPAM; `nil` unless a full collection of the whole
+    /// cluster ended.
+    package var sdn: SDNReport?
     /// Known guests that provably no longer exist, sorted.
     package var gone: [GuestID] = []
     /// A full collection ended with this one. Its other results are in earlier collections.

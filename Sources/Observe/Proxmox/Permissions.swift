@@ -45,6 +45,13 @@ struct Permissions: Hashable {
             .map(\.key).sorted()
     }
 
+    /// Whether the token may see every zone and vnet.
+    var seesSDN: Bool {
+        holds("SDN.Audit", on: "/sdn/zones")
+            && exceptions(to: "SDN.Audit", below: "/sdn/zones")
+                .allSatisfy { $0.hasPrefix("/sdn/zones/localnetwork") }
+    }
+
     /// Whether the token may see any guest.
     var mayShowGuests: Bool {
         holds("VM.Audit", on: "/vms")

@@ -16,7 +16,9 @@ extension ConfigurationDecoder {
         var networks: [Network] = []
         for entry in section.entries where entry.node.isTable {
             let part = ConfigurationSection(entry.node, path: section.path + [entry.key])
-            guard let network = network(entry.key, part, line: entry.line) else { continue }
+            guard var network = network(entry.key, part, line: entry.line) else { continue }
+            warnOfMistakes(in: network, part)
+            separate(&network, from: &networks)
             let same = networks.first { other in
                 (other.prefix, other.routingDomain) == (network.prefix, network.routingDomain)
                     || other.name != nil && other.name == network.name
@@ -29,6 +31,44 @@ extension ConfigurationDecoder {
             }
         }
         return networks.sorted { ($0.routingDomain, $0.prefix) < ($1.routingDomain, $1.prefix) }
+    }
+
+    /// Networks with one prefix on bridges of different routing domains get these, so that every
+    /// version tells them apart.
+    private func separate(_ network: inout Network, from others: inout [Network]) {
+        var layout = SDNLayout()
+        layout.routingDomains = configuration.proxmox.routingDomains
+        let twin = others.firstIndex { $0.prefix == network.prefix && $0.routingDomain == .global }
+        guard network.routingDomain == .global, let twin else { return }
+        let domains = (layout.routingDomain(of: network), layout.routingDomain(of: others[twin]))
+        guard domains.0 != domains.1 else { return }
+        (network.routingDomain, others[twin].routingDomain) = domains
+    }
+
+    private mutating func warnOfMistakes(in network: Network, _ section: ConfigurationSection) {
+        let prefix = network.prefix
+        for gateway in network.gateways
+        where gateway.bitWidth == 32 && prefix.prefixLength < 31 && prefix.contains(gateway)
+            && [prefix.numbers.lowerBound, prefix.numbers.upperBound].contains(gateway.number)
+        {
+            let kind = gateway == prefix.network ? "network's own" : "broadcast"
+            warn(
+                section, "gateway",
+                "\(gateway) is the \(kind) address of \(prefix); give the router's address")
+        }
+        for range in network.ranges {
+            let pools = network.dhcpRanges.filter { $0.numbers.overlaps(range.numbers) }
+            guard !pools.isEmpty else { continue }
+            let isInside = pools.contains { $0.contains(range.first) && $0.contains(range.last) }
+            let shown = pools.map(\.description).joined(separator: ", ")
+            warn(
+                section, "ranges",
+                isInside
+                    ? "\(range) lies inside dhcp (\(shown)), so none of it is given out; move one "
+                        + "of the two"
+                    : "\(range) overlaps dhcp (\(shown)), and only the rest is given out; shorten "
+                        + "one of the two")
+        }
     }
 
     private mutating func network(

@@ -40,7 +40,10 @@ extension AgentControl {
     /// The network with this prefix or name.
     package func pool(_ text: String, _ domain: String?) async throws(ControlError) -> ClaimPool {
         let routingDomain = try domain.map(Self.routingDomain)
-        if let prefix = CIDR(text) { return ClaimPool(prefix, in: routingDomain ?? .global) }
+        if let prefix = CIDR(text) {
+            if let routingDomain { return ClaimPool(prefix, in: routingDomain) }
+            return await stateStore.read { $0.pool(meantBy: prefix) }
+        }
         let network = await stateStore.read { $0.settings.networks.first { $0.name == text } }
         guard let network, routingDomain ?? network.routingDomain == network.routingDomain else {
             throw .notFound(

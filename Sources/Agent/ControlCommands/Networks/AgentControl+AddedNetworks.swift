@@ -22,6 +22,9 @@ extension AgentControl {
         var new = AddedNetwork(network)
         try new.apply(request)
         let given = try await givenSettings()
+        if request.routingDomain == nil {
+            new.network.routingDomain = await placement(of: new.network)
+        }
         // The same command again changes nothing.
         let same = given.addedNetworks.first { $0 == new }
         try check(new, replacing: same, given)
@@ -38,6 +41,11 @@ extension AgentControl {
             new.network.routingDomain = try Self.routingDomain(text)
         }
         try new.apply(request)
+        let domain = former.network.routingDomain
+        let placed = await placement(of: former.network)
+        if request.routingDomain == nil, [.global, placed].contains(domain) {
+            new.network.routingDomain = await placement(of: new.network)
+        }
         try check(new, replacing: former, given)
         return try await change(NetworkChange(from: former, to: new))
     }
@@ -49,10 +57,16 @@ extension AgentControl {
         return try await change(NetworkChange(from: former, to: nil))
     }
 
+    /// The routing domain of a network's bridge and VLAN.
+    private func placement(of network: Network) async -> RoutingDomain {
+        await stateStore.read { $0.sdn.layout.routingDomain(of: network) }
+    }
+
+    /// The settings as they were given, with the file's networks in their routing domains.
     private func givenSettings() async throws(ControlError) -> ClusterSettings {
         try await catchUp()
         let (settings, isReady) = await stateStore.read {
-            ($0.givenSettings, $0.rules.addsNetworks)
+            ($0.givenSettings.placed(by: $0.sdn.layout), $0.rules.addsNetworks)
         }
         guard isReady else {
             throw .unavailable(
@@ -71,6 +85,8 @@ extension AgentControl {
         let pool = CIDR(text).map { ClaimPool($0, in: domain) }
         let isMeant = { (network: Network) in network.name == text || network.pool == pool }
         if let added = given.addedNetworks.first(where: { isMeant($0.network) }) { return added }
+        let same = given.addedNetworks.filter { $0.network.prefix == pool?.subnet }
+        if routingDomain == nil, same.count == 1 { return same[0] }
         if let network = given.networks.first(where: isMeant) { throw standsInFile(network) }
         if let pool, let mapping = given.mapping(of: Network(pool.subnet, in: domain)) {
             throw isMapped(pool.subnet, by: mapping)

@@ -161,7 +161,9 @@ package struct ClusterWatch: Sendable {
             if depth != .due { progress.reported.reportAnswer() }
             note(collection, depth)
             notifyOthers(collection, duty, interval: progress.schedule.listInterval)
-            let outcome = try await proposer.propose(Findings(collection), duty: duty)
+            var findings = Findings(collection)
+            if duty.isLeader { findings.sdn = sdn(in: collection) }
+            let outcome = try await proposer.propose(findings, duty: duty)
             progress.reported.report(collection.problems + outcome.problems, isFull: isFull)
             let touched = note(outcome)
             parts.set([], of: .guestReports)
@@ -181,6 +183,15 @@ package struct ClusterWatch: Sendable {
             }
             return "\(error)"
         }
+    }
+
+    /// What the API says of SDN and the host's files do not: these are more recent.
+    private func sdn(in collection: Collection) -> SDNReport {
+        let files = host.sdn(at: .now)
+        var report = collection.sdn ?? SDNReport()
+        if files.layout != nil { report.layout = nil }
+        if files.entries != nil { report.entries = nil }
+        return report
     }
 
     private func report(_ error: ProxmoxError, _ progress: inout Progress) -> String {

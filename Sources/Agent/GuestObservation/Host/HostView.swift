@@ -151,6 +151,15 @@ package final class HostView: Sendable {
         }
     }
 
+    /// What the host's files say of SDN; nothing while they may be out of date.
+    func sdn(at now: ContinuousClock.Instant) -> SDNReport {
+        values.withLock { values in
+            let picture = values.picture
+            let isCurrent = picture.places.isCertain && picture.problem == nil
+            return values.isAuthority(at: now) && isCurrent ? picture.sdn : SDNReport()
+        }
+    }
+
     /// The SDN zone of a vnet; `nil` for a plain bridge.
     package func zone(of vnet: String) -> String? { values.withLock { $0.picture.zones[vnet] } }
 
@@ -208,6 +217,7 @@ extension HostFrame {
         switch self {
         case .guest(let guest): guest.kind == .qemu
         case .places, .departed, .complete: true
+        case .sdnLayout, .sdnEntries: false
         case .begin, .zones, .links, .elsewhere, .heartbeat, .listening: false
         }
     }

@@ -111,6 +111,7 @@ package struct HostWatch: Sendable {
         guard heard != nil || progress.hadAuthority else { return true }
         progress.hadAuthority = heard != nil
         var findings = heard ?? Findings(time: now, hostNews: .silent)
+        if await stateStore.lead.isOurs { findings.sdn = view.sdn(at: now) }
         findings.links?.addRouters(KernelRoutes.routers())
         // If an API is configured, it decides which guests are gone.
         if case .heard(let node, _, let places?)? = findings.hostNews,

@@ -44,6 +44,8 @@ package struct Findings: Sendable {
     /// The cluster's hosts; empty if they were not read.
     var hosts: [Host] = []
     var sdnPublishing: SDNPublishing?
+    /// `nil` on a node that does not lead.
+    var sdn: SDNReport?
 }
 
 extension Findings {

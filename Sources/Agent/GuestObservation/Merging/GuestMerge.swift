@@ -39,6 +39,9 @@ package struct GuestMerge: Sendable {
         gracePeriods = isOnce ? nil : GracePeriods()
     }
 
+    /// The routing domains of the configuration, by bridge, VLAN, vnet or zone.
+    var routingDomains: [String: RoutingDomain] { builder.routingDomains }
+
     /// When time alone may change a report; `nil` if it cannot.
     var nextReview: ContinuousClock.Instant? { gracePeriods?.nextReview }
 

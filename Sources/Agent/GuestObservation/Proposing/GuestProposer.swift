@@ -154,7 +154,7 @@ package final class GuestProposer: Sendable {
             let needsNotes = showsNotes ?? (state.settings.ipamServers["netbox"] != nil)
             return ProposedChanges(
                 needsNotes ? reports : reports.map(\.withoutNotes), beside: findings, duty: duty,
-                state: state)
+                routingDomains: values.withLock { $0.merge.routingDomains }, state: state)
         }
         for portion in changes.portions {
             try await stateStore.propose(

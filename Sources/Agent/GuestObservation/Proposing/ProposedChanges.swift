@@ -23,9 +23,10 @@ struct ProposedChanges: Sendable {
 
     /// - `findings`: for the guests that are gone, and for what is not about guests.
     /// - `duty`: which guests this node reports.
+    /// - `routingDomains`: those of the configuration.
     init(
         _ reports: [GuestReport], beside findings: Findings, duty: WatchDuty,
-        state: borrowing ReplicatedState
+        routingDomains: [String: RoutingDomain] = [:], state: borrowing ReplicatedState
     ) {
         let guests = state.guests
         var pieces: [Command.Body] = []
@@ -36,6 +37,10 @@ struct ProposedChanges: Sendable {
             publishing != state.sdnPublishing
         {
             pieces.append(.reportSDN(publishing))
+        }
+        if let report = findings.sdn, state.rules.knowsSDN {
+            pieces += state.sdn.changes(by: report, routingDomains: routingDomains)
+                .map(Command.Body.changeSDN)
         }
         if let links = findings.links.map(state.readable), state.isChange(links) {
             pieces.append(.reportLinks(links))

@@ -59,7 +59,7 @@ extension AppliedStep {
         case .recordWrites, .owe, .recordGuests, .oweGuests, .keepMarks, .forgetProvider:
             "plan carried out"
         case .allocate(.end), .allocate(.forget): "claim over"
-        case .reportLinks: "host reported"
+        case .reportLinks, .changeSDN: "host reported"
         case .provisionRecord(let wish): "asked for by \(wish.requester)"
         case .reserveAddress(let reservation, _): "asked for by \(reservation.requester)"
         case .freeAddress: "host removed"
@@ -99,6 +99,7 @@ extension AppliedStep {
         case .signZone(let order): keyItems(origin, order.apex, order.keys)
         case .unsignZone(let apex, _): keyItems(origin, apex, [])
         case .reportHosts, .advance, .recordWrites, .owe, .reportSDN, .reportMember, .requestJoin,
+            .changeSDN,
             .editRecords, .stageRecords, .importZone, .removeZone, .reverseZone, .publishZone,
             .keepSecret, .shareSecret, .oweGuests, .recordGuests, .keepMarks, .forgetProvider,
             .reportLinks, .provisionRecord, .stageBackup:

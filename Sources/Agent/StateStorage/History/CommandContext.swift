@@ -52,6 +52,7 @@ struct CommandContext: Sendable {
         case .settleClaim(let settlement):
             claim = state.claim(of: settlement.key, in: settlement.pool)
         case .found, .recordWrites, .owe, .reportSDN, .approve, .releaseBrake, .pausePublishing,
+            .changeSDN,
             .reportMember, .requestJoin, .allowReplacement, .editRecords, .stageRecords,
             .publishZone, .keepSecret, .shareSecret, .oweGuests, .recordGuests, .restoreState,
             .reportLinks, .keepMarks, .forgetProvider, .provisionRecord, .reserveAddress,

@@ -78,6 +78,7 @@ extension Command.Body {
         case .releaseBrake(let message): self = .releaseBrake(try ReleaseScope(message))
         case .pausePublishing(let message): self = .pausePublishing(message.isPaused)
         case .reportSdn(let message): self = .reportSDN(try SDNPublishing(message))
+        case .changeSdn(let message): self = .changeSDN(try SDNChange(message))
         case .reportMember(let message): self = .reportMember(MemberReport(message))
         case .requestJoin(let message): self = .requestJoin(JoinRequest(message))
         case .allowReplacement(let message): self = .allowReplacement(name: message.name)
@@ -175,6 +176,7 @@ extension Command.Body {
         case .approve(let provider, let zone): return .approve(Self.approving(zone, at: provider))
         case .releaseBrake(let scope): return .releaseBrake(scope.message)
         case .reportSDN(let publishing): return .reportSdn(publishing.message)
+        case .changeSDN(let change): return .changeSdn(change.message)
         case .pausePublishing(let isPaused):
             return .pausePublishing(.with { $0.isPaused = isPaused })
         case .reportMember(let report): return .reportMember(report.message)

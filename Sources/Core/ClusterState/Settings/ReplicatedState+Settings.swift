@@ -93,7 +93,9 @@ extension ReplicatedState {
     ) -> (outcome: Outcome, changes: [ZoneChange]) {
         let former = settings.providers
         let pointers = pointersLeft(by: new.providers)
+        let formerNetworks = settings.networks + sdn.networks
         givenSettings = new
+        moveClaims(since: formerNetworks)
         settingsVersion = version
         enrolIPAMServers()
         // The settings decide which guests IPAM servers show, and with which names.

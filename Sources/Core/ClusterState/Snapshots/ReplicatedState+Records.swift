@@ -47,6 +47,7 @@ extension ReplicatedState {
         if let pendingSettings { message.pendingSettings = pendingSettings.message }
         message.hosts = hosts.map(\.message)
         message.sdn = sdnPublishing.message
+        if let whole = sdn.whole { message.sdnNetworks = whole.message }
         message.isPublishingPaused = isPublishingPaused
         message.voters = voters
         message.learners = learners
@@ -142,6 +143,7 @@ extension ReplicatedState {
         level = header.level
         leaderTerm = header.leaderTerm
         cluster = header.hasCluster ? ClusterID(header.cluster) : nil
+        sdn.apply(try SDNChange(header.sdnNetworks))
         givenSettings = try ClusterSettings(header.settings)
         settingsVersion = header.settingsVersion
         lastSettingsVersion = header.lastSettingsVersion

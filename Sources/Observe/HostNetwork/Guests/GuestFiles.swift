@@ -25,6 +25,8 @@ struct GuestFiles {
         var changesPlaces = false
         /// The zones of vnets changed.
         var changesZones = false
+        /// The subnets of SDN changed, or the entries of its IPAM.
+        var changesSDN = false
     }
 
     /// The host's name among the nodes; `nil` before it could be read.
@@ -36,6 +38,7 @@ struct GuestFiles {
     private(set) var places = GuestPlaces(nodes: [:], isCertain: false)
     private(set) var groups = GuestGroups()
     private var assigned = AssignedAddresses()
+    private(set) var sdn = SDNFiles()
     /// Why the files could not be read at the last look; `nil` if they could.
     private(set) var problem: String?
     /// The last look could read the configuration of every guest of this host.
@@ -67,11 +70,10 @@ struct GuestFiles {
             problem = "\(files.clusterRoot)/.vmlist cannot be read"
             return Changes()
         }
-        let groups = GuestGroups(
-            users: files.clusterFile("user.cfg") ?? [],
-            networks: files.clusterFile("sdn/.running-config") ?? [])
-        let assigned = AssignedAddresses(
-            AssignedAddresses.files.lazy.compactMap { files.clusterFile($0) }.first ?? [])
+        let networks = files.clusterFile("sdn/.running-config") ?? []
+        let addresses = AssignedAddresses.files.lazy.compactMap(files.clusterFile).first ?? []
+        let groups = GuestGroups(users: files.clusterFile("user.cfg") ?? [], networks: networks)
+        let assigned = AssignedAddresses(addresses)
         // A file that cannot be read counts as absent, unless pmxcfs itself is gone by now.
         guard files.clusterFile(".version") != nil else { return Changes() }
         problem = nil
@@ -80,6 +82,9 @@ struct GuestFiles {
         let isCertain = members.isQuorate ?? !files.belongsToCluster
         let wereDoubtful = doubtful
         var changes = Changes()
+        let formerSDN = sdn
+        sdn.read(networks: networks, addresses: addresses)
+        changes.changesSDN = sdn != formerSDN
         changes.changesPlaces = takePlaces(of: list, isCertain: isCertain)
         // Counters that began anew cannot be compared with the former ones.
         let isRestarted = new.start != versions?.start

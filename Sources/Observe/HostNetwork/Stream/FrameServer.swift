@@ -7,6 +7,7 @@ final class FrameServer {
     /// What a frame is about.
     enum Topic: Hashable {
         case begin, places, zones, links, complete, heartbeat, listening
+        case sdnLayout, sdnEntries
         case guest(UInt32)
         /// A guest of another host.
         case other(UInt32)
@@ -157,7 +158,7 @@ private final class Client {
 
     func begin(_ guests: [UInt32]) {
         hasBegun = true
-        topics = [.begin, .heartbeat, .places, .zones, .links]
+        topics = [.begin, .heartbeat, .places, .zones, .sdnLayout, .sdnEntries, .links]
         topics += guests.map { .guest($0) } + [.complete] + (hasNamed ? [.listening] : [])
         waiting = Set(topics)
     }

@@ -9,6 +9,10 @@ package enum HostFrame: Hashable, Sendable {
     case places(GuestPlaces)
     /// The zones of Proxmox's own networks, by vnet.
     case zones([String: String])
+    /// The vnets and subnets of SDN. Not sent before their file could be read.
+    case sdnLayout(SDNLayout)
+    /// The entries of SDN's IPAM, likewise.
+    case sdnEntries([SDNEntry.Key: SDNEntry])
     /// The host's own links.
     case links(HostLinks)
     /// A guest of this host as it is now; replaces what was sent of it before.
@@ -26,7 +30,7 @@ package enum HostFrame: Hashable, Sendable {
     case listening(problem: String)
 
     /// The version of this format; it has to be the same at both ends.
-    static let version: UInt8 = 6
+    static let version: UInt8 = 7
     /// A longer frame ends the stream. The largest possible guest takes 2 MiB.
     static let maximumOctets = 4 << 20
     /// Length, number and kind stand before the content.
@@ -41,6 +45,8 @@ package enum HostFrame: Hashable, Sendable {
         case .complete: 5
         case .heartbeat: 6
         case .zones: 7
+        case .sdnLayout: 20
+        case .sdnEntries: 21
         case .links: 8
         case .elsewhere: 9
         case .listening: 10
@@ -56,6 +62,8 @@ package enum HostFrame: Hashable, Sendable {
             writer.put(node)
         case .places(let places): writer.put(places)
         case .zones(let zones): writer.put(zones)
+        case .sdnLayout(let layout): writer.put(layout)
+        case .sdnEntries(let entries): writer.put(entries.values) { $0.put($1) }
         case .links(let links): writer.put(links)
         case .guest(let guest): writer.put(guest)
         case .elsewhere(let node, let guest):
@@ -82,6 +90,8 @@ package enum HostFrame: Hashable, Sendable {
         case 5: self = .complete
         case 6: self = .heartbeat(problem: try reader.text())
         case 7: self = .zones(try reader.texts())
+        case 20: self = .sdnLayout(try reader.sdnLayout())
+        case 21: self = .sdnEntries(try reader.sdnEntries())
         case 8: self = .links(try reader.links())
         case 9: self = .elsewhere(node: try reader.text(), try reader.guest())
         case 10: self = .listening(problem: try reader.text())

@@ -10,6 +10,8 @@ package struct HostPicture: Hashable, Sendable {
     package private(set) var places = GuestPlaces(nodes: [:], isCertain: false)
     /// The zones of Proxmox's own networks, by vnet.
     package private(set) var zones: [String: String] = [:]
+    /// What the host's files say of SDN.
+    package private(set) var sdn = SDNReport()
     /// The host's own links; `nil` before they arrived.
     package private(set) var links: HostLinks?
     /// What keeps the observer from seeing everything; `nil` when nothing does.
@@ -30,6 +32,8 @@ package struct HostPicture: Hashable, Sendable {
             self.node = node
         case .places(let places): self.places = places
         case .zones(let zones): self.zones = zones
+        case .sdnLayout(let layout): sdn.layout = layout
+        case .sdnEntries(let entries): sdn.entries = entries
         case .links(let links): self.links = links
         case .guest(let guest):
             guests[guest.vmid] = guest

@@ -11,6 +11,7 @@ enum Call: Hashable, Sendable {
     case network(node: String)
     case vnets
     case zones
+    case subnets(vnet: String)
     /// The addresses that Proxmox's own IPAM assigned.
     case assignedAddresses
     case configuration(GuestPlace)
@@ -34,6 +35,7 @@ enum Call: Hashable, Sendable {
         case .network(let node): "/nodes/\(node)/network"
         case .vnets: "/cluster/sdn/vnets?running=1"
         case .zones: "/cluster/sdn/zones?running=1"
+        case .subnets(let vnet): "/cluster/sdn/vnets/\(vnet)/subnets?running=1"
         case .assignedAddresses: "/cluster/sdn/ipams/pve/status"
         // Without current=1, changes that wait for a restart are merged in.
         case .configuration(let place), .presence(let place):
@@ -57,7 +59,7 @@ enum Call: Hashable, Sendable {
         switch self {
         case .network(let node): node
         case .version, .permissions, .resources, .clusterStatus, .options, .vacancy, .vnets, .zones,
-            .assignedAddresses:
+            .subnets, .assignedAddresses:
             nil
         case .configuration, .presence, .containerInterfaces, .agentInterfaces, .agentHostName:
             place?.node
@@ -67,7 +69,7 @@ enum Call: Hashable, Sendable {
     private var place: GuestPlace? {
         switch self {
         case .version, .permissions, .resources, .clusterStatus, .options, .network, .vnets, .zones,
-            .assignedAddresses:
+            .subnets, .assignedAddresses:
             nil
         case .configuration(let place), .presence(let place), .vacancy(let place),
             .containerInterfaces(let place), .agentInterfaces(let place), .agentHostName(let place):
@@ -80,7 +82,7 @@ enum Call: Hashable, Sendable {
         switch self {
         case .agentInterfaces, .agentHostName: true
         case .version, .permissions, .resources, .clusterStatus, .options, .network, .vnets, .zones,
-            .assignedAddresses, .configuration, .presence, .vacancy, .containerInterfaces:
+            .subnets, .assignedAddresses, .configuration, .presence, .vacancy, .containerInterfaces:
             false
         }
     }
@@ -94,7 +96,7 @@ enum Call: Hashable, Sendable {
     var maximumOctets: Int {
         switch self {
         case .resources: 64 << 20
-        case .permissions, .vnets, .zones, .assignedAddresses: 16 << 20
+        case .permissions, .vnets, .zones, .subnets, .assignedAddresses: 16 << 20
         case .agentInterfaces, .containerInterfaces, .network: 8 << 20
         // pmxcfs has no file above 1 MiB, which JSON's escapes may make longer.
         case .configuration, .presence: 8 << 20

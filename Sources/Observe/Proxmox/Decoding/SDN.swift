@@ -13,6 +13,12 @@ struct SDN: Hashable {
 
     /// By name.
     var vnets: [String: VNet] = [:]
+    /// The vnets were read.
+    private(set) var hasVNets = false
+    /// The zones whose entries the API lists: those with Proxmox's own IPAM and DHCP.
+    private(set) var listedZones: Set<String> = []
+    /// The entries of that IPAM; `nil` before they were read.
+    private(set) var entries: [SDNEntry.Key: SDNEntry]?
     /// The types, by name.
     var zoneTypes: [String: String] = [:]
     /// The addresses that Proxmox's IPAM assigned.
@@ -23,7 +29,7 @@ struct SDN: Hashable {
     /// Replaces the vnets. If the answer is no list, returns false and changes nothing.
     mutating func takeVNets(_ data: JSONValue) -> Bool {
         guard let items = data.elements else { return false }
-        vnets = [:]
+        (vnets, hasVNets) = ([:], true)
         for item in items {
             guard let name = item["vnet"]?.text, let zone = item["zone"]?.text else { continue }
             vnets[name] = VNet(zone: zone, tag: item["tag"]?.integer)
@@ -39,6 +45,9 @@ struct SDN: Hashable {
             guard let name = item["zone"]?.text else { continue }
             zoneTypes[name] = item["type"]?.text ?? ""
         }
+        listedZones = Set(
+            items.filter { $0["ipam"]?.text == "pve" && $0["dhcp"]?.text?.isEmpty == false }
+                .compactMap { $0["zone"]?.text })
         publishing = SDNPublishing(
             zones: items.filter { $0["dns"]?.text?.isEmpty == false }
                 .compactMap { $0["dnszone"]?.text.flatMap { DomainName($0) } },
@@ -49,6 +58,12 @@ struct SDN: Hashable {
     /// Replaces the IPAM's list. If the answer is none, returns false and changes nothing.
     mutating func takeAssigned(_ data: JSONValue) -> Bool {
         guard let items = data.elements else { return false }
+        entries = SDNEntry.keyed(
+            items.compactMap { item in
+                SDNEntry(ip: item["ip"]?.text, zone: item["zone"]?.text) { key in
+                    item[key]?.text ?? item[key]?.integer.map { "\($0)" }
+                }
+            })
         assigned = AssignedAddresses()
         for item in items {
             guard let address = item["ip"]?.text, let network = item["subnet"]?.text,

@@ -78,6 +78,9 @@ extension Collector {
         case .vnets:
             takeSDN(call) { $0.takeVNets(data) }
             if !topology.sdn.vnets.isEmpty { askInSurvey(.assignedAddresses) }
+            guard cycle.scope.includesHosts else { return }
+            for vnet in subnets.due(in: topology.sdn) { askInSurvey(.subnets(vnet: vnet)) }
+        case .subnets(let vnet): if !subnets.read(data, of: vnet) { misunderstood(call) }
         case .zones: takeSDN(call) { $0.takeZones(data) }
         case .assignedAddresses: takeAssigned(data, call)
         case .version, .resources, .options: preconditionFailure("asked elsewhere: \(call)")

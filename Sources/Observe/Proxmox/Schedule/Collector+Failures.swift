@@ -80,6 +80,9 @@ extension Collector {
             cycle.problems.insert(Problem(.guest(place.vmid), error))
         case .network(let node):
             cycle.problems.insert(Problem(.host(node), error))
+        case .subnets:
+            // What was known of them stays. `PrivilegeCheck` reports a missing privilege.
+            if case .refused(_, 500, _) = error { cycle.problems.insert(Problem(.api, error)) }
         case .assignedAddresses:
             // Proxmox before 8.1 has no such list.
             break

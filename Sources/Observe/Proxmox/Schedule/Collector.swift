@@ -16,6 +16,7 @@ struct Collector {
     var queue: CallQueue
     var guests: [UInt32: TrackedGuest] = [:]
     var topology: Topology
+    var subnets = SDNSubnets()
     var health = NodeHealth()
     var status: ClusterStatus?
     /// The token's privileges when they were first read.
@@ -323,6 +324,9 @@ struct Collector {
         collection.problems = cycle.problems.union(touched.map(Self.crowdedProblem)).sorted()
         guard let survey, isLate || cycle.failure != nil || survey.calls.isEmpty else { return }
         collection.endsFullCollection = true
+        if cycle.scope.includesHosts, cycle.failure == nil {
+            collection.sdn = subnets.report(topology.sdn, seesAll: permissions?.seesSDN ?? false)
+        }
         let crowded = guests.filter(\.value.isCrowded).keys.map(Self.crowdedProblem)
         collection.problems = survey.problems.union(crowded).sorted()
         self.survey = nil

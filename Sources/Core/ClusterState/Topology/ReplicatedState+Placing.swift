@@ -1,0 +1,84 @@
+package import Inventory
+
+// A network has the routing domain that guests have on its bridge and VLAN. Below level 4 the
+// layout is empty, so that nothing here has an effect.
+
+extension ClusterSettings {
+    /// The settings with each network that names no routing domain in that of its bridge, unless
+    /// another network has its addresses there.
+    package func placed(by layout: SDNLayout) -> ClusterSettings {
+        guard !layout.routingDomains.isEmpty else { return self }
+        var placed = self
+        var pools = Set(networks.map(\.pool))
+        for (index, network) in networks.enumerated() where network.routingDomain == .global {
+            let domain = layout.routingDomain(of: network)
+            guard pools.insert(ClaimPool(network.prefix, in: domain)).inserted else { continue }
+            placed.networks[index].routingDomain = domain
+        }
+        placed.networks.sort { $0.pool < $1.pool }
+        return placed
+    }
+}
+
+extension ReplicatedState {
+    mutating func apply(_ change: SDNChange) {
+        guard rules.knowsSDN else { return }
+        let former = settings.networks + sdn.networks
+        sdn.apply(change)
+        moveClaims(since: former)
+    }
+
+    /// The pool that is meant by a prefix without a routing domain: the global one, unless the only
+    /// network with this prefix lies on a bridge of another routing domain.
+    package func pool(meantBy prefix: CIDR) -> ClaimPool {
+        let global = ClaimPool(prefix)
+        let same = (settings.networks + sdn.networks).filter { $0.prefix == prefix }
+        guard Set(same.map(\.pool)).count == 1, let network = same.first,
+            network.routingDomain == sdn.layout.routingDomain(of: network)
+        else { return global }
+        let isPlaced = givenSettings.joined.networks.contains { $0.pool == global }
+        return isPlaced || claimTable.poolCounts[global] == nil && !hasGuests(in: global)
+            ? network.pool : global
+    }
+
+    private func hasGuests(in pool: ClaimPool) -> Bool {
+        !guestAddresses.living.numbers(in: pool.space).runs(in: pool.subnet.numbers).isEmpty
+    }
+
+    /// Lets claims follow their network into another routing domain.
+    ///
+    /// - `former`: the declared networks and the subnets of SDN before a change.
+    mutating func moveClaims(since former: [Network]) {
+        let present = settings.networks + sdn.networks
+        guard rules.knowsSDN, present != former else { return }
+        let before = Dictionary(grouping: former, by: \.prefix)
+        let pools = Set(present.map(\.pool))
+        for network in present {
+            let twins = before[network.prefix] ?? []
+            guard !twins.contains(where: { $0.pool == network.pool }) else { continue }
+            if let same = twins.first(where: network.isSame), !pools.contains(same.pool) {
+                moveClaims(from: same.pool, to: network.pool)
+            } else if twins.isEmpty, isHeir(network) {
+                moveClaims(from: ClaimPool(network.prefix), to: network.pool)
+            }
+        }
+    }
+
+    /// Whether claims that were made by prefix, before a network was known, were meant for it.
+    private func isHeir(_ network: Network) -> Bool {
+        let global = ClaimPool(network.prefix)
+        return network.pool != global && claimTable.poolCounts[global] != nil
+            && network.routingDomain == sdn.layout.routingDomain(of: network)
+            && !hasGuests(in: global) && !mappedPools.contains(global)
+            && (settings.networks + sdn.networks).allSatisfy {
+                $0.prefix != network.prefix || $0.pool == network.pool
+            }
+    }
+}
+
+extension Network {
+    /// The two have one name, or no name and the same bridges.
+    fileprivate func isSame(as other: Network) -> Bool {
+        name == other.name && (name != nil || bridges == other.bridges)
+    }
+}

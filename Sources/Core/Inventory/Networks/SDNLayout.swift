@@ -1,0 +1,82 @@
+/// The vnets and subnets of Proxmox's SDN as they were applied, and the routing domains that the
+/// operator gave to bridges, VLANs, vnets and zones.
+package struct SDNLayout: Hashable, Sendable {
+    /// A bridge that SDN makes on the hosts.
+    package struct VNet: Hashable, Sendable {
+        package let zone: String
+        /// The VLAN that its frames leave in, if the zone is of type "vlan".
+        package let vlan: VLANID?
+
+        package init(zone: String, vlan: VLANID?) {
+            self.zone = zone
+            self.vlan = vlan
+        }
+    }
+
+    /// A prefix on a vnet.
+    package struct Subnet: Hashable, Sendable {
+        package let vnet: String
+        package let prefix: CIDR
+        package let gateway: IPAddress?
+        /// Proxmox gives these to new guests.
+        package let dhcpRanges: [AddressRange]
+
+        /// Leaves out what does not fit the prefix.
+        package init(vnet: String, prefix: CIDR, gateway: IPAddress?, dhcpRanges: [AddressRange]) {
+            self.vnet = vnet
+            self.prefix = prefix
+            self.gateway = gateway?.bitWidth == prefix.network.bitWidth ? gateway : nil
+            self.dhcpRanges = dhcpRanges.filter { prefix.contains($0.first) }
+                .prefix(Network.rangeLimit).sorted { $0.first < $1.first }
+        }
+    }
+
+    /// By name.
+    package let vnets: [String: VNet]
+    /// Sorted by vnet and prefix; each has a vnet.
+    package let subnets: [Subnet]
+    /// By the name of a bridge, VLAN ("vmbr0.20"), vnet or zone.
+    package var routingDomains: [String: RoutingDomain] = [:]
+
+    /// Keeps the first `Network.limit` vnets and subnets. Of two subnets with the same vnet and
+    /// prefix, the earlier one counts.
+    package init(vnets: [String: VNet] = [:], subnets: [Subnet] = []) {
+        let kept = vnets.filter { Self.isName($0.key) && Self.isName($0.value.zone) }
+            .sorted { $0.key < $1.key }.prefix(Network.limit)
+        let vnets = Dictionary(uniqueKeysWithValues: kept.map { ($0.key, $0.value) })
+        var seen: [String: Set<CIDR>] = [:]
+        let single = subnets.filter {
+            vnets[$0.vnet] != nil && seen[$0.vnet, default: []].insert($0.prefix).inserted
+        }
+        self.vnets = vnets
+        self.subnets = Array(
+            single.sorted { ($0.vnet, $0.prefix) < ($1.vnet, $1.prefix) }.prefix(Network.limit))
+    }
+
+    /// Whether a text can name a vnet or a zone, and so be part of a path in Proxmox.
+    package static func isName(_ text: String) -> Bool {
+        text.utf8.count < 16 && text.utf8.first?.isLetterOrDigit ?? false
+            && RoutingDomain(text) != nil
+    }
+
+    /// The routing domain that guests have where a network is attached.
+    package func routingDomain(of network: Network) -> RoutingDomain {
+        guard let bridge = network.bridges.first else {
+            return network.zone.flatMap { routingDomains[$0] } ?? .global
+        }
+        return routingDomains.of(
+            bridge, vlan: network.vlan ?? vnets[bridge]?.vlan,
+            zone: vnets[bridge]?.zone ?? network.zone)
+    }
+
+    /// A subnet as a network.
+    package func network(_ subnet: Subnet) -> Network {
+        var network = Network(subnet.prefix)
+        network.bridges = [subnet.vnet]
+        network.zone = vnets[subnet.vnet]?.zone
+        network.gateways = subnet.gateway.map { [$0] } ?? []
+        network.dhcpRanges = subnet.dhcpRanges
+        network.routingDomain = routingDomain(of: network)
+        return network
+    }
+}

@@ -1,0 +1,64 @@
+import Inventory
+
+extension FrameWriter {
+    mutating func put(_ layout: SDNLayout) {
+        put(layout.vnets) { writer, vnet in
+            writer.put(vnet.key)
+            writer.put(vnet.value.zone)
+            writer.put(UInt32(vnet.value.vlan?.number ?? 0))
+        }
+        put(layout.subnets) { writer, subnet in
+            writer.put(subnet.vnet)
+            writer.put(subnet.prefix.description)
+            writer.put(subnet.gateway?.description ?? "")
+            writer.put(subnet.dhcpRanges) { $0.put($1.description) }
+        }
+    }
+
+    /// At most 118 bytes, so that `SDNEntry.limit` entries fit a frame.
+    mutating func put(_ entry: SDNEntry) {
+        put(entry.key.zone)
+        put(entry.key.address.octets) { $0.put($1) }
+        put(entry.mac?.bits ?? 0)
+        put(entry.vmid ?? 0)
+        put(entry.hostName ?? "")
+    }
+}
+
+extension FrameReader {
+    mutating func sdnLayout() throws(FrameError) -> SDNLayout {
+        let vnets = try list { reader throws(FrameError) in
+            (
+                try reader.text(),
+                SDNLayout.VNet(zone: try reader.text(), vlan: VLANID(Int(try reader.u32())))
+            )
+        }
+        let subnets = try list { reader throws(FrameError) in try reader.subnet() }
+        return SDNLayout(vnets: Dictionary(vnets) { $1 }, subnets: subnets)
+    }
+
+    private mutating func subnet() throws(FrameError) -> SDNLayout.Subnet {
+        let vnet = try text()
+        guard let prefix = CIDR(try text()) else { throw .malformed }
+        let gateway = IPAddress(try text())
+        let ranges = try list { reader throws(FrameError) in try reader.text() }
+        return SDNLayout.Subnet(
+            vnet: vnet, prefix: prefix, gateway: gateway,
+            dhcpRanges: ranges.compactMap { AddressRange(text: $0) })
+    }
+
+    mutating func sdnEntries() throws(FrameError) -> [SDNEntry.Key: SDNEntry] {
+        SDNEntry.keyed(try list { reader throws(FrameError) in try reader.sdnEntry() })
+    }
+
+    private mutating func sdnEntry() throws(FrameError) -> SDNEntry {
+        let zone = try text()
+        let octets = try list { reader throws(FrameError) in try reader.u8() }
+        let (mac, vmid, hostName) = (try u64(), try u32(), try optionalText())
+        guard let address = IPAddress(octets: octets[...]),
+            let entry = SDNEntry(
+                address, zone: zone, mac: MACAddress(bits: mac), vmid: vmid, hostName: hostName)
+        else { throw .malformed }
+        return entry
+    }
+}
