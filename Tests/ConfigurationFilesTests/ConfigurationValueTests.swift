@@ -14,7 +14,7 @@ import Testing
     private static let samples = [
         "collect_interval = 60", "quick_interval = 3", "agent_interval = 600",
         "data_dir = \"/srv/pipam\"", "observer_socket = \"/run/observer\"",
-        "neighbour_hints = true",
+        "neighbour_hints = true", "name_source = \"agent\"", "ipv6_inherit_ipv4_fqdn = true",
         "skip_cidrs = [\"100.64.0.0/10\"]",
         "ip_map = { \"10.0.0.0/24\" = \"192.0.2.0/24\" }", "stopped = \"withdraw\"",
         "log.level = \"debug\"", "proxmox.ca_file = \"/etc/ca.pem\"",
@@ -204,7 +204,7 @@ import Testing
             "mapping.x_y: found \"x_y\", wanted a domain"
         ),
         ("mapping.a.networks = []", "mapping.a.networks: missing; list at least one network"),
-        ("mapping.a.trust = \"all\"", "mapping.a.networks: missing; list at least one network"),
+        ("mapping.a.trust = \"none\"", "mapping.a.networks: missing; list at least one network"),
         (
             "mapping.a.networks = [\"10.0.0.0/8\"]",
             "mapping.a: 10.0.0.0/8 is mapped to example.com. already"

@@ -67,6 +67,11 @@ package struct Configuration: Equatable, Sendable {
     package var addressTranslations: [AddressTranslation] = []
     /// What happens to the records of stopped guests; by default they stay.
     package var stoppedGuests = StoppedGuests.keep
+    /// Whether IPv6 addresses outside the mappings get the names of IPv4 addresses; `nil` if global
+    /// ones do.
+    package var inheritsIPv4Names: Bool?
+    /// VMs are named by the host names that their guest agents report.
+    package var usesHostNames = false
     /// Where guests are read from.
     package var proxmox = Proxmox()
     /// The zones, and the records that all of them have.
@@ -143,8 +148,10 @@ extension Configuration {
 
         /// The domain, in one of the zones.
         package var domain: DomainName
-        /// Sorted, no duplicates, at least one.
+        /// Sorted, no duplicates; none if the domain only has names that trusted guests ask for.
         package var networks: [CIDR]
+        /// By network, the name that has the addresses of all its guests.
+        package var serviceRecords: [CIDR: DomainName] = [:]
         /// `none`: only guests of the trusted pools and tags below.
         package var trust = Trust.none
         /// Pools whose guests may choose names; sorted.

@@ -154,6 +154,13 @@ extension ConfigurationKey {
             "stopped", .choice(["keep", "withdraw"]), default: "\"keep\"",
             "What happens to the records of a stopped guest."),
         ConfigurationKey(
+            "name_source", .choice(["proxmox", "agent"]), default: "\"proxmox\"",
+            "What a VM is named by: its name in Proxmox, or the host name that its guest agent "
+                + "reports."),
+        ConfigurationKey(
+            "ipv6_inherit_ipv4_fqdn", .boolean, default: "(true for global addresses)",
+            "An IPv6 address outside the mappings gets the name of its interface's IPv4 address."),
+        ConfigurationKey(
             "full_reconcile_interval", .seconds(0...2_592_000), default: "0",
             "How often all records at providers are compared, and differences corrected; "
                 + "0: never."),
@@ -221,8 +228,10 @@ extension ConfigurationKey {
 
     private static let mapping = [
         ConfigurationKey(
-            "mapping.<domain>.networks", .networks, default: "(required)",
-            "Addresses inside get names under the domain; the longest prefix counts."),
+            "mapping.<domain>.networks", .networks,
+            default: "(required unless guests are trusted)",
+            "Addresses inside get names under the domain; the longest prefix counts. An entry's "
+                + "service_record is one name with the addresses of all its guests."),
         ConfigurationKey(
             "mapping.<domain>.trust", .choice(["none", "all"]), default: "\"none\"",
             "Whose guests may ask for names of their own: all, or only those listed below."),

@@ -79,7 +79,8 @@ package struct SchemaCheck {
         guard case .list(let elements) = node.value else { return false }
         for (index, element) in elements.enumerated() {
             if case .table(let entries) = element.value, !names.isEmpty {
-                let missing = checkElement(entries, names: names, shown: shown)
+                let optional = key.kind == .networks ? ["service_record"] : []
+                let missing = checkElement(entries, names: names, or: optional, shown: shown)
                 if let missing {
                     report(element.line, shown, "element \(index + 1) has no \(missing)")
                 }
@@ -92,11 +93,12 @@ package struct SchemaCheck {
         return true
     }
 
-    /// Checks a table in a list, which must have exactly the keys `names`, all with texts. Returns
-    /// a missing key, unless a misspelt one may be in its place.
+    /// Checks a table in a list, which must have the keys `required` and may have the `optional`
+    /// ones, all with texts. Returns a missing key, unless a misspelt one may be in its place.
     private mutating func checkElement(
-        _ entries: [DocumentEntry], names: [String], shown: [String]
+        _ entries: [DocumentEntry], names required: [String], or optional: [String], shown: [String]
     ) -> String? {
+        let names = required + optional
         var missing = names
         for entry in entries {
             let name = entry.key.asciiLowercased
@@ -114,7 +116,8 @@ package struct SchemaCheck {
             }
             missing.removeAll { $0 == name }
         }
-        return entries.count < names.count ? missing.first : nil
+        let others = entries.count { !optional.contains($0.key.asciiLowercased) }
+        return others < required.count ? missing.first : nil
     }
 
     /// The remedy for an unknown key.

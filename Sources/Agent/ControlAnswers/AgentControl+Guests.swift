@@ -175,7 +175,9 @@ private struct GuestView {
     private func origin(of claim: Publication.Claim) -> String {
         switch claim {
         case .alias: return "an alias in the notes"
-        case .service: return "a service in the notes"
+        case .service(let name, _):
+            return state.settings.naming.isServiceRecord(name)
+                ? "the service_record of its network" : "a service in the notes"
         case .host(let name, _, _, _): return hostOrigin(name)
         }
     }
@@ -186,6 +188,12 @@ private struct GuestView {
         }
         if case .success(let given)? = guest.hostName.map(GivenName.read), given.gives(name),
             given == .full(name) || guest.name == nil
+        {
+            return "the guest's own host name"
+        }
+        let reported = guest.hostName.flatMap { HostLabel($0.prefix { $0 != "." }) }
+        if state.settings.naming.usesHostNames, reported?.text != guest.name?.asciiLowercased,
+            let reported, GivenName.label(reported).gives(name)
         {
             return "the guest's own host name"
         }

@@ -12,7 +12,7 @@ extension DocumentNode {
 
     /// The text of a network in a list: the item itself, or its `cidr`.
     package var networkText: String? {
-        text ?? texts(ofKeys: ["cidr"])?.first
+        text ?? (texts(ofKeys: ["cidr"]) ?? texts(ofKeys: ["cidr", "service_record"]))?.first
     }
 
     /// The texts of these keys, in this order; `nil` unless the table has exactly these keys.

@@ -3,7 +3,7 @@ package import ClusterState
 extension ClusterSettings {
     /// Keys whose values are lists.
     private static let lists: Set<Substring> = [
-        "zones", "reserved_names", "reverse_zones", "skip_cidrs", "networks", "trusted_pools",
+        "zones", "reserved_names", "reverse_zones", "skip_cidrs", "trusted_pools",
         "trusted_tags", "services", "mappings", "only_tags", "only_pools", "skip_tags",
         "skip_pools", "gateway", "name_servers", "ranges", "dhcp", "reserved", "bridge",
     ]
@@ -53,11 +53,18 @@ extension ClusterSettings {
             }
             return "{ \(pairs.joined(separator: ", ")) }"
         }
+        if key == "networks" { return "[\(items.map(network).joined(separator: ", "))]" }
         if lists.contains(key) || key.hasPrefix("\"") {
             return "[\(items.map(quoted).joined(separator: ", "))]"
         }
         let isText = ["description", "group", "sdn_zone", "routing_domain"].contains(key)
         return !isText && (Bool(value) != nil || UInt64(value) != nil) ? value : quoted(value[...])
+    }
+
+    private static func network(_ text: Substring) -> String {
+        let parts = text.split(separator: asService).map(quoted)
+        return parts.count == 2
+            ? "{ cidr = \(parts[0]), service_record = \(parts[1]) }" : quoted(text)
     }
 
     private static func quoted(_ text: Substring) -> String {

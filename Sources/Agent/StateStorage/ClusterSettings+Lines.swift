@@ -7,6 +7,9 @@ extension ClusterSettings {
     /// The value of a name server that has only a name.
     static let noAddresses = "no addresses"
 
+    /// What stands between a mapped network and its `service_record`.
+    static let asService = " as "
+
     /// The settings by configuration key, without secrets, for comparing them.
     var lines: [String: String] {
         var lines: [String: String] = [
@@ -17,6 +20,8 @@ extension ClusterSettings {
             "dns.catalog": zones.catalog?.description ?? "",
             "dns.contact": zones.contact.map { Self.text($0) } ?? "",
             "stopped": naming.withdrawsStopped ? "withdraw" : "keep",
+            "name_source": naming.usesHostNames ? "agent" : "",
+            "ipv6_inherit_ipv4_fqdn": naming.inheritsIPv4Names.map { "\($0)" } ?? "",
             "skip_cidrs": Self.list(naming.selection.skipped),
             "ip_map": Self.list(
                 naming.selection.translations.map { "\($0.seen) -> \($0.published)" }),
@@ -91,7 +96,11 @@ extension NamingPolicy.Mapping {
     fileprivate func add(to lines: inout [String: String]) {
         let domainText = routingDomain == .global ? "" : "@\(routingDomain)"
         let key = "mapping.\(domain.description.dropLast())\(domainText)"
-        lines["\(key).networks"] = ClusterSettings.list(networks)
+        lines["\(key).networks"] = ClusterSettings.list(
+            networks.map { network in
+                "\(network)"
+                    + (serviceRecords[network].map { ClusterSettings.asService + "\($0)" } ?? "")
+            })
         lines["\(key).trust"] = trustsAll ? "all" : ""
         lines["\(key).trusted_pools"] = trustedPools.sorted().joined(separator: ", ")
         lines["\(key).trusted_tags"] = trustedTags.sorted().joined(separator: ", ")

@@ -153,6 +153,10 @@ package struct DerivationRules: Hashable, Sendable {
     /// routing domain of its bridge and VLAN.
     package var knowsSDN: Bool { level >= 4 }
 
+    /// The settings may give a name to all guests of a network, say which IPv6 addresses get the
+    /// names of IPv4 ones, and have VMs named by their host names.
+    package var hasNamingOptions: Bool { level >= 4 }
+
     /// Networks can be added by command, beside those of the settings file.
     package var addsNetworks: Bool { level >= 4 }
 }

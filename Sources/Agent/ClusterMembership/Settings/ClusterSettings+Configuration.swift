@@ -18,6 +18,8 @@ extension ClusterSettings {
                 configuration.zones.apexes.compactMap { name.name(in: $0) }
             })
         naming.withdrawsStopped = configuration.stoppedGuests == .withdraw
+        naming.inheritsIPv4Names = configuration.inheritsIPv4Names
+        naming.usesHostNames = configuration.usesHostNames
         naming.filter = configuration.guestFilter
         naming.selection.skipped = configuration.skippedNetworks
         naming.selection.translations = configuration.addressTranslations.compactMap {
@@ -67,6 +69,7 @@ extension NamingPolicy.Mapping {
         trustedPools = Set(mapping.trustedPools)
         trustedTags = Set(mapping.trustedTags)
         services = Set(mapping.services.compactMap { HostLabel($0) })
+        serviceRecords = mapping.serviceRecords
         isPublic = mapping.isPublic
         hasReverse = mapping.hasReverse
         filter = mapping.guestFilter

@@ -99,6 +99,8 @@ struct ConfigurationDecoder {
         configuration.historyDays = root.integer("history_days") ?? configuration.historyDays
         configuration.handsOverVote = root.boolean("hand_over_vote")
         configuration.skippedNetworks = networks(root, "skip_cidrs") ?? []
+        configuration.inheritsIPv4Names = root.boolean("ipv6_inherit_ipv4_fqdn")
+        configuration.usesHostNames = root.text("name_source")?.asciiLowercased == "agent"
         configuration.guestFilter = guestFilter(root)
         configuration.addressTranslations = translations(root)
         if let text = root.text("stopped")?.asciiLowercased,

@@ -1,3 +1,4 @@
+import ConfigurationKeys
 import Documents
 import InternationalNames
 import Inventory
@@ -36,11 +37,6 @@ extension ConfigurationDecoder {
         _ domain: DomainName, _ section: ConfigurationSection, line: Int
     ) -> Configuration.Mapping {
         let given = networks(section, "networks")
-        // A table inside is a domain without quotes, which was already reported.
-        let hasTable = section.entries.contains { $0.node.isTable }
-        if section.elements("networks")?.isEmpty ?? !hasTable {
-            reportMissing(section, "networks", line: line, "list at least one network")
-        }
         var mapping = Configuration.Mapping(domain: domain, networks: given ?? [])
         if let text = section.text("trust")?.asciiLowercased,
             let trust = Configuration.Mapping.Trust(rawValue: text)
@@ -49,6 +45,16 @@ extension ConfigurationDecoder {
         }
         mapping.trustedPools = pools(section, "trusted_pools")
         mapping.trustedTags = tags(section, "trusted_tags")
+        let trustsGuests =
+            mapping.trust == .all || !mapping.trustedPools.isEmpty || !mapping.trustedTags.isEmpty
+        // A table inside is a domain without quotes, which was already reported.
+        let hasTable = section.entries.contains { $0.node.isTable }
+        if section.elements("networks")?.isEmpty ?? !hasTable, !trustsGuests {
+            reportMissing(
+                section, "networks", line: line,
+                "list at least one network, or trust guests to ask for names here")
+        }
+        mapping.serviceRecords = serviceRecords(section, in: domain)
         if let text = section.text("routing_domain") {
             if let routingDomain = RoutingDomain(spelled: text) {
                 mapping.routingDomain = routingDomain
@@ -62,6 +68,39 @@ extension ConfigurationDecoder {
         mapping.guestFilter = guestFilter(section)
         checkPrivacy(of: mapping, section)
         return mapping
+    }
+
+    /// The `service_record` of each entry in `networks` that has one.
+    private mutating func serviceRecords(
+        _ section: ConfigurationSection, in domain: DomainName
+    ) -> [CIDR: DomainName] {
+        var records: [CIDR: DomainName] = [:]
+        for element in section.elements("networks") ?? [] {
+            guard let texts = element.texts(ofKeys: ["cidr", "service_record"]), !texts[1].isEmpty,
+                let network = CIDR(DocumentNode.network(texts[0]))
+            else { continue }
+            guard let name = Self.name(texts[1], below: domain) else {
+                report(
+                    section, "networks", line: element.line,
+                    "found \"\(texts[1])\" as service_record, wanted a name below \(domain), "
+                        + "such as \"workers\"")
+                continue
+            }
+            if let other = records.updateValue(name, forKey: network), other != name {
+                report(
+                    section, "networks", line: element.line,
+                    "\(network) has the service_record \(other) already; remove one of the two")
+            }
+        }
+        return records
+    }
+
+    /// A host name that is given with or without its domain; `nil` if it is none, or lies outside.
+    private static func name(_ text: String, below domain: DomainName) -> DomainName? {
+        let text = HostNameText.ascii(text).asciiLowercased
+        guard HostLabel.isHostName(text), let whole = DomainName(text) else { return nil }
+        if whole.isAtOrBelow(domain) { return whole == domain ? nil : whole }
+        return text.hasSuffix(".") ? nil : DomainName("\(text).\(domain)")
     }
 
     private mutating func services(_ section: ConfigurationSection) -> [String] {

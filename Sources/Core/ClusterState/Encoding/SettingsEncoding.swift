@@ -16,6 +16,8 @@ extension ClusterSettings {
             naming.reservedNames.insert(try FieldReading.name(name, "settings.reserved_names"))
         }
         naming.withdrawsStopped = message.withdrawsStopped
+        naming.inheritsIPv4Names = message.hasInheritsIpv4Names ? message.inheritsIpv4Names : nil
+        naming.usesHostNames = message.usesHostNames
         naming.filter = GuestFilter(message.guests)
         naming.selection = try SelectionRules(message)
         for network in message.reverseNetworks {
@@ -51,6 +53,8 @@ extension ClusterSettings {
         message.mappings = naming.mappings.map(\.message)
         message.reservedNames = naming.reservedNames.sorted().map(\.description)
         message.withdrawsStopped = naming.withdrawsStopped
+        if let inherits = naming.inheritsIPv4Names { message.inheritsIpv4Names = inherits }
+        message.usesHostNames = naming.usesHostNames
         message.skipped = naming.selection.skipped.map(\.description)
         message.translations = naming.selection.translations.map(\.message)
         message.reverseNetworks = reverseNetworks.map(\.description)
@@ -152,6 +156,10 @@ extension NamingPolicy.Mapping {
             }
             services.insert(label)
         }
+        for record in message.serviceRecords {
+            let network = try FieldReading.network(record.network, "mapping.service_records")
+            serviceRecords[network] = try FieldReading.name(record.name, "mapping.service_records")
+        }
         isPublic = message.isPublic
         hasReverse = message.hasReverse_p
         filter = GuestFilter(message.guests)
@@ -166,6 +174,11 @@ extension NamingPolicy.Mapping {
         message.trustedPools = trustedPools.sorted()
         message.trustedTags = trustedTags.sorted()
         message.services = services.map(\.text).sorted()
+        message.serviceRecords = serviceRecords.sorted { $0.key < $1.key }.map { network, name in
+            var record = MessageSettings.ServiceRecord()
+            (record.network, record.name) = (network.description, name.description)
+            return record
+        }
         message.isPublic = isPublic
         message.hasReverse_p = hasReverse
         if !filter.isEmpty { message.guests = filter.message }

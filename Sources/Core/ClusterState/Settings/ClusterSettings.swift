@@ -75,6 +75,12 @@ extension ClusterSettings {
                 readable.naming.mappings[index].filter = GuestFilter()
             }
         }
+        if !rules.hasNamingOptions {
+            (readable.naming.inheritsIPv4Names, readable.naming.usesHostNames) = (nil, false)
+            for index in naming.mappings.indices {
+                readable.naming.mappings[index].serviceRecords = [:]
+            }
+        }
         if !rules.sharesAddressTable { readable.networks = [] }
         if !rules.owesGuests { readable.ipamServers = [:] }
         if !rules.givesViews {

@@ -10,7 +10,19 @@ extension Naming {
 
     /// The name that the guest has unless its notes ask for another one.
     mutating func usualName() -> ChosenName? {
-        guest.hostName.flatMap { trustedHostName($0) } ?? proxmoxName()
+        guest.hostName.flatMap { reportedName($0) ?? trustedHostName($0) } ?? proxmoxName()
+    }
+
+    /// The first label of the host name that a VM reports, if the operator has VMs named so. A full
+    /// name in a domain that trusts the guest goes first.
+    private mutating func reportedName(_ hostName: String) -> ChosenName? {
+        guard policy.usesHostNames, guest.kind == .qemu,
+            let label = HostLabel(hostName.prefix { $0 != "." }),
+            !ImageDefaults.isDefault(label.text)
+        else { return nil }
+        if case .success(.full(let name)) = GivenName.read(hostName), isTrusted(name) { return nil }
+        let isOwn = guest.name?.asciiLowercased == label.text
+        return ChosenName(given: .label(label), isWish: false, origin: isOwn ? .given : .reported)
     }
 
     /// The guest's name in Proxmox. A dotted one outside the zones is made a single label.

@@ -101,13 +101,14 @@ package struct Naming {
             case .accepted:
                 if let name, !claimHost(verdict, name) { refused.append(verdict) }
                 _ = claimService(verdict)
+                claimServiceRecords(verdict)
             }
         }
         if verdicts.isEmpty {
             find("guest", .noAddress(because: guest.addressProblem))
         }
         if name?.origin == .notes, !refused.isEmpty, var usual = usualName() {
-            usual.origin = usual.origin == .inside ? .given : usual.origin
+            usual.origin = usual.origin.withoutFallBack
             for verdict in refused { claimHost(verdict, usual) }
         }
         var target = publication.claims.first(where: \.isHost)?.name
@@ -192,7 +193,7 @@ extension Naming {
             // A name that is already full needs no mapping, unless a mapped address goes first.
             guard case .full = chosen.given, case .noMapping = reason,
                 !mappedFamilies.contains(verdict.address.address.bitWidth),
-                !AddressClass.isUniqueLocal(verdict.address.address)
+                policy.mayInherit(verdict.address.address)
             else { return .failure(reason) }
             domain = nil
         }
@@ -226,6 +227,7 @@ extension Naming {
         if let right, let reason = right.exclusion { return .leftOut(reason, of: right.domain) }
         if policy.reservedNames.contains(name) || policy.zones.contains(name)
             || !isService && policy.isDeclaredService(name)
+            || (!isService || isWish) && policy.isServiceRecord(name)
         {
             return .reserved(name)
         }
@@ -258,7 +260,7 @@ extension Naming {
         if let mapping = policy.mapping(for: verdict.address) {
             return .success(mapping.domain)
         }
-        guard !verdict.isIPv4, !AddressClass.isUniqueLocal(verdict.address.address),
+        guard !verdict.isIPv4, policy.mayInherit(verdict.address.address),
             let inherited = inheritedDomains[verdict.interface]
         else { return .failure(.noMapping) }
         return .success(inherited)
@@ -284,6 +286,26 @@ extension Naming {
         case .failure(let reason):
             find(wish, reason)
             return false
+        }
+    }
+
+    /// Claims the names that the operator gave to all guests of the networks around an address.
+    private mutating func claimServiceRecords(_ verdict: AddressVerdict) {
+        let address = verdict.address
+        guard let mapping = policy.mapping(for: address), !mapping.serviceRecords.isEmpty,
+            mapping.filter.objection(to: guest) == nil
+        else { return }
+        for name in mapping.serviceRecords.filter({ $0.key.contains(address.address) }).values
+            .sorted()
+        {
+            let reason = objection(
+                to: name, isWish: false, domain: name.parent, address: address.address,
+                isService: true)
+            if let reason {
+                find(name.description, reason)
+            } else {
+                claim(.service(name: name, address: address))
+            }
         }
     }
 

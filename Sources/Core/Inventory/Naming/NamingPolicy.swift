@@ -17,6 +17,8 @@ package struct NamingPolicy: Hashable, Sendable {
         package var trustedTags: Set<String> = []
         /// Service names that any guest may answer for; each is a label in `domain`.
         package var services: Set<HostLabel> = []
+        /// By network, the name that has the addresses of all its guests. Empty before level 4.
+        package var serviceRecords: [CIDR: DomainName] = [:]
         /// No RFC 1918 or unique local address is published here.
         package var isPublic = false
         /// PTR records are made too. In the configuration this is off by default outside `global`.
@@ -66,6 +68,11 @@ package struct NamingPolicy: Hashable, Sendable {
     package var reservedNames: Set<DomainName> = []
     /// Stopped guests lose their records.
     package var withdrawsStopped = false
+    /// Whether an IPv6 address outside the mappings gets the name of its interface's IPv4 address;
+    /// `nil` if global addresses do and unique local ones do not, as always before level 4.
+    package var inheritsIPv4Names: Bool?
+    /// A VM is named by the host name that its guest agent reports. `false` before level 4.
+    package var usesHostNames = false
     /// Which guests are published at all.
     package var filter = GuestFilter()
     /// Which addresses count.
@@ -111,6 +118,16 @@ package struct NamingPolicy: Hashable, Sendable {
     package func isDeclaredService(_ name: DomainName) -> Bool {
         guard let mapping = mapping(holding: name) else { return false }
         return mapping.services.contains { $0.name(in: mapping.domain) == name }
+    }
+
+    /// The name has the addresses of a network's guests.
+    package func isServiceRecord(_ name: DomainName) -> Bool {
+        mappings.contains { $0.serviceRecords.values.contains(name) }
+    }
+
+    /// An address outside the mappings may have a name that the guest has otherwise.
+    func mayInherit(_ address: IPAddress) -> Bool {
+        address.bitWidth == 32 || inheritsIPv4Names ?? !AddressClass.isUniqueLocal(address)
     }
 
     /// The zone that a name lies in: the longest one.

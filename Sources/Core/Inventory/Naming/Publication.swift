@@ -9,11 +9,16 @@ package struct Publication: Hashable, Sendable {
         case notes
         /// It is the host name inside the guest, and differs from the name in Proxmox.
         case inside
+        /// The same where the operator has all VMs named so. It displaces no holder.
+        case reported
         /// pipam made it of a name outside the zones, or fell back on it. It displaces no holder.
         case derived
 
         /// The guest gets its name in Proxmox if somebody else has this one.
-        package var hasFallBack: Bool { self == .notes || self == .inside }
+        package var hasFallBack: Bool { self == .notes || self == .inside || self == .reported }
+
+        /// The origin of the same name where it stands in for one of the notes.
+        var withoutFallBack: Self { self == .inside ? .given : self == .reported ? .derived : self }
     }
 
     /// What supports a guest's claim on a name and address, when another guest claims one too.

@@ -60,7 +60,8 @@ struct NameClaimant: Hashable, Sendable {
             isHost = true
             isPluggedIn = isPluggedIn || evidence.isPluggedIn
             origin = evidence.nameOrigin
-            isModest = isModest && (evidence.nameOrigin == .derived || evidence.isWeak)
+            let yields = evidence.nameOrigin == .derived || evidence.nameOrigin == .reported
+            isModest = isModest && (yields || evidence.isWeak)
         case .service: (isService, isModest) = (true, false)
         case .alias(_, let target): (self.target, isModest) = (target, false)
         }
