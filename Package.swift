@@ -227,7 +227,7 @@ let agent: [Target] = [
         "AddressAllocation", "AgentStatus", "ClusterMembership", "ZonePublishing", "GuardedFiles",
         "Inventory", "Planning", "Records", "Zones", "ClusterState", "Proxmox", "Consensus",
         "Nameserver", "Signing", "Control", "ControlServing", "SmartProxy", "DNSWire", "OpenSSL",
-        "TerminalText", "Threads", log),
+        "InternationalNames", "TerminalText", "Threads", log),
     part(
         "Agent/ControlCommands", "Problems", "Documents", "ConfigurationFiles", "NodeEnrolment",
         "StateStorage", "AddressAllocation", "AgentStatus", "ClusterMembership", "ZonePublishing",

@@ -75,7 +75,9 @@ package final class FakeService: ControlService {
             ])
     }
 
-    package func guests(named name: String?) async throws(ControlError) -> GuestListAnswer {
+    package func guests(
+        named name: String?, matching filter: ListFilter = ListFilter()
+    ) async throws(ControlError) -> GuestListAnswer {
         GuestListAnswer(
             index: 42,
             guests: [

@@ -56,6 +56,18 @@ import control_fixture
         }
     }
 
+    @Test func namesAndAddressesAreNeverCut() {
+        let name = "a-name-that-is-longer-than-most-are.office.example.com."
+        let addresses = ["2001:db8:1234:5678:9abc:def0:1234:5678", "192.168.100.130"]
+        var table = TextTable("NAME", "STATE", "DATA", whole: ["NAME", "DATA"])
+        table.append(name, "in step", addresses.joined(separator: " "))
+        for width in 56...130 {
+            let text = TableLayout.$current.withValue(TableLayout(width: width)) { table.text }
+            #expect(([name] + addresses).allSatisfy { text.contains($0) }, "\(text)")
+            #expect(text.split(separator: "\n").allSatisfy { $0.count <= width }, "\(text)")
+        }
+    }
+
     @Test func sentencesThatAreCutStandBelow() {
         var table = TextTable("NAME", "PROBLEM", message: (column: "PROBLEM", about: "NAME"))
         table.append("a.", "nobody answers; see that the server runs")
@@ -122,8 +134,6 @@ import control_fixture
                 let lines = try await onTerminal(verb, columns: 60, at: path)
                     .split(whereSeparator: \.isNewline).filter { !$0.hasPrefix("No room") }
                 #expect(lines.count > 1 && lines.allSatisfy { $0.count <= 60 }, "\(lines)")
-                // Of guests, whole columns go before a name or an address is cut.
-                #expect(lines.contains { $0.contains("…") } || verb == "guest list")
             }
             let wide = try await onTerminal("zone list", columns: 200, at: path)
             let zones = try await server.service.zones().text

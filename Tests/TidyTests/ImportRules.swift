@@ -199,7 +199,7 @@ enum ImportRules {
                 "AgentStatus", "ClusterMembership", "ZonePublishing", "GuardedFiles", "Inventory",
                 "Planning", "Records", "Zones", "ClusterState", "Proxmox", "Consensus",
                 "Nameserver", "Signing", "Control", "ControlServing", "SmartProxy", "DNSWire",
-                "OpenSSL", "TerminalText", "Threads", "Logging",
+                "InternationalNames", "OpenSSL", "TerminalText", "Threads", "Logging",
             ]),
         Target(
             .agent, "ControlCommands",

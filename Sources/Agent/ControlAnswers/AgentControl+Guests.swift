@@ -10,13 +10,19 @@ import Threads
 import Zones
 
 extension AgentControl {
-    package func guests(named name: String?) async throws(ControlError) -> GuestListAnswer {
+    package func guests(
+        named name: String?, matching filter: ListFilter = ListFilter()
+    ) async throws(ControlError) -> GuestListAnswer {
+        let pool = try await pool(of: filter)
         let state = await stateStore.state
-        let guests = name.map { state.guests(named: $0) } ?? Array(state.guests.keys)
+        let (selection, aliases) = (ListSelection(filter, pool: pool, in: state), AliasIndex(state))
+        let ids = name.map { state.guests(named: $0) } ?? Array(state.guests.keys)
         return GuestListAnswer(
             index: state.index,
-            guests: guests.sorted().compactMap { state.guests[$0].flatMap { .init($0, in: state) } }
-        )
+            guests: ids.sorted().compactMap { id in
+                guard let entry = state.guests[id], selection.admits(entry) else { return nil }
+                return .init(entry, in: state, aliases: aliases)
+            })
     }
 
     package func guest(_ vmid: UInt32) async throws(ControlError) -> GuestAnswer {
@@ -50,7 +56,7 @@ extension ReplicatedState {
 }
 
 extension GuestListAnswer.GuestSummary {
-    init?(_ entry: GuestEntry, in state: ReplicatedState) {
+    init?(_ entry: GuestEntry, in state: ReplicatedState, aliases index: AliasIndex) {
         let guest = entry.guest
         guard let status = state.publicationStatus(of: guest.id) else { return nil }
         let nameless = state.namelessness(of: guest.id)
@@ -69,6 +75,8 @@ extension GuestListAnswer.GuestSummary {
         macs = guest.interfaces.compactMap { $0.mac?.description }
         vlans = Set(guest.interfaces.compactMap { $0.vlan.map { Int($0.number) } }).sorted()
         isHidden = entry.hiding == nil ? nil : true
+        let others = index.aliases(of: status.published)
+        aliases = others.isEmpty ? nil : others.map(\.description)
         let published = Set(status.published.compactMap(\.address))
         unpublishedAddresses = entry.usedAddresses.sorted().filter {
             !$0.address.isLinkLocal && !published.contains(state.published($0))
@@ -135,7 +143,25 @@ private struct GuestView {
                 value: finding.subject, origin: origin(ofFinding: finding.subject),
                 isPublished: false, reason: finding.reason.description)
         }
-        return items + refused
+        return items + AliasIndex(state).records(leadingTo: status.published).map(alias) + refused
+    }
+
+    /// A CNAME record of the operator's or Foreman's that leads to the guest.
+    private func alias(_ name: DomainName) -> GuestAnswer.Item {
+        let key = RecordSetKey(owner: name, type: .cname)
+        let (set, note) = (state.zones.set(key), state.staticNote(of: key))
+        let records = set.map { set in
+            set.presentations.map {
+                GuestAnswer.Record(name: "\(name)", type: "CNAME", ttl: set.ttlSeconds, data: $0)
+            }
+        }
+        return GuestAnswer.Item(
+            value: name.description,
+            origin: note == nil ? "Foreman's CNAME record" : "your own CNAME record",
+            since: note?.seconds, ageSeconds: note.map { nowSeconds - min($0.seconds, nowSeconds) },
+            isPublished: set != nil, reason: set == nil ? "it lies in no zone" : nil,
+            zone: state.zones.apex(of: name)?.description, records: records ?? [],
+            providers: providers.states(of: key))
     }
 
     private func publishedName(_ name: DomainName) -> GuestAnswer.Item {

@@ -37,20 +37,21 @@ extension AgentControl {
 
     package func records(_ query: RecordQuery) async throws(ControlError) -> RecordListAnswer {
         let type = try query.type.map(Self.type)
+        let pool = try await pool(of: query.filter)
         let state = await stateStore.state
         let list = RecordLister(state: state, view: recordView(of: state))
         var zones = state.zones.zones.values.sorted { $0.apex < $1.apex }
         if let name = query.zone { zones = [try Self.zone(name, in: state)] }
         let owner = query.name.flatMap { DomainName($0) }
         if query.name != nil, owner == nil { return RecordListAnswer(index: state.index) }
+        let records = zones.flatMap { zone in
+            zone.allSets.filter { set in
+                (owner == nil || set.key.owner == owner) && (type == nil || set.key.type == type)
+            }.flatMap { list.items($0, in: zone) }
+        }
         return RecordListAnswer(
             index: state.index,
-            records: zones.flatMap { zone in
-                zone.allSets.filter { set in
-                    (owner == nil || set.key.owner == owner)
-                        && (type == nil || set.key.type == type)
-                }.flatMap { list.items($0, in: zone) }
-            })
+            records: ListSelection(query.filter, pool: pool, in: state).select(records))
     }
 
     /// Parses a record type by mnemonic or number: `MX` and `TYPE15` are the same.

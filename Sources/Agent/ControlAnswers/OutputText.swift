@@ -12,7 +12,9 @@ extension OutputReport {
 
     /// The report as text: a table of guests and records, then what is not published.
     package func text() -> String {
-        var table = TextTable(["VMID", "TYPE", "NODE", "STATUS", "NAME", "RECORD", "", ""])
+        var table = TextTable(
+            ["VMID", "TYPE", "NODE", "STATUS", "NAME", "RECORD", "", ""],
+            minor: ["TYPE", "NODE", "STATUS"], whole: ["VMID", "NAME", "RECORD", ""])
         for guest in guests {
             let head = [
                 "\(guest.vmid)", guest.type, guest.node, guest.status, guest.name ?? "-",

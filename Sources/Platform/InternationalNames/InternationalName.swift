@@ -27,6 +27,17 @@ package enum InternationalName {
         return made.joined(separator: ".")
     }
 
+    /// A name as people write it: "müller.example" for "xn--mller-kva.example". Any other text is
+    /// not changed.
+    package static func unicode(_ name: String) -> String {
+        var made: UnsafeMutablePointer<CChar>?
+        guard idn2_to_unicode_8z8z(name, &made, 0) == IDN2_OK.rawValue, let made else {
+            return name
+        }
+        defer { idn2_free(made) }
+        return String(cString: made)
+    }
+
     /// The text with each octet that is not visible ASCII as a backslash and three digits.
     package static func escaped(_ text: some StringProtocol) -> String {
         text.utf8.map { octet in

@@ -46,13 +46,17 @@ struct ColumnFit {
     static let gap = 2
     /// Columns are narrowed to the first width, and to the second only if that is not enough.
     static let steps = [20, 8]
+    /// The length of an IPv6 address. Longer words, such as keys, do not widen their column.
+    static let longWord = 39
 
     /// The length of the longest cell of each column, in characters.
     let widths: [Int]
     /// The columns' indices, the least important one first.
     let order: [Int]
-    /// The indices of the columns that stay as they are.
-    var whole: Set<Int> = []
+    /// The indices of the columns that are never left out.
+    let whole: Set<Int>
+    /// The width that each column keeps as long as others can be left out.
+    let floors: [Int]
 
     /// The width of each column; `nil` for one that is left out.
     ///
@@ -64,17 +68,33 @@ struct ColumnFit {
             var fitted: [Int?] = widths.indices.map { kept.contains($0) ? widths[$0] : nil }
             var excess = kept.map { widths[$0] + Self.gap }.reduce(0, +) - Self.gap - room
             for narrowest in Self.steps {
-                for place in kept where excess > 0 && !whole.contains(place) {
+                for place in kept where excess > 0 {
                     let width = fitted[place] ?? 0
-                    let spared = min(excess, max(0, width - narrowest))
+                    let floor =
+                        whole.contains(place) ? min(floors[place], Self.longWord) : floors[place]
+                    let spared = min(excess, max(0, width - max(narrowest, floor)))
                     fitted[place] = width - spared
                     excess -= spared
                 }
             }
-            guard excess > 0, !keepsAll, kept.count > 1,
-                let least = kept.firstIndex(where: { !whole.contains($0) })
-            else { return fitted }
+            guard excess > 0, !keepsAll else { return fitted }
+            guard kept.count > 1, let least = kept.firstIndex(where: { !whole.contains($0) }) else {
+                return squeezed(fitted, by: excess)
+            }
             kept.remove(at: least)
         }
+    }
+
+    /// Narrows the widest columns, whose longest words then stick out.
+    private func squeezed(_ widths: [Int?], by excess: Int) -> [Int?] {
+        var widths = widths
+        for _ in 0..<excess {
+            let widest = widths.indices.max { widths[$0] ?? 0 < widths[$1] ?? 0 }
+            guard let widest, let width = widths[widest], width > Self.steps.min() ?? 0 else {
+                break
+            }
+            widths[widest] = width - 1
+        }
+        return widths
     }
 }

@@ -11,7 +11,8 @@ package struct TextTable: Sendable {
     /// - `head`: the columns' names.
     /// - `minor`: the columns that are narrowed and left out first if there is no room for all, the
     /// least important one first. The others follow from right to left.
-    /// - `whole`: the columns that are never narrowed or left out, even if lines get too long.
+    /// - `whole`: the columns of names and addresses, which are never cut off or left out. If there
+    /// is no room, they go on in further lines.
     /// - `message`: a column of sentences, and the column that says what they are about. Sentences
     /// that are cut off in the table are repeated in full below it.
     package init(
@@ -57,17 +58,30 @@ package struct TextTable: Sendable {
         let shown = places(layout.columns)
         let all = ([head] + rows).map { row in shown.map { row[$0] } }
         let full = shown.indices.map { column in all.map { $0[column].count }.max() ?? 0 }
+        let kept = Set(shown.indices.filter { whole.contains(head[shown[$0]]) })
         var widths = full.map(Int?.some)
-        if let width = layout.width {
+        let room = layout.width.map { $0 - indentation }
+        if let room {
+            let floors = shown.indices.map { column in
+                Self.floor(of: all.map { $0[column] }, isWhole: kept.contains(column))
+            }
             widths = ColumnFit(
                 widths: full, order: leastImportant(shown, isChosen: layout.columns != nil),
-                whole: Set(shown.indices.filter { whole.contains(head[shown[$0]]) })
+                whole: kept, floors: floors
             )
-            .fitted(to: width - indentation, keepsAll: layout.columns != nil)
+            .fitted(to: room, keepsAll: layout.columns != nil)
         }
+        let rows = RowLayout(widths: widths, whole: kept, room: layout.columns == nil ? room : nil)
         let margin = String(repeating: " ", count: indentation)
-        let lines = all.map { Self.line($0, widths) } + remarks(shown, widths)
+        let lines = all.flatMap(rows.lines) + remarks(shown, widths)
         return lines.map { margin + $0 + "\n" }.joined()
+    }
+
+    /// The width below which a column is not narrowed: nobody can use a part of a single word.
+    private static func floor(of cells: [String], isWhole: Bool) -> Int {
+        guard isWhole || !cells.dropFirst().contains(where: { $0.contains(" ") }) else { return 0 }
+        let words = cells.dropFirst().lazy.flatMap { $0.split(separator: " ") }
+        return max(cells[0].count, words.map(\.count).max() ?? 0)
     }
 
     /// Lines below the table for what was left out or cut off.
@@ -82,19 +96,6 @@ package struct TextTable: Sendable {
         else { return note }
         let cut = rows.filter { $0[shown[column]].count > widths[column] ?? 0 }
         return note + cut.map { "  \($0[about]): \($0[shown[column]])" }
-    }
-
-    private static func line(_ row: [String], _ widths: [Int?]) -> String {
-        let cells = zip(row, widths).compactMap { cell, width -> String? in
-            guard let width else { return nil }
-            let length = cell.count
-            return length > width
-                ? cell.prefix(width - 1) + "…"
-                : cell + String(repeating: " ", count: width - length)
-        }
-        var line = cells.joined(separator: String(repeating: " ", count: ColumnFit.gap))
-        while line.last == " " { line.removeLast() }
-        return line
     }
 
     /// The indices of the columns to show: all, or those that were chosen and exist.

@@ -137,28 +137,6 @@ struct Address: AsyncParsableCommand {
             try await common.show(try .releaseAddress(grant.request), text: \.text)
         }
     }
-
-    /// `pipamctl address list`
-    struct List: AsyncParsableCommand {
-        static let configuration = CommandConfiguration(abstract: "List who holds which address.")
-
-        @OptionGroup var common: CommonOptions
-        @OptionGroup var reading: ReadingOptions
-        @OptionGroup var table: TableOptions
-
-        @Argument(help: "List only addresses of this network.")
-        var subnet: String?
-
-        @Option(help: "List only addresses of this routing domain.")
-        var routingDomain: String?
-
-        func validate() throws { try table.check(AddressListAnswer.self, common) }
-
-        func run() async throws {
-            let query = AddressQuery(subnet: subnet, routingDomain: routingDomain)
-            try await common.show(reading.of(.addresses(query)), text: \.text, in: table)
-        }
-    }
 }
 
 /// The part of a claim that `--print` shows.

@@ -60,12 +60,13 @@ struct Networks: AsyncParsableCommand {
 /// `pipamctl search`
 struct Search: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        abstract: "Find guests, addresses, networks and records, published or not.")
+        abstract: "Find guests, hosts, addresses, networks and records, published or not.")
 
     @OptionGroup var common: CommonOptions
     @OptionGroup var reading: ReadingOptions
 
-    @Argument(help: "Part of a name or address, a network, a MAC address, a VMID, a tag or a pool.")
+    @Argument(
+        help: "Part of a name, address or note, a network, a MAC address, a VMID, a tag or a pool.")
     var text: String
 
     @Option(help: ArgumentHelp("Show this many of each kind at most.", valueName: "number"))

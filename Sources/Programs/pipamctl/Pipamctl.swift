@@ -87,22 +87,6 @@ struct Guest: AsyncParsableCommand {
         abstract: "Show guests, and hide them.",
         subcommands: [List.self, Show.self, Hide.self, Unhide.self])
 
-    /// `pipamctl guest list`
-    struct List: AsyncParsableCommand {
-        static let configuration = CommandConfiguration(
-            abstract: "List the guests with what is published of them.")
-
-        @OptionGroup var common: CommonOptions
-        @OptionGroup var reading: ReadingOptions
-        @OptionGroup var table: TableOptions
-
-        func validate() throws { try table.check(GuestListAnswer.self, common) }
-
-        func run() async throws {
-            try await common.show(reading.of(.guests), text: \.text, in: table)
-        }
-    }
-
     /// `pipamctl guest show`
     struct Show: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
@@ -204,33 +188,6 @@ struct Record: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         abstract: "Show records, and add your own.",
         subcommands: [List.self, Add.self, Remove.self])
-
-    /// `pipamctl record list`
-    struct List: AsyncParsableCommand {
-        static let configuration = CommandConfiguration(
-            abstract: "List records with their state at the providers.")
-
-        @OptionGroup var common: CommonOptions
-        @OptionGroup var reading: ReadingOptions
-        @OptionGroup var table: TableOptions
-
-        @Option(help: "Only records of this zone.", completion: AgentCompletion.zones)
-        var zone: String?
-
-        @Option(help: "Only records of this name.")
-        var name: String?
-
-        @Option(help: "Only records of this type.")
-        var type: String?
-
-        func validate() throws { try table.check(RecordListAnswer.self, common) }
-
-        func run() async throws {
-            try await common.show(
-                reading.of(.records(.init(zone: zone, name: name, type: type))), text: \.text,
-                in: table)
-        }
-    }
 }
 
 /// `pipamctl conflicts`

@@ -15,8 +15,10 @@ package protocol ControlService: Sendable {
     /// The results of all health checks.
     func health() async throws(ControlError) -> HealthAnswer
 
-    /// All guests, or those with a name in Proxmox or DNS.
-    func guests(named name: String?) async throws(ControlError) -> GuestListAnswer
+    /// The guests that a filter selects: all of them, or those with a name in Proxmox or DNS.
+    func guests(
+        named name: String?, matching filter: ListFilter
+    ) async throws(ControlError) -> GuestListAnswer
 
     /// One guest, by its number.
     func guest(_ vmid: UInt32) async throws(ControlError) -> GuestAnswer

@@ -11,7 +11,7 @@ extension ApplyAnswer {
             } ?? ""
         guard !zones.isEmpty else { return settings.isEmpty ? "Nothing to do.\n" : settings }
         var table = TextTable(
-            "PROVIDER", "ZONE", "DONE", "LEFT", "APPROVED", "PROBLEM",
+            "PROVIDER", "ZONE", "DONE", "LEFT", "APPROVED", "PROBLEM", whole: ["ZONE"],
             message: (column: "PROBLEM", about: "ZONE"))
         for zone in zones {
             let approval = zone.isNewlyApproved ? "now" : "before"
@@ -45,7 +45,9 @@ extension AdoptAnswer {
 
 extension EntryItem {
     fileprivate static func table(_ entries: [EntryItem]) -> String {
-        var table = TextTable("PROVIDER", "ZONE", "NAME", "TYPE", "DATA")
+        var table = TextTable(
+            "PROVIDER", "ZONE", "NAME", "TYPE", "DATA", minor: ["ZONE"],
+            whole: ["NAME", "TYPE", "DATA"])
         for entry in entries {
             table.append(
                 entry.provider, entry.zone, entry.name, entry.type,

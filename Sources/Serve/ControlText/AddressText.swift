@@ -22,11 +22,9 @@ extension AddressListAnswer: TabularAnswer {
     /// A line for each address in use; a claim's columns are empty for the others.
     package var text: String {
         var table = TextTable(
-            Self.headings, minor: AddressClaim.minor + ["STATE", "KEY"], whole: ["ADDRESS"])
-        let claimed = Dictionary(claims.map { ([$0.routingDomain, $0.address], $0) }) { $1 }
-        let rows =
-            addresses
-            ?? claims.map { AddressRow(address: $0.address, routingDomain: $0.routingDomain) }
+            Self.headings, minor: AddressClaim.minor + ["STATE", "KEY"],
+            whole: ["ADDRESS", "HOLDER"])
+        let claimed = claimsByAddress
         for row in rows {
             let none = Wording.nothing
             let use = row.holder ?? row.others.first
@@ -39,6 +37,16 @@ extension AddressListAnswer: TabularAnswer {
                     ])
         }
         return rows.isEmpty ? "No address is known to be in use.\n" : table.text
+    }
+
+    /// The addresses in use; those of the claims if the answer has no others.
+    var rows: [AddressRow] {
+        addresses ?? claims.map { AddressRow(address: $0.address, routingDomain: $0.routingDomain) }
+    }
+
+    /// By routing domain and address.
+    var claimsByAddress: [[String]: AddressClaim] {
+        Dictionary(claims.map { ([$0.routingDomain, $0.address], $0) }) { $1 }
     }
 }
 
@@ -61,7 +69,7 @@ extension AddressClaim {
     fileprivate static let minor = ["ROUTING DOMAIN", "FENCE", "SUBNET", "EXPIRES"]
 
     fileprivate static func table(_ claims: [AddressClaim], now: UInt64) -> String {
-        var table = TextTable(headings, minor: minor)
+        var table = TextTable(headings, minor: minor, whole: ["ADDRESS", "KEY"])
         for claim in claims { table.append(claim.cells(now: now)) }
         return table.text
     }

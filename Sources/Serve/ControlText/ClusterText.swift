@@ -123,7 +123,8 @@ extension ClusterMembersAnswer: TabularAnswer {
     package var text: String {
         var table = TextTable(
             Self.headings,
-            minor: ["MATCH", "LEVEL", "VERSION", "NODE", "ADDRESSES", "KIND", "LAG"])
+            minor: ["MATCH", "LEVEL", "VERSION", "NODE", "KIND", "LAG"],
+            whole: ["NAME", "ADDRESSES"])
         for member in members {
             table.append(
                 member.name, String(member.id.prefix(Self.shortID)), Wording.words(member.kind),

@@ -10,7 +10,7 @@ extension HeldSettings {
             "settings: version \(version)\(origin) waits\(moment): it would remove or rename "
             .printable + Wording.count(names, "published name") + "\n"
         if !first.isEmpty {
-            var table = TextTable("  NAME", "BECOMES")
+            var table = TextTable("  NAME", "BECOMES", whole: ["  NAME", "BECOMES"])
             for name in first {
                 table.append("  \(name.name)", name.becomes ?? Wording.nothing)
             }
@@ -28,7 +28,7 @@ extension ConfigDifferenceAnswer {
         let waiting = held.map { "\n" + $0.text } ?? ""
         let head = "\(file) against version \(version) of the cluster's settings".printable
         guard !differences.isEmpty else { return "\(head): no difference\n" + waiting }
-        var table = TextTable("SETTING", "CLUSTER", "FILE")
+        var table = TextTable("SETTING", "CLUSTER", "FILE", whole: ["SETTING", "CLUSTER", "FILE"])
         for difference in differences {
             table.append(
                 difference.key, difference.cluster ?? Wording.nothing,

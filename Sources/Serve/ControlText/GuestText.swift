@@ -9,12 +9,13 @@ extension GuestListAnswer: TabularAnswer {
     /// A table, in which a guest with several names or addresses takes several lines.
     package var text: String {
         var table = TextTable(
-            Self.headings, minor: ["TYPE", "NODE", "STATUS", "NAME", "UNPUBLISHED"],
-            whole: ["VMID", "PUBLISHED NAME", "ADDRESS"])
+            Self.headings, minor: ["TYPE", "NODE", "STATUS", "UNPUBLISHED"],
+            whole: ["VMID", "NAME", "PUBLISHED NAME", "ADDRESS"])
         for guest in guests {
-            for line in 0..<max(1, guest.names.count, guest.addresses.count) {
+            let names = guest.allNames
+            for line in 0..<max(1, names.count, guest.addresses.count) {
                 let isFirst = line == 0
-                let name = line < guest.names.count ? guest.names[line] : ""
+                let name = line < names.count ? names[line] : ""
                 let address = line < guest.addresses.count ? guest.addresses[line] : ""
                 table.append(
                     isFirst ? "\(guest.vmid)" : "", isFirst ? guest.type : "",
@@ -28,6 +29,14 @@ extension GuestListAnswer: TabularAnswer {
         }
         return guests.isEmpty ? "No guest is known yet; see pipamctl status.\n" : table.text
     }
+}
+
+extension GuestListAnswer.GuestSummary {
+    /// Its published names, and then its aliases.
+    var allNames: [String] { ownNames + (aliases ?? []) }
+
+    /// Its published names that are no aliases.
+    var ownNames: [String] { names.filter { aliases?.contains($0) != true } }
 }
 
 extension GuestAnswer {
@@ -86,7 +95,9 @@ extension GuestAnswer {
     }
 
     private var interfaceTable: String {
-        var table = TextTable("INTERFACE", "NAME", "MAC", "BRIDGE", "VLAN", "ROUTING DOMAIN")
+        var table = TextTable(
+            "INTERFACE", "NAME", "MAC", "BRIDGE", "VLAN", "ROUTING DOMAIN",
+            whole: ["INTERFACE", "MAC"])
         for interface in interfaces {
             table.append(
                 interface.key, interface.name ?? Wording.nothing, interface.mac ?? Wording.nothing,
@@ -108,7 +119,7 @@ extension GuestAnswer {
         let place = withInterface ? ["INTERFACE"] : []
         var table = TextTable(
             [title, "FROM"] + place + ["AGE", "PUBLISHED", "ZONE", "PROVIDERS"],
-            minor: ["ZONE", "INTERFACE", "FROM", "AGE"])
+            minor: ["ZONE", "INTERFACE", "FROM", "AGE"], whole: [title])
         for item in items {
             table.append(
                 [item.value, item.origin]
@@ -124,7 +135,7 @@ extension GuestAnswer {
 
     private var recordTable: String {
         var seen: Set<Record> = []
-        var table = TextTable("RECORD", "TTL", "TYPE", "DATA")
+        var table = TextTable("RECORD", "TTL", "TYPE", "DATA", whole: ["RECORD", "TYPE", "DATA"])
         for record in (names + addresses).flatMap(\.records) where seen.insert(record).inserted {
             table.append(record.name, "\(record.ttl)", record.type, record.data)
         }

@@ -59,7 +59,8 @@ extension HistoryAnswer: TabularAnswer {
     /// A table of the changes, or a sentence for each if the terminal is too narrow for the table;
     /// and what is missing from it.
     package var text: String {
-        var table = TextTable(Self.headings, minor: ["WHY", "HOST"])
+        var table = TextTable(
+            Self.headings, minor: ["WHY", "HOST"], whole: ["TIME", "WHAT", "OLD", "NEW"])
         for item in items {
             table.append([
                 Wording.time(item.time), item.who, item.host, item.subject,

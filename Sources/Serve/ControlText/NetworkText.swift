@@ -17,9 +17,10 @@ extension NetworkSummary {
         routingDomain == "global" ? prefix : "\(prefix)@\(routingDomain)"
     }
 
-    fileprivate static func table(_ networks: [NetworkSummary]) -> String {
+    static func table(_ networks: [NetworkSummary]) -> String {
         var table = TextTable(
-            NetworkListAnswer.headings, minor: ["DOMAIN", "BRIDGES", "VLAN"], whole: ["PREFIX"])
+            NetworkListAnswer.headings, minor: ["DOMAIN", "BRIDGES", "VLAN"],
+            whole: ["PREFIX", "NAME"])
         for network in networks {
             table.append(
                 network.place, network.name ?? Wording.nothing,
@@ -80,35 +81,6 @@ extension NetworkChangeAnswer {
     }
 }
 
-extension SearchAnswer {
-    package var text: String {
-        var parts: [String] = []
-        if !guests.isEmpty { parts.append(guestTable) }
-        if !addresses.isEmpty { parts.append(AddressRow.table(addresses, now: time)) }
-        if !networks.isEmpty { parts.append(NetworkSummary.table(networks)) }
-        var table = TextTable("RECORD", "TYPE", "DATA")
-        for record in records { table.append(record.name, record.type, list(record.data)) }
-        if !records.isEmpty { parts.append(table.text) }
-        if isCut { parts.append("There are more; --limit shows them.\n") }
-        return parts.isEmpty ? "Nothing matches.\n" : parts.joined(separator: "\n")
-    }
-
-    private var guestTable: String {
-        var table = TextTable(
-            ["VMID", "NAME", "STATUS", "NODE", "PUBLISHED NAME", "ADDRESSES", "MAC", "TAGS"],
-            minor: ["NODE", "TAGS", "MAC", "STATUS"], whole: ["VMID"])
-        for guest in guests {
-            table.append(
-                "\(guest.vmid)", guest.name ?? Wording.nothing,
-                guest.state, guest.node,
-                guest.names.first ?? Wording.nothing,
-                list(guest.addresses + (guest.unpublishedAddresses ?? [])), list(guest.macs ?? []),
-                list(guest.tags ?? []))
-        }
-        return table.text
-    }
-}
-
 extension AddressRow {
     /// We do not see printers, so no address is ever called free.
     private static let unused = "not known to be in use"
@@ -132,7 +104,7 @@ extension AddressRow {
     /// A line for each use. Ranges are named in gaps alone.
     static func table(_ rows: [AddressRow], now: UInt64) -> String {
         var table = TextTable(
-            NetworkAnswer.headings, minor: ["KNOWN FROM", "SINCE"], whole: ["ADDRESS"])
+            NetworkAnswer.headings, minor: ["KNOWN FROM", "SINCE"], whole: ["ADDRESS", "HOLDER"])
         for row in rows {
             let uses = [row.holder].compactMap(\.self) + row.others.filter { !$0.isRange }
             if row.last != nil || uses.isEmpty {

@@ -64,7 +64,8 @@ extension ZonePlan {
 
     private static func table(_ steps: [Step]) -> String {
         guard !steps.isEmpty else { return "" }
-        var table = TextTable("  STEP", "NAME", "TYPE", "FROM", "TO")
+        var table = TextTable(
+            "  STEP", "NAME", "TYPE", "FROM", "TO", whole: ["  STEP", "NAME", "TYPE", "FROM", "TO"])
         for step in steps {
             table.append(
                 "  \(step.action.rawValue)", step.name, step.type, line(step.from), line(step.to))
@@ -101,7 +102,8 @@ extension Conflict {
 
     static func table(_ conflicts: [Conflict]) -> String {
         var table = TextTable(
-            headings, minor: ["THERE", "WANTED"], message: (column: "CONFLICT", about: "NAME"))
+            headings, minor: ["ZONE", "PROVIDER"], whole: ["NAME", "THERE", "WANTED"],
+            message: (column: "CONFLICT", about: "NAME"))
         for conflict in conflicts {
             table.append(
                 conflict.provider, conflict.zone, conflict.name, conflict.type,

@@ -8,7 +8,8 @@ extension ProvisionedAnswer: TabularAnswer {
 
     package var text: String {
         guard !entries.isEmpty else { return "Nothing was provisioned.\n" }
-        var table = TextTable(Self.headings, minor: ["AGE", "REQUESTER", "MAC"])
+        var table = TextTable(
+            Self.headings, minor: ["AGE", "REQUESTER"], whole: ["NAME", "TYPE", "DATA", "MAC"])
         for entry in entries {
             table.append(
                 entry.name, entry.type, entry.data, entry.mac ?? "-", entry.requester,

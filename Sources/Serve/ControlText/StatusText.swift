@@ -49,7 +49,7 @@ extension StatusAnswer {
             "PROVIDER", "SERVER", "STATE", "OWED", "CONFLICTS", "LAST SUCCESS", "NEXT ATTEMPT",
             minor: ["SERVER", "NEXT ATTEMPT", "LAST SUCCESS"])
         var zones = TextTable(
-            "PROVIDER", "ZONE", "APPROVED", "ENTRIES", "HELD BACK", "PROBLEM",
+            "PROVIDER", "ZONE", "APPROVED", "ENTRIES", "HELD BACK", "PROBLEM", whole: ["ZONE"],
             message: (column: "PROBLEM", about: "ZONE"))
         for provider in providers {
             table.append(
@@ -76,7 +76,7 @@ extension StatusAnswer {
 
 extension HealthAnswer {
     package var text: String {
-        var table = TextTable("CHECK", "HEALTHY", "STATE")
+        var table = TextTable("CHECK", "HEALTHY", "STATE", whole: ["STATE"])
         for check in checks {
             table.append(check.name, Wording.yesOrNo(check.isHealthy), check.message)
         }

@@ -5,7 +5,7 @@ extension ZoneListAnswer: TabularAnswer {
     package static let headings = ["ZONE", "SERIAL", "RECORDS", "KIND", "PROVIDERS"]
 
     package var text: String {
-        var table = TextTable(Self.headings)
+        var table = TextTable(Self.headings, whole: ["ZONE"])
         for zone in zones {
             let kind =
                 (zone.isReverse ? "reverse" : "forward") + (zone.isStatic ? ", static" : "")
@@ -35,7 +35,7 @@ extension RecordListAnswer: TabularAnswer {
 
 extension RecordItem {
     /// The operator's comment, or the host that it was made for.
-    private var remark: String? {
+    var remark: String? {
         let host = [requester.map { "for \($0)" }, mac].compactMap(\.self)
         return comment ?? (host.isEmpty ? nil : host.joined(separator: ", "))
     }
@@ -50,7 +50,7 @@ extension RecordItem {
         let hasComments = isCommentChosen || records.contains { $0.remark != nil }
         var table = TextTable(
             headings(withZone: withZone, withComments: hasComments),
-            minor: ["PROVIDERS", "ZONE", "COMMENT", "OF", "TTL"])
+            minor: ["PROVIDERS", "ZONE", "COMMENT", "OF", "TTL"], whole: ["NAME", "TYPE", "DATA"])
         for record in records {
             table.append(
                 [

@@ -1,9 +1,12 @@
+import InternationalNames
 import Inventory
 
 /// A text to search for, in each of the forms that it can stand for.
 struct SearchPattern: Sendable {
     /// How well something matches, the best first.
     enum Match: Int, Comparable {
+        /// It holds the name or the address that was searched for.
+        case holder
         case whole, part
 
         static func < (left: Self, right: Self) -> Bool { left.rawValue < right.rawValue }
@@ -11,6 +14,8 @@ struct SearchPattern: Sendable {
 
     /// In lower case, without blanks around it and a dot at the end of a name.
     let octets: [UInt8]
+    /// The same as a text, if it has letters outside ASCII.
+    private let international: String?
     let vmid: UInt32?
     let address: IPAddress?
     let network: CIDR?
@@ -24,6 +29,7 @@ struct SearchPattern: Sendable {
         while text.last?.isWhitespace ?? false { text.removeLast() }
         if text.hasSuffix("."), text.contains(where: \.isLetter) { text.removeLast() }
         octets = Array(text.utf8)
+        international = octets.allSatisfy { $0 < 0x80 } ? nil : text.lowercased()
         vmid = UInt32(text)
         address = IPAddress(text)
         network = CIDR(text)
@@ -42,12 +48,28 @@ struct SearchPattern: Sendable {
     var isAboutAddresses: Bool { network != nil || address != nil || families.four || families.six }
 
     func match(_ text: String) -> Match? {
+        if let international {
+            let isEncoded = text.utf8.contains("xn--".utf8)
+            let shown = (isEncoded ? InternationalName.unicode(text) : text).lowercased()
+            return shown == international ? .whole : shown.contains(international) ? .part : nil
+        }
         var text = text
         return text.withUTF8 { match(octets: $0) }
     }
 
-    /// Matches a name in wire form, where a length stands in the place of each dot.
+    /// A name also matches as a whole by its first label.
     func match(_ name: DomainName) -> Match? {
+        let found = matchAllLabels(of: name)
+        guard found == .part, let label = name.labels.first else { return found }
+        return match(String(decoding: label, as: UTF8.self)) == .whole ? .whole : .part
+    }
+
+    /// Matches a name in wire form, where a length stands in the place of each dot.
+    private func matchAllLabels(of name: DomainName) -> Match? {
+        guard international == nil else {
+            return match(
+                name.labels.map { String(decoding: $0, as: UTF8.self) }.joined(separator: "."))
+        }
         let wire = name.wire
         return withUnsafeTemporaryAllocation(of: UInt8.self, capacity: wire.count) { dotted in
             _ = dotted.initialize(fromContentsOf: wire)

@@ -103,7 +103,8 @@ extension ControlCall<AddressListAnswer> {
     package static func addresses(_ query: AddressQuery) -> Self {
         Self(
             .addresses,
-            ["subnet": query.subnet, "routing_domain": query.routingDomain])
+            ["subnet": query.subnet, "routing_domain": query.routingDomain]
+        ).matching(query.filter)
     }
 }
 

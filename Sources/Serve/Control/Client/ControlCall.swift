@@ -56,8 +56,24 @@ package struct ControlCall<Answer: Decodable & Sendable>: Sendable {
     /// `true` for what the node has at once, `false` for all that was agreed before. Only for
     /// questions that have this parameter in the OpenAPI document.
     package func reading(stale isStale: Bool) -> Self {
-        let mark = target.utf8.contains(UInt8(ascii: "?")) ? "&" : "?"
-        return Self(target: "\(target)\(mark)stale=\(isStale)", body: body, isLong: isLong)
+        adding(["stale": "\(isStale)"])
+    }
+
+    /// The same question about guests, addresses or records, for those that a filter selects.
+    package func matching(_ filter: ListFilter) -> Self {
+        adding([
+            "host": filter.host, "network": filter.network, "vlan": filter.vlan?.description,
+            "tag": filter.tag, "pool": filter.pool, "state": filter.state?.rawValue,
+        ])
+    }
+
+    private func adding(_ query: KeyValuePairs<String, String?>) -> Self {
+        var target = target
+        for case (let name, let value?) in query {
+            let mark = target.utf8.contains(UInt8(ascii: "?")) ? "&" : "?"
+            target += "\(mark)\(name)=\(PercentCoding.encoded(value))"
+        }
+        return Self(target: target, body: body, isLong: isLong)
     }
 }
 
@@ -112,7 +128,8 @@ extension ControlCall<RecordListAnswer> {
     package static func records(_ query: RecordQuery) -> Self {
         Self(
             .records,
-            ["zone": query.zone, "name": query.name, "type": query.type])
+            ["zone": query.zone, "name": query.name, "type": query.type]
+        ).matching(query.filter)
     }
 }
 

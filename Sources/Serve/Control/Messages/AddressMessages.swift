@@ -259,6 +259,7 @@ package struct AddressListAnswer: Codable, Hashable, Sendable {
 package struct AddressQuery: Hashable, Sendable {
     package let subnet: String?
     package let routingDomain: String?
+    package var filter = ListFilter()
 
     package init(subnet: String? = nil, routingDomain: String? = nil) {
         self.subnet = subnet

@@ -42,6 +42,8 @@ extension GuestListAnswer {
         package var pool: String?
         /// The hardware addresses of its interfaces.
         package var macs: [String]?
+        /// Every name that leads to it by CNAME records, also the operator's; missing if none does.
+        package var aliases: [String]?
         /// The addresses that it has and that are not published, without link-local ones.
         package var unpublishedAddresses: [String]?
         /// The VLAN tags of its interfaces, sorted.

@@ -168,7 +168,7 @@ package struct NetworkAnswer: Codable, Hashable, Sendable {
 
 /// What to search for.
 package struct SearchQuery: Hashable, Sendable {
-    /// Part of a name or address, a network, a MAC address, a VMID, a tag or a pool.
+    /// Part of a name, address or comment, a network, a MAC address, a VMID, a tag or a pool.
     package let text: String
     /// The most results of each kind.
     package let limit: Int
@@ -189,6 +189,11 @@ package struct SearchQuery: Hashable, Sendable {
 
 /// The answer of `GET /v1/search`.
 package struct SearchAnswer: Codable, Hashable, Sendable {
+    /// A kind of result.
+    package enum Section: String, Codable, Hashable, Sendable, CaseIterable {
+        case guests, addresses, hosts, records, networks
+    }
+
     /// One of the operator's record sets, or of Foreman's.
     package struct Record: Codable, Hashable, Sendable {
         package let name: String
@@ -199,6 +204,8 @@ package struct SearchAnswer: Codable, Hashable, Sendable {
         package var isProvisioned = false
         /// What a change of the operator's records may be conditional on.
         package var version: UInt64?
+        /// The operator's comment; missing if there is none.
+        package var comment: String?
 
         package init(name: String, type: String, data: [String]) {
             self.name = name
@@ -217,6 +224,10 @@ package struct SearchAnswer: Codable, Hashable, Sendable {
     package var addresses: [AddressRow] = []
     package var networks: [NetworkSummary] = []
     package var records: [Record] = []
+    /// Missing if none matches.
+    package var hosts: [HostListAnswer.Host]?
+    /// Every kind of result, the one with the best match first; missing from earlier versions.
+    package var order: [Section]?
     /// How many guests match in all.
     package var guestCount = 0
     /// There are more results than the limit.

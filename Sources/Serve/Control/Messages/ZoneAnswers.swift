@@ -149,6 +149,7 @@ package struct RecordQuery: Hashable, Sendable {
     package let name: String?
     /// In upper case.
     package let type: String?
+    package var filter = ListFilter()
 
     package init(zone: String? = nil, name: String? = nil, type: String? = nil) {
         self.zone = zone

@@ -3,9 +3,10 @@ import Control
 extension Route {
     static let addressRoutes = [
         Route(.addresses) { arguments, service throws(ControlError) in
-            let query = AddressQuery(
+            var query = AddressQuery(
                 subnet: try arguments.query.network("subnet")?.text,
                 routingDomain: try arguments.query.routingDomain())
+            query.filter = try arguments.query.listFilter()
             try arguments.finish()
             return try json(await service.addresses(query))
         },

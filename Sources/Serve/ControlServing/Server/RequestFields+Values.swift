@@ -104,6 +104,18 @@ extension RequestFields {
         return word
     }
 
+    /// The parameters that select guests, addresses and records.
+    mutating func listFilter() throws(ControlError) -> ListFilter {
+        var filter = ListFilter()
+        filter.host = try text("host", maximumOctets: ListFilter.maximumOctets)
+        filter.network = try network("network")?.text
+        filter.vlan = try number("vlan", in: 1...4_094).map { Int($0) }
+        filter.tag = try text("tag", maximumOctets: ListFilter.maximumOctets)
+        filter.pool = try text("pool", maximumOctets: ListFilter.maximumOctets)
+        filter.state = try word("state", of: ListFilter.State.self)
+        return filter
+    }
+
     /// The error for a field that is required.
     static func missing(_ name: String) -> ControlError {
         .invalid("\(name) is missing", remedy: "give it")

@@ -38,8 +38,9 @@ extension Route {
     private static let guestRoutes = [
         Route(.guests) { arguments, service throws(ControlError) in
             let name = try arguments.query.text("name", maximumOctets: 255)
+            let filter = try arguments.query.listFilter()
             try arguments.finish()
-            return try json(await service.guests(named: name))
+            return try json(await service.guests(named: name, matching: filter))
         },
         Route(.guest) { arguments, service throws(ControlError) in
             let vmid = try arguments.path.number("vmid", in: 0...UInt64(UInt32.max)) ?? 0
@@ -89,10 +90,11 @@ extension Route {
             return .text(try await service.zoneFile(zone), type: "text/dns")
         },
         Route(.records) { arguments, service throws(ControlError) in
-            let query = RecordQuery(
+            var query = RecordQuery(
                 zone: try arguments.query.domainName("zone"),
                 name: try arguments.query.domainName("name"),
                 type: try arguments.query.recordType("type"))
+            query.filter = try arguments.query.listFilter()
             try arguments.finish()
             return try json(await service.records(query))
         },

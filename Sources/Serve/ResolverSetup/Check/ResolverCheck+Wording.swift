@@ -138,7 +138,8 @@ extension ResolverKind {
 
 extension ResolverCheckAnswer {
     package var text: String {
-        var table = TextTable("ASKED", "AT", "FOR", "STATE", minor: ["ASKED"])
+        var table = TextTable(
+            "ASKED", "AT", "FOR", "STATE", whole: ["ASKED", "AT", "FOR", "STATE"])
         for step in steps {
             let name = step.role == .agent ? "agent \(step.name)" : "resolver \(step.name)"
             table.append(name, step.server, step.question, Wording.words(step.state))

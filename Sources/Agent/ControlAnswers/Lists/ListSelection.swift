@@ -1,0 +1,170 @@
+import ClusterState
+package import Control
+import Inventory
+import Records
+import StateStorage
+import Zones
+
+/// Decides which guests, addresses and records a `ListFilter` selects in one state.
+struct ListSelection {
+    private let filter: ListFilter
+    private let state: ReplicatedState
+    /// The filter's network.
+    private let pool: ClaimPool?
+    /// The networks in the filter's VLAN, for addresses that are no guest's.
+    private let vlanNetworks: [Network]
+    /// The addresses of the filter's host.
+    private let hostAddresses: Set<IPAddress>
+
+    /// - `pool`: the network that the filter names.
+    init(_ filter: ListFilter, pool: ClaimPool?, in state: ReplicatedState) {
+        (self.filter, self.pool, self.state) = (filter, pool, state)
+        let known = filter.vlan == nil ? [] : state.knownNetworks()
+        vlanNetworks = known.filter { known in
+            ([known.network.vlan] + known.ports.map(\.vlan)).contains {
+                $0.map { Int($0.number) } == filter.vlan
+            }
+        }.map(\.network)
+        let host = filter.host?.asciiLowercased
+        let linked = state.links.values.filter { $0.node.asciiLowercased == host }
+            .flatMap(\.links).flatMap(\.addresses).map(\.address)
+        hostAddresses = Set(
+            state.hosts.filter { $0.name.asciiLowercased == host }.flatMap(\.addresses) + linked)
+    }
+
+    func admits(_ entry: GuestEntry) -> Bool {
+        filter.isEmpty
+            || admits(entry, on: entry.guest.interfaces) && admits(Array(entry.usedAddresses))
+    }
+
+    /// Whether an address or a record is selected.
+    ///
+    /// - `addresses`: those that it stands for, as guests have them or as they are published.
+    /// - `guests`: those that it belongs to.
+    func admits(_ addresses: [ScopedAddress], of guests: [GuestEntry]) -> Bool {
+        let isMeant = { (found: ScopedAddress) in
+            addresses.contains { $0 == found || $0.address == state.published(found).address }
+        }
+        let hasGuest = guests.contains { entry in
+            let interfaces = entry.guest.interfaces.filter { interface in
+                interface.addresses.contains {
+                    isMeant(ScopedAddress($0.address.address, in: interface.routingDomain))
+                }
+            }
+            return admits(entry, on: interfaces) && admits(entry.usedAddresses.filter(isMeant))
+        }
+        guard !hasGuest else { return true }
+        guard filter.tag == nil, filter.pool == nil, filter.state?.isOfGuests != true,
+            filter.host == nil || addresses.contains(where: { hostAddresses.contains($0.address) })
+        else { return false }
+        let isInVLAN =
+            guests.isEmpty && vlanNetworks.contains { addresses.contains(where: $0.contains) }
+        return (filter.vlan == nil || isInVLAN) && admits(addresses)
+    }
+
+    private func admits(_ entry: GuestEntry, on interfaces: [GuestInterface]) -> Bool {
+        let guest = entry.guest
+        let tags = (guest.tags + guest.settings.tags).map(\.asciiLowercased)
+        let pools = GuestFilter(onlyPools: filter.pool.map { [$0] } ?? [])
+        let vlans = interfaces.map { $0.vlan.map { Int($0.number) } }
+        guard filter.host.map({ $0.asciiLowercased == guest.node.asciiLowercased }) ?? true,
+            filter.tag.map({ tags.contains($0.asciiLowercased) }) ?? true,
+            pools.objection(to: guest) == nil, filter.vlan == nil || vlans.contains(filter.vlan)
+        else { return false }
+        switch filter.state {
+        case nil, .held, .confirmed, .conflict: return true
+        case .hidden: return entry.hiding != nil
+        case .destroyed: return entry.goneAtSeconds != nil
+        case .running, .stopped, .paused, .unknown:
+            return entry.goneAtSeconds == nil && guest.runState.rawValue == filter.state?.rawValue
+        }
+    }
+
+    /// One of the addresses is in the network, and in the state.
+    private func admits(_ addresses: some Collection<ScopedAddress>) -> Bool {
+        let inside = addresses.filter { address in
+            guard let pool else { return true }
+            // A prefix means its addresses in every routing domain.
+            let isNamed = filter.network.flatMap { CIDR($0) } == nil
+            return [address, state.published(address)].contains { pool.subnet.contains($0.address) }
+                && (!isNamed || address.routingDomain == pool.routingDomain)
+        }
+        switch filter.state {
+        case .conflict: return inside.contains { state.entry(of: $0).isConflict }
+        case .held, .confirmed:
+            let claims = inside.compactMap { state.claim(on: $0) }
+            return claims.contains { ($0.expiresAtSeconds == nil) == (filter.state == .confirmed) }
+        case nil, .running, .stopped, .paused, .unknown, .destroyed, .hidden:
+            return pool == nil || !inside.isEmpty
+        }
+    }
+}
+
+extension ListFilter.State {
+    fileprivate var isOfGuests: Bool { ![.held, .confirmed, .conflict].contains(self) }
+}
+
+extension ListSelection {
+    /// The records that are selected.
+    func select(_ records: [RecordItem]) -> [RecordItem] {
+        guard !filter.isEmpty else { return records }
+        let aliases = AliasIndex(state)
+        return records.filter { record in
+            guard let name = DomainName(record.name) else { return false }
+            let address =
+                ["A", "AAAA"].contains(record.type)
+                ? IPAddress(record.data)
+                : record.type == "PTR" ? IPAddress(reverseName: name) : nil
+            let target = record.type == "CNAME" ? aliases.end(of: name) : name
+            var ids =
+                address != nil || record.type == "CNAME" ? state.zones.guests(claiming: target) : []
+            if let entry = record.guest.flatMap(state.guest(numbered:)) {
+                ids.insert(entry.guest.id)
+            }
+            var guests = ids.filter(state.zones.hasName).compactMap { state.guests[$0] }
+            guard let address else {
+                let own = guests.flatMap(\.usedAddresses).filter { !$0.address.isLinkLocal }
+                return admits(own, of: guests)
+            }
+            // Several guests answer for a service, each with its own addresses.
+            guests.removeAll { !$0.addressStamps.keys.contains { $0.address == address } }
+            return admits([ScopedAddress(address)], of: guests)
+        }
+    }
+}
+
+extension AgentControl {
+    /// The network that a filter names. Throws if there is none with that name.
+    func pool(of filter: ListFilter) async throws(ControlError) -> ClaimPool? {
+        guard let text = filter.network else { return nil }
+        return try await pool(text, nil)
+    }
+
+    /// The part of a list of addresses that a filter selects. A list of claims alone is for a
+    /// caller who may not see guests, and so selects none by its guest.
+    package func select(
+        from list: AddressListAnswer, by filter: ListFilter
+    ) async throws(ControlError) -> AddressListAnswer {
+        guard !filter.isEmpty else { return list }
+        let pool = try await pool(of: filter)
+        return await stateStore.read { state in
+            let state = copy state
+            let selection = ListSelection(filter, pool: pool, in: state)
+            func admits(_ text: String, in domain: String) -> Bool {
+                guard let number = IPAddress(text), let domain = RoutingDomain(domain) else {
+                    return false
+                }
+                let address = ScopedAddress(number, in: domain)
+                let entry = state.entry(of: address)
+                let uses = list.addresses == nil ? [] : [entry.holder] + entry.others
+                let guests = uses.compactMap { $0?.guest.flatMap { state.guests[$0] } }
+                return selection.admits([address], of: guests)
+            }
+            var selected = AddressListAnswer(
+                index: list.index, time: list.time,
+                claims: list.claims.filter { admits($0.address, in: $0.routingDomain) })
+            selected.addresses = list.addresses?.filter { admits($0.address, in: $0.routingDomain) }
+            return selected
+        }
+    }
+}

@@ -1,0 +1,59 @@
+/// Puts the cells of a row into columns of given widths.
+struct RowLayout {
+    /// `nil` for a column that is left out.
+    let widths: [Int?]
+    /// The indices of the columns whose cells are wrapped, where those of others are cut off.
+    let whole: Set<Int>
+    /// The length of a line in characters; `nil` for no limit.
+    let room: Int?
+
+    /// The lines of a row, without their ends.
+    func lines(_ row: [String]) -> [String] {
+        var offset = 0
+        var cells: [(offset: Int, parts: [String])] = []
+        for (column, cell) in row.enumerated() {
+            guard let width = widths[column] else { continue }
+            let parts =
+                cell.count <= width
+                ? [cell]
+                : whole.contains(column)
+                    ? Self.wrapped(cell, to: width) : [cell.prefix(width - 1) + "…"]
+            cells.append((offset, parts))
+            offset += width + ColumnFit.gap
+        }
+        let height = cells.map(\.parts.count).max() ?? 0
+        return (0..<height).flatMap { line in
+            placed(cells.filter { line < $0.parts.count }.map { ($0.offset, $0.parts[line]) })
+        }
+    }
+
+    /// A text that is longer than its column pushes the next one to the right, or into a new line.
+    private func placed(_ texts: [(offset: Int, text: String)]) -> [String] {
+        var lines: [String] = []
+        var line = ""
+        for (offset, text) in texts where !text.isEmpty {
+            var start = max(offset, line.isEmpty ? 0 : line.count + ColumnFit.gap)
+            if let room, start + text.count > room {
+                if !line.isEmpty { lines.append(line) }
+                line = ""
+                start = max(0, min(offset, room - text.count))
+            }
+            line += String(repeating: " ", count: start - line.count) + text
+        }
+        while line.last == " " { line.removeLast() }
+        return lines + [line]
+    }
+
+    /// Breaks a text at spaces. A word that is too long gets a line of its own.
+    private static func wrapped(_ text: String, to width: Int) -> [String] {
+        var lines: [String] = []
+        for word in text.split(separator: " ") {
+            if let last = lines.last, last.count + 1 + word.count <= width {
+                lines[lines.count - 1] += " " + word
+            } else {
+                lines.append(String(word))
+            }
+        }
+        return lines
+    }
+}

@@ -1,0 +1,90 @@
+import ArgumentParser
+import Control
+import ControlText
+import TerminalText
+
+/// The options of the lists of guests, addresses and records.
+struct ListOptions: ParsableArguments {
+    @Option(name: [.long, .customLong("node")], help: "Only this host and its guests.")
+    var host: String?
+
+    @Option(help: "Only this network, by its name or prefix.")
+    var network: String?
+
+    @Option(help: "Only this VLAN.")
+    var vlan: Int?
+
+    @Option(help: "Only guests with this tag.")
+    var tag: String?
+
+    @Option(help: "Only guests in this pool.")
+    var pool: String?
+
+    @Option(
+        name: [.long, .customLong("status")],
+        help: "Only guests, or addresses, in this state.")
+    var state: ListFilter.State?
+
+    @Option(help: ArgumentHelp("Sort by this column of the CSV.", valueName: "column"))
+    var sort: ColumnChoice?
+
+    @Flag(help: "Reverse the order.")
+    var reverse = false
+
+    @Flag(help: "Print CSV, with more columns than the table has.")
+    var csv = false
+
+    @OptionGroup var table: TableOptions
+
+    /// The words of the filters, which some lists have as columns with other names.
+    private static let synonyms = ["host": "node", "state": "status", "tag": "tags"]
+
+    var filter: ListFilter {
+        var filter = ListFilter()
+        (filter.host, filter.network, filter.vlan) = (host, network, vlan)
+        (filter.tag, filter.pool, filter.state) = (tag, pool, state)
+        return filter
+    }
+
+    /// Refuses columns that the list does not have, and options that exclude each other.
+    func check<Answer: ListAnswer>(_ type: Answer.Type, _ common: CommonOptions) throws {
+        guard !csv || !common.json else {
+            throw ValidationError("--csv and --json exclude each other.")
+        }
+        if !csv { try table.check(type, common) }
+        let names = sortFields(of: type) + (csv ? table.columns?.names ?? [] : [])
+        if let name = names.first(where: { !type.fields.contains($0) }) {
+            throw ValidationError(
+                "There is no column '\(name)'. There are \(type.fields.joined(separator: ", ")).")
+        }
+    }
+
+    private func sortFields<Answer: ListAnswer>(of type: Answer.Type) -> [String] {
+        (sort?.names ?? []).map { name in
+            Self.synonyms[name].flatMap { type.fields.contains($0) ? $0 : nil } ?? name
+        }
+    }
+
+    /// Sends a request, and prints the answer as the options ask.
+    func show<Answer: ListAnswer>(_ call: ControlCall<Answer>, _ common: CommonOptions) async throws
+    {
+        try await common.withClient { client in
+            let octets = try await client.octets(of: call)
+            let fields = sortFields(of: Answer.self)
+            let isSorted = !fields.isEmpty || reverse
+            guard isSorted || !common.json else { return try StandardStreams.emit(octets) }
+            let answer = try call.answer(from: octets).sorted(by: fields, isReversed: reverse)
+            try StandardStreams.emit(
+                common.json ? JSONText.encode(answer) : Array(text(answer).utf8))
+        }
+    }
+
+    private func text(_ answer: some ListAnswer) -> String {
+        guard !csv else { return answer.csv(table.columns?.names) }
+        guard filter.isEmpty || !answer.values.isEmpty else { return "Nothing matches.\n" }
+        let layout = TableLayout(width: TableLayout.terminalWidth, columns: table.columns?.names)
+        return TableLayout.$current.withValue(layout) { answer.text }
+    }
+}
+
+extension ListFilter.State: ExpressibleByArgument {}

@@ -1,0 +1,75 @@
+import ArgumentParser
+import Control
+import ControlText
+
+extension Guest {
+    /// `pipamctl guest list`
+    struct List: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            abstract: "List the guests with what is published of them.")
+
+        @OptionGroup var common: CommonOptions
+        @OptionGroup var reading: ReadingOptions
+        @OptionGroup var list: ListOptions
+
+        func validate() throws { try list.check(GuestListAnswer.self, common) }
+
+        func run() async throws {
+            try await list.show(reading.of(.guests).matching(list.filter), common)
+        }
+    }
+}
+
+extension Address {
+    /// `pipamctl address list`
+    struct List: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(abstract: "List who holds which address.")
+
+        @OptionGroup var common: CommonOptions
+        @OptionGroup var reading: ReadingOptions
+        @OptionGroup var list: ListOptions
+
+        @Argument(help: "List only addresses of this network.")
+        var subnet: String?
+
+        @Option(help: "List only addresses of this routing domain.")
+        var routingDomain: String?
+
+        func validate() throws { try list.check(AddressListAnswer.self, common) }
+
+        func run() async throws {
+            var query = AddressQuery(subnet: subnet, routingDomain: routingDomain)
+            query.filter = list.filter
+            try await list.show(reading.of(.addresses(query)), common)
+        }
+    }
+}
+
+extension Record {
+    /// `pipamctl record list`
+    struct List: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            abstract: "List records with their state at the providers.")
+
+        @OptionGroup var common: CommonOptions
+        @OptionGroup var reading: ReadingOptions
+        @OptionGroup var list: ListOptions
+
+        @Option(help: "Only records of this zone.", completion: AgentCompletion.zones)
+        var zone: String?
+
+        @Option(help: "Only records of this name.")
+        var name: String?
+
+        @Option(help: "Only records of this type.")
+        var type: String?
+
+        func validate() throws { try list.check(RecordListAnswer.self, common) }
+
+        func run() async throws {
+            var query = RecordQuery(zone: zone, name: name, type: type)
+            query.filter = list.filter
+            try await list.show(reading.of(.records(query)), common)
+        }
+    }
+}

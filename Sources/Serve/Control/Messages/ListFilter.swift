@@ -1,0 +1,29 @@
+/// Selects guests, addresses or records; a missing field selects all. An address or a record has
+/// the host, tags, pool and state of its guest.
+package struct ListFilter: Hashable, Sendable {
+    /// The states of a guest, and those of an address.
+    package enum State: String, Hashable, Sendable, CaseIterable {
+        case running, stopped, paused, unknown, destroyed, hidden
+        /// The address is claimed until some time, or for good.
+        case held, confirmed
+        case conflict
+    }
+
+    /// A host of Proxmox.
+    package var host: String?
+    /// A network's name or prefix.
+    package var network: String?
+    package var vlan: Int?
+    package var tag: String?
+    /// A pool, with those below it.
+    package var pool: String?
+    package var state: State?
+
+    /// The longest host, tag or pool, in bytes.
+    package static let maximumOctets = 255
+
+    package init() {}
+
+    /// It selects everything.
+    package var isEmpty: Bool { self == ListFilter() }
+}

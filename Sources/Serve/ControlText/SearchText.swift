@@ -1,0 +1,58 @@
+package import Control
+import TerminalText
+
+extension SearchAnswer {
+    /// A table for each kind of result, the one with the best match first.
+    package var text: String {
+        var parts = (order ?? Section.allCases).compactMap(table)
+        if isCut { parts.append("There are more; --limit shows them.\n") }
+        return parts.isEmpty ? "Nothing matches.\n" : parts.joined(separator: "\n")
+    }
+
+    private func table(_ section: Section) -> String? {
+        switch section {
+        case .guests: guests.isEmpty ? nil : guestTable
+        case .addresses: addresses.isEmpty ? nil : AddressRow.table(addresses, now: time)
+        case .hosts: hosts?.isEmpty ?? true ? nil : hostTable
+        case .records: records.isEmpty ? nil : recordTable
+        case .networks: networks.isEmpty ? nil : NetworkSummary.table(networks)
+        }
+    }
+
+    private var guestTable: String {
+        var table = TextTable(
+            ["VMID", "NAME", "STATUS", "NODE", "PUBLISHED NAME", "ADDRESSES", "MAC", "TAGS"],
+            minor: ["NODE", "TAGS", "STATUS"],
+            whole: ["VMID", "NAME", "PUBLISHED NAME", "ADDRESSES", "MAC"])
+        for guest in guests {
+            table.append(
+                "\(guest.vmid)", guest.name ?? Wording.nothing,
+                guest.state, guest.node, list(guest.allNames),
+                list(guest.addresses + (guest.unpublishedAddresses ?? [])), list(guest.macs ?? []),
+                list(guest.tags ?? []))
+        }
+        return table.text
+    }
+
+    private var hostTable: String {
+        var table = TextTable("HOST", "ADDRESSES", "GUESTS", whole: ["HOST", "ADDRESSES"])
+        for host in hosts ?? [] { table.append(host.name, list(host.addresses), "\(host.guests)") }
+        return table.text
+    }
+
+    private var recordTable: String {
+        let head = ["RECORD", "TYPE", "DATA"]
+        let hasComments = records.contains { $0.comment != nil }
+        var table = TextTable(head + (hasComments ? ["COMMENT"] : []), whole: head)
+        for record in records {
+            table.append(
+                [record.name, record.type, list(record.data)]
+                    + (hasComments ? [record.comment ?? Wording.nothing] : []))
+        }
+        return table.text
+    }
+
+    private func list(_ texts: [String]) -> String {
+        texts.isEmpty ? Wording.nothing : texts.joined(separator: ", ")
+    }
+}
