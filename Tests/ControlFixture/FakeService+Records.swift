@@ -19,6 +19,19 @@ extension FakeService {
             guests: request.replace ? [101] : [])
     }
 
+    package func setRecord(
+        _ request: RecordSetRequest
+    ) async throws(ControlError) -> RecordChangeAnswer {
+        let difference = RecordDifference(
+            name: request.name, type: request.type, ttl: request.ttl ?? 300,
+            from: [request.old?.joined(separator: " ") ?? "10.0.0.1"],
+            to: [request.data.joined(separator: " ")])
+        return RecordChangeAnswer(
+            index: 46, zone: request.zone ?? "example.com.",
+            outcome: request.dryRun ? .shown : .done, version: 40, changed: 1,
+            differences: [difference])
+    }
+
     package func removeRecords(
         _ request: RecordRemoveRequest
     ) async throws(ControlError) -> RecordChangeAnswer {

@@ -44,6 +44,10 @@ import control_fixture
                 "/v1/records/add",
                 #"{"name": "@", "zone": "example.com", "type": "mx", "data": ["10", "mail"]}"#
             ),
+            (
+                "/v1/records/set",
+                #"{"name": "a.example", "type": "TXT", "data": ["a"], "old": ["b"]}"#
+            ),
             ("/v1/records/remove", #"{"name": "example.com", "type": "TXT", "data": ["a b"]}"#),
             ("/v1/records/add", #"{"name": "a.example.com", "type": "TXT", "data": ["é"]}"#),
             ("/v1/static-zones/import?zone=example.com&dry_run=true", "@ 60 IN A 10.0.0.1"),
@@ -76,7 +80,7 @@ import control_fixture
 
     @Test func theRoutesOfThisTestAreAllThereAre() {
         #expect(Route.all.filter { $0.operation.kind == .question }.count == 27)
-        #expect(Route.all.filter { $0.operation.kind == .action }.count == 38)
+        #expect(Route.all.filter { $0.operation.kind == .action }.count == 39)
     }
 
     @Test func badQuestionsAreRefused() async throws {

@@ -187,7 +187,7 @@ extension Zone {
 struct Record: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         abstract: "Show records, and add your own.",
-        subcommands: [List.self, Add.self, Remove.self])
+        subcommands: [List.self, Add.self, Change.self, Remove.self])
 }
 
 /// `pipamctl conflicts`

@@ -72,6 +72,74 @@ extension Record {
         }
     }
 
+    /// `pipamctl record set`
+    struct Change: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            commandName: "set",
+            abstract: "Give a name another value, in one step.",
+            discussion: """
+                The record takes the place of all your records with this name and type, or with \
+                --old of one of them. Their TTL and comment stay. Write it as for record add.
+
+                pipamctl record set printer.example.com A 192.0.2.44
+                pipamctl record set example.com MX 10 new.example.com --old "10 mail.example.com"
+                """)
+
+        @OptionGroup var common: CommonOptions
+
+        @Argument(help: "The name.")
+        var name: String
+
+        @Argument(help: "The type, such as MX.")
+        var type: String
+
+        @Argument(parsing: .allUnrecognized, help: "The data, as a zone file has it.")
+        var data: [String] = []
+
+        @Option(help: ArgumentHelp("Replace only the record with these data.", valueName: "data"))
+        var old: String?
+
+        @Option(help: "The zone.", completion: AgentCompletion.zones)
+        var zone: String?
+
+        @Option(help: "Time to live, such as 3600 or 1h, for all records of the name and type.")
+        var ttl: TimeSpan?
+
+        @Option(help: "A comment, which record list shows.")
+        var comment: String?
+
+        @Option(
+            name: .customLong("if-version"),
+            help: ArgumentHelp("Refuse if the records have another version.", valueName: "version"))
+        var version: UInt64?
+
+        @Flag(help: "Replace a guest's records.")
+        var replace = false
+
+        @Flag(help: "Only show what would change.")
+        var dryRun = false
+
+        private var typed: TypedRecord { TypedRecord(name: name, type: type, data: data) }
+
+        func validate() throws {
+            try checkOptions(in: data)
+            guard typed.data.isEmpty else { return }
+            throw ValidationError(
+                "The data is missing, as in: pipamctl record set www.example.com A 192.0.2.1")
+        }
+
+        func run() async throws {
+            let typed = typed
+            var request = RecordSetRequest(
+                name: typed.name, type: typed.type,
+                data: RecordAddRequest.textWords(typed.data, type: typed.type))
+            request.ttl = (ttl ?? typed.ttl).map { UInt32(clamping: $0.seconds) }
+            (request.old, request.zone, request.comment) = (old.map { [$0] }, zone, comment)
+            (request.version, request.replace, request.dryRun) = (version, replace, dryRun)
+            try await common.show(try .setRecord(request), text: \.text)
+        }
+    }
+
     /// `pipamctl record remove`
     struct Remove: AsyncParsableCommand {
         static let configuration = CommandConfiguration(

@@ -9,7 +9,8 @@ extension Zone {
             commandName: "import",
             abstract: "Replace your records of a zone with those of a zone file.",
             discussion: """
-                Your records that are not in the file are removed. Records of guests stay, \
+                Your records that are not in the file are removed, unless you give --merge. \
+                Records of guests stay, \
                 unless you give --replace. A new zone gets its SOA record from the file. On \
                 a terminal the command shows what would change, and asks. If something is wrong \
                 with the file, nothing is changed, and the exit status is 1.
@@ -35,6 +36,9 @@ extension Zone {
                 valueName: "version"))
         var version: UInt64?
 
+        @Flag(help: "Add the file's records to yours, and remove none.")
+        var merge = false
+
         @Flag(help: "Replace guests' records of the same name and type.")
         var replace = false
 
@@ -48,8 +52,9 @@ extension Zone {
                     client: client, common: common, question: question, file: file,
                     isDryRun: dryRun, takesNames: replace
                 ) { isDryRun, shown in
-                    let request = ZoneImportRequest(
+                    var request = ZoneImportRequest(
                         zone: zone, version: shown ?? version, replace: replace, dryRun: isDryRun)
+                    request.merge = merge
                     return .importZone(request, text: text)
                 }
                 return try await change.run()

@@ -136,6 +136,8 @@ extension ControlOperation {
     package static let forwarding = Self(.question, "/v1/forwarding", reading: .stale)
     /// Add a static record.
     package static let addRecord = Self(.action, "/v1/records/add").open(to: .changing)
+    /// Replace the static records of a name and type, or one of them.
+    package static let setRecord = Self(.action, "/v1/records/set").open(to: .changing)
     /// Remove static records.
     package static let removeRecords = Self(.action, "/v1/records/remove").open(to: .changing)
     /// Replace a zone's static records by those of a zone file.

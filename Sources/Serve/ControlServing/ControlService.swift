@@ -208,6 +208,10 @@ package protocol ControlService: Sendable {
     /// has, or if the existing records have another version than the request names.
     func addRecord(_ request: RecordAddRequest) async throws(ControlError) -> RecordChangeAnswer
 
+    /// Replaces static records by one. As `addRecord`, and `notFound` if the one to replace is not
+    /// there.
+    func setRecord(_ request: RecordSetRequest) async throws(ControlError) -> RecordChangeAnswer
+
     /// Removes static records; `notFound` if there are none.
     func removeRecords(
         _ request: RecordRemoveRequest

@@ -19,6 +19,20 @@ extension AgentControl {
         }
     }
 
+    package func setRecord(
+        _ request: RecordSetRequest
+    ) async throws(ControlError) -> RecordChangeAnswer {
+        let new = RecordAddRequest(
+            name: request.name, type: request.type, data: request.data, zone: request.zone,
+            ttl: request.ttl, comment: request.comment, version: request.version,
+            replace: request.replace, dryRun: request.dryRun)
+        return try await attempt { () async throws(ControlError) in
+            try await look { state throws(ControlError) in
+                try Self.plan(new, replacing: request.old.map { .record($0) } ?? .all, state)
+            }
+        }
+    }
+
     package func removeRecords(
         _ request: RecordRemoveRequest
     ) async throws(ControlError) -> RecordChangeAnswer {
@@ -65,7 +79,8 @@ extension AgentControl {
     }
 
     private static func plan(
-        _ request: RecordAddRequest, _ state: ReplicatedState
+        _ request: RecordAddRequest, replacing replaced: ReplacedRecords = .nothing,
+        _ state: ReplicatedState
     ) throws(ControlError) -> StaticPlan {
         let name = try RecordName(
             request.name, type: request.type, in: request.zone, state)
@@ -83,7 +98,8 @@ extension AgentControl {
         let set = RecordSet(
             owner: key.owner, type: type,
             ttlSeconds: request.ttl ?? former?.ttlSeconds ?? state.settings.zones.times.fixed,
-            data: (former?.data ?? []) + [data])
+            data: try replaced.rest(
+                of: former?.data ?? [], at: key, in: place.outer ?? name.apex, new: data) + [data])
         let change = RecordEdit.Change(
             key, set, comment: request.comment ?? note?.comment ?? "",
             expecting: expectation(request, note))
@@ -171,6 +187,33 @@ extension AgentControl {
         } catch {
             guard request.type == nil else { throw error }
             return nil
+        }
+    }
+}
+
+/// The records of a name and type that a new one takes the place of.
+private enum ReplacedRecords {
+    case nothing, all
+    /// The one with these words as its data.
+    case record([String])
+
+    /// The records that stay. Throws if the one to replace is missing, unless the new one is there,
+    /// as when a request is repeated.
+    func rest(
+        of present: [[UInt8]], at key: RecordSetKey, in apex: DomainName, new: [UInt8]
+    ) throws(ControlError) -> [[UInt8]] {
+        switch self {
+        case .nothing: return present
+        case .all: return []
+        case .record(let words):
+            let old = try RecordWords(words, of: key).readings(in: apex).first(
+                where: present.contains)
+            guard old != nil || present.contains(new) else {
+                throw .notFound(
+                    "\(key) has no record \(words.joined(separator: " ")) of your own",
+                    remedy: "pipamctl record list --name \(key.owner) shows what there is")
+            }
+            return present.filter { $0 != old }
         }
     }
 }

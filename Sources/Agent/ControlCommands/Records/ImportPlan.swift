@@ -46,7 +46,8 @@ struct ImportPlan: Sendable {
         }
         let isNew = state.zones.zones[apex] == nil
         let isConfigured = !isNew && !state.zones.isStaticZone(apex)
-        let selection = ImportSelection(file, state)
+        var selection = ImportSelection(file, state)
+        if request.merge { selection.keepPresentRecords(file, state) }
         sets = selection.sets
         remarks =
             Self.remarks(file, isNew: isNew, isConfigured: isConfigured) + selection.remarks
@@ -57,7 +58,8 @@ struct ImportPlan: Sendable {
             zone: state.rules.separatesZones ? apex : nil, newApex: isNew ? apex : nil)
         review = StaticReview(changes, in: apex, scope: scope, state)
         let made = isNew && file.isList ? StaticZone() : nil
-        let zone = isConfigured ? nil : (file.zone ?? made)?.kept(by: state.rules)
+        let keepsZone = isConfigured || request.merge && !isNew
+        let zone = keepsZone ? nil : (file.zone ?? made)?.kept(by: state.rules)
         self.zone = zone == state.zones.statics.zones[apex] ? nil : zone
         edit = self.zone == nil ? Self.edit(review.changes, in: apex, request, state) : nil
         laterSerial = state.rules.keepsHistory ? file.serial(laterThanIn: state.zones) : nil

@@ -28,6 +28,27 @@ struct ImportSelection {
         }
     }
 
+    /// Adds the operator's present records of the zone, so that the import removes none. Where a
+    /// name can have only one record of a type, the present one stays.
+    mutating func keepPresentRecords(_ file: ZoneFileContent, _ state: ReplicatedState) {
+        let isNew = state.zones.zones[file.apex] == nil
+        let present =
+            isNew ? state.staticSets(movingTo: file.apex) : state.staticSets(in: file.apex)
+        let rivals = present.filter { set in
+            [.cname, .dname].contains(set.key.type) && sets[set.key]?.data ?? set.data != set.data
+        }
+        tell(rivals.map(\.key), file) {
+            "\($0): left out, since it leads to another name here; pipamctl record set changes it"
+        }
+        for set in present {
+            // A list has no times to live of its own.
+            let ttlSeconds = file.isList ? nil : sets[set.key]?.ttlSeconds
+            sets[set.key] = RecordSet(
+                owner: set.key.owner, type: set.key.type, ttlSeconds: ttlSeconds ?? set.ttlSeconds,
+                data: set.data + (sets[set.key]?.data ?? []))
+        }
+    }
+
     /// Leaves out records of zones inside this one, except delegations and glue.
     private mutating func leaveOutInnerZones(_ file: ZoneFileContent, _ state: ReplicatedState) {
         let servers = file.sets.values.filter { $0.key.type == .ns }.flatMap(\.data)

@@ -225,6 +225,11 @@ extension ControlCall<RecordChangeAnswer> {
         try Self(.addRecord, sending: request)
     }
 
+    /// Replaces the static records of a name and type, or one of them.
+    package static func setRecord(_ request: RecordSetRequest) throws(ControlError) -> Self {
+        try Self(.setRecord, sending: request)
+    }
+
     /// Removes static records.
     package static func removeRecords(_ request: RecordRemoveRequest) throws(ControlError) -> Self {
         try Self(.removeRecords, sending: request)
@@ -237,6 +242,7 @@ extension ControlCall<RecordChangeAnswer> {
             [
                 "zone": request.zone, "version": request.version.map(String.init),
                 "replace": "\(request.replace)", "dry_run": "\(request.dryRun)",
+                "merge": request.merge ? "true" : nil,
             ], text: text)
     }
 

@@ -62,6 +62,28 @@ package struct RecordAddRequest: Encodable, Hashable, Sendable {
     }
 }
 
+/// The body of `POST /v1/records/set`: a static record that takes the place of others with the same
+/// name and type. The fields are those of `RecordAddRequest`.
+package struct RecordSetRequest: Encodable, Hashable, Sendable {
+    package let name: String
+    package let type: String
+    package let data: [String]
+    /// The data of the one record to replace; missing to replace all.
+    package var old: [String]?
+    package var zone: String?
+    package var ttl: UInt32?
+    package var comment: String?
+    package var version: UInt64?
+    package var replace = false
+    package var dryRun = false
+
+    package init(name: String, type: String, data: [String]) {
+        self.name = name
+        self.type = type
+        self.data = data
+    }
+}
+
 /// The body of `POST /v1/records/remove`: selects static records.
 package struct RecordRemoveRequest: Encodable, Hashable, Sendable {
     /// The owner; as in `RecordAddRequest`.
@@ -98,6 +120,8 @@ package struct ZoneImportRequest: Hashable, Sendable {
     /// Take names from guests that have them.
     package let replace: Bool
     package let dryRun: Bool
+    /// Add the file's records to the present ones, and remove none.
+    package var merge = false
 
     /// The longest zone file, in octets.
     package static let maximumOctets = 32 << 20

@@ -7,17 +7,23 @@ extension Route {
             try arguments.finish()
             return try json(await service.addRecord(request))
         },
+        Route(.setRecord) { arguments, service throws(ControlError) in
+            let request = try arguments.body.recordReplacement()
+            try arguments.finish()
+            return try json(await service.setRecord(request))
+        },
         Route(.removeRecords) { arguments, service throws(ControlError) in
             let request = try arguments.body.recordRemoval()
             try arguments.finish()
             return try json(await service.removeRecords(request))
         },
         Route(.importZone) { arguments, service throws(ControlError) in
-            let request = ZoneImportRequest(
+            var request = ZoneImportRequest(
                 zone: try arguments.query.domainName("zone"),
                 version: try arguments.query.number("version", in: 0...UInt64(Int64.max)),
                 replace: try arguments.query.flag("replace"),
                 dryRun: try arguments.query.flag("dry_run"))
+            request.merge = try arguments.query.flag("merge")
             try arguments.finish()
             guard !arguments.text.isEmpty else {
                 throw .invalid(
@@ -60,6 +66,19 @@ extension Route {
 }
 
 extension RequestFields {
+    fileprivate mutating func recordReplacement() throws(ControlError) -> RecordSetRequest {
+        guard !has("if_absent") else {
+            throw .invalid("if_absent is not a field of this request", remedy: "leave it out")
+        }
+        let new = try recordAddition()
+        var request = RecordSetRequest(name: new.name, type: new.type, data: new.data)
+        (request.zone, request.ttl, request.comment) = (new.zone, new.ttl, new.comment)
+        (request.version, request.replace, request.dryRun) = (new.version, new.replace, new.dryRun)
+        request.old = has("old") ? try words("old") : nil
+        guard request.old != [] else { throw .invalid("old is empty", remedy: "leave it out") }
+        return request
+    }
+
     fileprivate mutating func recordAddition() throws(ControlError) -> RecordAddRequest {
         guard let name = try nameText("name") else { throw Self.missing("name") }
         guard let type = try recordType("type") else { throw Self.missing("type") }
