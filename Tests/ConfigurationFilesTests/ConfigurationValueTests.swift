@@ -285,6 +285,12 @@ import Testing
         ("nameserver.listen = [\"0.0.0.0:53\"]", "nameserver.listen"),
         ("nameserver.listen = \"::\"", "nameserver.listen"),
         ("skip_cidrs = [\"10.0.0.0/7\"]", "skip_cidrs"),
+        ("network.a = { prefix = \"10.0.5.0/24\", gateway = \"10.0.5.0\" }", "network.a.gateway"),
+        ("network.a = { prefix = \"10.0.5.0/24\", gateway = \"10.0.5.255\" }", "network.a.gateway"),
+        (
+            "network.a = { prefix = \"10.0.5.0/24\", ranges = \"10.0.5.64/28\", "
+                + "dhcp = \"10.0.5.64/26\" }", "network.a.ranges"
+        ),
         ("mapping.\"example.com\".routing_domain = \"lab\"", "mapping"),
         ("ipam.provider = \"netbox\"", "ipam"),
         ("dns.zones = [\"com\"]", "dns.zones"),

@@ -47,6 +47,22 @@ import Testing
             ])
     }
 
+    @Test func whatIsMarkedAsUtilizedIsHeld() async throws {
+        let (rig, server, place) = try await start()
+        #expect(try await server.choosesFreeAddress(in: place))
+        let marked = "\"mark_utilized\":true}"
+        try await rig.call(
+            .post, .addressRange, nil,
+            "{\"start_address\":\"\(rig.address(100))/24\","
+                + "\"end_address\":\"\(rig.address(120))/24\"," + marked)
+        try await rig.call(.post, .prefix, nil, "{\"prefix\":\"\(rig.address(32))/29\"," + marked)
+        let held = try await server.held(in: place)
+        #expect(held == [try host(rig, 100)...host(rig, 120), try host(rig, 32)...host(rig, 39)])
+        #expect(try await !server.choosesFreeAddress(in: place))
+        let inner = AddressPlace(try #require(CIDR("\(rig.address(32))/30")), in: .global)
+        #expect(try await server.held(in: inner) == [host(rig, 32)...host(rig, 35)])
+    }
+
     @Test func theNextAddressIsMadeAndFoundAgain() async throws {
         let (rig, server, place) = try await start()
         try await rig.call(.post, .address, nil, "{\"address\":\"\(rig.address(1))/24\"}")

@@ -35,6 +35,23 @@ import Testing
         #expect(try await rig.row(103)?["description"]?.text == "vmid:103")
     }
 
+    /// - `formerMAC`: what is left in the released row; 0.3.0 left the former guest's.
+    @Test(arguments: [nil, "bc:24:11:00:00:01"])
+    func aRebuiltGuestGetsItsRowAgain(formerMAC: String?) async throws {
+        var rig = try await rig()
+        rig.guests[rig.id(102)] = nil
+        try await rig.run()
+        #expect(try await rig.row(102)?["mac"]?.text ?? "" == "")
+        if let formerMAC { try await rig.edit(102, ["mac": .string(formerMAC)]) }
+        try rig.add(120, "web102", host: 102)
+        #expect(try await rig.run(.adopt).map(\.action) == [.adopt])
+        try await rig.run()
+        let row = try #require(try await rig.row(102))
+        #expect(row["mac"]?.text == rig.guests[rig.id(120)]?.interfaces.first?.mac?.description)
+        #expect(row["tag"]?.text == PHPIPAMComparison.used && row["owner"]?.text == "web102 (120)")
+        #expect(row["description"]?.text == "rule 17")
+    }
+
     @Test(arguments: [
         (IPAMQuestion.Purpose.clean, [102, 103]), (.purge, []), (.undoAdoption, [101, 102, 103]),
     ])

@@ -34,6 +34,15 @@ import Testing
         try await expectSuccess(of: "page_examples.py")
     }
 
+    @Test func theInventoryHasPrimaryAddresses() async throws {
+        try await expectSuccess(of: "page_inventory.py")
+    }
+
+    @Test(.enabled(if: geteuid() == 0, "namespaces need root"))
+    func claimsKnowSDNAndRoutingDomains() async throws {
+        try await expectSuccess(of: "sdn_networks.py")
+    }
+
     @Test func foremanProvisionsGuests() async throws {
         try await expectSuccess(of: "proxy_guests.py")
     }

@@ -22,6 +22,8 @@ of the certificate. Commands on standard input:
     {"do": "add", "guest": {}}
     {"do": "offline", "node": "pve2"}         as a node that lost power
     {"do": "quorum", "quorate": false}
+    {"do": "sdn", "answers": {"cluster/sdn/zones?running=1": {"data": []}}}
+                                              null for an answer fails the request
     {"do": "login", "user": "ann@pve", "grants": {"/": ["Sys.Audit"]}, "seconds": 7200}
                                               a ticket that lasts so long
     {"do": "token", "name": "ci@pve!a", "grants": {}}   its secret; without grants it is deleted
@@ -59,6 +61,7 @@ class Cluster(FakePve):
         self.silent = set()
         self.emptied = set()
         self.networks = {}
+        self.sdn = {}
         self.paths = []
         self.answers_left = None
         self.seconds_ahead = 0
@@ -83,7 +86,8 @@ class Cluster(FakePve):
         if request.path.endswith('/network') and path_node in self.networks:
             return web.json_response({'data': self.networks[path_node]})
         if '/cluster/sdn/' in request.path:
-            return web.json_response({'data': []})
+            answer = self.sdn.get(request.path_qs.removeprefix('/api2/json/'), {'data': []})
+            return web.json_response(answer or {'data': None}, status=200 if answer else 500)
         response = await super()._answer(request, handler, generic, path_node)
         if self.emptied and request.path.endswith('/cluster/resources'):
             data = json.loads(response.text)['data']
@@ -213,6 +217,9 @@ class Driver:
 
     async def do_quorum(self, quorate):
         self.pve.quorate = quorate
+
+    async def do_sdn(self, answers):
+        self.pve.sdn.update(answers)
 
     async def do_network(self, node, interfaces):
         self.pve.networks[node] = interfaces
