@@ -34,6 +34,10 @@ import Testing
         try await expectSuccess(of: "page_examples.py")
     }
 
+    @Test func listsAreFilteredSearchedAndNeverCut() async throws {
+        try await expectSuccess(of: "control_lists.py")
+    }
+
     @Test func theInventoryHasPrimaryAddresses() async throws {
         try await expectSuccess(of: "page_inventory.py")
     }
