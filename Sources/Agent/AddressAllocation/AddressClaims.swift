@@ -34,12 +34,15 @@ package struct AddressClaims: Sendable {
         }
         try await checkPause()
         var request = request
-        // The server knows nothing of declared ranges, nor of claims that have ended.
+        // The server knows nothing of declared ranges, of SDN, nor of claims that have ended.
         let hasRanges = await stateStore.read { [request] state in
             state.settings.networks.contains { $0.pool == request.pool && !$0.ranges.isEmpty }
                 || state.hasEndedClaims(in: request.pool)
+                || state.sdn.networks.contains { $0.pool == request.pool }
         }
-        if request.takesNext, !hasRanges, let receipt = try await takeNext(request, giver) {
+        if request.takesNext, !hasRanges, try await choosesFreeAddress(giver, in: request.pool),
+            let receipt = try await takeNext(request, giver)
+        {
             return receipt
         }
         for _ in 0..<Self.attempts {
@@ -159,6 +162,16 @@ package struct AddressClaims: Sendable {
     }
 
     // MARK: Addresses that a server chooses
+
+    private func choosesFreeAddress(
+        _ giver: any AddressServer, in pool: ClaimPool
+    ) async throws(ClaimFailure) -> Bool {
+        do throws(ProviderError) {
+            return try await giver.choosesFreeAddress(in: AddressPlace(pool))
+        } catch {
+            throw .server(error)
+        }
+    }
 
     /// Lets the server create the next free address. `nil` if the key has an address already, or
     /// cannot have the new one.

@@ -24,7 +24,7 @@ extension AgentControl {
     /// Throws for a token that may not attach guests to the network.
     func admitToken(to pool: ClaimPool) async throws(ControlError) {
         guard RemoteCaller.current?.user.hasToken ?? false else { return }
-        let network = await stateStore.read { $0.settings.networks.first { $0.pool == pool } }
+        let network = await stateStore.read { $0.declaredNetwork(pool) }
         guard let network, !network.bridges.isEmpty else {
             throw .notPermitted(
                 "no bridge is declared for \(pool), so no token may claim there",

@@ -215,6 +215,14 @@ package nonisolated struct MessageCommand: @unchecked Sendable {
     set {_uniqueStorage()._body = .reportSdn(newValue)}
   }
 
+  package var changeSdn: MessageChangeSDN {
+    get {
+      if case .changeSdn(let v)? = _storage._body {return v}
+      return MessageChangeSDN()
+    }
+    set {_uniqueStorage()._body = .changeSdn(newValue)}
+  }
+
   package var reportMember: MessageReportMember {
     get {
       if case .reportMember(let v)? = _storage._body {return v}
@@ -486,6 +494,7 @@ package nonisolated struct MessageCommand: @unchecked Sendable {
     case releaseBrake(MessageReleaseBrake)
     case pausePublishing(MessagePausePublishing)
     case reportSdn(MessageReportSDN)
+    case changeSdn(MessageChangeSDN)
     case reportMember(MessageReportMember)
     case requestJoin(MessageJoinRequest)
     case allowReplacement(MessageAllowReplacement)
@@ -5812,7 +5821,7 @@ nonisolated extension MessageNodeKey: SwiftProtobuf.Message, SwiftProtobuf._Mess
 
 nonisolated extension MessageCommand: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Command"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}time_seconds\0\u{1}found\0\u{1}configure\0\u{3}report_guests\0\u{3}report_hosts\0\u{3}report_gone\0\u{1}advance\0\u{3}record_writes\0\u{1}owe\0\u{1}approve\0\u{3}release_brake\0\u{3}pause_publishing\0\u{3}report_sdn\0\u{1}term\0\u{3}covered_nodes\0\u{3}report_member\0\u{3}request_join\0\u{3}allow_replacement\0\u{3}settle_settings\0\u{3}raise_level\0\u{3}claim_address\0\u{3}settle_claim\0\u{3}turn_clock_back\0\u{3}change_network\0\u{4}\u{10}edit_records\0\u{3}stage_records\0\u{3}import_zone\0\u{3}remove_zone\0\u{4}\u{7}sign_zone\0\u{3}publish_zone\0\u{3}unsign_zone\0\u{4}\u{8}keep_secret\0\u{3}share_secret\0\u{4}'reverse_zone\0\u{4}d\u{1}owe_guests\0\u{3}record_guests\0\u{4}\u{13}provision_record\0\u{3}reserve_address\0\u{3}free_address\0\u{2}\u{12}author\0\u{3}hide_guest\0\u{3}restore_state\0\u{3}stage_backup\0\u{3}restore_backup\0\u{4}\u{10}keep_marks\0\u{3}forget_provider\0\u{4}\u{13}report_links\0\u{4}<allocate_address\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}time_seconds\0\u{1}found\0\u{1}configure\0\u{3}report_guests\0\u{3}report_hosts\0\u{3}report_gone\0\u{1}advance\0\u{3}record_writes\0\u{1}owe\0\u{1}approve\0\u{3}release_brake\0\u{3}pause_publishing\0\u{3}report_sdn\0\u{1}term\0\u{3}covered_nodes\0\u{3}report_member\0\u{3}request_join\0\u{3}allow_replacement\0\u{3}settle_settings\0\u{3}raise_level\0\u{3}claim_address\0\u{3}settle_claim\0\u{3}turn_clock_back\0\u{3}change_network\0\u{4}\u{10}edit_records\0\u{3}stage_records\0\u{3}import_zone\0\u{3}remove_zone\0\u{4}\u{7}sign_zone\0\u{3}publish_zone\0\u{3}unsign_zone\0\u{4}\u{8}keep_secret\0\u{3}share_secret\0\u{4}'reverse_zone\0\u{4}d\u{1}owe_guests\0\u{3}record_guests\0\u{4}\u{13}provision_record\0\u{3}reserve_address\0\u{3}free_address\0\u{2}\u{12}author\0\u{3}hide_guest\0\u{3}restore_state\0\u{3}stage_backup\0\u{3}restore_backup\0\u{4}\u{10}keep_marks\0\u{3}forget_provider\0\u{4}\u{13}report_links\0\u{4}<allocate_address\0\u{4}<change_sdn\0")
 
   fileprivate class _StorageClass {
     var _timeSeconds: UInt64 = 0
@@ -6429,6 +6438,19 @@ nonisolated extension MessageCommand: SwiftProtobuf.Message, SwiftProtobuf._Mess
             _storage._body = .allocateAddress(v)
           }
         }()
+        case 400: try {
+          var v: MessageChangeSDN?
+          var hadOneofValue = false
+          if let current = _storage._body {
+            hadOneofValue = true
+            if case .changeSdn(let m) = current {v = m}
+          }
+          try decoder.decodeSingularMessageField(value: &v)
+          if let v = v {
+            if hadOneofValue {try decoder.handleConflictingOneOf()}
+            _storage._body = .changeSdn(v)
+          }
+        }()
         default: break
         }
       }
@@ -6635,6 +6657,10 @@ nonisolated extension MessageCommand: SwiftProtobuf.Message, SwiftProtobuf._Mess
       case .allocateAddress?: try {
         guard case .allocateAddress(let v)? = _storage._body else { preconditionFailure() }
         try visitor.visitSingularMessageField(value: v, fieldNumber: 340)
+      }()
+      case .changeSdn?: try {
+        guard case .changeSdn(let v)? = _storage._body else { preconditionFailure() }
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 400)
       }()
       default: break
       }

@@ -38,6 +38,7 @@ extension NetworkSummary {
     fileprivate var head: String {
         var parts = [name.map { "\($0), \(place)" } ?? place]
         if !bridges.isEmpty { parts.append("on \(list(bridges))") }
+        if let sdnZone { parts.append("SDN zone \(sdnZone)") }
         if let vlan { parts.append("VLAN \(vlan)") }
         if let gateway { parts.append("gateway \(gateway)") }
         if noNames ?? false {

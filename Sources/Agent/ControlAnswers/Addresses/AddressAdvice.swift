@@ -51,7 +51,7 @@ package struct AddressAdvice: Sendable {
         guard claim.expiresAtSeconds != nil else { return nil }
         let (network, pool) = (known.network, claim.pool)
         var parts: [String] = []
-        if !known.isMapped, !known.isDeclared {
+        if !known.isMapped, !known.isDeclared, network.zone == nil {
             parts.append("no mapping names \(pool), so check that it is the network you mean")
         }
         let hasRoom = pool.subnet.network.bitWidth - pool.subnet.prefixLength >= Self.leastHostBits

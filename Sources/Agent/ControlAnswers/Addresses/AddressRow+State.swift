@@ -61,6 +61,11 @@ extension AddressHolder {
                 evidence: claim.evidence)
             mac = claim.key.mac?.description
         case .gateway(let evidence): self.init(.gateway, name: "", evidence: evidence.phrase)
+        case .sdnEntry(let entry):
+            self.init(
+                .sdn, name: entry.hostName ?? entry.owner ?? "",
+                evidence: "Proxmox's IPAM, zone \(entry.key.zone)")
+            mac = entry.mac?.description
         case .record(let key, let isProvisioned):
             let target = state.zones.set(key)?.presentations.first
             self.init(
@@ -104,6 +109,7 @@ extension AddressUse.GatewayEvidence {
     fileprivate var phrase: String {
         switch self {
         case .declared: "declared"
+        case .sdn: "its subnet in Proxmox's SDN"
         case .guests(let count): "in the configuration of \(count) guest\(count == 1 ? "" : "s")"
         case .host(let name): "\(name) routes through it"
         }
@@ -120,7 +126,7 @@ extension NetworkSummary {
         noNames = known.added?.names == .leftOut ? true : nil
         description = network.summary.isEmpty ? nil : network.summary
         vlan = network.vlan.map { Int($0.number) }
-        domain = network.domain
+        (domain, sdnZone) = (network.domain, network.zone)
         gateway = network.gateways.first?.description
         nameServers = network.nameServers.map(\.description)
         ranges = network.ranges.map { AddressBounds(first: "\($0.first)", last: "\($0.last)") }

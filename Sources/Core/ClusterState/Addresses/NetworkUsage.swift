@@ -113,9 +113,10 @@ extension ReplicatedState {
         add(zones.statics.addresses.all.lazy.map(\.key))
         add(zones.provisioned.addresses.all.lazy.map(\.key))
         add(hostAddresses.keys)
+        add(sdn.addresses.all.lazy.map(\.key))
         add(guestAddresses.gateways.keys)
         add(links.values.flatMap(\.routers).map { ScopedAddress($0) })
-        for network in settings.networks {
+        for network in settings.networks + sdn.networks {
             add(network.gateways.map { ScopedAddress($0, in: network.routingDomain) })
         }
         return found.sorted()

@@ -28,8 +28,10 @@ extension ReplicatedState {
             settings.naming.selection.published(for: address.address), in: address.routingDomain)
     }
 
+    /// The networks that the operator declared, here or in Proxmox's SDN.
     func declaredNetworks(overlapping pool: ClaimPool) -> [Network] {
-        settings.networks.filter { $0.pool.overlaps(pool) }
+        let overlaps = { (network: Network) in network.pool.overlaps(pool) }
+        return settings.networks.filter(overlaps) + sdn.networks.filter(overlaps)
     }
 }
 

@@ -38,7 +38,8 @@ extension ReplicatedState {
         let claimed = claimTable.poolCounts.keys.filter { pool in
             !declared.keys.contains(where: pool.overlaps)
         }
-        let seen = Set(sightings.keys).union(declared.keys).union(claimed)
+        let subnets = Dictionary(grouping: sdn.networks, by: \.pool)
+        let seen = Set(sightings.keys).union(declared.keys).union(subnets.keys).union(claimed)
         // A wide mapping is a range that holds networks, and none itself.
         let mapped = mappedPools.filter { pool in
             pool.subnet.isOneNetwork
@@ -46,14 +47,22 @@ extension ReplicatedState {
                     $0.routingDomain == pool.routingDomain && pool.subnet.contains($0.subnet)
                 }
         }
-        return seen.union(mapped).sorted().map { describe($0, declared[$0], sightings[$0] ?? []) }
+        return seen.union(mapped).sorted().map {
+            describe($0, declared[$0], subnets[$0] ?? [], sightings[$0] ?? [])
+        }
     }
 
     /// What is known of one network, which may be nothing.
     package func knownNetwork(_ pool: ClaimPool, besides own: [Network] = []) -> KnownNetwork {
         describe(
             pool, (settings.networks + own).first { $0.pool == pool },
-            sightings.filter { $0.key.pool == pool })
+            sdn.networks.filter { $0.pool == pool }, sightings.filter { $0.key.pool == pool })
+    }
+
+    /// A network as the operator declared it, here and in Proxmox's SDN; `nil` if in neither.
+    package func declaredNetwork(_ pool: ClaimPool) -> Network? {
+        let subnets = sdn.networks.filter { $0.pool == pool }
+        return (settings.networks.first { $0.pool == pool } ?? subnets.first)?.joined(with: subnets)
     }
 
     /// The networks of all mappings.
@@ -86,9 +95,10 @@ extension ReplicatedState {
     }
 
     private func describe(
-        _ pool: ClaimPool, _ declared: Network?, _ sightings: Sightings
+        _ pool: ClaimPool, _ declared: Network?, _ subnets: [Network], _ sightings: Sightings
     ) -> KnownNetwork {
-        var network = declared ?? Network(pool.subnet, in: pool.routingDomain)
+        var network = (declared ?? Network(pool.subnet, in: pool.routingDomain)).joined(
+            with: subnets)
         var ports: [KnownNetwork.Port: Int] = [:]
         var gateways: [IPAddress: Int] = [:]
         for (sighting, count) in sightings {
@@ -108,7 +118,10 @@ extension ReplicatedState {
             }
             network.vlan = network.vlan ?? usual.first?.vlan
         } else {
-            for bridge in network.bridges { ports[.init(bridge: bridge, vlan: network.vlan)] = 1 }
+            for bridge in network.bridges {
+                ports[.init(bridge: bridge, vlan: network.vlan ?? sdn.layout.vnets[bridge]?.vlan)] =
+                    1
+            }
         }
         if network.gateways.isEmpty {
             let usual = gateways.min { (-$0.value, $0.key) < (-$1.value, $1.key) }
@@ -122,9 +135,28 @@ extension ReplicatedState {
         }
         return KnownNetwork(
             network: network, isDeclared: declared != nil,
-            added: settings.addedNetworks.first { $0.network == declared },
+            added: settings.addedNetworks.first { added in
+                var placed = added.network
+                placed.routingDomain = pool.routingDomain
+                return placed == declared
+            },
             isMapped: mapping != nil || holdsMapping,
             ports: Set(ports.keys))
+    }
+}
+
+extension Network {
+    /// The network with what it leaves open and its subnets in SDN say. Subnets on other vnets than
+    /// its own are not its.
+    fileprivate func joined(with subnets: [Network]) -> Network {
+        let own = subnets.filter { bridges.isEmpty || $0.bridges.contains(where: bridges.contains) }
+        guard let subnet = own.first else { return self }
+        var joined = self
+        if bridges.isEmpty { joined.bridges = subnet.bridges }
+        if gateways.isEmpty { joined.gateways = subnet.gateways }
+        joined.zone = zone ?? subnet.zone
+        joined.dhcpRanges += subnet.dhcpRanges.filter { !dhcpRanges.contains($0) }
+        return joined
     }
 }
 

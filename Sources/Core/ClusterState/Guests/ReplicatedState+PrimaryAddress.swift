@@ -32,7 +32,8 @@ extension ReplicatedState {
         }
         let filter = settings.naming.mapping(for: verdict.address)?.filter
         let used = ScopedAddress(verdict.found.address.address, in: verdict.address.routingDomain)
-        return filter?.objection(to: guest) == nil && entry(of: used).holder?.guest == guest.id
+        return filter?.objection(to: guest) == nil
+            && addressTable.entry(of: used).holder?.guest == guest.id
     }
 }
 
@@ -43,7 +44,7 @@ extension GuestEntry {
         let address = verdict.found.address.address
         let wishes = [
             isNamed, guest.settings.primaryMAC.map { $0 == interface?.mac } ?? true,
-            verdict.isIPv4, interface?.isLinkDown != true,
+            address.bitWidth == 32, interface?.isLinkDown != true,
             interface?.gateways.contains { $0.bitWidth == address.bitWidth } ?? false,
         ]
         return wishes.map { $0 ? 0 : 1 } + [

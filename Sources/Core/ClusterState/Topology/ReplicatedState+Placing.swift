@@ -64,6 +64,22 @@ extension ReplicatedState {
         }
     }
 
+    /// Foreman knows only the global routing domain, so its claims stay there too.
+    private mutating func moveClaims(from old: ClaimPool, to new: ClaimPool) {
+        let others = Set((settings.networks + sdn.networks).map(\.pool))
+        let isMeant = { (claim: Claim) in
+            claim.pool.overlaps(old) && old.subnet.contains(claim.address)
+                && !others.contains(claim.pool)
+        }
+        for claim in claimTable.claims.values.filter(isMeant).sorted(by: { $0.slot < $1.slot }) {
+            let stays = !reservations(of: claim.scopedAddress).isEmpty
+            claimTable.move(claim, to: new, keepingFormer: stays)
+        }
+        for claim in endedClaims.claims.values.filter(isMeant).sorted(by: { $0.slot < $1.slot }) {
+            endedClaims.move(claim, to: new, keepingFormer: false)
+        }
+    }
+
     /// Whether claims that were made by prefix, before a network was known, were meant for it.
     private func isHeir(_ network: Network) -> Bool {
         let global = ClaimPool(network.prefix)
@@ -80,5 +96,16 @@ extension Network {
     /// The two have one name, or no name and the same bridges.
     fileprivate func isSame(as other: Network) -> Bool {
         name == other.name && (name != nil || bridges == other.bridges)
+    }
+}
+
+extension ClaimTable {
+    /// The claim stays where it is if its key or address has another one in the new pool.
+    fileprivate mutating func move(_ former: Claim, to pool: ClaimPool, keepingFormer: Bool) {
+        var moved = former
+        moved.pool = pool
+        guard claims[moved.slot] == nil, claim(on: moved.scopedAddress) == nil else { return }
+        if !keepingFormer { remove(former.slot) }
+        put(moved)
     }
 }

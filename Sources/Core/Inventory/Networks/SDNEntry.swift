@@ -34,6 +34,14 @@ package struct SDNEntry: Hashable, Sendable {
         }
     }
 
+    /// Whom it is for, in words; `nil` if it does not say.
+    package var owner: String? { vmid.map { "guest \($0)" } ?? mac?.description ?? hostName }
+
+    /// It names neither another guest nor another MAC address.
+    package func fits(_ guest: GuestID, mac other: MACAddress?) -> Bool {
+        vmid == nil && mac == nil || vmid == guest.vmid || mac != nil && mac == other
+    }
+
     /// At most `limit` entries, by key. Those of guests are left out first, since the guests
     /// themselves show their addresses.
     package static func keyed(_ entries: [SDNEntry]) -> [Key: SDNEntry] {

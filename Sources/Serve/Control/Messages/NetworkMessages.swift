@@ -6,6 +6,8 @@ package struct AddressHolder: Codable, Hashable, Sendable {
         /// One of Foreman's.
         case reservation
         case nameServer = "name_server"
+        /// An entry in the IPAM of Proxmox's SDN.
+        case sdn
         /// A range that is declared as reserved.
         case reserved
         /// A range that a DHCP server gives out.
@@ -74,6 +76,8 @@ package struct NetworkSummary: Codable, Hashable, Sendable {
     package var noNames: Bool?
     /// The most usual one first.
     package var bridges: [String] = []
+    /// The zone of these vnets in Proxmox's SDN; missing for plain bridges.
+    package var sdnZone: String?
     package var vlan: Int?
     package var domain: String?
     package var gateway: String?

@@ -8,7 +8,7 @@ package struct UseConflict: Hashable, Sendable {
     package let guests: [AddressUse]
     /// Those of them that answer at the address now.
     package let answering: [AddressUse]
-    /// What else has the address: a host, or a claim or reservation for somebody else.
+    /// What else has the address: a host, or a claim, reservation or entry of SDN for somebody else.
     package let other: AddressUse?
     /// Two machines answer at the address now.
     package let isInUseTwice: Bool
@@ -20,7 +20,17 @@ extension AddressTable {
         let claimed = state.claimTable.claims.values.lazy.filter { stranger(at: $0) != nil }
         return conflicts(
             at: state.guestAddresses.living.shared.union(state.hostAddresses.keys)
-                .union(state.zones.keptPointers.keys).union(claimed.map(\.scopedAddress)))
+                .union(state.zones.keptPointers.keys).union(claimed.map(\.scopedAddress))
+                .union(doubtfulSDNAddresses))
+    }
+
+    /// The addresses in SDN's IPAM at which another guest is than the one with the entry's VMID.
+    private var doubtfulSDNAddresses: [ScopedAddress] {
+        state.sdn.addresses.all.map(\.key).filter { address in
+            state.guests(using: address).contains { id in
+                state.sdn.entries(of: address).contains { $0.vmid != id.vmid }
+            }
+        }
     }
 
     func conflicts(at addresses: Set<ScopedAddress>) -> [UseConflict] {
@@ -42,6 +52,8 @@ extension AddressTable {
             switch use.usedBy {
             // A node of the cluster may itself be a virtual machine in it.
             case .host(let name): rivals.contains { !$0.entry.guest.isCalled(name) }
+            case .sdnEntry(let entry):
+                !rivals.contains { entry.fits($0.entry.guest.id, mac: $0.interface.mac) }
             case .reservation: isDisplaced(owner(of: address, among: living), at: address)
             case .claim(let claim):
                 isDisplaced(owner(of: address, among: living), at: address)

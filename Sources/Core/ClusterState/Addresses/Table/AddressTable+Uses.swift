@@ -5,13 +5,15 @@ import Zones
 extension AddressTable {
     /// Every use of an address, in the order of their kinds.
     func uses(of address: ScopedAddress) -> [AddressUse] {
-        let declared = state.settings.networks.filter { $0.contains(address) }
+        let isAround = { (network: Network) in network.contains(address) }
+        let declared =
+            state.settings.networks.filter(isAround) + state.sdn.networks.filter(isAround)
         return Self.kinds.flatMap { uses($0, of: address, declared) }
     }
 
     private static let kinds = UseKind.allCases
 
-    /// - `declared`: the declared networks that have the address.
+    /// - `declared`: the declared networks and the subnets of SDN that have the address.
     private func uses(
         _ kind: UseKind, of address: ScopedAddress, _ declared: [Network]
     ) -> [AddressUse] {
@@ -28,6 +30,7 @@ extension AddressTable {
         case .endedClaim: claimUses(kind, state.endedClaims.claim(on: address))
         case .gateway:
             gatewayEvidence(of: address, declared).map { [AddressUse(kind, .gateway($0))] } ?? []
+        case .sdnEntry: state.sdn.entries(of: address).map { AddressUse(kind, .sdnEntry($0)) }
         case .record: records(naming: address)
         case .nameServer: isNameServer(address, declared) ? [AddressUse(kind, .nameServer)] : []
         case .range:
@@ -75,7 +78,9 @@ extension AddressTable {
     private func gatewayEvidence(
         of address: ScopedAddress, _ declared: [Network]
     ) -> AddressUse.GatewayEvidence? {
-        if declared.contains(where: { $0.gateways.contains(address.address) }) { return .declared }
+        if let network = declared.first(where: { $0.gateways.contains(address.address) }) {
+            return state.settings.networks.contains(network) ? .declared : .sdn
+        }
         if let count = state.guestAddresses.gateways[address] { return .guests(count) }
         guard address.routingDomain == .global else { return nil }
         return state.links.values.filter { $0.routers.contains(address.address) }.map(\.node).min()

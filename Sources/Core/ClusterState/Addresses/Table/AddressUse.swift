@@ -11,6 +11,7 @@ package struct AddressUse: Hashable, Sendable {
         case reservation(Reservation)
         case claim(Claim)
         case gateway(GatewayEvidence)
+        case sdnEntry(SDNEntry)
         /// A record of the operator's, or one that Foreman made.
         case record(RecordSetKey, isProvisioned: Bool)
         /// One that the settings name.
@@ -22,6 +23,8 @@ package struct AddressUse: Hashable, Sendable {
     /// Why an address is taken for a gateway's.
     package enum GatewayEvidence: Hashable, Sendable {
         case declared
+        /// A subnet of Proxmox's SDN has it.
+        case sdn
         /// This many interfaces of guests are configured with it.
         case guests(Int)
         /// This host routes through it.
@@ -94,6 +97,8 @@ extension AddressUse: CustomStringConvertible {
         case .reservation(let reservation): "Foreman's reservation for \(reservation.key)"
         case .claim(let claim): "the claim of \(claim.holder)"
         case .gateway: "a gateway"
+        case .sdnEntry(let entry):
+            "the entry\(entry.owner.map { " for \($0)" } ?? "") in Proxmox's IPAM"
         case .record(let key, _): "the record \(key)"
         case .nameServer: "a name server"
         case .range(let range, .dhcp): "in the DHCP range \(range)"

@@ -98,6 +98,8 @@ extension AddressTable {
         case .reservation: return true
         case .guest(let id, _, _, _):
             return has(id, request.key.mac, at: address) || isForGuest(at: address, request)
+        case .sdnEntry(let entry):
+            return hasGuest || entry.mac != nil && entry.mac == request.key.mac
         case .record(let key, _):
             return hasGuest || reservation.map { isRecord(key, of: $0) } ?? false
         case .host, .gateway, .nameServer, .range: return hasGuest
@@ -143,6 +145,7 @@ extension AddressTable {
             return !state.reservations(of: address).isEmpty
                 || claim.expiresAtSeconds != nil
                     && (claim.isOffer || !state.rules.sharesAddressTable)
+        case .sdnEntry(let entry): return isHosts(entry.mac)
         case .record(_, let isProvisioned): return isProvisioned || !macs.isEmpty
         case .host, .gateway, .nameServer, .range: return false
         }
@@ -160,6 +163,7 @@ extension AddressTable {
             return isKeptForIt || claim.key.mac == interface.mac
                 || claim.guest?.matches(guest) ?? false
         case .reservation: return isKeptForIt
+        case .sdnEntry(let entry): return entry.fits(guest.id, mac: interface.mac)
         // Every guest may answer for its gateway, but only the gateway asks from its address.
         case .gateway: return heard.evidence == .request
         case .host, .record, .nameServer, .range: return false

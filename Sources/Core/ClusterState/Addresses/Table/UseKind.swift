@@ -4,7 +4,7 @@
 /// A new kind needs a row here, its uses in `AddressTable+Uses.swift`, its numbers in
 /// `TakenNumbers.swift`, and a line in docs/NETWORKS.md.
 enum UseKind: CaseIterable, Sendable {
-    case host, guest, reservation, claim, gateway, record, nameServer
+    case host, guest, reservation, claim, gateway, sdnEntry, record, nameServer
     case missingGuest, destroyedGuest, range, endedClaim
 
     /// Whether an applicant may have an address that has such a use.
@@ -45,6 +45,7 @@ enum UseKind: CaseIterable, Sendable {
         case .reservation: Row("a reservation of Foreman's", .own, .own, .own, .own)
         case .claim: Row("a claim", .own, .own, .own, .own)
         case .gateway: Row("a gateway", .own, .own, .no, .own)
+        case .sdnEntry: Row("an entry in the IPAM of Proxmox's SDN", .own, .own, .own, .own)
         case .record: Row("a record", .own, .own, .own, .yes)
         case .nameServer: Row("a name server", .own, .own, .no, .yes)
         case .missingGuest: Row("a guest that is not back after a restore", .own, .own, .own, .yes)
