@@ -115,7 +115,7 @@ extension AgentControl {
         let domain = try isNamed ? pool?.routingDomain : query.routingDomain.map(Self.routingDomain)
         // A token that may not look sees its user's claims, and nothing else.
         let owner = RemoteCaller.current.flatMap { $0.user.right == .nothing ? $0.user.name : nil }
-        return await stateStore.read { state in
+        let all = await stateStore.read { state in
             let state = copy state
             let claims = state.claims.filter { claim in
                 (owner == nil || claim.user == owner)
@@ -133,6 +133,7 @@ extension AgentControl {
             }.map { AddressRow(state.addressTable.entry(of: $0), in: state) }
             return answer
         }
+        return try await select(from: all, by: query.filter)
     }
 
     // MARK: Commands

@@ -47,7 +47,7 @@ private struct Search {
         let (addresses, networks) = (addresses, networks(besides: ownNetworks))
         let records = records.filter { $0.item.type != .ptr }
         answer.addresses = addresses.prefix(limit).map {
-            AddressRow(state.entry(of: $0.item), in: state)
+            AddressRow(state.addressTable.entry(of: $0.item), in: state)
         }
         answer.networks = state.summaries(of: networks.prefix(limit).map(\.item))
         answer.records = shown(records.map(\.item))
@@ -137,7 +137,7 @@ private struct Search {
                 let address = ScopedAddress(found.address.address, in: interface.routingDomain)
                 add(
                     pattern.match(address.address),
-                    isHolder: state.entry(of: address).holder?.guest == guest.id)
+                    isHolder: state.addressTable.entry(of: address).holder?.guest == guest.id)
             }
         }
         return best

@@ -74,7 +74,8 @@ struct ListSelection {
         switch filter.state {
         case nil, .held, .confirmed, .conflict: return true
         case .hidden: return entry.hiding != nil
-        case .destroyed: return entry.goneAtSeconds != nil
+        case .destroyed: return entry.goneAtSeconds != nil && !entry.isMissing
+        case .missing: return entry.isMissing
         case .running, .stopped, .paused, .unknown:
             return entry.goneAtSeconds == nil && guest.runState.rawValue == filter.state?.rawValue
         }
@@ -90,11 +91,11 @@ struct ListSelection {
                 && (!isNamed || address.routingDomain == pool.routingDomain)
         }
         switch filter.state {
-        case .conflict: return inside.contains { state.entry(of: $0).isConflict }
+        case .conflict: return inside.contains { state.addressTable.entry(of: $0).isConflict }
         case .held, .confirmed:
             let claims = inside.compactMap { state.claim(on: $0) }
             return claims.contains { ($0.expiresAtSeconds == nil) == (filter.state == .confirmed) }
-        case nil, .running, .stopped, .paused, .unknown, .destroyed, .hidden:
+        case nil, .running, .stopped, .paused, .unknown, .destroyed, .hidden, .missing:
             return pool == nil || !inside.isEmpty
         }
     }
@@ -155,7 +156,7 @@ extension AgentControl {
                     return false
                 }
                 let address = ScopedAddress(number, in: domain)
-                let entry = state.entry(of: address)
+                let entry = state.addressTable.entry(of: address)
                 let uses = list.addresses == nil ? [] : [entry.holder] + entry.others
                 let guests = uses.compactMap { $0?.guest.flatMap { state.guests[$0] } }
                 return selection.admits([address], of: guests)

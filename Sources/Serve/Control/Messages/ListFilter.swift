@@ -4,6 +4,8 @@ package struct ListFilter: Hashable, Sendable {
     /// The states of a guest, and those of an address.
     package enum State: String, Hashable, Sendable, CaseIterable {
         case running, stopped, paused, unknown, destroyed, hidden
+        /// The guest is not back yet after a restore.
+        case missing
         /// The address is claimed until some time, or for good.
         case held, confirmed
         case conflict
