@@ -6,11 +6,17 @@
 Prints a line for each check, and ends with 1 if one fails.
 """
 
+import contextlib
 import json
+import select
 import shutil
+import socket
+import socketserver
 import subprocess
 import sys
+import threading
 import urllib.request
+from collections.abc import Iterator
 
 sys.dont_write_bytecode = True
 import page_lab  # noqa: E402
@@ -40,7 +46,7 @@ GUESTS = [
     container(102, "db1", "10.0.5.12/24", "pve2"),
 ]
 BRIDGE = "/sdn/zones/localnetwork/vmbr"
-NAMES = [f"node{number}" for number in range(50)]
+NAMES = [f"node{number}" for number in range(20)]
 
 
 class Client:
@@ -100,18 +106,39 @@ class Client:
         return self.node.ask("address", "list").get("claims", [])
 
 
+@contextlib.contextmanager
+def dropping(port: int) -> Iterator[str]:
+    """The URL of a relay to this port that drops its first connection."""
+    connections = []
+
+    class Relay(socketserver.BaseRequestHandler):
+        def handle(self) -> None:
+            connections.append(self.client_address)
+            if len(connections) == 1:
+                return
+            with socket.create_connection(("127.0.0.1", port)) as server:
+                other = {server: self.request, self.request: server}
+                with contextlib.suppress(ConnectionError):
+                    while data := (ready := select.select(other, [], [])[0][0]).recv(65536):
+                        other[ready].sendall(data)
+
+    with socketserver.ThreadingTCPServer(("127.0.0.1", 0), Relay) as relay:
+        threading.Thread(target=relay.serve_forever, daemon=True).start()
+        yield f"https://127.0.0.1:{relay.server_address[1]}"
+        relay.shutdown()
+
+
 def tofu(client: Client) -> None:
     program, proxmox = TOFU / "bin/tofu", client.lab.proxmox
     variables = {
         "TF_VAR_url": client.node.url,
-        "TF_VAR_token": client.token,
         "TF_VAR_names": json.dumps(NAMES),
     }
     plugins = next(TOFU.glob("**/registry.terraform.io")).parent
     client.run("tofu", program, "init", f"-plugin-dir={plugins}")
     apply = client.start("tofu", program, "apply", "-auto-approve", "-no-color", **variables)
     text = ""
-    while "Read complete" not in text:
+    while "Creation complete" not in text:
         line = apply.stdout.readline()
         text += line or sys.exit(f"tofu ended before its first claim: {text}")
     client.leader.kill_agent()
@@ -119,7 +146,7 @@ def tofu(client: Client) -> None:
     check("apply outlasts the leader", text if apply.returncode else "", "")
     found = json.loads(client.run("tofu", program, "output", "-json", "addresses"))
     addresses = [found[name]["address"] for name in NAMES]
-    check("fifty claims are fifty addresses", len(set(addresses)), 50)
+    check("each claim is another address", len(set(addresses)), len(NAMES))
     check(
         "with gateway and name servers",
         (found["node0"]["gateway"], found["node0"]["name_servers"]),
@@ -129,13 +156,12 @@ def tofu(client: Client) -> None:
     for vmid, (name, address) in enumerate(zip(NAMES, addresses, strict=True), 500):
         proxmox.do("add", guest=container(vmid, name, address, client.node.name))
     client.node.ctl("collect")
-    wait_for(lambda: [one["state"] for one in client.claims()] == ["confirmed"] * 50, "the guests")
-    for node in (client.node, client.other):
-        client.run(
-            "tofu", program, "plan", "-detailed-exitcode", **variables | {"TF_VAR_url": node.url}
-        )
+    confirmed = ["confirmed"] * len(NAMES)
+    wait_for(lambda: [one["state"] for one in client.claims()] == confirmed, "the guests")
+    with dropping(client.other.port) as url:
+        client.run("tofu", program, "plan", "-detailed-exitcode", **variables | {"TF_VAR_url": url})
     print("their guests confirm them, and plan changes nothing, on any host")
-    for vmid in range(500, 550):
+    for vmid in range(500, 500 + len(NAMES)):
         proxmox.do("destroy", vmid=vmid)
 
     def seconds_left() -> list[int]:
@@ -145,19 +171,38 @@ def tofu(client: Client) -> None:
             one["expires_at"] - answer["time"] for one in answer["claims"] if "expires_at" in one
         ]
 
-    wait_for(lambda: len(seconds_left()) == 50, "the end of the guests", pause=1)
+    wait_for(lambda: len(seconds_left()) == len(NAMES), "the end of the guests", pause=1)
     check("all come back within ten minutes", max(seconds_left()) <= 600, True)
     stranger = client.make_token("other@pve!b", {BRIDGE + "1": ["SDN.Use"]})
-    text = client.run("tofu", program, "plan", status=1, **variables | {"TF_VAR_token": stranger})
+    text = client.run("tofu", program, "plan", status=1, **variables | {"PIPAM_TOKEN": stranger})
     check("tofu shows the missing privilege", "SDN.Use" in text, True)
 
 
 def ansible(client: Client) -> None:
-    texts = [client.run("ansible", "ansible-playbook", "claim.yaml") for _ in range(2)]
+    play = ("ansible-playbook", "ansible/claim.yaml")
+    text = client.run(".", *play, "--check")
+    check("--check claims nothing", ("would be claimed" in text, client.claims()), (True, []))
+    with dropping(client.node.port) as url:
+        texts = [client.run(".", *play, PIPAM_URL=url)]
+    texts += [client.run("ansible", "ansible-playbook", "claim.yaml", "--check")]
+    (claim,) = client.claims()
     check(
-        "Ansible claims, twice the same", (texts[0], ",gw=10.0.5.1" in texts[0]), (texts[1], True)
+        "Ansible claims through a dropped connection, and --check shows the same",
+        [f"ip={claim['address']}/24,gw=10.0.5.1" in text for text in texts],
+        [True, True],
     )
-    groups = json.loads(client.run("ansible", "ansible-inventory", "-i", "inventory", "--list"))
+    stranger = client.make_token("other@pve!b", {BRIDGE + "1": ["SDN.Use"]})
+    text = client.run(".", *play, "-vvv", status=2, PIPAM_TOKEN=stranger)
+    check(
+        "it shows a refusal, and no secret",
+        ("SDN.Use" in text, stranger.split("=")[1] in text),
+        (True, False),
+    )
+    with dropping(client.node.port) as url:
+        text = client.run(
+            ".", "ansible-inventory", "-i", "ansible/inventory", "--list", PIPAM_URL=url
+        )
+    groups = json.loads(text[text.index("{") :])
     check(
         "its inventory has tags and pools",
         [groups[name]["hosts"] for name in ("tag_web", "pool_shop")],

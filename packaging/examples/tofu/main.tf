@@ -1,15 +1,13 @@
 variable "url" {}
-variable "token" { sensitive = true }
 variable "names" {
   type    = list(string)
   default = ["web1", "web2"]
 }
 
 module "address" {
-  source   = "./address"
+  source   = "./claim"
   for_each = toset(var.names)
   url      = var.url
-  token    = var.token
   ca_file  = "ca.crt"
   network  = "lan"
   name     = each.key

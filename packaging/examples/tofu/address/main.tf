@@ -1,4 +1,24 @@
-# An address from pipam, which stays the same as long as the guest exists.
+# Use ../claim instead. This module goes on working, but it keeps no address in the state and claims
+# by the guest's name at each plan. So:
+#
+# - another user, a guest that existed before, or the restore of an older backup of pipam gets
+#   another address, and apply renumbers the guest;
+# - two projects of one user get the same address for the same name;
+# - the token is written into the state.
+#
+# To move to ../claim without renumbering:
+#
+# 1. Note each guest's present address, as `tofu output` or `pipamctl address list` shows it.
+#    Then drop this module's answers, and the token with them: tofu state rm module.address
+# 2. Change `source`, remove `token`, and set `address` to that address. Without `address` or
+#    `vmid`, the guest gets a new one.
+# 3. On a host, release each old claim; the guest keeps others from its address meanwhile:
+#        pipamctl address release lan --key web1 --user terraform@pve
+# 4. Set PIPAM_TOKEN to a token that has VM.Config.Network on the guests, and run
+#        tofu init
+#        tofu apply -target=module.address
+#    With -target, the guests are not planned while their addresses are "known after apply".
+# 5. Check that `tofu plan` changes nothing. Replace the token, which older states still hold.
 
 terraform {
   required_providers {
