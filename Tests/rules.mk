@@ -65,6 +65,7 @@ test-long: BUILD_PACKAGES += debhelper user-mode-linux
 test-long: servers tests $(PROGRAMS) ## The rest: 600 simulations, slow problems, more mutated inputs, recordings with pauses, user-mode Linux, fuzzers
 	@Tests/again --filter '$(call filter_of,$(LONG))'
 	.build/servers/bin/python Tests/Servers/mutated_inputs.py --programs $(PIPAM_PROGRAMS) --rounds 10
+	[ ! -x .build/servers/tofu/bin/tofu ] || .build/servers/bin/python Tests/Servers/tofu_month.py --whole
 	@$(submake) problem-test ARGS=--slow
 	@$(submake) replay-test ARGS=--pauses
 	@LAYOUTS=optional Tests/Layouts/run $(PIPAM_PROGRAMS)/pipam-observer

@@ -42,4 +42,9 @@ import Testing
     func openTofuClaimsWhileTheLeaderDies() async throws {
         try await expectSuccess(of: "page_examples.py", "tofu")
     }
+
+    @Test(.enabled(if: Programs.hasInstalled("tofu/bin/tofu"), "is installed with micromamba"))
+    func openTofuRenumbersNoGuestInAMonth() async throws {
+        try await expectSuccess(of: "tofu_month.py")
+    }
 }
