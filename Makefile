@@ -145,6 +145,8 @@ netbox-test: servers engine $(PROGRAMS) ## Show guests at a real NetBox (ARGS="-
 .PHONY: bench
 bench: BENCHED := $(if $(filter netbox,$(ONLY)),netbox-bench,collect-bench powerdns-bench netbox-bench \
     cluster-bench zone-server dns-bench)
+# It builds its programs itself, and no package.
+bench: export PIPAM_PROGRAMS := $(CURDIR)/.build/release
 bench: servers engine ## Measure against others (ONLY=name for one of them, ARGS= for its options)
 	@# The one of NetBox has no agent.
 	$(if $(filter netbox,$(ONLY)),,$(RELEASE) --product pipam)
