@@ -32,6 +32,18 @@ extension FakeService {
         NetworkListAnswer(index: 42, networks: [lan])
     }
 
+    package func scanNetwork(
+        _ request: NetworkScanRequest
+    ) async throws(ControlError) -> NetworkScanAnswer {
+        var answer = NetworkScanAnswer(
+            index: 42, prefix: lan.prefix, host: "pve1", sender: "10.0.0.5")
+        let isFirst = request.from == nil
+        (answer.asked, answer.total) = (isFirst ? 128 : 254, 254)
+        answer.next = isFirst ? "10.0.0.129" : nil
+        answer.devices = isFirst ? [.init(address: "10.0.0.9", mac: "02:00:00:00:00:09")] : []
+        return answer
+    }
+
     package func addNetwork(
         _ request: NetworkRequest
     ) async throws(ControlError) -> NetworkChangeAnswer {

@@ -37,6 +37,7 @@ import control_fixture
             ("publish resume", 0), ("events", 0), ("events --from 2", 0), ("events --from 9", 1),
             ("", 0), ("nonsense", 64), ("guest show", 64), ("zone show a --zonefile --json", 64),
             ("events --from x", 64), ("network add lan 10.0.0.0/24 --domain example.com", 0),
+            ("network scan lan", 0),
             ("network set lan --no-names", 0), ("network remove lan", 0), ("network add lan", 64),
         ]
         try await RunningServer.with { server in

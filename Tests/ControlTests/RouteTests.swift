@@ -63,6 +63,7 @@ import control_fixture
             ("/v1/guests/101/hide", #"{"comment": "a test"}"#), ("/v1/guests/101/unhide", nil),
             ("/v1/web/link", nil),
             ("/v1/networks/add", #"{"network": "lan", "prefix": "10.0.0.0/24", "vlan": 5}"#),
+            ("/v1/networks/scan", #"{"network": "10.0.0.0/24", "from": "10.0.0.129"}"#),
             ("/v1/networks/set", #"{"network": "lan", "domain": "example.com"}"#),
             ("/v1/networks/remove", #"{"network": "lan"}"#),
         ]
@@ -76,7 +77,7 @@ import control_fixture
 
     @Test func theRoutesOfThisTestAreAllThereAre() {
         #expect(Route.all.filter { $0.operation.kind == .question }.count == 27)
-        #expect(Route.all.filter { $0.operation.kind == .action }.count == 38)
+        #expect(Route.all.filter { $0.operation.kind == .action }.count == 39)
     }
 
     @Test func badQuestionsAreRefused() async throws {

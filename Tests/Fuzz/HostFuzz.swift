@@ -15,13 +15,14 @@ package func fuzzHost(_ start: UnsafePointer<UInt8>?, _ count: Int) -> CInt {
     let octets = Array(UnsafeBufferPointer(start: start, count: count))
     guard let kind = octets.first else { return 0 }
     let rest = Array(octets.dropFirst())
-    switch part ?? kind % 6 {
+    switch part ?? kind % 7 {
     case 0: readLinks(rest)
     case 1: readConfiguration(rest)
     case 2: readLists(rest)
     case 3: readFrames(rest)
     case 4: readSwitch(rest)
-    default: hear(rest)
+    case 5: hear(rest)
+    default: hearOnBridge(rest)
     }
     return 0
 }
@@ -86,6 +87,10 @@ private func readSwitch(_ octets: [UInt8]) {
 private func readFrames(_ octets: [UInt8]) {
     var request = FrameReader(octets[...])
     _ = try? request.contests()
+    var orders = FrameReader(octets[...])
+    if let scan = (try? orders.bridgeOrders())?.scan {
+        precondition(AddressClass.rejection(of: scan.sender) == nil)
+    }
     var decoder = FrameDecoder()
     decoder.take(octets)
     var number: UInt32 = 0
@@ -123,4 +128,17 @@ private func hear(_ octets: [UInt8]) {
         precondition(heard.count <= HeardAddress.limit)
         precondition(heard.allSatisfy { AddressClass.rejection(of: $0) == nil })
     }
+}
+
+/// What is heard on a bridge is a sender that a device can be, and reaches the agent as it is.
+private func hearOnBridge(_ octets: [UInt8]) {
+    guard let frame = ARPFrame(octets[...]) else { return }
+    precondition(octets.count >= ARPFrame.octets && !frame.mac.isMulticast)
+    let heard = HostFrame.heard([
+        "vmbr0": [BridgeSighting(frame.sender, mac: frame.mac, isReply: frame.asker != nil)]
+    ])
+    var decoder = FrameDecoder()
+    decoder.take(heard.encoded(number: 0))
+    let read = try? decoder.next()
+    precondition(read == heard)
 }

@@ -131,7 +131,7 @@ fuzz-frame:
 	.build/fuzz/frame-reader $(FUZZ_RUN) -max_len=4096 .build/fuzz/frames
 
 # The observer's readers, which run as root, without its sockets and files. PART=0 tests only the
-# kernel's lists, 1 guests' configurations, 2 Proxmox's lists.
+# kernel's lists, 1 guests' configurations, 2 Proxmox's lists, 6 ARP on bridges.
 fuzz-host: export PART := $(PART)
 FUZZ_HOST := $(addprefix Sources/Observe/HostNetwork/,HostNetworkError.swift Netlink/NetlinkMessages.swift \
     Netlink/NetlinkSocket.swift Netlink/LinkQuestion.swift Links/*.swift Neighbours/Neighbour.swift \
@@ -139,7 +139,8 @@ FUZZ_HOST := $(addprefix Sources/Observe/HostNetwork/,HostNetworkError.swift Net
     Topology/FramePath.swift Topology/ContainerNamespace.swift Files/JSONText.swift Files/ProxmoxLists.swift \
     Guests/HostGuest.swift Stream/HostFrame.swift Stream/FrameCoding.swift \
     Stream/LinkCoding.swift Stream/HeardCoding.swift Listening/PortFrame.swift \
-    Listening/PortMemory.swift Listening/HeardList.swift Listening/HeardPort.swift Asking/*.swift)
+    Listening/PortMemory.swift Listening/HeardList.swift Listening/HeardPort.swift Asking/*.swift \
+    Bridges/ARPFrame.swift Bridges/BridgeSighting.swift Stream/BridgeCoding.swift)
 
 .PHONY: fuzz-host
 fuzz-host: fuzz-core

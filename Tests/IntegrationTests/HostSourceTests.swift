@@ -27,6 +27,7 @@ struct HostSourceTests {
         #expect(outcome.output.contains("event_to_commit_p99_ms="))
         #expect(outcome.output.contains("stop_to_commit_max_ms="))
         #expect(outcome.output.contains("frame_listened_ratio="))
+        #expect(outcome.output.contains("devices=20\n"))
     }
 
     /// Guests move between hosts while clients ask: no name vanishes or leads elsewhere.
@@ -39,6 +40,11 @@ struct HostSourceTests {
 
     @Test func mendedProblemsEndBeforeTheNextFullCollection() async throws {
         let outcome = try await run("Tests/Servers/host_mending.py")
+        #expect(outcome.status == 0, "\(outcome)")
+    }
+
+    @Test func devicesAreProbedHeardAndScanned() async throws {
+        let outcome = try await run("Tests/Servers/host_devices.py")
         #expect(outcome.status == 0, "\(outcome)")
     }
 

@@ -192,7 +192,8 @@ class Checks:
         assert 'at 10.0.5.2:53 answers: web1.lab-1.internal is 10.0.5.11.' in text, text
         answer = run('dig', '+short', '@10.0.5.2', 'web1.lab-1.internal', 'A')
         assert answer == '10.0.5.11\n', answer
-        assert '[listening]\nenabled = true\nask = true' in pathlib.Path('/etc/pve/pipam/cluster.toml').read_text()
+        listening = '[listening]\nenabled = true\nask = true\ndevices = true'
+        assert listening in pathlib.Path('/etc/pve/pipam/cluster.toml').read_text()
         assert '[web]\nenabled = true' in pathlib.Path('/etc/pipam/config.toml').read_text()
 
     def nobody_sees_the_secret(self):
@@ -212,7 +213,7 @@ class Checks:
         assert self.secrets() == before
 
     def enter_accepts_what_is_new_after_an_upgrade(self):
-        files = {pathlib.Path('/etc/pve/pipam/cluster.toml'): '[listening]\nenabled = true\nask = true\n',
+        files = {pathlib.Path('/etc/pve/pipam/cluster.toml'): '[listening]\nenabled = true\nask = true\ndevices = true\n',
                  pathlib.Path('/etc/pipam/config.toml'): '[web]\nenabled = true\n'}
         before = {path: path.read_text() for path in files}
         for path, lines in files.items():

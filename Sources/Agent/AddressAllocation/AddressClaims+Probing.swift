@@ -1,6 +1,7 @@
 package import ClusterState
 package import Inventory
 package import StateStorage
+import Threads
 
 /// Tells whether a device answers at an address.
 package typealias DeviceProbe = @Sendable (IPAddress) async -> Bool
@@ -18,7 +19,7 @@ extension AddressClaims {
     /// How long an address at which a device answered is given to nobody.
     private static let strangerSeconds: UInt64 = 1_800
 
-    /// Claims an address at which no unknown device answers.
+    /// Claims an address for Foreman at which no unknown device answers.
     ///
     /// - `probe`: `nil` to take the first address.
     /// - `request`: called for each attempt.
@@ -47,5 +48,114 @@ extension AddressClaims {
             pool: claim.pool, key: .stranger(at: claim.address), strategy: .exactly(claim.address),
             lifeSeconds: Self.strangerSeconds)
         _ = try await submit(.settleClaim(release), .claim(holder))
+    }
+}
+
+// MARK: - Claims of people and programs
+
+/// What a person should know about devices at the address that a claim has got.
+package enum DeviceWarning: Hashable, Sendable {
+    /// `nil` if the answer does not tell the MAC address.
+    case answers(MACAddress?)
+    /// It did not answer now, or was not asked.
+    case seen(Device)
+    case notProbed(reason: String)
+}
+
+extension AddressClaims {
+    /// The most addresses that are asked for in one claim.
+    private static let maximumAsked = 200
+    /// After this time, the next address is the last one that is asked for.
+    private static let askingTimeout = Duration.seconds(8)
+
+    /// Claims an address, and moves on from one that pipam chose while a device answers there. If
+    /// nothing else is left, the claim gets such an address all the same.
+    ///
+    /// - `ask`: `nil` to go by the table alone.
+    package func claim(
+        _ request: ClaimRequest, asking ask: (@Sendable (IPAddress) async -> ProbeResult)?
+    ) async throws(ClaimFailure) -> (receipt: Receipt, warning: DeviceWarning?) {
+        let former = await stateStore.read { $0.endedClaim(of: request.key, in: request.pool) }
+        let end = ContinuousClock.now + Self.askingTimeout
+        let room = min(Self.maximumAsked, ClaimRequest.excludedLimit - request.excluded.count)
+        var answers: [IPAddress: ProbeResult] = [:]
+        var isExhausted = false
+        while true {
+            let spared = isExhausted ? [] : AddressRange.joining(answers.keys)
+            let receipt = try await claim(request.with(excluded: request.excluded + spared))
+            guard case .claimed(let claim) = receipt.outcomes.first else {
+                guard !spared.isEmpty, receipt.outcomes.first?.refusal?.reason == .subnetFull else {
+                    return (receipt, nil)
+                }
+                isExhausted = true
+                continue
+            }
+            // An address of a guest is only given to that guest, which is what would answer.
+            guard await stateStore.read({ $0.guests(using: claim.scopedAddress).isEmpty }) else {
+                return (receipt, nil)
+            }
+            // So may the holder of an older claim.
+            var result = ProbeResult.silent
+            if let known = answers[claim.address] {
+                result = known
+            } else if let ask, claim.grantedAtIndex == receipt.index {
+                result = try await record(await ask(claim.address), at: claim)
+            }
+            let isChosen = request.isChosenHere && claim.address != former?.address
+            guard isChosen, !isExhausted, answers.count + 1 < room, ContinuousClock.now < end,
+                await isObstacle(result, in: claim.pool)
+            else { return (receipt, await warning(about: claim, result, isChosen: isChosen)) }
+            try await withdraw(claim)
+            answers[claim.address] = result
+        }
+    }
+
+    /// Records a device that has answered. Returns the result as it counts for the claim.
+    private func record(
+        _ result: ProbeResult, at claim: Claim
+    ) async throws(ClaimFailure) -> ProbeResult {
+        guard let mac = result.mac else { return result }
+        let report = DeviceReport(
+            [Device(claim.address, mac: mac, isReply: true)], in: claim.pool, wasAsked: true)
+        let (isGone, isNews) = await stateStore.read { [now = WallClock.nowSeconds()] state in
+            (
+                state.isDestroyedGuests(mac),
+                !state.isGuests(mac, at: claim.scopedAddress)
+                    && state.isChange(report, atSeconds: now)
+            )
+        }
+        guard !isGone, mac != claim.key.mac else { return .silent }
+        if isNews, case .answered = result { _ = try await submit(.reportDevices(report)) }
+        return result
+    }
+
+    /// A proxy would answer for the next address too.
+    private func isObstacle(_ result: ProbeResult, in pool: ClaimPool) async -> Bool {
+        guard let mac = result.mac else { return result == .answered(nil) }
+        return await stateStore.read { !$0.devices.isProxy(mac, in: pool) }
+    }
+
+    private func warning(
+        about claim: Claim, _ result: ProbeResult, isChosen: Bool
+    ) async -> DeviceWarning? {
+        // A confirmed claim was checked before.
+        guard claim.expiresAtSeconds != nil else { return nil }
+        guard result.mac == nil, result != .answered(nil) else { return .answers(result.mac) }
+        let seen = await stateStore.read { state in
+            state.devices.at(claim.scopedAddress).first { $0.mac != claim.key.mac }
+        }
+        if let seen { return .seen(seen) }
+        guard isChosen, case .impossible(let reason) = result else { return nil }
+        return .notProbed(reason: reason)
+    }
+}
+
+extension ProbeResult {
+    fileprivate var mac: MACAddress? {
+        switch self {
+        case .answered(let mac): mac
+        case .remembered(let mac): mac
+        case .silent, .impossible: nil
+        }
     }
 }

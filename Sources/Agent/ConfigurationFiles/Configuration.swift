@@ -57,8 +57,12 @@ package struct Configuration: Equatable, Sendable {
     package var listensToGuests: Bool?
     /// A host that listens may ask a VM which of two addresses it has; `nil` if nobody has decided.
     package var asksGuests: Bool?
+    /// Hosts hear the devices on their bridges.
+    package var hearsDevices = false
     /// The declared networks, sorted.
     package var networks: [Network] = []
+    /// Those of them in which claims are not probed.
+    package var unprobedNetworks: [Network] = []
     /// Addresses in these networks are never published.
     package var skippedNetworks: [CIDR] = []
     /// Which guests are published at all.

@@ -8,6 +8,10 @@ extension ConfigurationKey {
             "listening.ask", .boolean, default: "(off; setup proposes it)",
             "When such a VM is heard with a second address, ask it by ARP, on its own port, "
                 + "which of the two it has."),
+        ConfigurationKey(
+            "listening.devices", .boolean, default: "(off; setup proposes it)",
+            "Hear ARP on the hosts' bridges, to know the addresses of printers and other devices "
+                + "and to find duplicate addresses. Off while listening.enabled is false."),
     ]
 
     static let network = [
@@ -32,6 +36,9 @@ extension ConfigurationKey {
         ConfigurationKey(
             "network.<name>.reserved", .texts, default: "[]",
             "Further addresses, ranges and networks that no claim gets."),
+        ConfigurationKey(
+            "network.<name>.probe", .boolean, default: "true",
+            "Ask whether a device has an address before a claim gets it."),
         ConfigurationKey(
             "network.<name>.bridge", .texts, default: "(those that its guests are on)",
             "Its bridge or vnet. Users of Proxmox who may use that one may claim addresses."),

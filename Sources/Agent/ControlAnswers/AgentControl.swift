@@ -52,6 +52,13 @@ package struct AgentControl: Sendable {
     package var ownNetworks: [Network] = []
     /// `nil` unless the Smart Proxy probes addresses.
     package var probe: DeviceProbe?
+    /// Asks on this host's own link in a network whether a device has an address; `nil` in a
+    /// command that runs without an agent.
+    package var askNeighbour: (@Sendable (IPAddress, CIDR) async -> ProbeResult)?
+    /// Scans a range of a network from this host, and records the devices.
+    package var scan: @Sendable (AddressRange, ClaimPool) async -> ScanResult = { _, _ in
+        .noAddress
+    }
     /// `nil` if this host serves no page.
     package var webLinks: WebLinks?
     /// The SDN zone of a vnet, as this host's files have it.

@@ -123,6 +123,8 @@ package struct EventFeed: Sendable {
             [("up to date at \(report.server): \(Wording.count(report.done.count, "guest"))", nil)]
         case .reportLinks(let links):
             [("\(links.node) reported \(Wording.count(links.links.count, "link"))", nil)]
+        case .reportDevices(let report):
+            [("\(Wording.count(report.devices.count, "device")) seen in \(report.pool)", nil)]
         case .keepMarks(let provider, let marks):
             [("marks kept for \(provider): \(Wording.count(marks.count, "record set"))", nil)]
         case .forgetProvider(let name): [("nothing of pipam's is left at \(name)", nil)]

@@ -40,15 +40,17 @@ extension AgentControl {
                 range: wanted.range ?? advice.range,
                 excluded: advice.spared + (wanted.range == nil ? advice.likelyGateways : []))
             : wanted
-        let receipt: Receipt
+        let (receipt, device): (Receipt, DeviceWarning?)
         do throws(ClaimFailure) {
-            receipt = try await AddressClaims(stateStore: stateStore, servers: addressServers)
-                .claim(probing: wanted.isChosenHere ? probe : nil) { request }
+            (receipt, device) =
+                try await AddressClaims(stateStore: stateStore, servers: addressServers)
+                .claim(request, asking: deviceProbe(for: request))
         } catch {
             throw ControlError(error)
         }
         let claim = try await claim(in: receipt)
         var warnings = await stateStore.read { $0.warnings(about: claim, wanted, former: former) }
+        if let device { warnings.append(device.text(about: claim.address)) }
         if wanted.isChosenHere,
             let warning = advice.warning(of: claim, hasRange: wanted.range != nil)
         {

@@ -12,6 +12,8 @@ struct Activity: LastingWork {
     let otherHosts: OtherHostsWatch?
     /// Proposes what time alone changes of guests, until the task is cancelled.
     let reviewGuests: @Sendable () async -> Void
+    /// Reports the devices on this host's bridges, until the task is cancelled.
+    let watchDevices: @Sendable () async -> Void
     let hosts: MemberHosts
     let publishing: [ReconcilerLoop]
     /// The IPAM servers, which know addresses that others hold.
@@ -28,6 +30,7 @@ struct Activity: LastingWork {
             group.addTask { await hostWatch.run() }
             group.addTask { await otherHosts?.run() }
             group.addTask { await reviewGuests() }
+            group.addTask { await watchDevices() }
             group.addTask { await followSettings() }
             for loop in publishing {
                 group.addTask { await loop.run() }

@@ -40,6 +40,7 @@ package struct Agent: Sendable {
     private let problemsChanged = Signal()
     private let requests = CollectionRequests()
     private let host = HostView()
+    private let devices: DeviceWatch
     private let presence = ProxmoxPresence()
     private let reconcilers = Reconcilers()
     private let statistics = StatisticsSource()
@@ -96,6 +97,7 @@ package struct Agent: Sendable {
             configuration: loaded.configuration, keepJournals: { store.keep($0) },
             publish: { try store.publish($0) }, logger: logger)
         signing = SigningServices(secrets: cluster.secrets)
+        devices = DeviceWatch(view: host, stateStore: cluster.stateStore, logger: logger)
         files = SettingsProposer(loaded, stateStore: cluster.stateStore, logger: logger) {
             try ConfigurationFile.load(path: path, environment: environment)
         }
@@ -162,6 +164,8 @@ package struct Agent: Sendable {
             host: LocalHost.name())
         control.ownNetworks = loaded.configuration.smartProxy?.networks ?? []
         control.probe = loaded.configuration.smartProxy?.probe
+        control.askNeighbour = { await NeighbourProbe.ask(for: $0, in: $1) }
+        control.scan = { [devices] in await devices.scan($0, of: $1) }
         control.zoneOfVNet = { [host] in host.zone(of: $0) }
         control.onlineHosts = {
             await presence.onlineHosts(files.loaded, cluster: cluster.current?.cluster)
@@ -307,6 +311,7 @@ package struct Agent: Sendable {
             watch: watch, hostWatch: hostWatch,
             otherHosts: otherHosts(loaded.configuration, proposer, at: hostWatch.expectedPath),
             reviewGuests: { [cluster] in await proposer.run { await cluster.watchDuty() } },
+            watchDevices: { await devices.run(listens: loaded.configuration.hearsDevices) },
             hosts: MemberHosts(stateStore: stateStore, logger: logger),
             publishing: try publishingLoops(
                 loaded.configuration, cluster: markingCluster, interim: interim),

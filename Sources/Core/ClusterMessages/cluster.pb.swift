@@ -215,6 +215,14 @@ package nonisolated struct MessageCommand: @unchecked Sendable {
     set {_uniqueStorage()._body = .reportSdn(newValue)}
   }
 
+  package var changeSdn: MessageChangeSDN {
+    get {
+      if case .changeSdn(let v)? = _storage._body {return v}
+      return MessageChangeSDN()
+    }
+    set {_uniqueStorage()._body = .changeSdn(newValue)}
+  }
+
   package var reportMember: MessageReportMember {
     get {
       if case .reportMember(let v)? = _storage._body {return v}
@@ -415,6 +423,14 @@ package nonisolated struct MessageCommand: @unchecked Sendable {
     set {_uniqueStorage()._body = .reportLinks(newValue)}
   }
 
+  package var reportDevices: MessageReportDevices {
+    get {
+      if case .reportDevices(let v)? = _storage._body {return v}
+      return MessageReportDevices()
+    }
+    set {_uniqueStorage()._body = .reportDevices(newValue)}
+  }
+
   package var keepMarks: MessageKeepMarks {
     get {
       if case .keepMarks(let v)? = _storage._body {return v}
@@ -486,6 +502,7 @@ package nonisolated struct MessageCommand: @unchecked Sendable {
     case releaseBrake(MessageReleaseBrake)
     case pausePublishing(MessagePausePublishing)
     case reportSdn(MessageReportSDN)
+    case changeSdn(MessageChangeSDN)
     case reportMember(MessageReportMember)
     case requestJoin(MessageJoinRequest)
     case allowReplacement(MessageAllowReplacement)
@@ -511,6 +528,7 @@ package nonisolated struct MessageCommand: @unchecked Sendable {
     case hideGuest(MessageHideGuest)
     case restoreState(MessageRestoreState)
     case reportLinks(MessageHostLinks)
+    case reportDevices(MessageReportDevices)
     case keepMarks(MessageKeepMarks)
     case forgetProvider(MessageForgetProvider)
     case allocateAddress(MessageAllocationStep)
@@ -4790,6 +4808,14 @@ package nonisolated struct MessageSnapshotRecord: Sendable {
   }
 
   /// After the links.
+  package var networkDevices: MessageNetworkDevices {
+    get {
+      if case .networkDevices(let v)? = record {return v}
+      return MessageNetworkDevices()
+    }
+    set {record = .networkDevices(newValue)}
+  }
+
   /// In several pieces if there are many.
   package var providerMarks: MessageProviderMarks {
     get {
@@ -4867,6 +4893,7 @@ package nonisolated struct MessageSnapshotRecord: Sendable {
     case guestLedger(MessageGuestLedger)
     case hostLinks(MessageHostLinks)
     /// After the links.
+    case networkDevices(MessageNetworkDevices)
     /// In several pieces if there are many.
     case providerMarks(MessageProviderMarks)
     case provisionedRecords(MessageProvisionedRecords)
@@ -5812,7 +5839,7 @@ nonisolated extension MessageNodeKey: SwiftProtobuf.Message, SwiftProtobuf._Mess
 
 nonisolated extension MessageCommand: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Command"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}time_seconds\0\u{1}found\0\u{1}configure\0\u{3}report_guests\0\u{3}report_hosts\0\u{3}report_gone\0\u{1}advance\0\u{3}record_writes\0\u{1}owe\0\u{1}approve\0\u{3}release_brake\0\u{3}pause_publishing\0\u{3}report_sdn\0\u{1}term\0\u{3}covered_nodes\0\u{3}report_member\0\u{3}request_join\0\u{3}allow_replacement\0\u{3}settle_settings\0\u{3}raise_level\0\u{3}claim_address\0\u{3}settle_claim\0\u{3}turn_clock_back\0\u{3}change_network\0\u{4}\u{10}edit_records\0\u{3}stage_records\0\u{3}import_zone\0\u{3}remove_zone\0\u{4}\u{7}sign_zone\0\u{3}publish_zone\0\u{3}unsign_zone\0\u{4}\u{8}keep_secret\0\u{3}share_secret\0\u{4}'reverse_zone\0\u{4}d\u{1}owe_guests\0\u{3}record_guests\0\u{4}\u{13}provision_record\0\u{3}reserve_address\0\u{3}free_address\0\u{2}\u{12}author\0\u{3}hide_guest\0\u{3}restore_state\0\u{3}stage_backup\0\u{3}restore_backup\0\u{4}\u{10}keep_marks\0\u{3}forget_provider\0\u{4}\u{13}report_links\0\u{4}<allocate_address\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}time_seconds\0\u{1}found\0\u{1}configure\0\u{3}report_guests\0\u{3}report_hosts\0\u{3}report_gone\0\u{1}advance\0\u{3}record_writes\0\u{1}owe\0\u{1}approve\0\u{3}release_brake\0\u{3}pause_publishing\0\u{3}report_sdn\0\u{1}term\0\u{3}covered_nodes\0\u{3}report_member\0\u{3}request_join\0\u{3}allow_replacement\0\u{3}settle_settings\0\u{3}raise_level\0\u{3}claim_address\0\u{3}settle_claim\0\u{3}turn_clock_back\0\u{3}change_network\0\u{4}\u{10}edit_records\0\u{3}stage_records\0\u{3}import_zone\0\u{3}remove_zone\0\u{4}\u{7}sign_zone\0\u{3}publish_zone\0\u{3}unsign_zone\0\u{4}\u{8}keep_secret\0\u{3}share_secret\0\u{4}'reverse_zone\0\u{4}d\u{1}owe_guests\0\u{3}record_guests\0\u{4}\u{13}provision_record\0\u{3}reserve_address\0\u{3}free_address\0\u{2}\u{12}author\0\u{3}hide_guest\0\u{3}restore_state\0\u{3}stage_backup\0\u{3}restore_backup\0\u{4}\u{10}keep_marks\0\u{3}forget_provider\0\u{4}\u{13}report_links\0\u{3}report_devices\0\u{4};allocate_address\0\u{4}<change_sdn\0")
 
   fileprivate class _StorageClass {
     var _timeSeconds: UInt64 = 0
@@ -6416,6 +6443,19 @@ nonisolated extension MessageCommand: SwiftProtobuf.Message, SwiftProtobuf._Mess
             _storage._body = .reportLinks(v)
           }
         }()
+        case 281: try {
+          var v: MessageReportDevices?
+          var hadOneofValue = false
+          if let current = _storage._body {
+            hadOneofValue = true
+            if case .reportDevices(let m) = current {v = m}
+          }
+          try decoder.decodeSingularMessageField(value: &v)
+          if let v = v {
+            if hadOneofValue {try decoder.handleConflictingOneOf()}
+            _storage._body = .reportDevices(v)
+          }
+        }()
         case 340: try {
           var v: MessageAllocationStep?
           var hadOneofValue = false
@@ -6427,6 +6467,19 @@ nonisolated extension MessageCommand: SwiftProtobuf.Message, SwiftProtobuf._Mess
           if let v = v {
             if hadOneofValue {try decoder.handleConflictingOneOf()}
             _storage._body = .allocateAddress(v)
+          }
+        }()
+        case 400: try {
+          var v: MessageChangeSDN?
+          var hadOneofValue = false
+          if let current = _storage._body {
+            hadOneofValue = true
+            if case .changeSdn(let m) = current {v = m}
+          }
+          try decoder.decodeSingularMessageField(value: &v)
+          if let v = v {
+            if hadOneofValue {try decoder.handleConflictingOneOf()}
+            _storage._body = .changeSdn(v)
           }
         }()
         default: break
@@ -6632,9 +6685,17 @@ nonisolated extension MessageCommand: SwiftProtobuf.Message, SwiftProtobuf._Mess
         guard case .reportLinks(let v)? = _storage._body else { preconditionFailure() }
         try visitor.visitSingularMessageField(value: v, fieldNumber: 280)
       }()
+      case .reportDevices?: try {
+        guard case .reportDevices(let v)? = _storage._body else { preconditionFailure() }
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 281)
+      }()
       case .allocateAddress?: try {
         guard case .allocateAddress(let v)? = _storage._body else { preconditionFailure() }
         try visitor.visitSingularMessageField(value: v, fieldNumber: 340)
+      }()
+      case .changeSdn?: try {
+        guard case .changeSdn(let v)? = _storage._body else { preconditionFailure() }
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 400)
       }()
       default: break
       }
@@ -13283,7 +13344,7 @@ nonisolated extension MessageGuestFilter: SwiftProtobuf.Message, SwiftProtobuf._
 
 nonisolated extension MessageSnapshotRecord: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".SnapshotRecord"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}header\0\u{1}member\0\u{3}pending_join\0\u{1}proposals\0\u{1}serial\0\u{1}guest\0\u{1}claim\0\u{1}brake\0\u{1}provider\0\u{1}owed\0\u{3}former_provider\0\u{1}end\0\u{1}journal\0\u{3}ended_claim\0\u{4}\u{6}static_zone\0\u{1}statics\0\u{1}stage\0\u{4}\u{8}signed_zone\0\u{3}signed_sets\0\u{2}\u{9}secret\0\u{4}<zone_change\0\u{4}d\u{1}guest_ledger\0\u{4}\u{14}provisioned_records\0\u{1}reservation\0\u{4}\u{16}backup_part\0\u{4}\u{11}provider_marks\0\u{4}\u{14}host_links\0\u{2}<allocation\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}header\0\u{1}member\0\u{3}pending_join\0\u{1}proposals\0\u{1}serial\0\u{1}guest\0\u{1}claim\0\u{1}brake\0\u{1}provider\0\u{1}owed\0\u{3}former_provider\0\u{1}end\0\u{1}journal\0\u{3}ended_claim\0\u{4}\u{6}static_zone\0\u{1}statics\0\u{1}stage\0\u{4}\u{8}signed_zone\0\u{3}signed_sets\0\u{2}\u{9}secret\0\u{4}<zone_change\0\u{4}d\u{1}guest_ledger\0\u{4}\u{14}provisioned_records\0\u{1}reservation\0\u{4}\u{16}backup_part\0\u{4}\u{11}provider_marks\0\u{4}\u{14}host_links\0\u{3}network_devices\0\u{2};allocation\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -13642,6 +13703,19 @@ nonisolated extension MessageSnapshotRecord: SwiftProtobuf.Message, SwiftProtobu
           self.record = .hostLinks(v)
         }
       }()
+      case 281: try {
+        var v: MessageNetworkDevices?
+        var hadOneofValue = false
+        if let current = self.record {
+          hadOneofValue = true
+          if case .networkDevices(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.record = .networkDevices(v)
+        }
+      }()
       case 340: try {
         var v: MessageAllocation?
         var hadOneofValue = false
@@ -13773,6 +13847,10 @@ nonisolated extension MessageSnapshotRecord: SwiftProtobuf.Message, SwiftProtobu
     case .hostLinks?: try {
       guard case .hostLinks(let v)? = self.record else { preconditionFailure() }
       try visitor.visitSingularMessageField(value: v, fieldNumber: 280)
+    }()
+    case .networkDevices?: try {
+      guard case .networkDevices(let v)? = self.record else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 281)
     }()
     case .allocation?: try {
       guard case .allocation(let v)? = self.record else { preconditionFailure() }

@@ -79,6 +79,8 @@ package struct Command: Hashable, Sendable {
         case recordGuests(GuestWriteReport)
         /// Store the links of a host. From level 2 on.
         case reportLinks(HostLinks)
+        /// Record devices that are no guests.
+        case reportDevices(DeviceReport)
         /// Hide a guest, or publish it again.
         case hideGuest(GuestHiding)
         /// Raise the serials of zones. Version 0.2.0 also restored backups with it.

@@ -48,6 +48,7 @@ extension ReplicatedState {
             // command.
             if let end = nextZoneEnd, end.seconds <= advancedSeconds {
                 expiredClaims = []
+                expireDevices()
                 return endZone(end.apex)
             }
             expireParts()
@@ -70,6 +71,7 @@ extension ReplicatedState {
             .releaseBrake(.provider), .pausePublishing, .reportSDN, .reportMember, .requestJoin,
             .allowReplacement, .claim, .settleClaim, .editRecords, .stageRecords, .signZone,
             .keepSecret, .shareSecret, .oweGuests, .recordGuests, .reportLinks, .hideGuest,
+            .reportDevices,
             .keepMarks, .forgetProvider, .provisionRecord, .reserveAddress, .freeAddress,
             .allocate:
             let outcome = changeParts(command, by: node)
@@ -106,6 +108,7 @@ extension ReplicatedState {
         case .oweGuests(let server, let ids): owe(ids, to: server)
         case .recordGuests(let report): take(report)
         case .reportLinks(let links): return take(links, command, by: node)
+        case .reportDevices(let report): record(report)
         case .hideGuest(let hiding): return take(hiding)
         case .keepMarks(let provider, let marks): keep(marks, for: provider)
         case .forgetProvider(let name): forget(provider: name)
@@ -152,6 +155,7 @@ extension ReplicatedState {
         remember(ended: expiredClaims)
         staticIndex.expire(atSeconds: advancedSeconds)
         expirePendingJoins()
+        expireDevices()
         expireBackupStage()
     }
 }
@@ -189,6 +193,7 @@ extension Command.Body {
             .approve, .releaseBrake, .pausePublishing, .reportSDN, .reportMember, .requestJoin,
             .allowReplacement, .claim, .settleClaim, .editRecords, .stageRecords, .importZone,
             .removeZone, .reverseZone, .signZone, .unsignZone, .shareSecret, .hideGuest,
+            .reportDevices,
             .restoreState, .reportLinks, .forgetProvider, .provisionRecord, .reserveAddress,
             .freeAddress, .allocate, .stageBackup, .restoreBackup, .changeNetwork:
             false

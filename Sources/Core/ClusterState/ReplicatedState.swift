@@ -78,6 +78,8 @@ package struct ReplicatedState: Sendable {
     var claimTable = ClaimTable()
     /// The last claim on each address that has none now.
     var endedClaims = ClaimTable()
+    /// The devices that are no guests.
+    package internal(set) var devices = DeviceTable()
     /// The addresses that are reserved for hosts.
     var reservationTable = ReservationTable()
     /// The addresses that IPAM servers make for claims.

@@ -149,6 +149,9 @@ package struct DerivationRules: Hashable, Sendable {
     /// Guests of a restored backup keep what they have while Proxmox does not have them yet.
     package var awaitsRestoredGuests: Bool { level >= 4 }
 
+    /// Devices that are no guests are recorded, and keep claims away.
+    package var keepsDevices: Bool { level >= 4 }
+
     /// Networks can be added by command, beside those of the settings file.
     package var addsNetworks: Bool { level >= 4 }
 }

@@ -19,6 +19,7 @@ extension ProblemCode {
         signaturesEnding, keysOnTooFewHosts, keysNotReadable, networkNotApplied, networkDrift,
         addressInUseTwice, tokenMissing, listeningFailed, publishingPaused, guestsNotRecorded,
         addressContested, guestsNotBack,
+        addressUsedByDevice, tooManyDevices,
         guestAddressDoubted, guestAddressRefused, networkUnmapped, guestNoAgent,
         guestAgentNotRunning, guestLocked, guestNoAddress, guestNoUsableName, guestNameTaken,
         guestNameWithheld, memberSilent, leaderSilent, versionsDiffer, twoHosts, recordsLeftBehind,
@@ -313,7 +314,7 @@ extension ProblemCode {
         remedy: "run pipamctl setup")
     package static let listeningFailed = Self(
         "listening_failed", .error, .network,
-        "This host cannot listen on the port of a virtual machine.",
+        "This host cannot listen on the port of a virtual machine, or on a bridge.",
         remedy: "pipam-observer needs CAP_NET_RAW, AF_PACKET and a descriptor for each port; see "
             + "systemctl cat pipam-observer")
     package static let publishingPaused = Self(
@@ -338,6 +339,14 @@ extension ProblemCode {
         "Proxmox does not have guests of the restored backup yet.",
         remedy: "restore them in Proxmox; for those that will not come back, run pipamctl guest "
             + "forget")
+    package static let addressUsedByDevice = Self(
+        "address_used_by_device", .notice, .network,
+        "A device that is no guest uses the address of a running guest, a host or a claim.",
+        remedy: "give one of the two another address")
+    package static let tooManyDevices = Self(
+        "too_many_devices", .notice, .network,
+        "A network has a flood of ARP or a router with proxy ARP, so not every device is recorded.",
+        remedy: "stop the sender, or turn off proxy ARP at the router")
     package static let guestAddressDoubted = Self(
         "guest_address_doubted", .notice, .guests,
         "A VM has been heard for a minute with another address, and not with its published one.",

@@ -10,6 +10,8 @@ package struct ProblemRegistry: Sendable {
         case state
         /// Looks at all guests.
         case guests
+        /// Looks at the devices that are no guests.
+        case devices
         /// On the leader: looks at the providers, the members and the signer.
         case leader
         /// On other hosts: asks the leader for those.

@@ -6,7 +6,8 @@ import Inventory
 ///
 ///     kernel's events ──> what to list again ──> HostModel ──> FrameServer ──> the agent
 ///     /etc/pve, once a second and at hints ──────────^              ^
-///     frames on machines' ports ──> PortListeners ──────────────────┘
+///     frames on machines' ports ──> PortListeners ──────────────────┤
+///     ARP on bridges ──> BridgeListeners, BridgeScanner ────────────┘
 ///
 /// Only the thread that calls `run` may use it. That thread sleeps unless something happens.
 package final class HostObserver {
@@ -27,6 +28,8 @@ package final class HostObserver {
     private let fileEvents = FileEvents()
     private let server: FrameServer
     private let ports: PortListeners
+    private let bridges = BridgeListeners()
+    private let scanner = BridgeScanner()
     /// The virtual machines that `ports` was last told to listen to.
     private var listened: Set<UInt32> = []
     private var model = HostModel()
@@ -87,6 +90,7 @@ package final class HostObserver {
                 nextFileLook = min(nextFileLook, lastFileLook + Self.filePause)
             }
             turn(at: .now)
+            if server.isOpen { turnToBridges(at: .now) }
             server.serve(
                 guests: { self.model.files.own.keys.sorted() },
                 others: { self.model.files.others?.keys.sorted() }
@@ -97,7 +101,7 @@ package final class HostObserver {
     private var nextTurn: ContinuousClock.Instant {
         var times = [nextFileLook, nextHeartbeat, nextRound, nextCheck]
         if changes.concernsHost || changes.isIncomplete { times.append(nextList) }
-        times += [model.runs.nextLook, ports.nextTurn].compactMap(\.self)
+        times += [model.runs.nextLook, ports.nextTurn, scanner.nextTurn].compactMap(\.self)
         return times.min() ?? nextFileLook
     }
 
@@ -157,6 +161,16 @@ package final class HostObserver {
             pipam_memory_trim()
             pipam_memory_forget_code()
         }
+    }
+
+    private func turnToBridges(at now: ContinuousClock.Instant) {
+        let (orders, problem) = (server.bridgeOrders, bridges.problem)
+        if scanner.turn(orders.scan, on: model, at: now) { server.tell(.scanned) }
+        let sender = scanner.sender(at: now)
+        if bridges.turn(on: orders.bridges, in: model.table, scanner: sender, at: now) {
+            server.tell(.heard)
+        }
+        if bridges.problem != problem { server.tell(.listening) }
     }
 
     // MARK: Reading
@@ -324,7 +338,9 @@ package final class HostObserver {
         case .guest(let vmid):
             model.guest(vmid, heard: heard(of: vmid)).map(HostFrame.guest)
                 ?? .departed(vmid: vmid)
-        case .listening: .listening(problem: ports.problem ?? "")
+        case .listening: .listening(problem: ports.problem ?? bridges.problem ?? "")
+        case .heard: .heard(bridges.heard)
+        case .scanned: scanner.result.map(HostFrame.scanned)
         case .other(let vmid): model.files.other(vmid, in: files)
         case .complete: .complete
         case .heartbeat: .heartbeat(problem: model.files.problem ?? problem ?? "")

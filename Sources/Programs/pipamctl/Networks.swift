@@ -7,7 +7,7 @@ struct Networks: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "network",
         abstract: "Declare networks, and show who has which address in them.",
-        subcommands: [List.self, Show.self, Add.self, Change.self, Remove.self])
+        subcommands: [List.self, Show.self, Scan.self, Add.self, Change.self, Remove.self])
 
     /// `pipamctl network list`
     struct List: AsyncParsableCommand {
@@ -29,7 +29,7 @@ struct Networks: AsyncParsableCommand {
     struct Show: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             abstract: "Show every address of a network with its holder, and the gaps.",
-            discussion: "pipam does not see printers and the like: a gap may be in use.")
+            discussion: "A silent device may be in a gap; pipamctl network scan finds it.")
 
         @OptionGroup var common: CommonOptions
         @OptionGroup var reading: ReadingOptions

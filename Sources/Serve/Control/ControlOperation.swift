@@ -237,6 +237,9 @@ extension ControlOperation {
     package static let setNetwork = Self(.action, "/v1/networks/set").open(to: .changing)
     /// Remove a network that was added so.
     package static let removeNetwork = Self(.action, "/v1/networks/remove").open(to: .changing)
+    /// Ask for some addresses of a network by ARP, and record the devices that answer.
+    package static let scanNetwork = Self(.action, "/v1/networks/scan", isForwardable: true)
+        .open(to: .changing)
     /// Guests, addresses, networks and records that match a text.
     package static let search = Self(.question, "/v1/search", reading: .stale).open(to: .looking)
     /// The addresses in use, and the claims.

@@ -180,6 +180,9 @@ package protocol ControlService: Sendable {
     /// One network with its addresses and gaps. `notFound` for an unknown name.
     func network(_ query: NetworkQuery) async throws(ControlError) -> NetworkAnswer
 
+    /// One step of a scan. `conflict` if no host has an address in the network.
+    func scanNetwork(_ request: NetworkScanRequest) async throws(ControlError) -> NetworkScanAnswer
+
     /// Declares a network. `conflict` if a file or another command has declared it otherwise.
     func addNetwork(_ request: NetworkRequest) async throws(ControlError) -> NetworkChangeAnswer
 

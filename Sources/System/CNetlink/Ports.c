@@ -87,6 +87,37 @@ int pipam_port_address(int socket, uint8_t address[6])
     return 0;
 }
 
+int pipam_arp_open(int32_t link)
+{
+    /* Room for about 4,000 frames, since the socket is read only now and then. */
+    const int room = 2 << 20;
+    int s = socket(AF_PACKET, SOCK_RAW | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+    if (s < 0)
+        return -errno;
+    struct sockaddr_ll place = {
+        .sll_family = AF_PACKET, .sll_protocol = htons(ETH_P_ARP), .sll_ifindex = link
+    };
+    if ((setsockopt(s, SOL_SOCKET, SO_RCVBUFFORCE, &room, sizeof room) == 0
+         || setsockopt(s, SOL_SOCKET, SO_RCVBUF, &room, sizeof room) == 0)
+        && bind(s, (struct sockaddr *)&place, sizeof place) == 0)
+        return s;
+    int code = errno;
+    close(s);
+    return -code;
+}
+
+long pipam_arp_receive(int socket, int32_t link, void *buffer, size_t capacity, bool *was_tagged)
+{
+    struct sockaddr_ll from = { 0 };
+    socklen_t length = sizeof from;
+    ssize_t count = recvfrom(socket, buffer, capacity, 0, (struct sockaddr *)&from, &length);
+    if (count < 0)
+        return -errno;
+    /* A tagged frame goes to the link of its VLAN, or to nobody. */
+    *was_tagged = from.sll_ifindex != link || from.sll_pkttype == PACKET_OTHERHOST;
+    return count;
+}
+
 int pipam_ports_open(void)
 {
     return result(epoll_create1(EPOLL_CLOEXEC));

@@ -38,7 +38,8 @@ struct ConfigurationDecoder {
         configuration.cluster = decodeCluster(root.section("cluster"))
         configuration.proxmox = decodeProxmox(root.section("proxmox"))
         configuration.mappings = decodeMappings(root.section("mapping"))
-        configuration.networks = decodeNetworks(root.section("network"))
+        (configuration.networks, configuration.unprobedNetworks) =
+            decodeNetworks(root.section("network"))
         configuration.zones = decodeZones(root.section("dns"))
         configuration.nameserver = decodeNameserver(root.section("nameserver"))
         configuration.powerDNS = decodePowerDNS(root.section("dns"))
@@ -92,6 +93,9 @@ struct ConfigurationDecoder {
         configuration.takesNeighbours = root.boolean("neighbour_hints") ?? false
         configuration.listensToGuests = root.section("listening").boolean("enabled")
         configuration.asksGuests = root.section("listening").boolean("ask")
+        configuration.hearsDevices =
+            root.section("listening").boolean("devices") ?? false
+            && configuration.listensToGuests != false
         configuration.fullReconcileInterval =
             root.seconds("full_reconcile_interval").flatMap { $0 > .zero ? $0 : nil }
         configuration.driftCheckInterval =

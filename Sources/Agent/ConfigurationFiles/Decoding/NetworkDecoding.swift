@@ -8,12 +8,14 @@ extension ConfigurationDecoder {
     private static let networkTextOctets = 255
 
     /// Sorted by routing domain and prefix.
-    mutating func decodeNetworks(_ section: ConfigurationSection) -> [Network] {
+    mutating func decodeNetworks(_ section: ConfigurationSection)
+        -> (all: [Network], unprobed: [Network])
+    {
         guard section.entries.count <= Network.limit else {
             report(section, "", "has more than \(Network.limit) networks; declare fewer")
-            return []
+            return ([], [])
         }
-        var networks: [Network] = []
+        var (networks, unprobed) = ([Network](), [Network]())
         for entry in section.entries where entry.node.isTable {
             let part = ConfigurationSection(entry.node, path: section.path + [entry.key])
             guard let network = network(entry.key, part, line: entry.line) else { continue }
@@ -26,9 +28,11 @@ extension ConfigurationDecoder {
                 report(part, "", line: entry.line, "is declared as \(other) already; join the two")
             } else {
                 networks.append(network)
+                if part.boolean("probe") == false { unprobed.append(network) }
             }
         }
-        return networks.sorted { ($0.routingDomain, $0.prefix) < ($1.routingDomain, $1.prefix) }
+        networks.sort { ($0.routingDomain, $0.prefix) < ($1.routingDomain, $1.prefix) }
+        return (networks, unprobed)
     }
 
     private mutating func network(

@@ -67,6 +67,9 @@ extension AddressHolder {
                 .record, name: (key.type == .ptr ? target : nil) ?? "\(key.owner)",
                 evidence: "\(isProvisioned ? "Foreman's" : "your own") \(key.type) record")
         case .nameServer: self.init(.nameServer, name: "", evidence: "named in the settings")
+        case .device(let device):
+            self.init(.device, name: "\(device.mac)", evidence: "last seen on \(device.lastDay)")
+            (mac, lastSeen) = ("\(device.mac)", device.lastSeconds)
         case .range(let range, .edge): self.init(.reserved, name: "\(range)", evidence: "\(use)")
         case .range(let range, let purpose):
             self.init(purpose == .dhcp ? .dhcp : .reserved, name: "\(range)", evidence: "declared")

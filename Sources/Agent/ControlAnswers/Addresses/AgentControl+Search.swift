@@ -90,7 +90,7 @@ private struct Search {
         return best
     }
 
-    /// Addresses that match, and those of matching hosts, claims and reservations.
+    /// Addresses that match, and those of matching hosts, claims, reservations and devices.
     private var addresses: [ScopedAddress] {
         var found: [ScopedAddress] = []
         if pattern.isAboutAddresses {
@@ -106,7 +106,7 @@ private struct Search {
         }
         let hosts = state.hosts.filter { pattern.match($0.name) != nil }.flatMap(\.addresses)
         let named =
-            claimed.map(\.scopedAddress)
+            claimed.map(\.scopedAddress) + state.devices.addresses { pattern.match($0) != nil }
             + (reserved.map(\.address) + hosts).map { ScopedAddress($0) }
         if !named.isEmpty { found = Set(found + named).sorted() }
         guard let address = pattern.address else { return found }

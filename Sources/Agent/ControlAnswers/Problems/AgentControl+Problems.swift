@@ -65,6 +65,9 @@ extension AgentControl {
             await clusterProblems(facts, nowSeconds: now) + view.problems(parts.current)
                 + zoneProblems(signing, nowSeconds: now) + hostProblems(nowSeconds: now),
             of: .state)
+        parts.set(
+            await stateStore.read { DeviceProblems(state: $0, nowSeconds: now).notices },
+            of: .devices)
         await surveyGuests(at: view.index, thrift: thrift)
         let told = await providers
         return Overview(

@@ -122,6 +122,7 @@ package final class HostView: Sendable {
     private let values = Mutex(Values())
     /// Sent when there is something new.
     let signal = Signal()
+    let bridges = BridgeChannel()
     /// Called when a guest agent has to be asked at once.
     let whenRenumbered = Mutex<(@Sendable () -> Void)?>(nil)
 
@@ -129,6 +130,9 @@ package final class HostView: Sendable {
 
     /// Takes a message of the observer.
     func take(_ event: ObserverConnection.Event) {
+        if case .frames(let frames) = event, frames.count(where: bridges.receive) == frames.count {
+            return
+        }
         let now = ContinuousClock.now
         let isRenumbered = values.withLock { values in
             values.take(event, at: now)
@@ -208,7 +212,7 @@ extension HostFrame {
         switch self {
         case .guest(let guest): guest.kind == .qemu
         case .places, .departed, .complete: true
-        case .begin, .zones, .links, .elsewhere, .heartbeat, .listening: false
+        case .begin, .zones, .links, .elsewhere, .heartbeat, .listening, .heard, .scanned: false
         }
     }
 }

@@ -69,6 +69,8 @@ package struct HostWatch: Sendable {
             logger.error("cannot read this host's guests: \(error)")
             return
         }
+        view.bridges.use(connection)
+        defer { view.bridges.use(nil) }
         var progress = Progress()
         var isRepeating = false
         while !Task.isCancelled {

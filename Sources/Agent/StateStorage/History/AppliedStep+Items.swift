@@ -20,6 +20,7 @@ extension AppliedStep {
         }
         items += sets.map { $0.item(origin) }
         items += expiredClaims.map { HistoryItem(origin, claim: $0, from: $0.holder, to: nil) }
+        items += devices.map { HistoryItem(origin, device: $0) }
         if furtherSets > 0 {
             items.append(
                 HistoryItem(origin, .record, "\(furtherSets) further record sets", to: ["changed"]))
@@ -60,6 +61,7 @@ extension AppliedStep {
             "plan carried out"
         case .allocate(.end), .allocate(.forget): "claim over"
         case .reportLinks: "host reported"
+        case .reportDevices(let report): report.wasAsked ? "device answered" : "device heard"
         case .provisionRecord(let wish): "asked for by \(wish.requester)"
         case .reserveAddress(let reservation, _): "asked for by \(reservation.requester)"
         case .freeAddress: "host removed"
@@ -101,7 +103,7 @@ extension AppliedStep {
         case .reportHosts, .advance, .recordWrites, .owe, .reportSDN, .reportMember, .requestJoin,
             .editRecords, .stageRecords, .importZone, .removeZone, .reverseZone, .publishZone,
             .keepSecret, .shareSecret, .oweGuests, .recordGuests, .keepMarks, .forgetProvider,
-            .reportLinks, .provisionRecord, .stageBackup:
+            .reportLinks, .reportDevices, .provisionRecord, .stageBackup:
             []
         }
     }
@@ -264,6 +266,13 @@ extension AppliedStep.SetChange {
 }
 
 extension HistoryItem {
+    fileprivate init(_ origin: Origin, device: DeviceTable.Change) {
+        let mac = ["\(device.mac)"]
+        self.init(
+            origin, .device, "device at \(device.address)", from: device.isNew ? [] : mac,
+            to: device.isNew ? mac : [], address: "\(device.address.address)")
+    }
+
     fileprivate init(_ origin: Origin, claim: Claim, from: String?, to: String?) {
         self.init(
             origin, .claim, "address \(claim.address)", from: from.map { [$0] } ?? [],

@@ -36,6 +36,8 @@ struct AppliedStep: Sendable {
     private(set) var settings: ClusterSettings?
     /// Claims that the command ended.
     private(set) var expiredClaims: [Claim] = []
+    /// Devices that the command recorded or forgot.
+    private(set) var devices: [DeviceTable.Change] = []
     /// The guests that were reported, after the command.
     private(set) var guests: [GuestID: CommandContext.Past] = [:]
 
@@ -50,6 +52,10 @@ struct AppliedStep: Sendable {
         outcome = step.outcome
         if context.settings != nil { settings = state.settings }
         if case .advance = command.body { expiredClaims = state.expiredClaims }
+        switch command.body {
+        case .advance, .reportDevices: devices = state.devices.changes
+        default: break
+        }
         if case .reportGuests(let reports) = command.body {
             for id in reports.map(\.guest.id) + context.guests.keys {
                 guests[id] = state.guests[id].map(CommandContext.Past.init)

@@ -54,6 +54,7 @@ struct CommandContext: Sendable {
         case .found, .recordWrites, .owe, .reportSDN, .approve, .releaseBrake, .pausePublishing,
             .reportMember, .requestJoin, .allowReplacement, .editRecords, .stageRecords,
             .publishZone, .keepSecret, .shareSecret, .oweGuests, .recordGuests, .restoreState,
+            .reportDevices,
             .reportLinks, .keepMarks, .forgetProvider, .provisionRecord, .reserveAddress,
             .freeAddress, .allocate, .stageBackup, .turnClockBack:
             break

@@ -14,7 +14,8 @@ package struct HistorySubject: Sendable {
     /// - `guests`: the VMIDs of guests that have this name now.
     package init(_ text: String, guests: some Sequence<UInt32>) {
         let number = UInt32(text)
-        self.text = IPAddress(text)?.description ?? text.lowercased()
+        let mac = text.count(where: \.isHexDigit) == 12 ? MACAddress(text) : nil
+        self.text = IPAddress(text)?.description ?? mac?.description ?? text.lowercased()
         name =
             number == nil && IPAddress(text) == nil ? DomainName(text).map { "\($0)" } : nil
         self.guests = Set(guests).union(number.map { [$0] } ?? [])

@@ -16,7 +16,7 @@ package struct NetworkUsage: Sendable {
     /// Those of destroyed guests, which are shown and given out.
     private let left: [ClosedRange<UInt128>]
     private let kept: [(range: AddressRange, use: AddressUse)]
-    /// What no claim is given.
+    /// What no claim is given, and the addresses of devices.
     private let taken: [ClosedRange<UInt128>]
 
     /// Takes time for each run of neighbouring addresses in the network.
@@ -30,6 +30,7 @@ package struct NetworkUsage: Sendable {
             TakenNumbers(
                 forClaimsIn: pool, of: table, isLastResort: true,
                 besides: numbers(own + network.likelyGateways)
+                    + state.devices.numbers(in: pool.space).runs(in: pool.subnet.numbers)
             ).runs
         left = state.guestAddresses.destroyed.numbers(in: pool.space).runs(in: pool.subnet.numbers)
         kept = state.declaredNetworks(overlapping: pool).flatMap(table.rangeUses)
@@ -112,6 +113,7 @@ extension ReplicatedState {
         add(claims.lazy.map(\.scopedAddress))
         add(zones.statics.addresses.all.lazy.map(\.key))
         add(zones.provisioned.addresses.all.lazy.map(\.key))
+        add(devices.addresses)
         add(hostAddresses.keys)
         add(guestAddresses.gateways.keys)
         add(links.values.flatMap(\.routers).map { ScopedAddress($0) })

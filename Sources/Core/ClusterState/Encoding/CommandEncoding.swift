@@ -101,6 +101,7 @@ extension Command.Body {
         case .keepSecret(let message): self = .keepSecret(SecretOffer(message))
         case .shareSecret(let message): self = .shareSecret(SecretOffer(message))
         case .oweGuests, .recordGuests, .hideGuest, .restoreState, .reportLinks, .keepMarks,
+            .reportDevices, .changeSdn,
             .forgetProvider, .provisionRecord, .reserveAddress, .freeAddress, .allocateAddress,
             .stageBackup, .restoreBackup, .turnClockBack, .changeNetwork:
             self = try Self(later: message, cluster: cluster)
@@ -116,6 +117,7 @@ extension Command.Body {
         case .recordGuests(let message):
             self = .recordGuests(GuestWriteReport(message, cluster: try Self.founded(cluster)))
         case .reportLinks(let message): self = .reportLinks(try HostLinks(message))
+        case .reportDevices(let message): self = .reportDevices(try DeviceReport(message))
         case .hideGuest(let message):
             self = .hideGuest(GuestHiding(message, cluster: try Self.founded(cluster)))
         case .restoreState(let message): self = .restoreState(try Restoration(message))
@@ -206,6 +208,7 @@ extension Command.Body {
         case .keepSecret(let offer): return .keepSecret(offer.keepMessage)
         case .shareSecret(let offer): return .shareSecret(offer.shareMessage)
         case .oweGuests, .recordGuests, .reportLinks, .hideGuest, .restoreState, .keepMarks,
+            .reportDevices,
             .forgetProvider, .allocate, .stageBackup, .restoreBackup, .turnClockBack,
             .changeNetwork:
             return laterMessage
@@ -219,6 +222,7 @@ extension Command.Body {
         case .oweGuests(let server, let ids): return .oweGuests(Self.owing(ids, to: server))
         case .recordGuests(let report): return .recordGuests(report.message)
         case .reportLinks(let links): return .reportLinks(links.message)
+        case .reportDevices(let report): return .reportDevices(report.message)
         case .hideGuest(let hiding): return .hideGuest(hiding.message)
         case .restoreState(let restoration): return .restoreState(restoration.message)
         case .keepMarks(let provider, let marks):

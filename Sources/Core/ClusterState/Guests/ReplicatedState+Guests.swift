@@ -166,6 +166,7 @@ extension ReplicatedState {
         }
         for mac in entry?.guest.interfaces.compactMap(\.mac) ?? [] {
             guestsByMAC[mac, default: []].insert(id)
+            devices.forget(mac)
         }
     }
 

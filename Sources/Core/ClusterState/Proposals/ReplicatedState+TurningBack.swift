@@ -47,6 +47,7 @@ extension ReplicatedState {
         pendingJoins = pendingJoins.filter { $0.value.heardSeconds <= now }
         staticIndex.stages = staticIndex.stages.filter { $0.value.sinceSeconds <= now }
         backupStage = nil
+        devices.turnClockBack(to: now)
         zones.turnClockBack(to: now)
     }
 

@@ -61,6 +61,7 @@ extension ReplicatedState {
         // The zones are replaced as a whole, so single changes are of no interest.
         _ = level < present.level ? raiseLevel(to: present.level) : []
         keepNetworks(of: present)
+        devices.merge(present.devices)
         keepGuests(of: present)
         keepAddresses(of: present)
         keepAllPointers()

@@ -141,6 +141,7 @@ extension SnapshotReader {
         case .zoneChange(let message): try take(message)
         case .guestLedger(let message): try state.restore(message)
         case .hostLinks(let message): state.links[message.node] = try HostLinks(message)
+        case .networkDevices(let message): try state.devices.restore(message)
         case .providerMarks(let message): try state.restore(message)
         case .provisionedRecords(let message): try state.restore(message, into: &provisioned)
         case .reservation(let message): try state.restore(message)
@@ -214,7 +215,7 @@ extension SnapshotReader {
             case .signedZone, .signedSets: 15
             case .zoneChange: 16
             case .guestLedger: 17
-            case .hostLinks: 18
+            case .hostLinks, .networkDevices: 18
             case .providerMarks: 19
             case .provisionedRecords: 20
             case .reservation: 21

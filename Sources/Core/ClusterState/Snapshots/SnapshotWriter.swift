@@ -33,7 +33,7 @@ package struct SnapshotWriter: Sendable {
     /// The sections of a snapshot.
     private enum Section {
         case head, serials, guests, claims, endedClaims, brakes, formerProviders
-        case staticZones, statics, stages, zoneChanges, guestLedgers, links, marks
+        case staticZones, statics, stages, zoneChanges, guestLedgers, links, devices, marks
         case provisioned, reservations, allocations, backupParts, end
         case journal(DomainName)
         case provider(String)
@@ -62,7 +62,7 @@ package struct SnapshotWriter: Sendable {
         for apex in state.zones.signed.keys.sorted() {
             sections += [.signedZone(apex), .signedSets(apex)]
         }
-        sections += [.zoneChanges, .guestLedgers, .links, .marks]
+        sections += [.zoneChanges, .guestLedgers, .links, .devices, .marks]
         sections += [.provisioned, .reservations, .allocations, .backupParts, .end]
         sections.reverse()
     }
@@ -163,6 +163,7 @@ package struct SnapshotWriter: Sendable {
         case .zoneChanges: return .records(state.zoneChangeRecords)
         case .guestLedgers: return .records(state.guestLedgerRecords)
         case .links: return .records(state.linkRecords)
+        case .devices: return .records(state.devices.records)
         case .marks: return .records(state.markRecords)
         case .provisioned: return .records(state.provisionedRecords)
         case .reservations: return .records(state.reservationRecords)

@@ -1,6 +1,7 @@
 package import Inventory
 
-/// The only kind of frame that the observer sends: a question to one guest, on its own port.
+/// The only kind of frame that the observer sends: a question to one guest on its own port, or one
+/// of a scan.
 package struct ARPRequest: Hashable, Sendable {
     /// No machine has this address (RFC 7600). 0.0.0.0 would make some guests drop theirs.
     static let dummySender = IPAddress.v4(IPv4Address(bits: 0xC000_0008))
@@ -11,7 +12,7 @@ package struct ARPRequest: Hashable, Sendable {
     package let target: IPAddress
     package let tag: VLANID?
 
-    /// The frame, which is no broadcast: a guest that bridges would carry that to other networks.
+    /// The frame. A guest is not asked by broadcast: one that bridges would carry that elsewhere.
     ///
     /// - `port`: the MAC address of the port itself. A bridge forwards no answer that goes there.
     package func frame(from port: MACAddress, to guest: MACAddress) -> [UInt8] {

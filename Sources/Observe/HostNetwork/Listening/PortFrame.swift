@@ -129,7 +129,7 @@ package enum PortFrame: Hashable, Sendable {
 }
 
 /// A part of a frame. Offsets count from its beginning, and nothing is read past its end.
-private struct Octets {
+struct Octets {
     let octets: ArraySlice<UInt8>
 
     init(_ octets: ArraySlice<UInt8>) { self.octets = octets }

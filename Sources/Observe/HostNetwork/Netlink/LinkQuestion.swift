@@ -16,6 +16,8 @@ enum LinkQuestion: Hashable {
     case ownAddresses
     /// The hardware addresses that IPv4 addresses were seen with.
     case neighbours
+    /// The same for IPv6.
+    case neighboursOfIPv6
     /// The number that a process's namespace has in ours.
     case namespace(ofProcess: Int32)
     /// By which port a bridge reaches a hardware address.
@@ -28,7 +30,7 @@ enum LinkQuestion: Hashable {
         case .linksElsewhere(let namespace): "the links of namespace \(namespace)"
         case .addresses(let namespace): "the addresses of namespace \(namespace)"
         case .ownAddresses: "the list of addresses"
-        case .neighbours: "the list of neighbours"
+        case .neighbours, .neighboursOfIPv6: "the list of neighbours"
         case .namespace(let process): "the namespace of process \(process)"
         case .port(let mac, _, _): "the port of \(mac)"
         }
@@ -39,7 +41,7 @@ enum LinkQuestion: Hashable {
         switch self {
         case .links, .portVLANs, .linksElsewhere: Int(RTM_NEWLINK)
         case .addresses, .ownAddresses: Int(RTM_NEWADDR)
-        case .neighbours, .port: Int(RTM_NEWNEIGH)
+        case .neighbours, .neighboursOfIPv6, .port: Int(RTM_NEWNEIGH)
         case .namespace: Int(RTM_NEWNSID)
         }
     }
@@ -68,6 +70,8 @@ enum LinkQuestion: Hashable {
             message(RTM_GETADDR, sequence, header: 8, family: 0, [])
         case .neighbours:
             message(RTM_GETNEIGH, sequence, header: 12, family: UInt8(AF_INET), [])
+        case .neighboursOfIPv6:
+            message(RTM_GETNEIGH, sequence, header: 12, family: UInt8(AF_INET6), [])
         case .namespace(let process):
             message(
                 RTM_GETNSID, sequence, header: 4, family: 0, flags: NLM_F_ACK,

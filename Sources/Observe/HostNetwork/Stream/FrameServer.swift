@@ -6,7 +6,7 @@ import Glibc
 final class FrameServer {
     /// What a frame is about.
     enum Topic: Hashable {
-        case begin, places, zones, links, complete, heartbeat, listening
+        case begin, places, zones, links, complete, heartbeat, listening, heard, scanned
         case guest(UInt32)
         /// A guest of another host.
         case other(UInt32)
@@ -25,6 +25,8 @@ final class FrameServer {
     private(set) var listened: Set<UInt32> = []
     /// The contests that a client has just named, by VMID.
     var contests: [UInt32: [AddressContest]]?
+    /// What to do on the bridges, as a client last ordered it.
+    private(set) var bridgeOrders = BridgeOrders()
 
     /// Throws if no socket can be opened at the path.
     init(path: String) throws(HostNetworkError) {
@@ -89,6 +91,7 @@ final class FrameServer {
             if wait.revents & Int16(POLLIN | POLLHUP | POLLERR) != 0 { client.hear() }
             if let named = client.listened.take() { listened = named }
             if let named = client.contests.take() { contests = named }
+            if let orders = client.bridgeOrders.take() { bridgeOrders = orders }
         }
         if waits[others.count].revents != 0 { accept() }
         return Set(waits.prefix(others.count).filter { $0.revents != 0 }.map(\.fd))
@@ -139,6 +142,7 @@ private final class Client {
     /// The virtual machines that it has just named.
     var listened: Set<UInt32>?
     var contests: [UInt32: [AddressContest]]?
+    var bridgeOrders: BridgeOrders?
     private var hasNamed = false
     /// The beginning of a request.
     private var request: [UInt8] = []
@@ -186,14 +190,19 @@ private final class Client {
                 listened = Set((0..<count).compactMap { request[...].u32(at: 5 + 4 * $0) })
                 hasNamed = true
                 if hasBegun { add(.listening) }
-            case .contests:
+            case .contests, .bridges:
                 guard let octets = request[...].u32(at: 1).map(Int.init) else { return }
                 isGone = !(HostFrame.headerOctets...HostFrame.maximumOctets).contains(octets)
                 length = 1 + octets
                 guard !isGone, request.count >= length else { return }
                 var reader = FrameReader(request[(1 + HostFrame.headerOctets)..<length])
-                contests = try? reader.contests()
-                isGone = contests == nil
+                if first == HostRequest.contests.rawValue {
+                    contests = try? reader.contests()
+                    isGone = contests == nil
+                } else {
+                    bridgeOrders = try? reader.bridgeOrders()
+                    isGone = bridgeOrders == nil
+                }
             case nil: isGone = true
             }
             request.removeFirst(length)

@@ -22,8 +22,11 @@ package enum HostFrame: Hashable, Sendable {
     /// The observer works. `problem` says what it cannot see and why, and is empty if it sees
     /// everything. This is sent regularly, even if nothing changes.
     case heartbeat(problem: String)
-    /// Why a port that the agent asked for is not listened on; empty if all are.
+    /// Why a port or bridge that the agent asked for is not listened on; empty if all are.
     case listening(problem: String)
+    /// Who has sent ARP since the last such frame, by bridge. A slow client misses some.
+    case heard([String: [BridgeSighting]])
+    case scanned(ScanAnswers)
 
     /// The version of this format; it has to be the same at both ends.
     static let version: UInt8 = 6
@@ -44,6 +47,8 @@ package enum HostFrame: Hashable, Sendable {
         case .links: 8
         case .elsewhere: 9
         case .listening: 10
+        case .heard: 11
+        case .scanned: 12
         }
     }
 
@@ -63,6 +68,8 @@ package enum HostFrame: Hashable, Sendable {
             writer.put(guest)
         case .departed(let vmid): writer.put(vmid)
         case .complete: break
+        case .heard(let heard): writer.put(heard)
+        case .scanned(let scan): writer.put(scan)
         case .heartbeat(let problem), .listening(let problem): writer.put(problem)
         }
         return writer.finished
@@ -85,6 +92,8 @@ package enum HostFrame: Hashable, Sendable {
         case 8: self = .links(try reader.links())
         case 9: self = .elsewhere(node: try reader.text(), try reader.guest())
         case 10: self = .listening(problem: try reader.text())
+        case 11: self = .heard(try reader.bridgeSightings())
+        case 12: self = .scanned(try reader.scanAnswers())
         default: throw .malformed
         }
         guard reader.isAtEnd else { throw .malformed }

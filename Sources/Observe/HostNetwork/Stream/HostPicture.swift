@@ -37,7 +37,7 @@ package struct HostPicture: Hashable, Sendable {
         case .departed(let vmid):
             guests[vmid] = nil
             return vmid
-        case .elsewhere: break
+        case .elsewhere, .heard, .scanned: break
         case .complete: isWhole = true
         case .listening(let problem): listeningProblem = problem.isEmpty ? nil : problem
         case .heartbeat(let problem): self.problem = problem.isEmpty ? nil : problem

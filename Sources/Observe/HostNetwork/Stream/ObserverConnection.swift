@@ -14,6 +14,8 @@ package enum HostRequest: UInt8, Sendable {
     case listen = 3
     /// Hold these contests, and no others. A frame with them follows.
     case contests = 4
+    /// Do this on the bridges, and nothing else. A frame with the orders follows.
+    case bridges = 5
 
     /// The most VMIDs in one request.
     static let maximumListened = 100_000
@@ -42,14 +44,23 @@ package final class ObserverConnection: Sendable {
     private let stopEnd: Int32
     private let orders = Orders()
 
-    /// What the observer has to do on the ports of virtual machines.
+    /// What the observer has to do on the ports of virtual machines, and on bridges.
     private final class Orders: Sendable {
         /// Those to listen to; `nil` before they are known.
         let vmids = Mutex<Set<UInt32>?>(nil)
         let contests = Mutex<[UInt32: [AddressContest]]>([:])
+        /// `nil` before they are known.
+        let bridges = Mutex<BridgeOrders?>(nil)
 
-        /// The requests for all that; empty before it is known whom to listen to.
+        /// The requests for all that is known.
         var octets: [UInt8] {
+            guard let orders = bridges.withLock({ $0 }) else { return portOctets }
+            var writer = FrameWriter(kind: HostRequest.bridges.rawValue, number: 0)
+            writer.put(orders)
+            return portOctets + [HostRequest.bridges.rawValue] + writer.finished
+        }
+
+        private var portOctets: [UInt8] {
             guard let all = vmids.withLock({ $0 }) else { return [] }
             let vmids = all.sorted().prefix(HostRequest.maximumListened)
             let numbers = [UInt32(vmids.count)] + vmids
@@ -104,6 +115,15 @@ package final class ObserverConnection: Sendable {
         let isNew = orders.contests.withLock { known in
             defer { known = contests }
             return known != contests
+        }
+        if isNew { _ = write(stopEnd, [UInt8(0)], 1) }
+    }
+
+    /// Has the observer do this on the bridges, and nothing else.
+    package func order(_ new: BridgeOrders) {
+        let isNew = orders.bridges.withLock { known in
+            defer { known = new }
+            return known != new
         }
         if isNew { _ = write(stopEnd, [UInt8(0)], 1) }
     }

@@ -42,7 +42,7 @@ struct Setup: AsyncParsableCommand {
 
     @Flag(
         inversion: .prefixedNo,
-        help: "Name virtual machines without a guest agent by what they send through their ports.")
+        help: "Listen for VMs without a guest agent on their ports, and for devices on bridges.")
     var listenToGuests: Bool?
 
     @Flag(inversion: .prefixedNo, help: "Serve the page on this host, at port 8053.")
@@ -218,10 +218,10 @@ struct Setup: AsyncParsableCommand {
             StandardStreams.complain(warning)
         }
         let listens = host.isProxmox ? try questions.listensToGuests(settings) : nil
-        let asks = host.isProxmox ? try questions.asksGuests(settings, listens: listens) : nil
+        let more = host.isProxmox ? try questions.extendsListening(settings, listens: listens) : nil
         let servesPage = try questions.servesPage(settings)
         if let listens { try settings.listenToGuests(listens) }
-        if let asks { try settings.askGuests(asks) }
+        if let more { try settings.extendListening(more) }
         try settings.map(networks, to: domain)
         if let servesPage { try settings.servePage(servesPage) }
         if let shows = try questions.showsProxmoxCertificate(settings, host) {

@@ -129,22 +129,33 @@ struct SetupQuestions {
 
             Virtual machines without a guest agent can get their names from the DHCP and ARP
             messages that they send. The hosts then listen on their ports. A VM that is heard with
-            two addresses is asked by ARP, on its own port, which one it has.
+            two addresses is asked by ARP, on its own port, which one it has. The hosts also hear
+            ARP on their bridges, so that printers and other devices are in the address table.
 
             """)
         return try ask("Listen to them", "yes", Self.isYes)
     }
 
-    /// Whether hosts that listen may ask VMs; `nil` to leave it as it is. It comes with listening,
-    /// and is asked once where that is on already.
+    /// Whether hosts that listen also ask VMs and hear devices; `nil` to leave it as it is. That
+    /// comes with listening, and is asked once where listening is on already.
     ///
     /// - `listens`: the answer of `listensToGuests`.
-    func asksGuests(_ settings: SetupSettings, listens: Bool?) throws -> Bool? {
-        guard settings.asksGuests == nil, listens ?? settings.listensToGuests ?? false,
-            commonLevel ?? .max >= 4
+    func extendsListening(_ settings: SetupSettings, listens: Bool?) throws -> Bool? {
+        guard settings.asksGuests == nil || settings.hearsDevices == nil,
+            listens ?? settings.listensToGuests ?? false, commonLevel ?? .max >= 4
         else { return nil }
         guard listens == nil else { return true }
         guard isAsked else { return nil }
+        if settings.hearsDevices == nil {
+            try StandardStreams.emit(
+                """
+
+                The hosts can hear ARP on their bridges. Printers and other devices are then in the
+                address table, and status tells of one that uses the address of a guest.
+
+                """)
+        }
+        guard settings.asksGuests == nil else { return try ask("Hear them", "yes", Self.isYes) }
         try StandardStreams.emit(
             """
 
@@ -152,7 +163,8 @@ struct SetupQuestions {
             it has. Its name then follows a new address within 30 s, and not after five minutes.
 
             """)
-        return try ask("Ask them", "yes", Self.isYes)
+        let question = settings.hearsDevices == nil ? "Do both of them" : "Ask them"
+        return try ask(question, "yes", Self.isYes)
     }
 
     /// Whether this host serves the page; `nil` to leave it as it is. It is asked once.

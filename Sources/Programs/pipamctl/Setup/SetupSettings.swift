@@ -159,8 +159,17 @@ struct SetupSettings {
         shared?.text.flag(["listening", "ask"]) ?? own.text.flag(["listening", "ask"])
     }
 
-    mutating func askGuests(_ isWanted: Bool) throws(ControlError) {
-        try shared?.text.set("ask", in: ["listening"], to: "\(isWanted)")
+    /// `nil` if nobody has decided.
+    var hearsDevices: Bool? {
+        shared?.text.flag(["listening", "devices"]) ?? own.text.flag(["listening", "devices"])
+    }
+
+    /// Decides what goes with listening, as far as nobody has.
+    mutating func extendListening(_ isWanted: Bool) throws(ControlError) {
+        for (key, decided) in [("ask", asksGuests), ("devices", hearsDevices)] where decided == nil
+        {
+            try shared?.text.set(key, in: ["listening"], to: "\(isWanted)")
+        }
     }
 
     mutating func listenToGuests(_ isWanted: Bool) throws(ControlError) {

@@ -10,6 +10,8 @@ package struct HistoryItem: Codable, Hashable, Sendable {
         case guest
         /// An address was claimed or released.
         case claim
+        /// A device that is no guest was first seen at an address, or was forgotten.
+        case device
         /// A setting of the cluster.
         case setting
         /// Whether providers may be written to: approvals, the brake, a pause.

@@ -10,6 +10,8 @@ package struct AddressHolder: Codable, Hashable, Sendable {
         case reserved
         /// A range that a DHCP server gives out.
         case dhcp
+        /// A device that is no guest was seen there; its name is its MAC address.
+        case device
     }
 
     package let kind: Kind
@@ -19,6 +21,8 @@ package struct AddressHolder: Codable, Hashable, Sendable {
     package let evidence: String
     /// Since when, in seconds since 1970; missing if that is not kept.
     package var since: UInt64?
+    /// Of a device: a time on the day on which it was last seen, in seconds since 1970.
+    package var lastSeen: UInt64?
     package var vmid: UInt32?
     /// Of a guest: "running", "stopped", "destroyed" and the like.
     package var status: String?

@@ -41,6 +41,14 @@ extension Route {
             try arguments.finish()
             return try json(await service.removeNetwork(request))
         },
+        Route(.scanNetwork) { arguments, service throws(ControlError) in
+            let network = try arguments.body.requiredNetwork("network")
+            let request = NetworkScanRequest(
+                network: network.text, routingDomain: try arguments.body.routingDomain(),
+                from: try arguments.body.address("from", in: network)?.text)
+            try arguments.finish()
+            return try json(await service.scanNetwork(request))
+        },
         Route(.search) { arguments, service throws(ControlError) in
             let query = SearchQuery(
                 try arguments.query.phrase("text", maximumOctets: 255) ?? "",

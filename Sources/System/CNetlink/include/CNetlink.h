@@ -56,6 +56,14 @@ long pipam_port_receive(int socket, void *buffer, size_t capacity, bool *is_outg
 /* Writes the MAC address of the socket's link. Returns 0. */
 int pipam_port_address(int socket, uint8_t address[6]);
 
+/* Makes a non-blocking socket that receives the ARP frames which reach the host on one link. The
+   kernel calls it for no other frame. */
+int pipam_arp_open(int32_t link);
+
+/* Receives one frame, and returns its length up to `capacity`. The kernel has taken a VLAN tag out
+   of the frame, and tells such a socket only that there was one. */
+long pipam_arp_receive(int socket, int32_t link, void *buffer, size_t capacity, bool *was_tagged);
+
 /* Makes a set of sockets, which is readable when one of them is (epoll(7)). */
 int pipam_ports_open(void);
 

@@ -46,7 +46,7 @@ extension AddressTable {
             case .claim(let claim):
                 isDisplaced(owner(of: address, among: living), at: address)
                     || stranger(at: claim) != nil
-            case .guest, .gateway, .record, .nameServer, .range: false
+            case .guest, .gateway, .record, .nameServer, .device, .range: false
             }
         }
         guard rivals.count > 1 || other != nil else { return nil }

@@ -30,6 +30,10 @@ extension AddressTable {
             gatewayEvidence(of: address, declared).map { [AddressUse(kind, .gateway($0))] } ?? []
         case .record: records(naming: address)
         case .nameServer: isNameServer(address, declared) ? [AddressUse(kind, .nameServer)] : []
+        case .device:
+            state.devices.at(address).map {
+                AddressUse(kind, .device($0), sinceSeconds: $0.firstSeconds)
+            }
         case .range:
             declared.flatMap(rangeUses).filter { $0.range.contains(address.address) }.map(\.use)
         }

@@ -15,6 +15,7 @@ package struct AddressUse: Hashable, Sendable {
         case record(RecordSetKey, isProvisioned: Bool)
         /// One that the settings name.
         case nameServer
+        case device(Device)
         /// A range to keep away from.
         case range(AddressRange, RangePurpose)
     }
@@ -96,6 +97,7 @@ extension AddressUse: CustomStringConvertible {
         case .gateway: "a gateway"
         case .record(let key, _): "the record \(key)"
         case .nameServer: "a name server"
+        case .device(let device): "the device \(device.mac)"
         case .range(let range, .dhcp): "in the DHCP range \(range)"
         case .range(let range, .reserved): "in the reserved range \(range)"
         case .range(let range, .edge(let prefix)):

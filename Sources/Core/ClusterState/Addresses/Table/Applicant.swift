@@ -100,6 +100,7 @@ extension AddressTable {
             return has(id, request.key.mac, at: address) || isForGuest(at: address, request)
         case .record(let key, _):
             return hasGuest || reservation.map { isRecord(key, of: $0) } ?? false
+        case .device(let device): return hasGuest || device.mac == request.key.mac
         case .host, .gateway, .nameServer, .range: return hasGuest
         }
     }
@@ -144,7 +145,7 @@ extension AddressTable {
                 || claim.expiresAtSeconds != nil
                     && (claim.isOffer || !state.rules.sharesAddressTable)
         case .record(_, let isProvisioned): return isProvisioned || !macs.isEmpty
-        case .host, .gateway, .nameServer, .range: return false
+        case .host, .gateway, .nameServer, .device, .range: return false
         }
     }
 
@@ -162,7 +163,7 @@ extension AddressTable {
         case .reservation: return isKeptForIt
         // Every guest may answer for its gateway, but only the gateway asks from its address.
         case .gateway: return heard.evidence == .request
-        case .host, .record, .nameServer, .range: return false
+        case .host, .record, .nameServer, .device, .range: return false
         }
     }
 

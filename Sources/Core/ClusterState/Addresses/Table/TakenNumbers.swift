@@ -50,6 +50,7 @@ struct TakenNumbers {
         case .reservation: break
         case .claim: indexes.append(state.claimTable.numbers(in: space))
         case .endedClaim: indexes.append(state.endedClaims.numbers(in: space))
+        case .device: indexes.append(state.devices.numbers(in: space))
         case .record:
             indexes.append(state.zones.statics.addresses.numbers(in: space))
             indexes.append(state.zones.provisioned.addresses.numbers(in: space))

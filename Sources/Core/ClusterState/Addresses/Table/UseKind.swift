@@ -5,7 +5,7 @@
 /// `TakenNumbers.swift`, and a line in docs/NETWORKS.md.
 enum UseKind: CaseIterable, Sendable {
     case host, guest, reservation, claim, gateway, record, nameServer
-    case missingGuest, destroyedGuest, range, endedClaim
+    case missingGuest, device, destroyedGuest, range, endedClaim
 
     /// Whether an applicant may have an address that has such a use.
     enum Verdict: String {
@@ -48,6 +48,7 @@ enum UseKind: CaseIterable, Sendable {
         case .record: Row("a record", .own, .own, .own, .yes)
         case .nameServer: Row("a name server", .own, .own, .no, .yes)
         case .missingGuest: Row("a guest that is not back after a restore", .own, .own, .own, .yes)
+        case .device: Row("a device that was seen", .last, .yes, .yes, .yes)
         case .destroyedGuest: Row("a destroyed guest", .yes, .yes, .yes, .yes)
         case .range: Row("a DHCP or reserved range, a broadcast address", .own, .own, .no, .yes)
         case .endedClaim: Row("a claim that has ended", .last, .yes, .yes, .yes)

@@ -1,0 +1,81 @@
+import HostNetwork
+import Synchronization
+import Threads
+
+/// Carries orders about bridges to `pipam-observer`, and what it hears there back.
+final class BridgeChannel: Sendable {
+    private struct Values {
+        var connection: ObserverConnection?
+        var orders = BridgeOrders()
+        var heard: [String: Set<BridgeSighting>] = [:]
+        var scanned: ScanAnswers?
+    }
+
+    /// What a bridge brings beyond this while nobody takes it is dropped.
+    private static let sightingLimit = 8_192
+    /// Several times as long as the longest scan that can be ordered.
+    private static let scanTimeout = Duration.seconds(30)
+
+    private let values = Mutex(Values())
+    /// Sent when something was heard.
+    let signal = Signal()
+    private let scanEnded = Signal()
+
+    /// - `connection`: `nil` when it ends.
+    func use(_ connection: ObserverConnection?) {
+        change { $0.connection = connection }
+    }
+
+    /// Has the observer listen on these bridges, and on no others.
+    func listen(on bridges: [String]) {
+        change { $0.orders.bridges = bridges }
+    }
+
+    /// Has the observer carry out a scan; `nil` if it does not. One task may call it at a time.
+    func scan(_ scan: BridgeOrders.Scan) async -> ScanAnswers? {
+        guard values.withLock({ $0.connection != nil }) else { return nil }
+        change { $0.orders.scan = scan }
+        defer { change { $0.orders.scan = nil } }
+        let end = ContinuousClock.now + Self.scanTimeout
+        while ContinuousClock.now < end, !Task.isCancelled {
+            await scanEnded.wait(until: end)
+            if let found = values.withLock({ $0.scanned }), found.number == scan.number {
+                return found
+            }
+        }
+        return nil
+    }
+
+    private func change(_ body: (inout Values) -> Void) {
+        values.withLock { values in
+            body(&values)
+            values.connection?.order(values.orders)
+        }
+    }
+
+    /// Returns whether the frame is about bridges.
+    func receive(_ frame: HostFrame) -> Bool {
+        if case .scanned(let answers) = frame {
+            values.withLock { $0.scanned = answers }
+            scanEnded.send()
+            return true
+        }
+        guard case .heard(let heard) = frame else { return false }
+        values.withLock { values in
+            for (bridge, sightings) in heard
+            where values.heard[bridge]?.count ?? 0 < Self.sightingLimit {
+                values.heard[bridge, default: []].formUnion(sightings)
+            }
+        }
+        signal.send()
+        return true
+    }
+
+    /// What was heard since the last call, by bridge.
+    func drain() -> [String: Set<BridgeSighting>] {
+        values.withLock { values in
+            defer { values.heard = [:] }
+            return values.heard
+        }
+    }
+}

@@ -1,0 +1,172 @@
+package import ClusterState
+import HostNetwork
+package import Inventory
+package import Logging
+package import StateStorage
+import Threads
+
+/// Tells the cluster of the devices that this host hears on its bridges, or finds by a scan.
+///
+///     pipam-observer ──> BridgeNetworks ──> AddressUses ──> what is news ──> StateStore
+package actor DeviceWatch {
+    /// So many reports are proposed at once; after that, one in each `pause`.
+    private static let reports = (burst: 30, pause: Duration.seconds(10))
+    /// The most questions to the kernel about the findings of one turn.
+    private static let doubtsInTurn = 16
+    /// How often old uses and the kernel's answers are forgotten.
+    private static let expiryInterval = Duration.seconds(60)
+    /// How soon a change of the state is noticed on a quiet wire.
+    private static let idleInterval = Duration.seconds(5)
+
+    private let view: HostView
+    private let stateStore: StateStore
+    private let logger: Logger
+    private var networks = BridgeNetworks()
+    private var uses = AddressUses()
+    /// Findings that wait to be proposed.
+    private var pending: [ClaimPool: [Device.Key: Device]] = [:]
+    /// What the kernel said about doubts: the holder's MAC address, or `nil` for no device.
+    private var verdicts: [Device.Key: MACAddress?] = [:]
+    /// The log index at which the networks were last read.
+    private var index: UInt64?
+    private var nextReport = ContinuousClock.now - reports.pause * reports.burst
+    private var nextExpiry = ContinuousClock.now
+    private var isScanning = false
+
+    /// Does nothing before `run` or `scan`.
+    package init(view: HostView, stateStore: StateStore, logger: Logger) {
+        self.view = view
+        self.stateStore = stateStore
+        self.logger = logger
+    }
+
+    /// Listens until the task is cancelled, or tells the observer not to.
+    package func run(listens: Bool) async {
+        guard listens else { return view.bridges.listen(on: []) }
+        index = nil
+        while !Task.isCancelled {
+            await turn()
+            await propose()
+            await view.bridges.signal.wait(until: Beat.next(every: Self.idleInterval))
+        }
+    }
+
+    private func turn() async {
+        let changed = await stateStore.read { [index] state -> (UInt64, BridgeNetworks)? in
+            guard state.index != index else { return nil }
+            let known = state.rules.keepsDevices ? state.knownNetworks() : []
+            return (state.index, BridgeNetworks(known))
+        }
+        if let changed {
+            (index, networks) = (changed.0, changed.1)
+            view.bridges.listen(on: networks.bridges)
+        }
+        let now = WallClock.nowSeconds()
+        if ContinuousClock.now >= nextExpiry {
+            (nextExpiry, verdicts) = (.now + Self.expiryInterval, [:])
+            uses.expire(atSeconds: now)
+        }
+        let heard = view.bridges.drain()
+        guard changed != nil || !heard.isEmpty else { return }
+        for (bridge, sightings) in heard {
+            for sighting in sightings {
+                guard let pool = networks.pool(of: sighting, on: bridge) else { continue }
+                uses.record(sighting, in: pool, atSeconds: now)
+            }
+        }
+        let (node, everywhere) = (view.withValues { $0.picture.node }, changed != nil)
+        let findings = await stateStore.read { [uses] state in
+            uses.findings(on: node, everywhere: everywhere, in: state, atSeconds: now)
+        }
+        uses.settle()
+        for found in resolved(findings)
+        where pending[found.pool]?.count ?? 0 < DeviceReport.deviceLimit {
+            pending[found.pool, default: [:]][found.device.key] = found.device
+        }
+    }
+
+    /// The findings without those that belong to this host or to one of its guests.
+    private func resolved(_ findings: [AddressUses.Finding], limit: Int = doubtsInTurn)
+        -> [AddressUses.Finding]
+    {
+        var (kept, room) = ([AddressUses.Finding](), limit)
+        for var found in findings {
+            let device = found.device
+            if let doubt = found.doubt {
+                if verdicts[device.key] == nil, room > 0 {
+                    room -= 1
+                    verdicts.updateValue(Self.verdict(on: doubt, of: device), forKey: device.key)
+                }
+                guard let holder = verdicts[device.key] ?? nil else { continue }
+                if doubt == .ownAddress, let conflict = device.conflict {
+                    found.device.conflict = .init(holderMAC: holder, seconds: conflict.seconds)
+                }
+            }
+            kept.append(found)
+        }
+        return kept
+    }
+
+    private static func verdict(on doubt: AddressUses.Finding.Doubt, of device: Device)
+        -> MACAddress?
+    {
+        switch doubt {
+        case .ownAddress: HostKernel.ownMAC(at: device.address, against: device.mac)
+        case .insideGuest(let vmid):
+            HostKernel.isBehindPort(ofGuest: vmid, device.mac) ? nil : device.mac
+        }
+    }
+
+    private func propose() async {
+        for (pool, devices) in pending where ContinuousClock.now >= nextReport {
+            do throws(StateStoreError) {
+                if try await propose(DeviceReport(devices.values, in: pool)) {
+                    let earliest = ContinuousClock.now - Self.reports.pause * Self.reports.burst
+                    nextReport = max(nextReport, earliest) + Self.reports.pause
+                }
+                pending[pool] = nil
+            } catch {
+                logger.debug("cannot report devices to the cluster: \(error), trying again")
+                return
+            }
+        }
+    }
+
+    /// Returns `false` if the report says nothing new, as when another host was first.
+    private func propose(_ report: DeviceReport) async throws(StateStoreError) -> Bool {
+        let now = WallClock.nowSeconds()
+        guard await stateStore.read({ $0.isChange(report, atSeconds: now) }) else { return false }
+        try await stateStore.propose([.reportDevices(report)], atSeconds: now)
+        return true
+    }
+
+    /// Asks for each address of a range once, and records the devices that answer.
+    package func scan(_ range: AddressRange, of pool: ClaimPool) async -> ScanResult {
+        let own = HostKernel.ownAddresses(in: pool.subnet)
+            .first { $0.address.network.contains(pool.subnet) }
+        guard let own else { return .noAddress }
+        guard !isScanning else { return .busy }
+        isScanning = true
+        defer { isScanning = false }
+        let order = BridgeOrders.Scan(
+            number: .random(in: .min ... .max), link: own.link, sender: own.address.address,
+            targets: range)
+        let isUp = view.withValues { $0.silence == nil }
+        guard isUp, let scan = await view.bridges.scan(order) else {
+            return .failed(reason: "pipam-observer does not answer")
+        }
+        guard scan.problem.isEmpty else { return .failed(reason: scan.problem) }
+        let now = WallClock.nowSeconds()
+        var answered = AddressUses()
+        for answer in scan.answers { answered.record(answer, in: pool, atSeconds: now) }
+        let findings = await stateStore.read { [answered] state in
+            answered.findings(among: scan.answers, in: state, atSeconds: now)
+        }
+        let report = DeviceReport(
+            resolved(findings, limit: .max).map(\.device), in: pool, wasAsked: true, scanned: range)
+        do throws(StateStoreError) { _ = try await propose(report) } catch {
+            return .failed(reason: "\(error)")
+        }
+        return .answers(report.devices, sender: order.sender)
+    }
+}

@@ -1,0 +1,63 @@
+package import ClusterState
+import Glibc
+import HostNetwork
+package import Inventory
+import Threads
+
+/// Finds out whether a device has an address on one of this host's own links. One datagram makes
+/// the kernel ask by ARP or neighbour discovery, which no firewall hides from, and takes no
+/// privilege.
+package enum NeighbourProbe {
+    /// When the neighbour table is read, each after the one before. A wire answers within the
+    /// first, and a phone that saves power within all of them.
+    private static let pauses: [Duration] = [5, 15, 40, 90, 150, 300].map { .milliseconds($0) }
+    /// The discard service (RFC 863).
+    private static let port: [UInt8] = [0, 9]
+
+    /// Sends nothing unless the host has an address in the network, on a link that the target is
+    /// on too.
+    package static func ask(for target: IPAddress, in network: CIDR) async -> ProbeResult {
+        let own = HostKernel.ownAddresses(in: network).first { $0.address.network.contains(target) }
+        guard let own else { return .impossible(reason: "this host has no address in \(network)") }
+        if let code = send(to: target, from: own) {
+            return .impossible(
+                reason: "this host cannot send on \(own.link): \(String(cString: strerror(code)))")
+        }
+        for pause in pauses {
+            await Task.pause(for: pause)
+            guard let found = HostKernel.neighbour(at: target) else { continue }
+            return found.isReachable ? .answered(found.mac) : .remembered(found.mac)
+        }
+        return .silent
+    }
+
+    /// Returns the `errno` of a failure.
+    private static func send(to target: IPAddress, from own: HostKernel.OwnAddress) -> Int32? {
+        let kind = Int32(SOCK_DGRAM.rawValue | SOCK_NONBLOCK.rawValue | SOCK_CLOEXEC.rawValue)
+        let descriptor = socket(target.bitWidth == 32 ? AF_INET : AF_INET6, kind, 0)
+        guard descriptor >= 0 else { return errno }
+        defer { close(descriptor) }
+        // Either keeps the datagram away from routers. Linux before 5.7 refuses the second.
+        var isOn: Int32 = 1
+        setsockopt(descriptor, SOL_SOCKET, SO_DONTROUTE, &isOn, socklen_t(MemoryLayout<Int32>.size))
+        setsockopt(
+            descriptor, SOL_SOCKET, SO_BINDTODEVICE, own.link, socklen_t(own.link.utf8.count))
+        let isSent =
+            withSocketAddress(own.address.address, port: [0, 0]) { bind(descriptor, $0, $1) == 0 }
+            && withSocketAddress(target, port: port) { sendto(descriptor, "", 0, 0, $0, $1) == 0 }
+        return isSent ? nil : errno
+    }
+
+    /// Lays out a `sockaddr_in` or `sockaddr_in6`.
+    private static func withSocketAddress(
+        _ address: IPAddress, port: [UInt8], _ body: (UnsafePointer<sockaddr>?, socklen_t) -> Bool
+    ) -> Bool {
+        let isFour = address.bitWidth == 32
+        var octets = withUnsafeBytes(of: sa_family_t(isFour ? AF_INET : AF_INET6), Array.init)
+        octets += port + [UInt8](repeating: 0, count: isFour ? 0 : 4)
+        octets += address.octets + [UInt8](repeating: 0, count: isFour ? 8 : 4)
+        return octets.withUnsafeBytes {
+            body($0.baseAddress?.assumingMemoryBound(to: sockaddr.self), socklen_t($0.count))
+        }
+    }
+}

@@ -1,0 +1,109 @@
+package import Inventory
+
+/// A device that is no guest, at one address. Anybody on the wire can forge one, so it only keeps
+/// claims away.
+package struct Device: Hashable, Sendable {
+    /// The device has used the address while a host, a running guest or a claim's holder did.
+    package struct Conflict: Hashable, Sendable {
+        package let holderMAC: MACAddress
+        /// When the device last used it, or when a scan ended the conflict, in seconds since 1970.
+        package internal(set) var seconds: UInt64
+        /// The device did not answer a scan.
+        var isOver = false
+
+        /// Two uses of an address conflict if they are no further apart than this.
+        package static let windowSeconds: UInt64 = 600
+
+        package init(holderMAC: MACAddress, seconds: UInt64) {
+            self.holderMAC = holderMAC
+            self.seconds = seconds
+        }
+    }
+
+    /// Identifies a device within its network.
+    package struct Key: Hashable, Comparable, Sendable {
+        let address: IPAddress
+        let mac: MACAddress
+
+        package static func < (left: Self, right: Self) -> Bool {
+            (left.address, left.mac) < (right.address, right.mac)
+        }
+    }
+
+    package let address: IPAddress
+    package let mac: MACAddress
+    /// It has only answered for the address, as a router with proxy ARP does too.
+    package internal(set) var isReply: Bool
+    package var conflict: Conflict?
+    /// When it was first seen, in seconds since 1970; 0 in a report.
+    package internal(set) var firstSeconds: UInt64 = 0
+    /// When it was first seen on the last day on which it was; 0 in a report.
+    package internal(set) var lastSeconds: UInt64 = 0
+    /// It was first heard together with many others, as in a flood, and has not answered since.
+    var isBulk = false
+
+    /// A device is forgotten after so many whole days on which it was not seen.
+    package static let keptDays: UInt64 = 30
+    /// The same in the pool of a DHCP server, where phones come with new MAC addresses.
+    package static let keptDaysInPool: UInt64 = 1
+
+    package init(_ address: IPAddress, mac: MACAddress, isReply: Bool) {
+        self.address = address
+        self.mac = mac
+        self.isReply = isReply
+    }
+
+    package var key: Key { Key(address: address, mac: mac) }
+
+    /// The day on which it was last seen, such as `2026-05-01`.
+    package var lastDay: String { String(UTCText.minute(lastSeconds).prefix { $0 != " " }) }
+
+    /// Days since 1970, in UTC.
+    static func day(of seconds: UInt64) -> UInt64 { seconds / 86_400 }
+}
+
+/// The devices that a host has seen in one network. From level 4 on.
+package struct DeviceReport: Hashable, Sendable {
+    package let pool: ClaimPool
+    package let devices: [Device]
+    /// They answered a probe or a scan, which a flood of forged frames does not.
+    package let wasAsked: Bool
+    /// The addresses that a scan asked for.
+    package let scanned: AddressRange?
+
+    /// The most devices in one report. More than a flood takes to be known as one.
+    package static let deviceLimit = 2_048
+
+    /// Sorts the devices, and keeps no more than `deviceLimit`.
+    package init(
+        _ devices: some Sequence<Device>, in pool: ClaimPool, wasAsked: Bool = false,
+        scanned: AddressRange? = nil
+    ) {
+        self.pool = pool
+        self.devices = Array(devices.sorted { $0.key < $1.key }.prefix(Self.deviceLimit))
+        self.wasAsked = wasAsked
+        self.scanned = scanned
+    }
+}
+
+/// What a host finds when it asks for one address.
+package enum ProbeResult: Hashable, Sendable {
+    case silent
+    /// `nil` if the answer does not tell the MAC address.
+    case answered(MACAddress?)
+    /// The kernel remembers a neighbour there, and takes too long to ask it again.
+    case remembered(MACAddress)
+    /// The reason is a clause: "pve1 has no address there".
+    case impossible(reason: String)
+}
+
+/// What a host finds when it scans a range of addresses.
+package enum ScanResult: Hashable, Sendable {
+    /// The devices that answered a request from this address of the host's.
+    case answers([Device], sender: IPAddress)
+    /// The host has no address in the network.
+    case noAddress
+    /// Another scan is under way.
+    case busy
+    case failed(reason: String)
+}

@@ -1,0 +1,168 @@
+package import Inventory
+
+/// The devices' part of the address table: those that hosts have heard, or that answered them.
+package struct DeviceTable: Sendable {
+    /// A device that was recorded or forgotten.
+    package struct Change: Hashable, Sendable {
+        package let address: ScopedAddress
+        package let mac: MACAddress
+        package let isNew: Bool
+    }
+
+    /// A network in which not every device is recorded.
+    package struct Overflow: Hashable, Sendable {
+        package let pool: ClaimPool
+        package let isFlooded: Bool
+        /// The MAC addresses that are at too many addresses, sorted.
+        package let proxies: [MACAddress]
+    }
+
+    /// Networks may lie inside each other, and then both have the same device.
+    private struct Place: Comparable, Sendable {
+        let pool: ClaimPool
+        let mac: MACAddress
+
+        static func < (left: Self, right: Self) -> Bool {
+            (left.pool, left.mac) < (right.pool, right.mac)
+        }
+    }
+
+    /// With so many devices in all networks, no more are recorded.
+    static let limit = 100_000
+    /// The most networks with devices.
+    static let networkLimit = 4_096
+
+    private(set) var networks: [ClaimPool: NetworkDevices] = [:]
+
+    // The rest is derived, and not part of snapshots.
+
+    /// What the last report or `advance` changed, sorted.
+    package private(set) var changes: [Change] = []
+    private var index = AddressIndex<Place>()
+    private var addressesByMAC: [MACAddress: [ScopedAddress]] = [:]
+    private var count = 0
+
+    // MARK: Queries
+
+    /// The devices at an address, the last seen first.
+    package func at(_ address: ScopedAddress) -> [Device] {
+        let found = index[address].compactMap { place in
+            networks[place.pool]?.devices[Device.Key(address: address.address, mac: place.mac)]
+        }
+        var macs: Set<MACAddress> = []
+        return found.sorted { ($0.lastSeconds, $0.mac) > ($1.lastSeconds, $1.mac) }
+            .filter { macs.insert($0.mac).inserted }
+    }
+
+    /// Every address with a device, in no particular order.
+    package var addresses: [ScopedAddress] { index.all.map(\.key) }
+
+    /// The addresses of the devices whose MAC address meets a condition, in no particular order.
+    package func addresses(ofMACs isWanted: (MACAddress) -> Bool) -> [ScopedAddress] {
+        addressesByMAC.filter { isWanted($0.key) }.flatMap(\.value)
+    }
+
+    func numbers(in space: AddressSpace) -> NumberRuns { index.numbers(in: space) }
+
+    /// The MAC address is at another address too, so that its answer may be a proxy's.
+    func isElsewhere(_ mac: MACAddress, than address: ScopedAddress) -> Bool {
+        addressesByMAC[mac]?.contains { $0 != address } ?? false
+    }
+
+    /// The MAC address answers for too many addresses of the network to be believed.
+    package func isProxy(_ mac: MACAddress, in pool: ClaimPool) -> Bool {
+        networks[pool]?.proxies[mac] != nil
+    }
+
+    /// The networks with a flood or a proxy, sorted.
+    package func overflows(atSeconds now: UInt64) -> [Overflow] {
+        networks.map { pool, network in
+            Overflow(
+                pool: pool, isFlooded: network.isFlooded(atSeconds: now),
+                proxies: network.proxies.keys.sorted())
+        }.filter { $0.isFlooded || !$0.proxies.isEmpty }.sorted { $0.pool < $1.pool }
+    }
+
+    /// Whether hearing a device would change what is known of it; `nil` if nothing is.
+    package func isChange(_ seen: Device, in pool: ClaimPool, atSeconds now: UInt64) -> Bool? {
+        networks[pool]?.devices[seen.key].map {
+            NetworkDevices.updated($0, by: seen, false, atSeconds: now) != $0
+        }
+    }
+
+    func isChange(_ report: DeviceReport, atSeconds now: UInt64) -> Bool {
+        recording(report, atSeconds: now) != networks[report.pool] ?? NetworkDevices()
+    }
+
+    // MARK: Changes
+
+    private func recording(_ report: DeviceReport, atSeconds now: UInt64) -> NetworkDevices {
+        var network = networks[report.pool] ?? NetworkDevices()
+        guard networks[report.pool] != nil || networks.count < Self.networkLimit else {
+            return network
+        }
+        network.record(report, hasRoom: count < Self.limit, atSeconds: now)
+        return network
+    }
+
+    mutating func record(_ report: DeviceReport, atSeconds now: UInt64) {
+        changes = replace(report.pool, with: recording(report, atSeconds: now))
+    }
+
+    /// - `pools`: the DHCP ranges in a routing domain.
+    mutating func expire(atSeconds now: UInt64, pools: (RoutingDomain) -> [AddressRange]) {
+        changes = []
+        for (pool, former) in networks.sorted(by: { $0.key < $1.key }) {
+            var network = former
+            let ranges = pools(pool.routingDomain)
+            network.expire(atSeconds: now) { address in ranges.contains { $0.contains(address) } }
+            if network != former { changes += replace(pool, with: network) }
+        }
+    }
+
+    /// Removes the devices that have turned out to be a guest's interface.
+    mutating func forget(_ mac: MACAddress) {
+        let pools = (addressesByMAC[mac] ?? []).flatMap { index[$0] }.map(\.pool)
+        for pool in Set(pools) {
+            guard var network = networks[pool] else { continue }
+            network.devices = network.devices.filter { $0.key.mac != mac }
+            replace(pool, with: network)
+        }
+    }
+
+    mutating func turnClockBack(to now: UInt64) {
+        for pool in networks.keys { networks[pool]?.turnClockBack(to: now) }
+    }
+
+    /// Adds what another cluster has seen since.
+    mutating func merge(_ later: DeviceTable) {
+        for (pool, seen) in later.networks {
+            var network = seen
+            network.devices.merge(networks[pool]?.devices ?? [:]) { new, _ in new }
+            replace(pool, with: network)
+        }
+    }
+
+    /// Stores a network's devices, and returns those that came and went.
+    @discardableResult
+    mutating func replace(_ pool: ClaimPool, with network: NetworkDevices) -> [Change] {
+        let former = networks[pool]?.devices ?? [:]
+        networks[pool] = network.isEmpty ? nil : network
+        count += network.devices.count - former.count
+        let gone = former.keys.filter { network.devices[$0] == nil }.sorted().map { ($0, false) }
+        let new = network.devices.keys.filter { former[$0] == nil }.sorted().map { ($0, true) }
+        return (gone + new).map { key, isNew in
+            let address = ScopedAddress(key.address, in: pool.routingDomain)
+            var addresses = addressesByMAC[key.mac] ?? []
+            if isNew {
+                index.insert(Place(pool: pool, mac: key.mac), at: address)
+                addresses.append(address)
+            } else {
+                index.remove(Place(pool: pool, mac: key.mac), at: address)
+                if let place = addresses.firstIndex(of: address) { addresses.remove(at: place) }
+            }
+            addressesByMAC[key.mac] = addresses.isEmpty ? nil : addresses
+            return Change(address: address, mac: key.mac, isNew: isNew)
+        }
+    }
+}

@@ -1,0 +1,188 @@
+import Inventory
+
+/// The devices of one network, and the bounds that keep a flood or a router with proxy ARP from
+/// filling the table. A report that says nothing new leaves it equal, and is not proposed.
+struct NetworkDevices: Equatable, Sendable {
+    /// The most devices in one network.
+    static let limit = 4_096
+    /// The most at one address; a new one replaces the one that was seen longest ago.
+    static let addressLimit = 4
+    /// A MAC address at more addresses than this answers for others.
+    static let macLimit = 16
+    /// More new devices than this within `floodWindowSeconds` are a flood; fewer in small networks.
+    static let arrivalLimit = 1_024
+    /// So many are still recorded in that time during a flood, unless they come in bulk.
+    private static let arrivalLimitInFlood = 32
+    /// So many new devices in one report may be the beginning of a flood.
+    private static let bulkCount = 16
+    private static let floodWindowSeconds: UInt64 = 600
+    /// How long a MAC address counts as a proxy's after it last answered for others.
+    private static let proxySeconds: UInt64 = 86_400
+    private static let proxyLimit = 16
+    /// A conflict that goes on is written again after this time.
+    private static let conflictStepSeconds: UInt64 = 120
+    /// What was heard up to this long after a scan may have been sent before it.
+    private static let hearingDelaySeconds: UInt64 = 3
+
+    var devices: [Device.Key: Device] = [:]
+    /// MAC addresses that were seen at too many addresses, and when.
+    var proxies: [MACAddress: UInt64] = [:]
+    /// How many new devices were heard since `arrivalsSinceSeconds`.
+    var arrivals = 0
+    var arrivalsSinceSeconds: UInt64 = 0
+    /// When too many were last heard; `nil` if that is over.
+    var floodSeconds: UInt64?
+
+    var isEmpty: Bool { devices.isEmpty && proxies.isEmpty && floodSeconds == nil }
+
+    func isFlooded(atSeconds now: UInt64) -> Bool {
+        floodSeconds.map { now < $0.adding(Self.floodWindowSeconds) } ?? false
+    }
+
+    /// - `hasRoom`: the cluster's table is not full.
+    mutating func record(_ report: DeviceReport, hasRoom: Bool, atSeconds now: UInt64) {
+        if let range = report.scanned { review(range, answering: report, atSeconds: now) }
+        var new: [Device.Key: Device] = [:]
+        for seen in report.devices where report.pool.subnet.contains(seen.address) {
+            if let known = devices[seen.key] {
+                devices[seen.key] = Self.updated(known, by: seen, report.wasAsked, atSeconds: now)
+            } else {
+                new[seen.key] = seen
+            }
+        }
+        let arrived = withoutProxies(new.values.sorted { $0.key < $1.key }, atSeconds: now)
+        guard !arrived.isEmpty else { return }
+        let isBulk = !report.wasAsked && arrived.count >= Self.bulkCount
+        guard hasRoom, devices.count + arrived.count <= Self.limit,
+            report.wasAsked || admit(arrived.count, to: report.pool, isBulk, atSeconds: now)
+        else { return noteFlood(atSeconds: now) }
+        for var device in arrived {
+            (device.firstSeconds, device.lastSeconds, device.isBulk) = (now, now, isBulk)
+            if isBulk || isFlooded(atSeconds: now) { device.conflict = nil }
+            devices[device.key] = device
+        }
+        trimAddresses()
+    }
+
+    /// The known device after it was seen again.
+    static func updated(_ known: Device, by seen: Device, _ wasAsked: Bool, atSeconds now: UInt64)
+        -> Device
+    {
+        var device = known
+        if Device.day(of: now) > Device.day(of: known.lastSeconds) { device.lastSeconds = now }
+        device.isReply = known.isReply && seen.isReply
+        device.isBulk = known.isBulk && !wasAsked && device.lastSeconds == known.lastSeconds
+        guard let conflict = seen.conflict else { return device }
+        let due = known.conflict.map {
+            $0.seconds.adding($0.isOver ? hearingDelaySeconds : conflictStepSeconds)
+        }
+        if wasAsked || conflict.seconds > due ?? 0 { device.conflict = conflict }
+        return device
+    }
+
+    /// A scan finds out anew what was only suspected.
+    private mutating func review(
+        _ range: AddressRange, answering report: DeviceReport, atSeconds now: UInt64
+    ) {
+        if range.first.number <= report.pool.subnet.hostNumbers.lowerBound {
+            (proxies, floodSeconds, arrivals) = ([:], nil, 0)
+        }
+        let answered = Set(report.devices.map(\.key))
+        for (key, device) in devices where range.contains(key.address) && !answered.contains(key) {
+            if device.isBulk {
+                devices[key] = nil
+            } else if device.conflict != nil {
+                devices[key]?.conflict?.isOver = true
+                devices[key]?.conflict?.seconds = now
+            }
+        }
+    }
+
+    /// Removes the devices of MAC addresses that are at too many addresses, from the table and from
+    /// the new ones. Such a router keeps the address from which it has sent a request itself.
+    private mutating func withoutProxies(_ new: [Device], atSeconds now: UInt64) -> [Device] {
+        guard !new.isEmpty else { return [] }
+        let known = Dictionary(grouping: devices.values, by: \.mac)
+        var kept: [Device] = []
+        for (mac, arrived) in Dictionary(grouping: new, by: \.mac).sorted(by: { $0.key < $1.key }) {
+            let former = known[mac] ?? []
+            guard proxies[mac] != nil || former.count + arrived.count > Self.macLimit else {
+                kept += arrived
+                continue
+            }
+            let isDue = proxies[mac].map { now >= $0.adding(Self.proxySeconds / 2) }
+            if isDue ?? (proxies.count < Self.proxyLimit) { proxies[mac] = now }
+            let own = former.filter { !$0.isReply }
+                .min { ($0.firstSeconds, $0.key) < ($1.firstSeconds, $1.key) }
+            for device in former where device != own { devices[device.key] = nil }
+            let requests = arrived.filter { !$0.isReply }
+            if own == nil, requests.count == 1 { kept += requests }
+        }
+        return kept
+    }
+
+    /// Counts devices that were heard; `false` if they are too many.
+    private mutating func admit(
+        _ count: Int, to pool: ClaimPool, _ isBulk: Bool, atSeconds now: UInt64
+    ) -> Bool {
+        if now >= arrivalsSinceSeconds.adding(Self.floodWindowSeconds) {
+            (arrivals, arrivalsSinceSeconds) = (0, now)
+        }
+        let hosts = pool.subnet.hostNumbers
+        let size = Int(clamping: hosts.upperBound - hosts.lowerBound)
+        let usual = size > 512 ? min(Self.arrivalLimit, size - 8) : max(64, size / 2)
+        let most = isFlooded(atSeconds: now) ? isBulk ? 0 : Self.arrivalLimitInFlood : usual
+        guard arrivals + count <= most else { return false }
+        arrivals += count
+        return true
+    }
+
+    /// What came in bulk just before a flood was its beginning.
+    private mutating func noteFlood(atSeconds now: UInt64) {
+        guard let last = floodSeconds, isFlooded(atSeconds: now) else {
+            (floodSeconds, arrivals, arrivalsSinceSeconds) = (now, 0, now)
+            devices = devices.filter { _, device in
+                !device.isBulk || device.firstSeconds.adding(Self.floodWindowSeconds) < now
+            }
+            return
+        }
+        if now >= last.adding(Self.floodWindowSeconds / 2) { floodSeconds = now }
+    }
+
+    private mutating func trimAddresses() {
+        for rivals in Dictionary(grouping: devices.values, by: \.address).values
+        where rivals.count > Self.addressLimit {
+            let rank = { (device: Device) in (device.isBulk ? 0 : 1, device.lastSeconds, device.mac)
+            }
+            for device in rivals.sorted(by: { rank($0) < rank($1) }).dropLast(Self.addressLimit) {
+                devices[device.key] = nil
+            }
+        }
+    }
+
+    /// Forgets what has not been seen for long.
+    mutating func expire(atSeconds now: UInt64, isInPool: (IPAddress) -> Bool) {
+        let today = Device.day(of: now)
+        for (key, device) in devices {
+            let day = Device.day(of: device.lastSeconds)
+            guard today > day + Device.keptDaysInPool else { continue }
+            if today > day + Device.keptDays || isInPool(key.address) { devices[key] = nil }
+        }
+        proxies = proxies.filter { now < $0.value.adding(Self.proxySeconds) }
+        if !isFlooded(atSeconds: now) { floodSeconds = nil }
+    }
+
+    /// Whatever happened later than `now` has happened now.
+    mutating func turnClockBack(to now: UInt64) {
+        devices = devices.mapValues { device in
+            var device = device
+            device.firstSeconds = min(device.firstSeconds, now)
+            device.lastSeconds = min(device.lastSeconds, now)
+            if device.conflict?.seconds ?? 0 > now { device.conflict = nil }
+            return device
+        }
+        proxies = proxies.mapValues { min($0, now) }
+        arrivalsSinceSeconds = min(arrivalsSinceSeconds, now)
+        floodSeconds = floodSeconds.map { min($0, now) }
+    }
+}

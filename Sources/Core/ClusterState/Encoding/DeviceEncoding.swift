@@ -1,0 +1,87 @@
+import ClusterMessages
+import Inventory
+
+extension Device {
+    fileprivate init(_ message: MessageDevice) throws(ClusterStateError) {
+        self.init(
+            try FieldReading.address(message.address, "device.address"),
+            mac: try FieldReading.mac(message.mac, "device.mac"), isReply: message.isReply)
+        (firstSeconds, lastSeconds) = (message.firstSeconds, message.lastSeconds)
+        isBulk = message.isBulk
+        guard message.hasConflict else { return }
+        conflict = Conflict(
+            holderMAC: try FieldReading.mac(message.conflict.holderMac, "device.holder_mac"),
+            seconds: message.conflict.seconds)
+        conflict?.isOver = message.conflict.isOver
+    }
+
+    fileprivate var message: MessageDevice {
+        var message = MessageDevice()
+        (message.address, message.mac) = (address.description, mac.bits)
+        (message.isReply, message.isBulk) = (isReply, isBulk)
+        (message.firstSeconds, message.lastSeconds) = (firstSeconds, lastSeconds)
+        if let conflict {
+            message.conflict.holderMac = conflict.holderMAC.bits
+            message.conflict.seconds = conflict.seconds
+            message.conflict.isOver = conflict.isOver
+        }
+        return message
+    }
+}
+
+extension DeviceReport {
+    init(_ message: MessageReportDevices) throws(ClusterStateError) {
+        self.init(
+            try message.devices.map { device throws(ClusterStateError) in try Device(device) },
+            in: try ClaimPool(message.pool), wasAsked: message.wasAsked,
+            scanned: message.hasScanned
+                ? try AddressRange(message.scanned, "report_devices.scanned") : nil)
+    }
+
+    var message: MessageReportDevices {
+        var message = MessageReportDevices()
+        message.pool = pool.message
+        message.devices = devices.map(\.message)
+        message.wasAsked = wasAsked
+        if let scanned { message.scanned = scanned.message }
+        return message
+    }
+}
+
+extension DeviceTable {
+    /// The devices of each network, for a snapshot.
+    var records: [MessageSnapshotRecord] {
+        networks.sorted { $0.key < $1.key }.map { pool, network in
+            var message = MessageNetworkDevices()
+            message.pool = pool.message
+            message.devices = network.devices.sorted { $0.key < $1.key }.map(\.value.message)
+            message.proxies = network.proxies.sorted { $0.key < $1.key }.map { mac, seconds in
+                var proxy = MessageNetworkDevices.Proxy()
+                (proxy.mac, proxy.seconds) = (mac.bits, seconds)
+                return proxy
+            }
+            message.arrivals = UInt32(clamping: network.arrivals)
+            message.arrivalsSinceSeconds = network.arrivalsSinceSeconds
+            if let seconds = network.floodSeconds { message.floodSeconds = seconds }
+            var record = MessageSnapshotRecord()
+            record.networkDevices = message
+            return record
+        }
+    }
+
+    mutating func restore(_ message: MessageNetworkDevices) throws(ClusterStateError) {
+        var network = NetworkDevices()
+        for stored in message.devices {
+            let device = try Device(stored)
+            network.devices[device.key] = device
+        }
+        for proxy in message.proxies {
+            network.proxies[try FieldReading.mac(proxy.mac, "network_devices.proxies")] =
+                proxy.seconds
+        }
+        network.arrivals = Int(message.arrivals)
+        network.arrivalsSinceSeconds = message.arrivalsSinceSeconds
+        network.floodSeconds = message.hasFloodSeconds ? message.floodSeconds : nil
+        replace(try ClaimPool(message.pool), with: network)
+    }
+}

@@ -1,0 +1,27 @@
+package import Inventory
+
+/// What an ARP frame on a bridge says about its sender (RFC 826). The frame is hostile, and is read
+/// by root: every read is checked, and nothing but addresses is kept.
+package struct ARPFrame: Hashable, Sendable {
+    package let sender: IPAddress
+    package let mac: MACAddress
+    /// Who gets this reply; `nil` in a request or an announcement, which no proxy sends for others.
+    package let asker: IPAddress?
+
+    /// The octets that are read: the Ethernet header and the packet.
+    static let octets = 42
+
+    /// `nil` for a frame that is cut off, is no ARP about IPv4, or names no usable sender.
+    package init?(_ octets: ArraySlice<UInt8>) {
+        let frame = Octets(octets)
+        guard frame.number(12, 8) == 0x0806_0001_0800_0604,
+            let operation = frame.number(20, 2), operation == 1 || operation == 2,
+            let mac = frame.number(22, 6).flatMap({ MACAddress(bits: $0) }),
+            mac.bits != 0, !mac.isMulticast,
+            let sender = frame.address(28, 4), let number = frame.number(38, 4)
+        else { return nil }
+        let target = IPAddress.v4(IPv4Address(bits: UInt32(truncatingIfNeeded: number)))
+        (self.sender, self.mac) = (sender, mac)
+        asker = operation == 2 && target != sender ? target : nil
+    }
+}

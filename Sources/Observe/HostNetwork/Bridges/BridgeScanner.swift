@@ -1,0 +1,92 @@
+import Inventory
+
+/// Carries out scans, one at a time. The agent orders them; this checks that the sender is the
+/// host's own address beside the targets, and sets the pace. Only one thread may use it.
+final class BridgeScanner {
+    private struct Running {
+        let order: BridgeOrders.Scan
+        let socket: ARPSocket
+        /// The number of the next target.
+        var next: UInt128
+        var answers: Set<BridgeSighting> = []
+    }
+
+    /// About 100 requests a second.
+    private static let pause = Duration.milliseconds(10)
+    /// How long the last request may take to be answered. Linux as a proxy waits up to 0.8 s.
+    private static let timeout = Duration.seconds(1)
+    /// How long after a scan its answers may still wait in the sockets of `BridgeListeners`.
+    private static let afterglow = Duration.seconds(3)
+    private static let answerLimit = 4 * BridgeOrders.Scan.targetLimit
+
+    private var running: Running?
+    private var last: (order: BridgeOrders.Scan, turn: ContinuousClock.Instant)?
+    /// When `turn` has something to do; `nil` if no scan is under way.
+    private(set) var nextTurn: ContinuousClock.Instant?
+    /// The end of the last scan.
+    private(set) var result: ScanAnswers?
+
+    /// The sender of a scan that is under way, or has just ended.
+    func sender(at now: ContinuousClock.Instant) -> IPAddress? {
+        last.flatMap { now < $0.turn + Self.afterglow ? $0.order.sender : nil }
+    }
+
+    /// Begins or continues the scan that is ordered. Returns whether it has just ended.
+    func turn(_ order: BridgeOrders.Scan?, on host: HostModel, at now: ContinuousClock.Instant)
+        -> Bool
+    {
+        guard let order else {
+            (running, nextTurn) = (nil, nil)
+            return false
+        }
+        do throws(HostNetworkError) {
+            if order.number != last?.order.number {
+                (last, nextTurn) = ((order, now), now)
+                running = try Self.begin(order, on: host)
+            }
+            guard let due = nextTurn, now >= due else { return false }
+            last = (order, now)
+            guard try !proceed(at: now) else { return false }
+            result = ScanAnswers(
+                number: order.number, answers: Array(running?.answers ?? []), problem: "")
+        } catch {
+            result = ScanAnswers(number: order.number, answers: [], problem: "\(error)")
+        }
+        (running, nextTurn) = (nil, nil)
+        return true
+    }
+
+    private static func begin(_ order: BridgeOrders.Scan, on host: HostModel)
+        throws(HostNetworkError) -> Running
+    {
+        let isOwn = host.ownAddresses[order.link]?.contains { own in
+            own.address == order.sender && own.network.contains(order.targets.first)
+                && own.network.contains(order.targets.last)
+        }
+        guard isOwn ?? false, let link = host.table[order.link],
+            let socket = try ARPSocket(link.index)
+        else { throw .failed(call: order.link, reason: "it has no address beside the targets") }
+        return Running(order: order, socket: socket, next: order.targets.first.number)
+    }
+
+    /// Reads answers, and sends the next request. Returns `false` if there is none left.
+    private func proceed(at now: ContinuousClock.Instant) throws(HostNetworkError) -> Bool {
+        guard var scan = running.take() else { return false }
+        defer { running = scan }
+        let (order, socket) = (scan.order, scan.socket)
+        socket.read(upTo: Self.answerLimit) { frame, wasTagged in
+            guard !wasTagged, frame.asker == order.sender, order.targets.contains(frame.sender),
+                scan.answers.count < Self.answerLimit
+            else { return }
+            scan.answers.insert(BridgeSighting(frame.sender, mac: frame.mac, isReply: true))
+        }
+        guard scan.next <= order.targets.last.number else { return false }
+        let target = AddressSpace(.global, bitWidth: 32).address(scan.next)
+        if target != order.sender {
+            try socket.broadcast(ARPRequest(sender: order.sender, target: target, tag: nil))
+        }
+        scan.next += 1
+        nextTurn = now + (target == order.targets.last ? Self.timeout : Self.pause)
+        return true
+    }
+}

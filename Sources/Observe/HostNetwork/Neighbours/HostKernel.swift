@@ -1,0 +1,70 @@
+import Glibc
+package import Inventory
+
+/// What the kernel tells any user about the host's place on the wire. What cannot be read counts
+/// as absent.
+package enum HostKernel {
+    /// An address of the host's.
+    package struct OwnAddress: Hashable, Sendable {
+        package let address: InterfaceAddress
+        /// The name of its link.
+        package let link: String
+    }
+
+    /// The kernel asks a neighbour again after this time at most, in hundredths of a second.
+    private static let reachableAge: UInt32 = 4_500
+
+    /// The host's addresses that lie in a network, without those of loopback and the like.
+    package static func ownAddresses(in network: CIDR) -> [OwnAddress] {
+        addresses().filter {
+            network.contains($0.address.address)
+                && AddressClass.rejection(of: $0.address.address) == nil
+        }.compactMap { found in
+            var name = [CChar](repeating: 0, count: Int(IF_NAMESIZE))
+            guard if_indextoname(UInt32(bitPattern: found.link), &name) != nil else { return nil }
+            let octets = name.prefix { $0 != 0 }.map(UInt8.init(bitPattern:))
+            return OwnAddress(address: found.address, link: String(decoding: octets, as: UTF8.self))
+        }
+    }
+
+    /// The MAC address that the neighbour table has for an address, and whether it has answered
+    /// just now.
+    package static func neighbour(at address: IPAddress) -> (mac: MACAddress, isReachable: Bool)? {
+        let question: LinkQuestion = address.bitWidth == 32 ? .neighbours : .neighboursOfIPv6
+        let all = (try? NetlinkSocket().list(question) { Neighbour($0) }) ?? []
+        return all.filter { $0.address == address }.min { $0.age < $1.age }
+            .map { ($0.mac, $0.age <= reachableAge) }
+    }
+
+    /// The MAC address with which the host has one of its addresses; `nil` if `other` is the
+    /// host's too, as when two of its NICs are on one wire.
+    package static func ownMAC(at address: IPAddress, against other: MACAddress) -> MACAddress? {
+        let links = (try? NetlinkSocket().list(.links) { LinkElsewhere($0) }) ?? []
+        guard !links.contains(where: { $0.mac == other }),
+            let own = addresses().first(where: { $0.address.address == address })
+        else { return nil }
+        return links.first { $0.index == own.link }?.mac
+    }
+
+    /// Whether a bridge reaches a MAC address through a port of this guest.
+    package static func isBehindPort(ofGuest vmid: UInt32, _ mac: MACAddress) -> Bool {
+        guard let kernel = try? NetlinkSocket(), let table = try? LinkTable(askedOf: kernel) else {
+            return false
+        }
+        return table.guestPorts.filter { $0.vmid == vmid }.contains { guestPort in
+            guard let port = table[guestPort.index], let bridge = table[port.master] else {
+                return false
+            }
+            let question = LinkQuestion.port(
+                of: mac, bridge: bridge.index,
+                vlan: bridge.hasVLANs ? table.vlans(of: port)?.native : nil)
+            // The kernel refuses if the bridge does not know the address.
+            return (try? kernel.list(question) { Neighbour.port($0) })?.contains(port.index)
+                ?? false
+        }
+    }
+
+    private static func addresses() -> [LinkAddress] {
+        (try? NetlinkSocket().list(.ownAddresses) { LinkAddress($0, namespace: nil) }) ?? []
+    }
+}

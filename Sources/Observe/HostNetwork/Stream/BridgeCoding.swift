@@ -1,0 +1,79 @@
+import Inventory
+
+extension FrameWriter {
+    mutating func put(_ heard: [String: [BridgeSighting]]) {
+        put(heard) { writer, bridge in
+            writer.put(bridge.key)
+            writer.put(bridge.value) { $0.put($1) }
+        }
+    }
+
+    mutating func put(_ scan: ScanAnswers) {
+        put(scan.number)
+        put(scan.answers) { $0.put($1) }
+        put(scan.problem)
+    }
+
+    mutating func put(_ orders: BridgeOrders) {
+        put(orders.bridges.prefix(BridgeOrders.nameLimit)) { $0.put($1) }
+        put([orders.scan].compactMap(\.self)) { writer, scan in
+            writer.put(scan.number)
+            writer.put(scan.link)
+            for address in [scan.sender, scan.targets.first, scan.targets.last] {
+                writer.put(UInt32(truncatingIfNeeded: address.number))
+            }
+        }
+    }
+
+    private mutating func put(_ sighting: BridgeSighting) {
+        put(UInt32(truncatingIfNeeded: sighting.address.number))
+        put(sighting.mac.bits)
+        put(UInt8(sighting.isReply ? 1 : 0))
+        put(UInt8(sighting.wasTagged ? 1 : 0))
+    }
+}
+
+extension FrameReader {
+    mutating func bridgeSightings() throws(FrameError) -> [String: [BridgeSighting]] {
+        let bridges = try list { reader throws(FrameError) in
+            (try reader.text(), try reader.sightings())
+        }
+        return Dictionary(bridges) { $1 }
+    }
+
+    mutating func scanAnswers() throws(FrameError) -> ScanAnswers {
+        ScanAnswers(number: try u64(), answers: try sightings(), problem: try text())
+    }
+
+    mutating func bridgeOrders() throws(FrameError) -> BridgeOrders {
+        var orders = BridgeOrders()
+        orders.bridges = try list { reader throws(FrameError) in try reader.text() }
+        orders.scan = try list { reader throws(FrameError) in try reader.scan() }.first
+        guard orders.bridges.count <= BridgeOrders.nameLimit else { throw .malformed }
+        return orders
+    }
+
+    private mutating func scan() throws(FrameError) -> BridgeOrders.Scan {
+        let (number, link, sender) = (try u64(), try text(), try ipv4())
+        guard let targets = AddressRange(first: try ipv4(), last: try ipv4()),
+            targets.last.number - targets.first.number < BridgeOrders.Scan.targetLimit
+        else { throw .malformed }
+        return BridgeOrders.Scan(number: number, link: link, sender: sender, targets: targets)
+    }
+
+    private mutating func sightings() throws(FrameError) -> [BridgeSighting] {
+        try list { reader throws(FrameError) in
+            let address = try reader.ipv4()
+            guard let mac = MACAddress(bits: try reader.u64()) else { throw FrameError.malformed }
+            return BridgeSighting(
+                address, mac: mac, isReply: try reader.u8() == 1, wasTagged: try reader.u8() == 1)
+        }
+    }
+
+    /// Root sends frames from and about these addresses, so 0.0.0.0 and the like are refused.
+    private mutating func ipv4() throws(FrameError) -> IPAddress {
+        let address = IPAddress.v4(IPv4Address(bits: try u32()))
+        guard AddressClass.rejection(of: address) == nil else { throw .malformed }
+        return address
+    }
+}

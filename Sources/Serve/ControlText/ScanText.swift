@@ -1,0 +1,22 @@
+package import Control
+import TerminalText
+
+extension NetworkScanAnswer {
+    /// One line for each step.
+    package var progress: String {
+        "\(asked) of \(total) addresses asked, \(Wording.count(devices.count, "device")) so far"
+    }
+
+    package var text: String {
+        var table = TextTable("ADDRESS", "MAC")
+        for device in devices { table.append(device.address, device.mac) }
+        let summary =
+            "\(host) asked for the \(total) addresses of \(prefix) from \(sender). "
+            + "\(Wording.count(devices.count, "device")) answered, besides guests and hosts."
+        let left = proxies.map {
+            "\($0) is left out: it answers for too many addresses, as with proxy ARP."
+        }
+        return (devices.isEmpty ? "" : table.text + "\n")
+            + ([summary] + left).map { $0.printable + "\n" }.joined()
+    }
+}

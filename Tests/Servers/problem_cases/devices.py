@@ -1,0 +1,46 @@
+"""Devices that are no guests, on the hosts' switch."""
+
+import socket
+
+import cluster_network
+import guest_frames
+from problem_lab import case, shown, wait
+
+DEVICE = '02:00:00:00:01:01'
+SCAN = 'pipamctl network scan 10.77.0.0/24'
+
+
+def send_until(lab, code, frames):
+    """Sends frames into the switch until a host shows the code."""
+    lab.proxmox.configure({'listening': {'enabled': True, 'devices': True}})
+    with socket.socket(socket.AF_PACKET, socket.SOCK_RAW) as wire:
+        wire.bind(('br0', 0))
+        wait(code, lambda: all(map(wire.send, frames)) and shown(lab.leader, code))
+
+
+@case('address_used_by_device', slow=True)
+def a_device_leaves_the_address_of_a_host(lab):
+    # A second address, since the other hosts would send the cluster's traffic to the device.
+    host = lab.follower
+    host.ip('address add 10.77.0.99/24 dev vmbr0')
+    request = guest_frames.arp(DEVICE, '10.77.0.99', '10.77.0.98')
+    send_until(lab, 'address_used_by_device', [request])
+    problem = lab.see('address_used_by_device', words=DEVICE)
+    problem.says('give one of the two another address')
+    problem.type(SCAN, lab.leader)
+    problem.ends()
+    host.ip('address delete 10.77.0.99/24 dev vmbr0')
+
+
+@case('too_many_devices', slow=True)
+def a_flood_ends(lab):
+    flood = [
+        guest_frames.arp(f'06:00:00:00:{round_:02x}:{last:02x}', f'10.77.0.{last}',
+                         cluster_network.HUB)
+        for round_ in range(3) for last in range(100, 200)
+    ]
+    send_until(lab, 'too_many_devices', flood)
+    problem = lab.see('too_many_devices', words='flood')
+    problem.says('stop the sender')
+    problem.type(SCAN, lab.follower)
+    problem.ends()
