@@ -67,6 +67,7 @@ import control_fixture
             ("/v1/guests/101/hide", #"{"comment": "a test"}"#), ("/v1/guests/101/unhide", nil),
             ("/v1/web/link", nil),
             ("/v1/networks/add", #"{"network": "lan", "prefix": "10.0.0.0/24", "vlan": 5}"#),
+            ("/v1/networks/scan", #"{"network": "10.0.0.0/24", "from": "10.0.0.129"}"#),
             ("/v1/networks/set", #"{"network": "lan", "domain": "example.com"}"#),
             ("/v1/networks/remove", #"{"network": "lan"}"#),
         ]
@@ -80,7 +81,7 @@ import control_fixture
 
     @Test func theRoutesOfThisTestAreAllThereAre() {
         #expect(Route.all.filter { $0.operation.kind == .question }.count == 27)
-        #expect(Route.all.filter { $0.operation.kind == .action }.count == 39)
+        #expect(Route.all.filter { $0.operation.kind == .action }.count == 40)
     }
 
     @Test func badQuestionsAreRefused() async throws {

@@ -137,7 +137,8 @@ def narrow_terminals_cut_nothing(node):
         text = subprocess.run(["script", "--quiet", "--command", command, "/dev/null"],
                               stdin=subprocess.DEVNULL, capture_output=True, text=True,
                               timeout=DEADLINE, check=True).stdout
-        check(f"{words} in 80 columns", [one in text for one in (LONG, SIX, "10.0.5.130")], [True] * 3)
+        wanted = ("clone-of-base" if words == "address list" else LONG, SIX, "10.0.5.130")
+        check(f"{words} in 80 columns", [one for one in wanted if one not in text], [])
 
 
 def main():

@@ -93,7 +93,7 @@ def claims_follow_their_network(lab):
              and ("10.0.20.0/24", "global") not in networks(node), "network and guest have moved")
     for network in ("dmz", "10.0.20.0/24"):
         check(f"the claim is still there, as {network}",
-              claim(node, network, "first", "--strategy", "held_only"), "10.0.20.51")
+              claim(node, network, "first", "--strategy", "none"), "10.0.20.51")
     check("the next claim avoids both", claim(node, "dmz", "second"), "10.0.20.52")
     added = ask(node, "network", "add", "iot", "10.0.20.0/24", "--bridge", "vmbr0", "--vlan", "30")
     check("an added network has the domain of its VLAN", added["network"]["routing_domain"], "iot")

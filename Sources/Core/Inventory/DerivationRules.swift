@@ -157,6 +157,9 @@ package struct DerivationRules: Hashable, Sendable {
     /// names of IPv4 ones, and have VMs named by their host names.
     package var hasNamingOptions: Bool { level >= 4 }
 
+    /// Devices that are no guests are recorded, and keep claims away.
+    package var keepsDevices: Bool { level >= 4 }
+
     /// Networks can be added by command, beside those of the settings file.
     package var addsNetworks: Bool { level >= 4 }
 }

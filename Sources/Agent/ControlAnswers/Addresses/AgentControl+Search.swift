@@ -158,7 +158,7 @@ private struct Search {
             })
     }
 
-    /// Addresses that match, and those of matching hosts, claims and reservations.
+    /// Addresses that match, and those of matching hosts, claims, reservations and devices.
     private var addresses: Found<ScopedAddress> {
         var found: [(SearchPattern.Match?, ScopedAddress)] = []
         if pattern.isAboutAddresses {
@@ -182,6 +182,8 @@ private struct Search {
                 ScopedAddress(reservation.address)
             )
         }
+        found += state.devices.addresses { pattern.match($0) == .whole }.map { (.holder, $0) }
+        found += state.devices.addresses { pattern.match($0) == .part }.map { (.part, $0) }
         let matches = Dictionary(uniqueKeysWithValues: hosts.map { ($0.item, $0.match) })
         for host in state.hosts {
             found += host.addresses.map {

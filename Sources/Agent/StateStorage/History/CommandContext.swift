@@ -55,6 +55,7 @@ struct CommandContext: Sendable {
             .changeSDN,
             .reportMember, .requestJoin, .allowReplacement, .editRecords, .stageRecords,
             .publishZone, .keepSecret, .shareSecret, .oweGuests, .recordGuests, .restoreState,
+            .reportDevices,
             .reportLinks, .keepMarks, .forgetProvider, .provisionRecord, .reserveAddress,
             .freeAddress, .allocate, .stageBackup, .turnClockBack:
             break

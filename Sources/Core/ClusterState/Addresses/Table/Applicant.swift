@@ -102,6 +102,7 @@ extension AddressTable {
             return hasGuest || entry.mac != nil && entry.mac == request.key.mac
         case .record(let key, _):
             return hasGuest || reservation.map { isRecord(key, of: $0) } ?? false
+        case .device(let device): return hasGuest || device.mac == request.key.mac
         case .host, .gateway, .nameServer, .range: return hasGuest
         }
     }
@@ -147,7 +148,7 @@ extension AddressTable {
                     && (claim.isOffer || !state.rules.sharesAddressTable)
         case .sdnEntry(let entry): return isHosts(entry.mac)
         case .record(_, let isProvisioned): return isProvisioned || !macs.isEmpty
-        case .host, .gateway, .nameServer, .range: return false
+        case .host, .gateway, .nameServer, .device, .range: return false
         }
     }
 
@@ -166,7 +167,7 @@ extension AddressTable {
         case .sdnEntry(let entry): return entry.fits(guest.id, mac: interface.mac)
         // Every guest may answer for its gateway, but only the gateway asks from its address.
         case .gateway: return heard.evidence == .request
-        case .host, .record, .nameServer, .range: return false
+        case .host, .record, .nameServer, .device, .range: return false
         }
     }
 
