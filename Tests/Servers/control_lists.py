@@ -25,12 +25,25 @@ SIX = "fd12:3456:789a:bcde:1111:22ff:fe33:4444"
 
 def vm(vmid, name, host_name, *addresses):
     mac = f"bc:24:11:00:01:{vmid % 256:02x}"
-    told = [{"ip-address": one, "ip-address-type": "ipv6" if ":" in one else "ipv4",
-             "prefix": 64 if ":" in one else 24} for one in addresses]
-    return {"vmid": vmid, "name": name, "node": "pve1", "status": "running",
-            "config": {"agent": "1", "net0": f"virtio={mac},bridge=vmbr0"},
-            "agent": {"get-host-name": {"host-name": host_name}, "interfaces": [
-                {"name": "eth0", "hardware-address": mac, "ip-addresses": told}]}}
+    told = [
+        {
+            "ip-address": one,
+            "ip-address-type": "ipv6" if ":" in one else "ipv4",
+            "prefix": 64 if ":" in one else 24,
+        }
+        for one in addresses
+    ]
+    return {
+        "vmid": vmid,
+        "name": name,
+        "node": "pve1",
+        "status": "running",
+        "config": {"agent": "1", "net0": f"virtio={mac},bridge=vmbr0"},
+        "agent": {
+            "get-host-name": {"host-name": host_name},
+            "interfaces": [{"name": "eth0", "hardware-address": mac, "ip-addresses": told}],
+        },
+    }
 
 
 def guests():
@@ -79,21 +92,32 @@ def records_are_replaced_and_merged(node):
     for value in ("10 a.example.", "20 b.example."):
         node.ctl("record", "add", "shop.example", "MX", value)
     change = ("record", "set", "shop.example", "MX", "30 c.example.", "--old")
-    check("a missing old value", node.ask(*change[:4], "5 x.example.", "--old", "9 y.example.")["code"],
-          "not_found")
+    check(
+        "a missing old value",
+        node.ask(*change[:4], "5 x.example.", "--old", "9 y.example.")["code"],
+        "not_found",
+    )
     outcomes = [node.ask(*change, "20 b.example")["outcome"] for _ in range(2)]
     check("repeating it changes nothing", outcomes, ["done", "unchanged"])
-    check("the other value stays", column(node, "record list --type MX", "data"),
-          ["10 a.example.", "30 c.example."])
+    check(
+        "the other value stays",
+        column(node, "record list --type MX", "data"),
+        ["10 a.example.", "30 c.example."],
+    )
 
     node.ctl("record", "add", "www.lab.example", "CNAME", "web2.lab.example")
     file = node.directory / "more.zone"
-    file.write_text("küche 60 A 10.0.5.40\nwifi 60 A 10.0.5.8\nwww 60 CNAME web10\nblog 60 CNAME www\n")
+    file.write_text(
+        "küche 60 A 10.0.5.40\nwifi 60 A 10.0.5.8\nwww 60 CNAME web10\nblog 60 CNAME www\n"
+    )
     merge = ("zone", "import", "--merge", "--zone", "lab.example", str(file))
     check("a dry run of a merge", node.ask(*merge, "--dry-run")["removed"], 0)
     check("a merge", node.ask(*merge)["outcome"], "done")
-    check("removes no value", data(node, name) + data(node, "www.lab.example"),
-          ["10.0.5.7", "10.0.5.8", "web2.lab.example."])
+    check(
+        "removes no value",
+        data(node, name) + data(node, "www.lab.example"),
+        ["10.0.5.7", "10.0.5.8", "web2.lab.example."],
+    )
     check("a second merge", node.ask(*merge)["outcome"], "unchanged")
 
 
@@ -115,14 +139,20 @@ def lists_are_filtered_and_sorted(node):
         ("record list --network 10.0.5.40/32", "name", "xn--kche-0ra.lab.example."),
     ]:
         check(words, " ".join(column(node, words, name)), wanted)
-    check("guest show has the operator's alias", "blog.lab.example." in node.ctl("guest", "show", "102"),
-          True)
+    check(
+        "guest show has the operator's alias",
+        "blog.lab.example." in node.ctl("guest", "show", "102"),
+        True,
+    )
 
 
 def search_puts_the_holder_first(node):
     found = node.ask("search", "10.0.5.7")
-    check("an address", (found["order"][0], found["addresses"][0]["holder"]["name"]),
-          ("addresses", "wifi.lab.example."))
+    check(
+        "an address",
+        (found["order"][0], found["addresses"][0]["holder"]["name"]),
+        ("addresses", "wifi.lab.example."),
+    )
     check("an alias", [one["vmid"] for one in node.ask("search", "blog")["guests"]], [102])
     check("a name", [one["vmid"] for one in node.ask("search", "db")["guests"]], [105, 102])
     for text in ("pve1", "pve1.lab.example"):
@@ -134,9 +164,14 @@ def search_puts_the_holder_first(node):
 def narrow_terminals_cut_nothing(node):
     for words in ("guest list", "guest show 106", "record list", "search rather", "address list"):
         command = f"stty cols 80; {PROGRAMS}/pipamctl {words} --socket {node.directory}/control"
-        text = subprocess.run(["script", "--quiet", "--command", command, "/dev/null"],
-                              stdin=subprocess.DEVNULL, capture_output=True, text=True,
-                              timeout=DEADLINE, check=True).stdout
+        text = subprocess.run(
+            ["script", "--quiet", "--command", command, "/dev/null"],
+            stdin=subprocess.DEVNULL,
+            capture_output=True,
+            text=True,
+            timeout=DEADLINE,
+            check=True,
+        ).stdout
         wanted = ("clone-of-base" if words == "address list" else LONG, SIX, "10.0.5.130")
         check(f"{words} in 80 columns", [one for one in wanted if one not in text], [])
 

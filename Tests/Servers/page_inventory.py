@@ -12,15 +12,21 @@ SETTINGS = '[mapping."lab.example"]\nnetworks = ["10.0.0.0/16"]\n'
 def guests():
     two_nics = container(101, "web", "10.0.9.11/24")
     two_nics["config"]["net1"] = "name=eth1,bridge=vmbr1,hwaddr=BC:24:11:01:00:65,ip=10.0.1.11/24"
-    ignored = container(105, "ignored", "10.9.0.5/24",
-                        description="```pipam\nignore = true\n```\n")
-    return [two_nics, container(102, "outside", "10.9.0.2/24"), ignored,
-            container(103, "twin", "10.9.0.3/24"), container(104, "twin", "10.9.0.4/24"),
-            container(106, "hidden", "10.9.0.6/24")]
+    ignored = container(105, "ignored", "10.9.0.5/24", description="```pipam\nignore = true\n```\n")
+    return [
+        two_nics,
+        container(102, "outside", "10.9.0.2/24"),
+        ignored,
+        container(103, "twin", "10.9.0.3/24"),
+        container(104, "twin", "10.9.0.4/24"),
+        container(106, "hidden", "10.9.0.6/24"),
+    ]
 
 
 def header(lab, name, grants):
-    return {"Authorization": f"PVEAPIToken={name}={lab.proxmox.do('token', name=name, grants=grants)}"}
+    return {
+        "Authorization": f"PVEAPIToken={name}={lab.proxmox.do('token', name=name, grants=grants)}"
+    }
 
 
 def main():
@@ -37,11 +43,20 @@ def main():
         named = {"web.lab.example": "10.0.9.11"}
         check("the primary address is not the lowest", inventory(""), named)
         everybody = {
-            **named, "outside": "10.9.0.2", "guest_103": "10.9.0.3", "guest_104": "10.9.0.4"}
-        check("unnamed guests, but no hidden or ignored ones", inventory("?unnamed=true"), everybody)
+            **named,
+            "outside": "10.9.0.2",
+            "guest_103": "10.9.0.3",
+            "guest_104": "10.9.0.4",
+        }
+        check(
+            "unnamed guests, but no hidden or ignored ones", inventory("?unnamed=true"), everybody
+        )
         targets = node.call("/v1/targets?port=9100&unnamed=true", auditor)[1]
-        check("the same as targets", {target["targets"][0] for target in targets},
-              {f"{address}:9100" for address in everybody.values()})
+        check(
+            "the same as targets",
+            {target["targets"][0] for target in targets},
+            {f"{address}:9100" for address in everybody.values()},
+        )
 
         claimer = header(lab, "ci@pve!a", {"/sdn/zones/localnetwork/vmbr0": ["SDN.Use"]})
         request = urllib.request.Request(node.url + "/v1/openapi.yaml", None, claimer)

@@ -58,21 +58,30 @@ def the_api_shows_subnets(lab):
     check("an entry that is a guest's own is no conflict", found["conflicts"], 0)
     check("a claim avoids range and entries", claim(node, "10.60.0.0/24", "a"), "10.60.0.102")
     for address in ("10.60.0.1", "10.60.0.3", "10.60.0.50", "10.60.0.101"):
-        check(f"nor by number: {address}", claim(node, "10.60.0.0/24", "b", "--address", address),
-              None)
+        check(
+            f"nor by number: {address}",
+            claim(node, "10.60.0.0/24", "b", "--address", address),
+            None,
+        )
     guest = ask(node, "address", "claim", "tenants", "--key", "c")["guest"]
-    check("a declared network is joined with its subnet", guest["net"],
-          "name=eth0,bridge=vnet4,ip=10.70.0.2/24,gw=10.70.0.1")
+    check(
+        "a declared network is joined with its subnet",
+        guest["net"],
+        "name=eth0,bridge=vnet4,ip=10.70.0.2/24,gw=10.70.0.1",
+    )
     token = "ci@pve!a"
     secret = lab.proxmox.do("token", name=token, grants={"/sdn/zones/zone2/vnet3": ["SDN.Use"]})
     status, _ = node.call(
         "/v1/addresses/claim",
         {"Authorization": f"PVEAPIToken={token}={secret}", "Content-Type": "application/json"},
-        {"subnet": "10.60.0.0/24", "key": "d"})
+        {"subnet": "10.60.0.0/24", "key": "d"},
+    )
     check("who may use the vnet may claim there", status, 200)
 
-    lab.proxmox.do("add", guest=attached(
-        170, "squatter", "bridge=vnet3,hwaddr=BC:24:11:00:00:AA,ip=10.60.0.101/24"))
+    lab.proxmox.do(
+        "add",
+        guest=attached(170, "squatter", "bridge=vnet3,hwaddr=BC:24:11:00:00:AA,ip=10.60.0.101/24"),
+    )
     node.ctl("collect")
     wait_for(lambda: "squatter" in node.ctl("status"), "a guest at another's entry is in status")
 
@@ -88,12 +97,22 @@ def the_api_shows_subnets(lab):
 def claims_follow_their_network(lab):
     node = lab.nodes[0]
     check("a claim avoids the guest of its VLAN", claim(node, "dmz", "first"), "10.0.20.51")
-    restart(node, "[web]", '[proxmox.routing_domains]\n"vmbr0.20" = "dmz"\n"vmbr0.30" = "iot"\n[web]')
-    wait_for(lambda: holders(node, "dmz").get("10.0.20.50") == "guest"
-             and ("10.0.20.0/24", "global") not in networks(node), "network and guest have moved")
+    restart(
+        node, "[web]", '[proxmox.routing_domains]\n"vmbr0.20" = "dmz"\n"vmbr0.30" = "iot"\n[web]'
+    )
+    wait_for(
+        lambda: (
+            holders(node, "dmz").get("10.0.20.50") == "guest"
+            and ("10.0.20.0/24", "global") not in networks(node)
+        ),
+        "network and guest have moved",
+    )
     for network in ("dmz", "10.0.20.0/24"):
-        check(f"the claim is still there, as {network}",
-              claim(node, network, "first", "--strategy", "none"), "10.0.20.51")
+        check(
+            f"the claim is still there, as {network}",
+            claim(node, network, "first", "--strategy", "none"),
+            "10.0.20.51",
+        )
     check("the next claim avoids both", claim(node, "dmz", "second"), "10.0.20.52")
     added = ask(node, "network", "add", "iot", "10.0.20.0/24", "--bridge", "vmbr0", "--vlan", "30")
     check("an added network has the domain of its VLAN", added["network"]["routing_domain"], "iot")
@@ -102,14 +121,17 @@ def claims_follow_their_network(lab):
 def the_host_shows_subnets(directory):
     host = host_lab.Host("pve1", directory / "pve1")
     sdn = host.files.root / "sdn"
-    host.files.write(sdn / ".running-config",
-                     (RECORDED / "proxmox-sdn-running-config.json").read_text())
-    host.files.write(sdn / "pve-ipam-state.json",
-                     (RECORDED / "proxmox-sdn-ipam-state.json").read_text())
+    host.files.write(
+        sdn / ".running-config", (RECORDED / "proxmox-sdn-running-config.json").read_text()
+    )
+    host.files.write(
+        sdn / "pve-ipam-state.json", (RECORDED / "proxmox-sdn-ipam-state.json").read_text()
+    )
     host.files.tell()
     host.configure(
         'nameserver.enabled = false\n[cluster]\nnode = "pve1"\nlisten = ["127.0.0.1:7000"]\n'
-        + MAPPING)
+        + MAPPING
+    )
     host.start_observer()
     host.start_agent()
     try:
@@ -121,7 +143,9 @@ def the_host_shows_subnets(directory):
         host.files.version += 1
         host.files.tell()
         wait_for(lambda: "10.70.0.2" not in holders(host, "10.70.0.0/24"), "a removed entry goes")
-        check("a broken file removes nothing", holders(host, "10.70.0.0/24")["10.70.0.1"], "gateway")
+        check(
+            "a broken file removes nothing", holders(host, "10.70.0.0/24")["10.70.0.1"], "gateway"
+        )
     finally:
         host_lab.end(host.agent)
         host_lab.end(host.observer)
@@ -136,7 +160,8 @@ def main():
     settings = MAPPING + (
         '[network.tenants]\nprefix = "10.70.0.0/24"\n'
         '[network.dmz]\nprefix = "10.0.20.0/24"\nbridge = "vmbr0"\nvlan = 20\n'
-        'ranges = ["10.0.20.50-10.0.20.99"]\n')
+        'ranges = ["10.0.20.50-10.0.20.99"]\n'
+    )
     with Lab(guests, settings) as lab:
         wait_for(lambda: holders(lab.nodes[0], "dmz"), "the guests")
         the_api_shows_subnets(lab)

@@ -58,6 +58,7 @@ extension GuestListAnswer: ListAnswer {
         }
     }
 
+    /// The list with these guests.
     package func picking(_ places: [Int]) -> Self {
         Self(index: index, guests: places.map { guests[$0] })
     }
@@ -82,6 +83,7 @@ extension AddressListAnswer: ListAnswer {
         }
     }
 
+    /// The list with these addresses, and all claims.
     package func picking(_ places: [Int]) -> Self {
         guard let addresses else {
             return Self(index: index, time: time, claims: places.map { claims[$0] })
@@ -106,6 +108,7 @@ extension RecordListAnswer: ListAnswer {
         }
     }
 
+    /// The list with these records.
     package func picking(_ places: [Int]) -> Self {
         Self(index: index, records: places.map { records[$0] })
     }

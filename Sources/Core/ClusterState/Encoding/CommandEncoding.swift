@@ -210,9 +210,8 @@ extension Command.Body {
         case .keepSecret(let offer): return .keepSecret(offer.keepMessage)
         case .shareSecret(let offer): return .shareSecret(offer.shareMessage)
         case .oweGuests, .recordGuests, .reportLinks, .hideGuest, .restoreState, .keepMarks,
-            .reportDevices,
-            .forgetProvider, .allocate, .stageBackup, .restoreBackup, .turnClockBack,
-            .changeNetwork:
+            .reportDevices, .forgetProvider, .allocate, .stageBackup, .restoreBackup,
+            .turnClockBack, .changeNetwork:
             return laterMessage
         case .provisionRecord, .reserveAddress, .freeAddress: return provisioningMessage
         }

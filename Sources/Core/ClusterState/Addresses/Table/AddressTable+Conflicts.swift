@@ -8,7 +8,7 @@ package struct UseConflict: Hashable, Sendable {
     package let guests: [AddressUse]
     /// Those of them that answer at the address now.
     package let answering: [AddressUse]
-    /// What else has the address: a host, or a claim, reservation or entry of SDN for somebody else.
+    /// What else has the address: a host, or another's claim, reservation or entry of SDN.
     package let other: AddressUse?
     /// Two machines answer at the address now.
     package let isInUseTwice: Bool
