@@ -97,7 +97,7 @@ class Device:
             f"link add {self.name} type veth peer name card address {self.mac} netns {self.name}",
             f"link set {self.name} master br0 up",
         )
-        added = (f"address add {address} dev card" for address in addresses)
+        added = (f"address add dev card {address}" for address in addresses)
         ip("link set card up", *added, inside=self.name)
 
     def leave(self) -> None:
@@ -216,15 +216,21 @@ def probing(lab: Lab) -> None:
     check("a host without an address there says so", "was not probed" in warning, True)
     Device("10.20.3.50/24")
     check("probing can be turned off", lab.claim("d", network="unprobed"), ("10.20.3.50", ""))
+    lab.first.ip("address add 2001:db8::2/64 dev vmbr0 nodad")
+    Device("2001:db8::10/64 nodad")
+    six = lab.claim("six", "--range", "2001:db8::10-2001:db8::20", network="2001:db8::/64")
+    check("IPv6 is probed too", six[0], "2001:db8::11")
     Device("10.20.0.150/24")
     last = Device("10.20.0.151/24")
     address, warning = lab.claim("e", "--range", "10.20.0.150-10.20.0.151")
     check("answers alone fill no range", "02:00:00:00:01:" in warning, True)
     check("and each is recorded", ("10.20.0.151", last.mac) in lab.devices(), True)
     Device("10.20.0.60/24", "10.20.0.61/24")
+    started = time.monotonic()
     with concurrent.futures.ThreadPoolExecutor(50) as pool:
         given = {address for address, _ in pool.map(lab.claim, map("many{}".format, range(50)))}
     check("fifty claims at once", (len(given), given & {"10.20.0.60", "10.20.0.61"}), (50, set()))
+    print(f"fifty_claims_seconds={time.monotonic() - started:.1f}")
 
 
 def hearing(lab: Lab) -> None:
@@ -246,16 +252,17 @@ def hearing(lab: Lab) -> None:
     lab.wire.send(frames.tagged(frames.arp("02:00:00:00:02:01", "10.20.2.50", "10.20.2.1"), 30))
     wait_for(lambda: lab.devices("tagged"), "a device in a VLAN", 0.3)
     check("a claim avoids what was heard", lab.claim("f", network="tagged")[0], "10.20.2.51")
-    lab.settle()
-    before = lab.reports()
-    for namespace, address, link in (
-        (phone.name, "10.20.0.200", "card"),
-        (f"ct{WEB}", WEB_ADDRESS, "eth0"),
-        ("n2", "10.20.0.3", "vmbr0"),
-    ):
-        speak(namespace, address, link)
-    time.sleep(HEARING_SECONDS)
-    check("known devices, guests and hosts write nothing", lab.reports(), before or "some")
+
+    def writes_nothing() -> bool:
+        before = lab.reports()
+        speak(phone.name, "10.20.0.200")
+        speak(f"ct{WEB}", WEB_ADDRESS, "eth0")
+        speak("n2", "10.20.0.3", "vmbr0")
+        time.sleep(HEARING_SECONDS)
+        return lab.reports() == before > 0
+
+    # Devices that were probed send their first request some seconds later, which is news.
+    wait_for(writes_nothing, "known devices, guests and hosts write nothing")
     items = lab.ask(lab.third, "history", phone.mac)["items"]
     check("three hosts make one line of history", [item["to"] for item in items], [[phone.mac]])
     phone.leave()

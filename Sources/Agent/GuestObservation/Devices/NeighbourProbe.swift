@@ -19,6 +19,8 @@ package enum NeighbourProbe {
     package static func ask(for target: IPAddress, in network: CIDR) async -> ProbeResult {
         let own = HostKernel.ownAddresses(in: network).first { $0.address.network.contains(target) }
         guard let own else { return .impossible(reason: "this host has no address in \(network)") }
+        // While the kernel waits for an earlier answer, it asks again only once a second.
+        if HostKernel.isAsking(for: target) { await Task.pause(for: .seconds(1)) }
         if let code = send(to: target, from: own) {
             return .impossible(
                 reason: "this host cannot send on \(own.link): \(String(cString: strerror(code)))")

@@ -30,10 +30,19 @@ package enum HostKernel {
     /// The MAC address that the neighbour table has for an address, and whether it has answered
     /// just now.
     package static func neighbour(at address: IPAddress) -> (mac: MACAddress, isReachable: Bool)? {
-        let question: LinkQuestion = address.bitWidth == 32 ? .neighbours : .neighboursOfIPv6
-        let all = (try? NetlinkSocket().list(question) { Neighbour($0) }) ?? []
+        let all = (try? NetlinkSocket().list(neighbours(like: address)) { Neighbour($0) }) ?? []
         return all.filter { $0.address == address }.min { $0.age < $1.age }
             .map { ($0.mac, $0.age <= reachableAge) }
+    }
+
+    /// Whether the kernel has asked for an address, and still waits for an answer.
+    package static func isAsking(for address: IPAddress) -> Bool {
+        let open = try? NetlinkSocket().list(neighbours(like: address)) { Neighbour.unanswered($0) }
+        return open?.contains(address) ?? false
+    }
+
+    private static func neighbours(like address: IPAddress) -> LinkQuestion {
+        address.bitWidth == 32 ? .neighbours : .neighboursOfIPv6
     }
 
     /// The MAC address with which the host has one of its addresses; `nil` if `other` is the

@@ -42,6 +42,13 @@ struct Neighbour: Hashable {
         self.age = age
     }
 
+    /// Reads the address of an RTM_NEWNEIGH that the kernel is asking for; `nil` for any other.
+    static func unanswered(_ body: ArraySlice<UInt8>) -> IPAddress? {
+        guard body.u16(at: 8) == UInt16(NUD_INCOMPLETE) else { return nil }
+        return NetlinkAttributes(body, after: 12).first { $0.type == Int(NDA_DST) }
+            .flatMap { IPAddress(octets: $0.value) }
+    }
+
     /// Reads by which port a bridge reaches a hardware address, from the body of an RTM_NEWNEIGH of
     /// AF_BRIDGE.
     static func port(_ body: ArraySlice<UInt8>) -> Int32? { body.i32(at: 4) }
