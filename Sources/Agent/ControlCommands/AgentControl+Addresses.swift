@@ -13,9 +13,10 @@ extension AgentControl {
     package func claimAddress(
         _ request: AddressClaimRequest
     ) async throws(ControlError) -> AddressAnswer {
-        let pool = try await pool(request.subnet, request.routingDomain)
+        let named = try await pool(request.subnet, request.routingDomain)
         let (strategy, range) = (try Self.strategy(request), try Self.range(request.range))
         let key = try await key(request.key, isID: request.isID, of: nil)
+        let pool = await present(named, for: key)
         let user = RemoteCaller.current.flatMap { $0.user.hasToken ? $0.user.name : nil }
         let guest = try await claimedGuest(of: request)
         let follows = request.followGuest ?? (user != nil || request.isID || guest != nil)
@@ -48,7 +49,7 @@ extension AgentControl {
         } catch {
             throw ControlError(error)
         }
-        let claim = try await claim(in: receipt)
+        let claim = try await claim(in: receipt, at: wanted.namedAddress)
         var warnings = await stateStore.read { $0.warnings(about: claim, wanted, former: former) }
         if let device { warnings.append(device.text(about: claim.address)) }
         if wanted.isChosenHere,
@@ -150,10 +151,12 @@ extension AgentControl {
         }
     }
 
-    private func claim(in receipt: Receipt) async throws(ControlError) -> Claim {
+    private func claim(in receipt: Receipt, at address: ScopedAddress? = nil)
+        async throws(ControlError) -> Claim
+    {
         switch receipt.outcomes.first {
         case .claimed(let claim): return claim
-        case .refused(let refusal): throw await error(refusal)
+        case .refused(let refusal): throw await error(refusal, at: address)
         default: throw .broken("the address was not claimed", remedy: "")
         }
     }
@@ -161,8 +164,9 @@ extension AgentControl {
     private func settlement(
         _ action: ClaimSettlement.Action, _ request: AddressSettleRequest
     ) async throws(ControlError) -> ClaimSettlement {
-        let pool = try await pool(request.subnet, request.routingDomain)
+        let named = try await pool(request.subnet, request.routingDomain)
         let key = try await key(request.key, isID: request.isID, of: request.user)
+        let pool = await present(named, for: key)
         try await admitToken(to: pool)
         var fence = request.fence
         if let text = request.address {
@@ -231,7 +235,7 @@ extension AgentControl {
         }
     }
 
-    private func error(_ refusal: Refusal) async -> ControlError {
+    private func error(_ refusal: Refusal, at address: ScopedAddress? = nil) async -> ControlError {
         let kind: AddressConflict.Reason
         switch refusal.reason {
         case .held: kind = .held
@@ -257,10 +261,9 @@ extension AgentControl {
                 remedy: "release some, or widen its ranges; see pipamctl network show",
                 AddressConflict(kind))
         }
-        if kind == .inUse { return await inUse(byGuest: refusal.detail) }
+        if kind == .inUse || kind == .held { return await taken(refusal, at: address) }
         return .addressConflict(
-            "\(refusal)", remedy: "pipamctl address list",
-            AddressConflict(kind, holder: kind == .held ? refusal.detail : nil))
+            "\(refusal)", remedy: "pipamctl address list", AddressConflict(kind))
     }
 }
 

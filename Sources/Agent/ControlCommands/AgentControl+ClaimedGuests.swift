@@ -39,19 +39,42 @@ extension AgentControl {
         return request
     }
 
-    /// The refusal of an address that a guest has.
+    /// The refusal of an address that a guest has, or another claim.
     ///
-    /// - `holder`: the guest's VMID as text.
-    func inUse(byGuest holder: String) async -> ControlError {
-        var conflict = AddressConflict(.inUse, holder: holder)
-        conflict.vmid = UInt32(holder)
-        conflict.guestName = await stateStore.read { state in
-            UInt32(holder).flatMap { state.guest(numbered: $0) }?.guest.name
+    /// - `address`: the one that was asked for by number.
+    func taken(_ refusal: Refusal, at address: ScopedAddress?) async -> ControlError {
+        let isClaimed = refusal.reason == .held
+        var conflict = AddressConflict(isClaimed ? .held : .inUse, holder: refusal.detail)
+        let guest = await stateStore.read { state in
+            let vmid =
+                isClaimed
+                ? address.flatMap { state.guests(using: $0).first }?.vmid : UInt32(refusal.detail)
+            return vmid.flatMap { state.guest(numbered: $0) }?.guest
+        }
+        (conflict.vmid, conflict.guestName) = (guest?.id.vmid, guest?.name)
+        let name = guest?.name.map { " (\($0))" } ?? ""
+        guard isClaimed else {
+            return .addressConflict(
+                "\(refusal)\(name)",
+                remedy: "ask for another address, or give that guest another one; a claim for that "
+                    + "guest needs its VMID or name, and VM.Config.Network on it", conflict)
         }
         return .addressConflict(
-            "in use by guest \(holder)" + (conflict.guestName.map { " (\($0))" } ?? ""),
-            remedy: "ask for another address, or give that guest another one; a claim for that "
-                + "guest needs its VMID or name, and VM.Config.Network on it", conflict)
+            "\(refusal)" + (guest.map { ", and in use by guest \($0.id)\(name)" } ?? ""),
+            remedy: "pipamctl address list", conflict)
+    }
+
+    /// The network that a token means by a prefix: the declared one that has its key's claim, if the
+    /// prefix has changed since.
+    func present(_ pool: ClaimPool, for key: ClaimKey) async -> ClaimPool {
+        guard RemoteCaller.current?.user.hasToken ?? false else { return pool }
+        return await stateStore.read { state in
+            let declared = state.settings.networks
+            guard !declared.contains(where: { $0.pool == pool }),
+                let last = state.claim(of: key, in: pool) ?? state.endedClaim(of: key, in: pool)
+            else { return pool }
+            return declared.last { $0.contains(last.scopedAddress) }?.pool ?? pool
+        }
     }
 }
 
@@ -76,7 +99,8 @@ extension ReplicatedState {
         let last = held ?? endedClaim(of: request.key, in: request.pool)
         guard request.isChosenHere, let vmid = request.guest?.vmid, last?.guest?.vmid != vmid,
             held == nil || held?.expiresAtSeconds != nil, let entry = guest(numbered: vmid),
-            entry.goneAtSeconds == nil || entry.isMissing
+            entry.goneAtSeconds == nil || entry.isMissing,
+            request.guest?.name.map(entry.guest.isCalled) ?? true
         else { return nil }
         return entry.guest.mainAddress(in: request.pool).map { (entry.guest, $0) }
     }

@@ -50,6 +50,7 @@ extension ReplicatedState {
         for address in touched {
             let claim = claimTable.claim(on: address)
             if let claim, following(claim) != claim { claimTable.put(following(claim)) }
+            if let claim { endIfTakenFromMissingGuest(claim) }
             settleEndedClaim(on: address)
             let kept = hardwareAddresses(keeping: address)
             let isKeptAnew = kept != zones.keptPointers[address] ?? []

@@ -45,6 +45,12 @@ extension ClaimRequest {
             first: space.address(numbers.lowerBound), last: space.address(numbers.upperBound))
     }
 
+    /// The address that it asks for by number, if any.
+    package var namedAddress: ScopedAddress? {
+        guard case .exactly(let address) = strategy else { return nil }
+        return ScopedAddress(address, in: pool.routingDomain)
+    }
+
     /// pipam is to choose the address.
     package var isChosenHere: Bool {
         switch strategy {

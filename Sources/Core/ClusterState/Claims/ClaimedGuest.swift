@@ -6,7 +6,8 @@ package struct ClaimedGuest: Hashable, Sendable {
     package let vmid: UInt32?
     /// Its name in Proxmox, with or without a domain.
     package let name: String?
-    /// The guest that was found by the name, as long as it exists: it may be renamed.
+    /// The guest that was found at the address, as long as it exists: it may be renamed, and the
+    /// claim may already name its successor.
     package var matchedVMID: UInt32?
 
     package init(vmid: UInt32? = nil, name: String? = nil) {
@@ -16,8 +17,8 @@ package struct ClaimedGuest: Hashable, Sendable {
 
     /// It is that guest.
     package func matches(_ guest: Guest) -> Bool {
-        if let vmid { return guest.id.vmid == vmid }
-        return guest.id.vmid == matchedVMID || name.map(guest.isCalled) ?? false
+        guest.id.vmid == matchedVMID
+            || vmid.map { $0 == guest.id.vmid } ?? name.map(guest.isCalled) ?? false
     }
 }
 
@@ -27,7 +28,7 @@ extension ClaimedGuest: CustomStringConvertible {
 
 extension Guest {
     /// It has this name in Proxmox, in any letter case; one of the two may lack the domain.
-    func isCalled(_ text: String) -> Bool {
+    package func isCalled(_ text: String) -> Bool {
         guard let name = name?.lowercased() else { return false }
         let text = text.lowercased()
         return name == text || name.prefix { $0 != "." } == text

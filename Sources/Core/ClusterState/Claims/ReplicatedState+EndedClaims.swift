@@ -37,7 +37,18 @@ extension ReplicatedState {
         }
     }
 
-    mutating func forgetEndedClaim(on address: ScopedAddress) {
+    /// A running guest takes the address of one that is not back after a restore, and so the claim
+    /// that follows that one ends.
+    mutating func endIfTakenFromMissingGuest(_ claim: Claim) {
+        let missing = guestAddresses.missing[claim.scopedAddress]
+        guard claim.followsGuest, !missing.isEmpty, let stranger = addressTable.stranger(at: claim),
+            guests[stranger]?.guest.runState == .running
+        else { return }
+        claimTable.remove(claim.slot)
+        remember(ended: [claim])
+    }
+
+    private mutating func forgetEndedClaim(on address: ScopedAddress) {
         if let ended = endedClaims.claim(on: address) { endedClaims.remove(ended.slot) }
     }
 
