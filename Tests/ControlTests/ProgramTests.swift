@@ -37,7 +37,10 @@ import control_fixture
             ("publish resume", 0), ("events", 0), ("events --from 2", 0), ("events --from 9", 1),
             ("", 0), ("nonsense", 64), ("guest show", 64), ("zone show a --zonefile --json", 64),
             ("events --from x", 64), ("network add lan 10.0.0.0/24 --domain example.com", 0),
-            ("network scan lan", 0),
+            ("network scan lan", 0), ("guest set 101 --name series", 0), ("guest set 101", 64),
+            ("guest unset 101 --alias www", 0), ("guest forget", 0), ("undo 41 --dry-run", 0),
+            ("address add lan --note ups", 0), ("address set 10.0.0.30 --address 10.0.0.44", 0),
+            ("address remove 10.0.0.30", 0), ("address export", 0),
             ("network set lan --no-names", 0), ("network remove lan", 0), ("network add lan", 64),
         ]
         try await RunningServer.with { server in

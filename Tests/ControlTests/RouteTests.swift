@@ -17,6 +17,7 @@ import control_fixture
             "/v1/cluster", "/v1/cluster?stale=false", "/v1/cluster/members",
             "/v1/cluster/members?stale=true", "/v1/config/difference", "/v1/addresses",
             "/v1/addresses?subnet=10.0.0.0/24&routing_domain=global&stale=true",
+            "/v1/addresses/export",
             "/v1/provisioned", "/v1/networks", "/v1/networks/addresses?network=10.0.0.0/24",
             "/v1/search?text=web", "/v1/hosts", "/v1/inventory", "/v1/targets?port=9100",
             "/v1/plan?", "/v1/zones/example.com/file", "/v1/openapi.yaml", "/v1/events",
@@ -65,7 +66,13 @@ import control_fixture
             ("/v1/backup", nil), ("/v1/backup", #"{"recipient": "MCowBQYDK2VuAyEA"}"#),
             ("/v1/restore?dry_run=true", "pipam backup 1\n"),
             ("/v1/guests/101/hide", #"{"comment": "a test"}"#), ("/v1/guests/101/unhide", nil),
-            ("/v1/web/link", nil),
+            ("/v1/web/link", nil), ("/v1/undo", nil), ("/v1/missing-guests/forget", nil),
+            ("/v1/guests/101/set", #"{"name": "series", "aliases": ["*.küche"]}"#),
+            ("/v1/guests/101/unset", #"{"only_aliases": ["*.apps"]}"#),
+            ("/v1/addresses/add", #"{"address": "lan", "note": "second floor"}"#),
+            ("/v1/addresses/set", #"{"address": "10.0.0.30", "new_address": "10.0.0.44"}"#),
+            ("/v1/addresses/remove", #"{"address": "10.0.0.30", "dry_run": true}"#),
+            ("/v1/addresses/import?dry_run=true", "10.0.0.30 printer\n"),
             ("/v1/networks/add", #"{"network": "lan", "prefix": "10.0.0.0/24", "vlan": 5}"#),
             ("/v1/networks/scan", #"{"network": "10.0.0.0/24", "from": "10.0.0.129"}"#),
             ("/v1/networks/set", #"{"network": "lan", "domain": "example.com"}"#),
@@ -80,8 +87,8 @@ import control_fixture
     }
 
     @Test func theRoutesOfThisTestAreAllThereAre() {
-        #expect(Route.all.filter { $0.operation.kind == .question }.count == 27)
-        #expect(Route.all.filter { $0.operation.kind == .action }.count == 40)
+        #expect(Route.all.filter { $0.operation.kind == .question }.count == 28)
+        #expect(Route.all.filter { $0.operation.kind == .action }.count == 48)
     }
 
     @Test func badQuestionsAreRefused() async throws {

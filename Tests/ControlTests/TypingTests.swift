@@ -55,7 +55,7 @@ import control_fixture
         #expect(
             result.errors == """
                 Error: There is no command 'pipamctl guest frobnicate'. There are list, show, \
-                hide, unhide.
+                set, unset, hide, unhide, forget.
                   See 'pipamctl guest --help' for more information.
 
                 """)

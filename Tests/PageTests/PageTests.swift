@@ -47,6 +47,10 @@ import Testing
         try await expectSuccess(of: "sdn_networks.py")
     }
 
+    @Test func theOperatorHasTheLastWord() async throws {
+        try await expectSuccess(of: "operator_edits.py")
+    }
+
     @Test func foremanProvisionsGuests() async throws {
         try await expectSuccess(of: "proxy_guests.py")
     }

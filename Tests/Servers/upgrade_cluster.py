@@ -112,6 +112,9 @@ def upgrade(lab, name, first_levels, last):
         if levels(lab) != first_levels:
             fail('the level rose before {0} hosts could follow'.format(len(NAMES)), lab)
         lab.lead(name)
+        status, answer = agent.ask('POST', '/v1/addresses/add', {'address': '10.0.9.30'})
+        if status != 503 or 'wait for the upgrade' not in answer['error']:
+            fail('an entry did not wait for the upgrade: {0}'.format(answer), lab)
         lab.compare()
         lab.lead(NAMES[-1])
         lab.compare()

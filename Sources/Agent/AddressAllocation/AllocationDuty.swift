@@ -90,7 +90,7 @@ package struct AllocationDuty: Service {
 extension Command.Body {
     package var mayEndClaims: Bool {
         switch self {
-        case .settleClaim, .freeAddress, .advance, .allocate(.keep), .restoreBackup: true
+        case .settleClaim, .freeAddress, .advance, .allocate(.keep), .restoreBackup, .edit: true
         default: false
         }
     }

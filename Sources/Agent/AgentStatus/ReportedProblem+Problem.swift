@@ -26,6 +26,7 @@ extension ReportedProblem.Action {
         case .hide: self.init(kind: "hide")
         case .approve: self.init(kind: "approve")
         case .reviewPlan: self.init(kind: "review_plan")
+        case .forgetMissing: self.init(kind: "forget_missing")
         }
     }
 }

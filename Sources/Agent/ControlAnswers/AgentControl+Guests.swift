@@ -96,7 +96,7 @@ private struct GuestView {
     private var guest: Guest { entry.guest }
 
     var answer: GuestAnswer {
-        GuestAnswer(
+        var answer = GuestAnswer(
             index: state.index, vmid: guest.id.vmid, type: guest.kind.rawValue,
             node: guest.node, status: guest.runState.rawValue, name: guest.name,
             hostName: guest.hostName,
@@ -106,6 +106,12 @@ private struct GuestView {
             interfaces: interfaces, names: names, addresses: addresses,
             duplicates: duplicates.isEmpty ? nil : duplicates,
             problem: problem.map { ReportedProblem($0) })
+        let set = guest.overrides
+        guard !set.isEmpty else { return answer }
+        answer.overrides = GuestOverridesAnswer(
+            name: set.name, aliases: set.aliases,
+            addresses: set.addresses.map(\.address.address.description))
+        return answer
     }
 
     private var interfaces: [GuestAnswer.Interface] {
@@ -199,6 +205,8 @@ private struct GuestView {
     }
 
     private func origin(of claim: Publication.Claim) -> String {
+        let assigned = guest.overrides.isEmpty ? [] : state.assignedNames(of: entry)
+        if assigned.contains(where: { $0.name == claim.name }) { return "pipamctl guest set" }
         switch claim {
         case .alias: return "an alias in the notes"
         case .service(let name, _):
@@ -314,6 +322,7 @@ extension GuestAddress.Origin {
         case .host: "the host that runs it"
         case .neighbour: "the neighbour table of its host"
         case .heard: "what its host heard on its port"
+        case .assigned: "pipamctl guest set"
         }
     }
 }

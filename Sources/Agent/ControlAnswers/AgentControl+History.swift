@@ -30,6 +30,12 @@ extension AgentControl {
                 if let address = query.about.flatMap({ IPAddress($0) }) {
                     whole.holders = await holders(of: address)
                 }
+                let listed = Set(whole.items.map(\.index))
+                let undoable = await stateStore.read { state in
+                    state.revisions.filter { !$0.isUndone }.compactMap(\.index).filter(
+                        listed.contains)
+                }
+                whole.undoable = undoable.isEmpty ? nil : undoable
                 return whole
             }
             await log.wait(until: ends, beyond: answer.index)

@@ -85,6 +85,11 @@ package struct EventFeed: Sendable {
         case .found(let id, _): [("cluster \(id) founded", nil)]
         case .configure: [("settings changed", nil)]
         case .changeNetwork(let change): [("network \(change.name) changed", nil)]
+        case .edit(.guest(let edit)): [("guest changed by the operator", edit.guest.vmid)]
+        case .edit(.entries(let edit)):
+            [("\(Wording.count(edit.changes.count, "entry", "entries")) changed", nil)]
+        case .edit(.undo): [("a change undone", nil)]
+        case .edit(.forget(let ids)): each(ids.map(\.vmid), "guest forgotten", "guests forgotten")
         case .reportHosts(let hosts): [("\(Wording.count(hosts.count, "host")) reported", nil)]
         case .reportGuests(let reports):
             each(reports.map(\.guest.id.vmid), "guest reported", "guests reported")

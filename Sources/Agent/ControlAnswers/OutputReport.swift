@@ -216,6 +216,7 @@ extension GuestAddress.Origin {
         case .host: "host"
         case .neighbour: "neighbour"
         case .heard: "heard"
+        case .assigned: "operator"
         }
     }
 }

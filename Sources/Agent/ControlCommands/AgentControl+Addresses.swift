@@ -35,12 +35,7 @@ extension AgentControl {
     func grant(_ wanted: ClaimRequest) async throws(ControlError) -> AddressAnswer {
         let advice = await advice(in: wanted.pool)
         let former = await stateStore.read { $0.endedClaim(of: wanted.key, in: wanted.pool) }
-        let request =
-            wanted.isChosenHere
-            ? wanted.with(
-                range: wanted.range ?? advice.range,
-                excluded: advice.spared + (wanted.range == nil ? advice.likelyGateways : []))
-            : wanted
+        let request = advice.narrowing(wanted)
         let (receipt, device): (Receipt, DeviceWarning?)
         do throws(ClaimFailure) {
             (receipt, device) =
@@ -58,6 +53,15 @@ extension AgentControl {
             warnings.append(warning)
         }
         return AddressAnswer(claim, index: receipt.index, advice, warnings: warnings)
+    }
+
+    /// The address that a claim would get, unless an IPAM server or a probe says otherwise.
+    func likelyAddress(for wanted: ClaimRequest) async throws(ControlError) -> ScopedAddress {
+        let command = Command(
+            .claim(await advice(in: wanted.pool).narrowing(wanted)),
+            atSeconds: WallClock.nowSeconds())
+        let outcome = await stateStore.read { $0.trying(command).step.outcome }
+        return try await claim(in: Receipt(index: 0, outcomes: [outcome])).scopedAddress
     }
 
     private func advice(in pool: ClaimPool) async -> AddressAdvice {

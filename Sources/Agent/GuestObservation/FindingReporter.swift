@@ -57,7 +57,7 @@ extension Withholding {
             .notReported, .virtualRouter, .hostRoute, .movesAbout, .maturing, .onePerPrefix,
             .noMapping, .template, .ignored, .leftOut, .inTransition, .stopped, .destroyed,
             .noAddress, .hidden, .otherCardUnmapped, .otherCardBesideOwn, .rewritten,
-            .unnamedNetwork, .givenUp, .heardInVain:
+            .unnamedNetwork, .givenUp, .heardInVain, .overridden:
             false
         }
     }

@@ -487,6 +487,14 @@ package nonisolated struct MessageCommand: @unchecked Sendable {
     set {_uniqueStorage()._body = .changeNetwork(newValue)}
   }
 
+  package var edit: MessageEdit {
+    get {
+      if case .edit(let v)? = _storage._body {return v}
+      return MessageEdit()
+    }
+    set {_uniqueStorage()._body = .edit(newValue)}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package nonisolated enum OneOf_Body: Equatable, Sendable {
@@ -536,6 +544,7 @@ package nonisolated struct MessageCommand: @unchecked Sendable {
     case restoreBackup(MessageRestoreBackup)
     case turnClockBack(MessageTurnClockBack)
     case changeNetwork(MessageChangeNetwork)
+    case edit(MessageEdit)
 
   }
 
@@ -897,6 +906,522 @@ package nonisolated struct MessageHideGuest: Sendable {
   package init() {}
 
   fileprivate var _guest: MessageGuestKey? = nil
+}
+
+/// What the operator has set for a guest.
+package nonisolated struct MessageGuestOverrides: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var name: String {
+    get {_name ?? String()}
+    set {_name = newValue}
+  }
+  /// Returns true if `name` has been explicitly set.
+  package var hasName: Bool {self._name != nil}
+  /// Clears the value of `name`. Subsequent reads from it will return its default value.
+  package mutating func clearName() {self._name = nil}
+
+  package var aliases: [String] = []
+
+  package var addresses: [MessageGuestOverrides.Address] = []
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package nonisolated struct Address: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    package var interface: String = String()
+
+    /// With its prefix length.
+    package var address: String = String()
+
+    package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    package init() {}
+  }
+
+  package init() {}
+
+  fileprivate var _name: String? = nil
+}
+
+package nonisolated struct MessageOverridesChange: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var guest: MessageGuestKey {
+    get {_guest ?? MessageGuestKey()}
+    set {_guest = newValue}
+  }
+  /// Returns true if `guest` has been explicitly set.
+  package var hasGuest: Bool {self._guest != nil}
+  /// Clears the value of `guest`. Subsequent reads from it will return its default value.
+  package mutating func clearGuest() {self._guest = nil}
+
+  package var former: MessageGuestOverrides {
+    get {_former ?? MessageGuestOverrides()}
+    set {_former = newValue}
+  }
+  /// Returns true if `former` has been explicitly set.
+  package var hasFormer: Bool {self._former != nil}
+  /// Clears the value of `former`. Subsequent reads from it will return its default value.
+  package mutating func clearFormer() {self._former = nil}
+
+  package var new: MessageGuestOverrides {
+    get {_new ?? MessageGuestOverrides()}
+    set {_new = newValue}
+  }
+  /// Returns true if `new` has been explicitly set.
+  package var hasNew: Bool {self._new != nil}
+  /// Clears the value of `new`. Subsequent reads from it will return its default value.
+  package mutating func clearNew() {self._new = nil}
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+
+  fileprivate var _guest: MessageGuestKey? = nil
+  fileprivate var _former: MessageGuestOverrides? = nil
+  fileprivate var _new: MessageGuestOverrides? = nil
+}
+
+package nonisolated struct MessageScopedAddress: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var routingDomain: String = String()
+
+  package var address: String = String()
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+}
+
+/// The operator's entry for an address.
+package nonisolated struct MessageOwnEntry: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var address: MessageScopedAddress {
+    get {_address ?? MessageScopedAddress()}
+    set {_address = newValue}
+  }
+  /// Returns true if `address` has been explicitly set.
+  package var hasAddress: Bool {self._address != nil}
+  /// Clears the value of `address`. Subsequent reads from it will return its default value.
+  package mutating func clearAddress() {self._address = nil}
+
+  /// The owner of its record set.
+  package var name: String {
+    get {_name ?? String()}
+    set {_name = newValue}
+  }
+  /// Returns true if `name` has been explicitly set.
+  package var hasName: Bool {self._name != nil}
+  /// Clears the value of `name`. Subsequent reads from it will return its default value.
+  package mutating func clearName() {self._name = nil}
+
+  package var mac: UInt64 {
+    get {_mac ?? 0}
+    set {_mac = newValue}
+  }
+  /// Returns true if `mac` has been explicitly set.
+  package var hasMac: Bool {self._mac != nil}
+  /// Clears the value of `mac`. Subsequent reads from it will return its default value.
+  package mutating func clearMac() {self._mac = nil}
+
+  package var note: String = String()
+
+  /// When it got the address, and by which command; not in commands.
+  package var sinceSeconds: UInt64 = 0
+
+  package var order: UInt64 = 0
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+
+  fileprivate var _address: MessageScopedAddress? = nil
+  fileprivate var _name: String? = nil
+  fileprivate var _mac: UInt64? = nil
+}
+
+package nonisolated struct MessageOwnEntries: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var entries: [MessageOwnEntry] = []
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+}
+
+/// A change that the operator asks for. From level 4 on.
+package nonisolated struct MessageEdit: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var edit: MessageEdit.OneOf_Edit? = nil
+
+  package var guest: MessageOverridesChange {
+    get {
+      if case .guest(let v)? = edit {return v}
+      return MessageOverridesChange()
+    }
+    set {edit = .guest(newValue)}
+  }
+
+  package var entries: MessageEdit.Entries {
+    get {
+      if case .entries(let v)? = edit {return v}
+      return MessageEdit.Entries()
+    }
+    set {edit = .entries(newValue)}
+  }
+
+  /// The order of a revision.
+  package var undo: UInt64 {
+    get {
+      if case .undo(let v)? = edit {return v}
+      return 0
+    }
+    set {edit = .undo(newValue)}
+  }
+
+  /// Guests of a restored backup that will not come back.
+  package var forget: MessageReportGone {
+    get {
+      if case .forget(let v)? = edit {return v}
+      return MessageReportGone()
+    }
+    set {edit = .forget(newValue)}
+  }
+
+  /// Others that have the names or addresses lose them.
+  package var replaces: Bool = false
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package nonisolated enum OneOf_Edit: Equatable, Sendable {
+    case guest(MessageOverridesChange)
+    case entries(MessageEdit.Entries)
+    /// The order of a revision.
+    case undo(UInt64)
+    /// Guests of a restored backup that will not come back.
+    case forget(MessageReportGone)
+
+  }
+
+  package nonisolated struct Entries: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    package var changes: [MessageEdit.Entries.Change] = []
+
+    /// The claim that found the address of a new entry.
+    package var claim: MessageClaimKey {
+      get {_claim ?? MessageClaimKey()}
+      set {_claim = newValue}
+    }
+    /// Returns true if `claim` has been explicitly set.
+    package var hasClaim: Bool {self._claim != nil}
+    /// Clears the value of `claim`. Subsequent reads from it will return its default value.
+    package mutating func clearClaim() {self._claim = nil}
+
+    package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    package nonisolated struct Change: Sendable {
+      // SwiftProtobuf.Message conformance is added in an extension below. See the
+      // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+      // methods supported on all messages.
+
+      /// Absent for a new entry.
+      package var former: MessageScopedAddress {
+        get {_former ?? MessageScopedAddress()}
+        set {_former = newValue}
+      }
+      /// Returns true if `former` has been explicitly set.
+      package var hasFormer: Bool {self._former != nil}
+      /// Clears the value of `former`. Subsequent reads from it will return its default value.
+      package mutating func clearFormer() {self._former = nil}
+
+      /// Absent to remove it.
+      package var new: MessageOwnEntry {
+        get {_new ?? MessageOwnEntry()}
+        set {_new = newValue}
+      }
+      /// Returns true if `new` has been explicitly set.
+      package var hasNew: Bool {self._new != nil}
+      /// Clears the value of `new`. Subsequent reads from it will return its default value.
+      package mutating func clearNew() {self._new = nil}
+
+      package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+      package init() {}
+
+      fileprivate var _former: MessageScopedAddress? = nil
+      fileprivate var _new: MessageOwnEntry? = nil
+    }
+
+    package init() {}
+
+    fileprivate var _claim: MessageClaimKey? = nil
+  }
+
+  package init() {}
+}
+
+/// A recent change of the operator's, which can be undone.
+package nonisolated struct MessageRevision: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var order: UInt64 = 0
+
+  /// Absent if it is from a restored backup.
+  package var index: UInt64 {
+    get {_index ?? 0}
+    set {_index = newValue}
+  }
+  /// Returns true if `index` has been explicitly set.
+  package var hasIndex: Bool {self._index != nil}
+  /// Clears the value of `index`. Subsequent reads from it will return its default value.
+  package mutating func clearIndex() {self._index = nil}
+
+  package var seconds: UInt64 = 0
+
+  package var person: String = String()
+
+  package var request: String = String()
+
+  package var steps: [MessageRevision.Step] = []
+
+  package var isUndone: Bool = false
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package nonisolated struct Record: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    package var key: MessageRecordSetKey {
+      get {_key ?? MessageRecordSetKey()}
+      set {_key = newValue}
+    }
+    /// Returns true if `key` has been explicitly set.
+    package var hasKey: Bool {self._key != nil}
+    /// Clears the value of `key`. Subsequent reads from it will return its default value.
+    package mutating func clearKey() {self._key = nil}
+
+    package var outer: String {
+      get {_outer ?? String()}
+      set {_outer = newValue}
+    }
+    /// Returns true if `outer` has been explicitly set.
+    package var hasOuter: Bool {self._outer != nil}
+    /// Clears the value of `outer`. Subsequent reads from it will return its default value.
+    package mutating func clearOuter() {self._outer = nil}
+
+    package var former: MessageRecordChange {
+      get {_former ?? MessageRecordChange()}
+      set {_former = newValue}
+    }
+    /// Returns true if `former` has been explicitly set.
+    package var hasFormer: Bool {self._former != nil}
+    /// Clears the value of `former`. Subsequent reads from it will return its default value.
+    package mutating func clearFormer() {self._former = nil}
+
+    package var new: MessageRecordChange {
+      get {_new ?? MessageRecordChange()}
+      set {_new = newValue}
+    }
+    /// Returns true if `new` has been explicitly set.
+    package var hasNew: Bool {self._new != nil}
+    /// Clears the value of `new`. Subsequent reads from it will return its default value.
+    package mutating func clearNew() {self._new = nil}
+
+    package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    package init() {}
+
+    fileprivate var _key: MessageRecordSetKey? = nil
+    fileprivate var _outer: String? = nil
+    fileprivate var _former: MessageRecordChange? = nil
+    fileprivate var _new: MessageRecordChange? = nil
+  }
+
+  package nonisolated struct Entry: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    package var address: MessageScopedAddress {
+      get {_address ?? MessageScopedAddress()}
+      set {_address = newValue}
+    }
+    /// Returns true if `address` has been explicitly set.
+    package var hasAddress: Bool {self._address != nil}
+    /// Clears the value of `address`. Subsequent reads from it will return its default value.
+    package mutating func clearAddress() {self._address = nil}
+
+    package var former: MessageOwnEntry {
+      get {_former ?? MessageOwnEntry()}
+      set {_former = newValue}
+    }
+    /// Returns true if `former` has been explicitly set.
+    package var hasFormer: Bool {self._former != nil}
+    /// Clears the value of `former`. Subsequent reads from it will return its default value.
+    package mutating func clearFormer() {self._former = nil}
+
+    package var new: MessageOwnEntry {
+      get {_new ?? MessageOwnEntry()}
+      set {_new = newValue}
+    }
+    /// Returns true if `new` has been explicitly set.
+    package var hasNew: Bool {self._new != nil}
+    /// Clears the value of `new`. Subsequent reads from it will return its default value.
+    package mutating func clearNew() {self._new = nil}
+
+    package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    package init() {}
+
+    fileprivate var _address: MessageScopedAddress? = nil
+    fileprivate var _former: MessageOwnEntry? = nil
+    fileprivate var _new: MessageOwnEntry? = nil
+  }
+
+  /// The texts are comments; absent for a guest that is shown.
+  package nonisolated struct Hiding: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    package var guest: MessageGuestKey {
+      get {_guest ?? MessageGuestKey()}
+      set {_guest = newValue}
+    }
+    /// Returns true if `guest` has been explicitly set.
+    package var hasGuest: Bool {self._guest != nil}
+    /// Clears the value of `guest`. Subsequent reads from it will return its default value.
+    package mutating func clearGuest() {self._guest = nil}
+
+    package var former: String {
+      get {_former ?? String()}
+      set {_former = newValue}
+    }
+    /// Returns true if `former` has been explicitly set.
+    package var hasFormer: Bool {self._former != nil}
+    /// Clears the value of `former`. Subsequent reads from it will return its default value.
+    package mutating func clearFormer() {self._former = nil}
+
+    package var new: String {
+      get {_new ?? String()}
+      set {_new = newValue}
+    }
+    /// Returns true if `new` has been explicitly set.
+    package var hasNew: Bool {self._new != nil}
+    /// Clears the value of `new`. Subsequent reads from it will return its default value.
+    package mutating func clearNew() {self._new = nil}
+
+    package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    package init() {}
+
+    fileprivate var _guest: MessageGuestKey? = nil
+    fileprivate var _former: String? = nil
+    fileprivate var _new: String? = nil
+  }
+
+  package nonisolated struct Step: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    package var step: MessageRevision.Step.OneOf_Step? = nil
+
+    package var record: MessageRevision.Record {
+      get {
+        if case .record(let v)? = step {return v}
+        return MessageRevision.Record()
+      }
+      set {step = .record(newValue)}
+    }
+
+    package var entry: MessageRevision.Entry {
+      get {
+        if case .entry(let v)? = step {return v}
+        return MessageRevision.Entry()
+      }
+      set {step = .entry(newValue)}
+    }
+
+    package var overrides: MessageOverridesChange {
+      get {
+        if case .overrides(let v)? = step {return v}
+        return MessageOverridesChange()
+      }
+      set {step = .overrides(newValue)}
+    }
+
+    package var hiding: MessageRevision.Hiding {
+      get {
+        if case .hiding(let v)? = step {return v}
+        return MessageRevision.Hiding()
+      }
+      set {step = .hiding(newValue)}
+    }
+
+    package var network: MessageChangeNetwork {
+      get {
+        if case .network(let v)? = step {return v}
+        return MessageChangeNetwork()
+      }
+      set {step = .network(newValue)}
+    }
+
+    /// The apex of a zone whose ZoneChangeRecord has the rest.
+    package var zone: String {
+      get {
+        if case .zone(let v)? = step {return v}
+        return String()
+      }
+      set {step = .zone(newValue)}
+    }
+
+    package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    package nonisolated enum OneOf_Step: Equatable, Sendable {
+      case record(MessageRevision.Record)
+      case entry(MessageRevision.Entry)
+      case overrides(MessageOverridesChange)
+      case hiding(MessageRevision.Hiding)
+      case network(MessageChangeNetwork)
+      /// The apex of a zone whose ZoneChangeRecord has the rest.
+      case zone(String)
+
+    }
+
+    package init() {}
+  }
+
+  package init() {}
+
+  fileprivate var _index: UInt64? = nil
 }
 
 /// The parts of a backup that no other command carries. From level 2 on.
@@ -4849,6 +5374,23 @@ package nonisolated struct MessageSnapshotRecord: Sendable {
     set {record = .allocation(newValue)}
   }
 
+  /// From level 4 on, as are the revisions after them, the latest last.
+  package var ownEntries: MessageOwnEntries {
+    get {
+      if case .ownEntries(let v)? = record {return v}
+      return MessageOwnEntries()
+    }
+    set {record = .ownEntries(newValue)}
+  }
+
+  package var revision: MessageRevision {
+    get {
+      if case .revision(let v)? = record {return v}
+      return MessageRevision()
+    }
+    set {record = .revision(newValue)}
+  }
+
   /// The parts of a backup that is being restored, in order. From level 3 on.
   package var backupPart: MessageBackupPart {
     get {
@@ -4899,6 +5441,9 @@ package nonisolated struct MessageSnapshotRecord: Sendable {
     case provisionedRecords(MessageProvisionedRecords)
     case reservation(MessageReservation)
     case allocation(MessageAllocation)
+    /// From level 4 on, as are the revisions after them, the latest last.
+    case ownEntries(MessageOwnEntries)
+    case revision(MessageRevision)
     /// The parts of a backup that is being restored, in order. From level 3 on.
     case backupPart(MessageBackupPart)
 
@@ -5312,6 +5857,16 @@ package nonisolated struct MessageGuestEntry: @unchecked Sendable {
   package var hasAwaitedUntilSeconds: Bool {_storage._awaitedUntilSeconds != nil}
   /// Clears the value of `awaitedUntilSeconds`. Subsequent reads from it will return its default value.
   package mutating func clearAwaitedUntilSeconds() {_uniqueStorage()._awaitedUntilSeconds = nil}
+
+  /// `guest` is without them. From level 4 on.
+  package var overrides: MessageGuestOverrides {
+    get {_storage._overrides ?? MessageGuestOverrides()}
+    set {_uniqueStorage()._overrides = newValue}
+  }
+  /// Returns true if `overrides` has been explicitly set.
+  package var hasOverrides: Bool {_storage._overrides != nil}
+  /// Clears the value of `overrides`. Subsequent reads from it will return its default value.
+  package mutating func clearOverrides() {_uniqueStorage()._overrides = nil}
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -5839,7 +6394,7 @@ nonisolated extension MessageNodeKey: SwiftProtobuf.Message, SwiftProtobuf._Mess
 
 nonisolated extension MessageCommand: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Command"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}time_seconds\0\u{1}found\0\u{1}configure\0\u{3}report_guests\0\u{3}report_hosts\0\u{3}report_gone\0\u{1}advance\0\u{3}record_writes\0\u{1}owe\0\u{1}approve\0\u{3}release_brake\0\u{3}pause_publishing\0\u{3}report_sdn\0\u{1}term\0\u{3}covered_nodes\0\u{3}report_member\0\u{3}request_join\0\u{3}allow_replacement\0\u{3}settle_settings\0\u{3}raise_level\0\u{3}claim_address\0\u{3}settle_claim\0\u{3}turn_clock_back\0\u{3}change_network\0\u{4}\u{10}edit_records\0\u{3}stage_records\0\u{3}import_zone\0\u{3}remove_zone\0\u{4}\u{7}sign_zone\0\u{3}publish_zone\0\u{3}unsign_zone\0\u{4}\u{8}keep_secret\0\u{3}share_secret\0\u{4}'reverse_zone\0\u{4}d\u{1}owe_guests\0\u{3}record_guests\0\u{4}\u{13}provision_record\0\u{3}reserve_address\0\u{3}free_address\0\u{2}\u{12}author\0\u{3}hide_guest\0\u{3}restore_state\0\u{3}stage_backup\0\u{3}restore_backup\0\u{4}\u{10}keep_marks\0\u{3}forget_provider\0\u{4}\u{13}report_links\0\u{3}report_devices\0\u{4};allocate_address\0\u{4}<change_sdn\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}time_seconds\0\u{1}found\0\u{1}configure\0\u{3}report_guests\0\u{3}report_hosts\0\u{3}report_gone\0\u{1}advance\0\u{3}record_writes\0\u{1}owe\0\u{1}approve\0\u{3}release_brake\0\u{3}pause_publishing\0\u{3}report_sdn\0\u{1}term\0\u{3}covered_nodes\0\u{3}report_member\0\u{3}request_join\0\u{3}allow_replacement\0\u{3}settle_settings\0\u{3}raise_level\0\u{3}claim_address\0\u{3}settle_claim\0\u{3}turn_clock_back\0\u{3}change_network\0\u{1}edit\0\u{4}\u{f}edit_records\0\u{3}stage_records\0\u{3}import_zone\0\u{3}remove_zone\0\u{4}\u{7}sign_zone\0\u{3}publish_zone\0\u{3}unsign_zone\0\u{4}\u{8}keep_secret\0\u{3}share_secret\0\u{4}'reverse_zone\0\u{4}d\u{1}owe_guests\0\u{3}record_guests\0\u{4}\u{13}provision_record\0\u{3}reserve_address\0\u{3}free_address\0\u{2}\u{12}author\0\u{3}hide_guest\0\u{3}restore_state\0\u{3}stage_backup\0\u{3}restore_backup\0\u{4}\u{10}keep_marks\0\u{3}forget_provider\0\u{4}\u{13}report_links\0\u{3}report_devices\0\u{4};allocate_address\0\u{4}<change_sdn\0")
 
   fileprivate class _StorageClass {
     var _timeSeconds: UInt64 = 0
@@ -6154,6 +6709,19 @@ nonisolated extension MessageCommand: SwiftProtobuf.Message, SwiftProtobuf._Mess
           if let v = v {
             if hadOneofValue {try decoder.handleConflictingOneOf()}
             _storage._body = .changeNetwork(v)
+          }
+        }()
+        case 25: try {
+          var v: MessageEdit?
+          var hadOneofValue = false
+          if let current = _storage._body {
+            hadOneofValue = true
+            if case .edit(let m) = current {v = m}
+          }
+          try decoder.decodeSingularMessageField(value: &v)
+          if let v = v {
+            if hadOneofValue {try decoder.handleConflictingOneOf()}
+            _storage._body = .edit(v)
           }
         }()
         case 40: try {
@@ -6590,6 +7158,10 @@ nonisolated extension MessageCommand: SwiftProtobuf.Message, SwiftProtobuf._Mess
       case .changeNetwork?: try {
         guard case .changeNetwork(let v)? = _storage._body else { preconditionFailure() }
         try visitor.visitSingularMessageField(value: v, fieldNumber: 24)
+      }()
+      case .edit?: try {
+        guard case .edit(let v)? = _storage._body else { preconditionFailure() }
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 25)
       }()
       case .editRecords?: try {
         guard case .editRecords(let v)? = _storage._body else { preconditionFailure() }
@@ -7200,6 +7772,763 @@ nonisolated extension MessageHideGuest: SwiftProtobuf.Message, SwiftProtobuf._Me
     if lhs._guest != rhs._guest {return false}
     if lhs.isHidden != rhs.isHidden {return false}
     if lhs.comment != rhs.comment {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageGuestOverrides: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".GuestOverrides"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{1}aliases\0\u{1}addresses\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularStringField(value: &self._name) }()
+      case 2: try { try decoder.decodeRepeatedStringField(value: &self.aliases) }()
+      case 3: try { try decoder.decodeRepeatedMessageField(value: &self.addresses) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    try { if let v = self._name {
+      try visitor.visitSingularStringField(value: v, fieldNumber: 1)
+    } }()
+    if !self.aliases.isEmpty {
+      try visitor.visitRepeatedStringField(value: self.aliases, fieldNumber: 2)
+    }
+    if !self.addresses.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.addresses, fieldNumber: 3)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageGuestOverrides, rhs: MessageGuestOverrides) -> Bool {
+    if lhs._name != rhs._name {return false}
+    if lhs.aliases != rhs.aliases {return false}
+    if lhs.addresses != rhs.addresses {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageGuestOverrides.Address: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = MessageGuestOverrides.protoMessageName + ".Address"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}interface\0\u{1}address\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularStringField(value: &self.interface) }()
+      case 2: try { try decoder.decodeSingularStringField(value: &self.address) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.interface.isEmpty {
+      try visitor.visitSingularStringField(value: self.interface, fieldNumber: 1)
+    }
+    if !self.address.isEmpty {
+      try visitor.visitSingularStringField(value: self.address, fieldNumber: 2)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageGuestOverrides.Address, rhs: MessageGuestOverrides.Address) -> Bool {
+    if lhs.interface != rhs.interface {return false}
+    if lhs.address != rhs.address {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageOverridesChange: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".OverridesChange"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}guest\0\u{1}former\0\u{1}new\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularMessageField(value: &self._guest) }()
+      case 2: try { try decoder.decodeSingularMessageField(value: &self._former) }()
+      case 3: try { try decoder.decodeSingularMessageField(value: &self._new) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    try { if let v = self._guest {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
+    } }()
+    try { if let v = self._former {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
+    } }()
+    try { if let v = self._new {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 3)
+    } }()
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageOverridesChange, rhs: MessageOverridesChange) -> Bool {
+    if lhs._guest != rhs._guest {return false}
+    if lhs._former != rhs._former {return false}
+    if lhs._new != rhs._new {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageScopedAddress: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".ScopedAddress"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}routing_domain\0\u{1}address\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularStringField(value: &self.routingDomain) }()
+      case 2: try { try decoder.decodeSingularStringField(value: &self.address) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.routingDomain.isEmpty {
+      try visitor.visitSingularStringField(value: self.routingDomain, fieldNumber: 1)
+    }
+    if !self.address.isEmpty {
+      try visitor.visitSingularStringField(value: self.address, fieldNumber: 2)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageScopedAddress, rhs: MessageScopedAddress) -> Bool {
+    if lhs.routingDomain != rhs.routingDomain {return false}
+    if lhs.address != rhs.address {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageOwnEntry: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".OwnEntry"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}address\0\u{1}name\0\u{1}mac\0\u{1}note\0\u{3}since_seconds\0\u{1}order\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularMessageField(value: &self._address) }()
+      case 2: try { try decoder.decodeSingularStringField(value: &self._name) }()
+      case 3: try { try decoder.decodeSingularFixed64Field(value: &self._mac) }()
+      case 4: try { try decoder.decodeSingularStringField(value: &self.note) }()
+      case 5: try { try decoder.decodeSingularUInt64Field(value: &self.sinceSeconds) }()
+      case 6: try { try decoder.decodeSingularUInt64Field(value: &self.order) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    try { if let v = self._address {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
+    } }()
+    try { if let v = self._name {
+      try visitor.visitSingularStringField(value: v, fieldNumber: 2)
+    } }()
+    try { if let v = self._mac {
+      try visitor.visitSingularFixed64Field(value: v, fieldNumber: 3)
+    } }()
+    if !self.note.isEmpty {
+      try visitor.visitSingularStringField(value: self.note, fieldNumber: 4)
+    }
+    if self.sinceSeconds != 0 {
+      try visitor.visitSingularUInt64Field(value: self.sinceSeconds, fieldNumber: 5)
+    }
+    if self.order != 0 {
+      try visitor.visitSingularUInt64Field(value: self.order, fieldNumber: 6)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageOwnEntry, rhs: MessageOwnEntry) -> Bool {
+    if lhs._address != rhs._address {return false}
+    if lhs._name != rhs._name {return false}
+    if lhs._mac != rhs._mac {return false}
+    if lhs.note != rhs.note {return false}
+    if lhs.sinceSeconds != rhs.sinceSeconds {return false}
+    if lhs.order != rhs.order {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageOwnEntries: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".OwnEntries"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}entries\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeRepeatedMessageField(value: &self.entries) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.entries.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.entries, fieldNumber: 1)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageOwnEntries, rhs: MessageOwnEntries) -> Bool {
+    if lhs.entries != rhs.entries {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageEdit: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".Edit"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}guest\0\u{1}entries\0\u{1}undo\0\u{1}forget\0\u{1}replaces\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try {
+        var v: MessageOverridesChange?
+        var hadOneofValue = false
+        if let current = self.edit {
+          hadOneofValue = true
+          if case .guest(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.edit = .guest(v)
+        }
+      }()
+      case 2: try {
+        var v: MessageEdit.Entries?
+        var hadOneofValue = false
+        if let current = self.edit {
+          hadOneofValue = true
+          if case .entries(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.edit = .entries(v)
+        }
+      }()
+      case 3: try {
+        var v: UInt64?
+        try decoder.decodeSingularUInt64Field(value: &v)
+        if let v = v {
+          if self.edit != nil {try decoder.handleConflictingOneOf()}
+          self.edit = .undo(v)
+        }
+      }()
+      case 4: try {
+        var v: MessageReportGone?
+        var hadOneofValue = false
+        if let current = self.edit {
+          hadOneofValue = true
+          if case .forget(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.edit = .forget(v)
+        }
+      }()
+      case 5: try { try decoder.decodeSingularBoolField(value: &self.replaces) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    switch self.edit {
+    case .guest?: try {
+      guard case .guest(let v)? = self.edit else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
+    }()
+    case .entries?: try {
+      guard case .entries(let v)? = self.edit else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
+    }()
+    case .undo?: try {
+      guard case .undo(let v)? = self.edit else { preconditionFailure() }
+      try visitor.visitSingularUInt64Field(value: v, fieldNumber: 3)
+    }()
+    case .forget?: try {
+      guard case .forget(let v)? = self.edit else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 4)
+    }()
+    case nil: break
+    }
+    if self.replaces != false {
+      try visitor.visitSingularBoolField(value: self.replaces, fieldNumber: 5)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageEdit, rhs: MessageEdit) -> Bool {
+    if lhs.edit != rhs.edit {return false}
+    if lhs.replaces != rhs.replaces {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageEdit.Entries: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = MessageEdit.protoMessageName + ".Entries"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}changes\0\u{1}claim\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeRepeatedMessageField(value: &self.changes) }()
+      case 2: try { try decoder.decodeSingularMessageField(value: &self._claim) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    if !self.changes.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.changes, fieldNumber: 1)
+    }
+    try { if let v = self._claim {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
+    } }()
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageEdit.Entries, rhs: MessageEdit.Entries) -> Bool {
+    if lhs.changes != rhs.changes {return false}
+    if lhs._claim != rhs._claim {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageEdit.Entries.Change: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = MessageEdit.Entries.protoMessageName + ".Change"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}former\0\u{1}new\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularMessageField(value: &self._former) }()
+      case 2: try { try decoder.decodeSingularMessageField(value: &self._new) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    try { if let v = self._former {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
+    } }()
+    try { if let v = self._new {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
+    } }()
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageEdit.Entries.Change, rhs: MessageEdit.Entries.Change) -> Bool {
+    if lhs._former != rhs._former {return false}
+    if lhs._new != rhs._new {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageRevision: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".Revision"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}order\0\u{1}index\0\u{1}seconds\0\u{1}person\0\u{1}request\0\u{1}steps\0\u{3}is_undone\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt64Field(value: &self.order) }()
+      case 2: try { try decoder.decodeSingularUInt64Field(value: &self._index) }()
+      case 3: try { try decoder.decodeSingularUInt64Field(value: &self.seconds) }()
+      case 4: try { try decoder.decodeSingularStringField(value: &self.person) }()
+      case 5: try { try decoder.decodeSingularStringField(value: &self.request) }()
+      case 6: try { try decoder.decodeRepeatedMessageField(value: &self.steps) }()
+      case 7: try { try decoder.decodeSingularBoolField(value: &self.isUndone) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    if self.order != 0 {
+      try visitor.visitSingularUInt64Field(value: self.order, fieldNumber: 1)
+    }
+    try { if let v = self._index {
+      try visitor.visitSingularUInt64Field(value: v, fieldNumber: 2)
+    } }()
+    if self.seconds != 0 {
+      try visitor.visitSingularUInt64Field(value: self.seconds, fieldNumber: 3)
+    }
+    if !self.person.isEmpty {
+      try visitor.visitSingularStringField(value: self.person, fieldNumber: 4)
+    }
+    if !self.request.isEmpty {
+      try visitor.visitSingularStringField(value: self.request, fieldNumber: 5)
+    }
+    if !self.steps.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.steps, fieldNumber: 6)
+    }
+    if self.isUndone != false {
+      try visitor.visitSingularBoolField(value: self.isUndone, fieldNumber: 7)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageRevision, rhs: MessageRevision) -> Bool {
+    if lhs.order != rhs.order {return false}
+    if lhs._index != rhs._index {return false}
+    if lhs.seconds != rhs.seconds {return false}
+    if lhs.person != rhs.person {return false}
+    if lhs.request != rhs.request {return false}
+    if lhs.steps != rhs.steps {return false}
+    if lhs.isUndone != rhs.isUndone {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageRevision.Record: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = MessageRevision.protoMessageName + ".Record"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}key\0\u{1}outer\0\u{1}former\0\u{1}new\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularMessageField(value: &self._key) }()
+      case 2: try { try decoder.decodeSingularStringField(value: &self._outer) }()
+      case 3: try { try decoder.decodeSingularMessageField(value: &self._former) }()
+      case 4: try { try decoder.decodeSingularMessageField(value: &self._new) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    try { if let v = self._key {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
+    } }()
+    try { if let v = self._outer {
+      try visitor.visitSingularStringField(value: v, fieldNumber: 2)
+    } }()
+    try { if let v = self._former {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 3)
+    } }()
+    try { if let v = self._new {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 4)
+    } }()
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageRevision.Record, rhs: MessageRevision.Record) -> Bool {
+    if lhs._key != rhs._key {return false}
+    if lhs._outer != rhs._outer {return false}
+    if lhs._former != rhs._former {return false}
+    if lhs._new != rhs._new {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageRevision.Entry: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = MessageRevision.protoMessageName + ".Entry"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}address\0\u{1}former\0\u{1}new\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularMessageField(value: &self._address) }()
+      case 2: try { try decoder.decodeSingularMessageField(value: &self._former) }()
+      case 3: try { try decoder.decodeSingularMessageField(value: &self._new) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    try { if let v = self._address {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
+    } }()
+    try { if let v = self._former {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
+    } }()
+    try { if let v = self._new {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 3)
+    } }()
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageRevision.Entry, rhs: MessageRevision.Entry) -> Bool {
+    if lhs._address != rhs._address {return false}
+    if lhs._former != rhs._former {return false}
+    if lhs._new != rhs._new {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageRevision.Hiding: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = MessageRevision.protoMessageName + ".Hiding"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}guest\0\u{1}former\0\u{1}new\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularMessageField(value: &self._guest) }()
+      case 2: try { try decoder.decodeSingularStringField(value: &self._former) }()
+      case 3: try { try decoder.decodeSingularStringField(value: &self._new) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    try { if let v = self._guest {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
+    } }()
+    try { if let v = self._former {
+      try visitor.visitSingularStringField(value: v, fieldNumber: 2)
+    } }()
+    try { if let v = self._new {
+      try visitor.visitSingularStringField(value: v, fieldNumber: 3)
+    } }()
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageRevision.Hiding, rhs: MessageRevision.Hiding) -> Bool {
+    if lhs._guest != rhs._guest {return false}
+    if lhs._former != rhs._former {return false}
+    if lhs._new != rhs._new {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageRevision.Step: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = MessageRevision.protoMessageName + ".Step"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}record\0\u{1}entry\0\u{1}overrides\0\u{1}hiding\0\u{1}network\0\u{1}zone\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try {
+        var v: MessageRevision.Record?
+        var hadOneofValue = false
+        if let current = self.step {
+          hadOneofValue = true
+          if case .record(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.step = .record(v)
+        }
+      }()
+      case 2: try {
+        var v: MessageRevision.Entry?
+        var hadOneofValue = false
+        if let current = self.step {
+          hadOneofValue = true
+          if case .entry(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.step = .entry(v)
+        }
+      }()
+      case 3: try {
+        var v: MessageOverridesChange?
+        var hadOneofValue = false
+        if let current = self.step {
+          hadOneofValue = true
+          if case .overrides(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.step = .overrides(v)
+        }
+      }()
+      case 4: try {
+        var v: MessageRevision.Hiding?
+        var hadOneofValue = false
+        if let current = self.step {
+          hadOneofValue = true
+          if case .hiding(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.step = .hiding(v)
+        }
+      }()
+      case 5: try {
+        var v: MessageChangeNetwork?
+        var hadOneofValue = false
+        if let current = self.step {
+          hadOneofValue = true
+          if case .network(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.step = .network(v)
+        }
+      }()
+      case 6: try {
+        var v: String?
+        try decoder.decodeSingularStringField(value: &v)
+        if let v = v {
+          if self.step != nil {try decoder.handleConflictingOneOf()}
+          self.step = .zone(v)
+        }
+      }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    switch self.step {
+    case .record?: try {
+      guard case .record(let v)? = self.step else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
+    }()
+    case .entry?: try {
+      guard case .entry(let v)? = self.step else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
+    }()
+    case .overrides?: try {
+      guard case .overrides(let v)? = self.step else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 3)
+    }()
+    case .hiding?: try {
+      guard case .hiding(let v)? = self.step else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 4)
+    }()
+    case .network?: try {
+      guard case .network(let v)? = self.step else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 5)
+    }()
+    case .zone?: try {
+      guard case .zone(let v)? = self.step else { preconditionFailure() }
+      try visitor.visitSingularStringField(value: v, fieldNumber: 6)
+    }()
+    case nil: break
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageRevision.Step, rhs: MessageRevision.Step) -> Bool {
+    if lhs.step != rhs.step {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -13344,7 +14673,7 @@ nonisolated extension MessageGuestFilter: SwiftProtobuf.Message, SwiftProtobuf._
 
 nonisolated extension MessageSnapshotRecord: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".SnapshotRecord"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}header\0\u{1}member\0\u{3}pending_join\0\u{1}proposals\0\u{1}serial\0\u{1}guest\0\u{1}claim\0\u{1}brake\0\u{1}provider\0\u{1}owed\0\u{3}former_provider\0\u{1}end\0\u{1}journal\0\u{3}ended_claim\0\u{4}\u{6}static_zone\0\u{1}statics\0\u{1}stage\0\u{4}\u{8}signed_zone\0\u{3}signed_sets\0\u{2}\u{9}secret\0\u{4}<zone_change\0\u{4}d\u{1}guest_ledger\0\u{4}\u{14}provisioned_records\0\u{1}reservation\0\u{4}\u{16}backup_part\0\u{4}\u{11}provider_marks\0\u{4}\u{14}host_links\0\u{3}network_devices\0\u{2};allocation\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}header\0\u{1}member\0\u{3}pending_join\0\u{1}proposals\0\u{1}serial\0\u{1}guest\0\u{1}claim\0\u{1}brake\0\u{1}provider\0\u{1}owed\0\u{3}former_provider\0\u{1}end\0\u{1}journal\0\u{3}ended_claim\0\u{3}own_entries\0\u{1}revision\0\u{4}\u{4}static_zone\0\u{1}statics\0\u{1}stage\0\u{4}\u{8}signed_zone\0\u{3}signed_sets\0\u{2}\u{9}secret\0\u{4}<zone_change\0\u{4}d\u{1}guest_ledger\0\u{4}\u{14}provisioned_records\0\u{1}reservation\0\u{4}\u{16}backup_part\0\u{4}\u{11}provider_marks\0\u{4}\u{14}host_links\0\u{3}network_devices\0\u{2};allocation\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -13532,6 +14861,32 @@ nonisolated extension MessageSnapshotRecord: SwiftProtobuf.Message, SwiftProtobu
         if let v = v {
           if hadOneofValue {try decoder.handleConflictingOneOf()}
           self.record = .endedClaim(v)
+        }
+      }()
+      case 15: try {
+        var v: MessageOwnEntries?
+        var hadOneofValue = false
+        if let current = self.record {
+          hadOneofValue = true
+          if case .ownEntries(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.record = .ownEntries(v)
+        }
+      }()
+      case 16: try {
+        var v: MessageRevision?
+        var hadOneofValue = false
+        if let current = self.record {
+          hadOneofValue = true
+          if case .revision(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.record = .revision(v)
         }
       }()
       case 20: try {
@@ -13795,6 +15150,14 @@ nonisolated extension MessageSnapshotRecord: SwiftProtobuf.Message, SwiftProtobu
     case .endedClaim?: try {
       guard case .endedClaim(let v)? = self.record else { preconditionFailure() }
       try visitor.visitSingularMessageField(value: v, fieldNumber: 14)
+    }()
+    case .ownEntries?: try {
+      guard case .ownEntries(let v)? = self.record else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 15)
+    }()
+    case .revision?: try {
+      guard case .revision(let v)? = self.record else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 16)
     }()
     case .staticZone?: try {
       guard case .staticZone(let v)? = self.record else { preconditionFailure() }
@@ -14415,7 +15778,7 @@ nonisolated extension MessageOwedSets: SwiftProtobuf.Message, SwiftProtobuf._Mes
 
 nonisolated extension MessageGuestEntry: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".GuestEntry"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}guest\0\u{1}names\0\u{1}addresses\0\u{3}gone_at_seconds\0\u{3}derived_at_seconds\0\u{3}is_host_name_taken\0\u{3}is_named_by_upgrade\0\u{3}awaited_until_seconds\0\u{2}*past\0\u{2}~\u{2}hiding\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}guest\0\u{1}names\0\u{1}addresses\0\u{3}gone_at_seconds\0\u{3}derived_at_seconds\0\u{3}is_host_name_taken\0\u{3}is_named_by_upgrade\0\u{3}awaited_until_seconds\0\u{1}overrides\0\u{2})past\0\u{2}~\u{2}hiding\0")
 
   fileprivate class _StorageClass {
     var _guest: MessageGuest? = nil
@@ -14428,6 +15791,7 @@ nonisolated extension MessageGuestEntry: SwiftProtobuf.Message, SwiftProtobuf._M
     var _isHostNameTaken: Bool = false
     var _isNamedByUpgrade: Bool = false
     var _awaitedUntilSeconds: UInt64? = nil
+    var _overrides: MessageGuestOverrides? = nil
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -14448,6 +15812,7 @@ nonisolated extension MessageGuestEntry: SwiftProtobuf.Message, SwiftProtobuf._M
       _isHostNameTaken = source._isHostNameTaken
       _isNamedByUpgrade = source._isNamedByUpgrade
       _awaitedUntilSeconds = source._awaitedUntilSeconds
+      _overrides = source._overrides
     }
   }
 
@@ -14474,6 +15839,7 @@ nonisolated extension MessageGuestEntry: SwiftProtobuf.Message, SwiftProtobuf._M
         case 6: try { try decoder.decodeSingularBoolField(value: &_storage._isHostNameTaken) }()
         case 7: try { try decoder.decodeSingularBoolField(value: &_storage._isNamedByUpgrade) }()
         case 8: try { try decoder.decodeSingularUInt64Field(value: &_storage._awaitedUntilSeconds) }()
+        case 9: try { try decoder.decodeSingularMessageField(value: &_storage._overrides) }()
         case 50: try { try decoder.decodeSingularMessageField(value: &_storage._past) }()
         case 240: try { try decoder.decodeSingularMessageField(value: &_storage._hiding) }()
         default: break
@@ -14512,6 +15878,9 @@ nonisolated extension MessageGuestEntry: SwiftProtobuf.Message, SwiftProtobuf._M
       try { if let v = _storage._awaitedUntilSeconds {
         try visitor.visitSingularUInt64Field(value: v, fieldNumber: 8)
       } }()
+      try { if let v = _storage._overrides {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 9)
+      } }()
       try { if let v = _storage._past {
         try visitor.visitSingularMessageField(value: v, fieldNumber: 50)
       } }()
@@ -14537,6 +15906,7 @@ nonisolated extension MessageGuestEntry: SwiftProtobuf.Message, SwiftProtobuf._M
         if _storage._isHostNameTaken != rhs_storage._isHostNameTaken {return false}
         if _storage._isNamedByUpgrade != rhs_storage._isNamedByUpgrade {return false}
         if _storage._awaitedUntilSeconds != rhs_storage._awaitedUntilSeconds {return false}
+        if _storage._overrides != rhs_storage._overrides {return false}
         return true
       }
       if !storagesAreEqual {return false}

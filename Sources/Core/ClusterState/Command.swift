@@ -109,6 +109,8 @@ package struct Command: Hashable, Sendable {
         case allocate(AllocationStep)
         /// Add, change or remove a network. If published names would go, it waits like settings.
         case changeNetwork(NetworkChange)
+        /// Set a guest's names and addresses, change entries, or undo a change.
+        case edit(Edit)
     }
 
     /// When it was proposed, in seconds since 1970.

@@ -24,7 +24,10 @@ extension ReplicatedState {
             settleAddresses()
             oweToChoosers(after: command.body)
         }
-        return perform(command, by: node)
+        let steps = steps(of: command.body)
+        let result = perform(command, by: node)
+        if rules.takesEdits, result.outcome.refusal == nil { keepRevision(of: steps, command) }
+        return result
     }
 
     private mutating func perform(
@@ -37,6 +40,7 @@ extension ReplicatedState {
         case .settleSettings(let version, let isApproved):
             return settleSettings(version: version, isApproved: isApproved)
         case .changeNetwork(let change): return apply(change)
+        case .edit(let edit): return apply(edit, of: command, by: node)
         case .reportHosts(let reported):
             hosts = merged(reported)
             forgetLinksOfFormerHosts()
@@ -122,7 +126,7 @@ extension ReplicatedState {
         case .configure, .settleSettings, .reportHosts, .advance, .raiseLevel,
             .releaseBrake(.zones), .importZone, .removeZone, .reverseZone, .publishZone,
             .unsignZone, .restoreState, .stageBackup, .restoreBackup, .turnClockBack,
-            .changeNetwork:
+            .changeNetwork, .edit:
             preconditionFailure("\(command.body) changes the zones' settings")
         }
         return .done
@@ -198,7 +202,7 @@ extension Command.Body {
             .removeZone, .reverseZone, .signZone, .unsignZone, .shareSecret, .hideGuest,
             .reportDevices,
             .restoreState, .reportLinks, .forgetProvider, .provisionRecord, .reserveAddress,
-            .freeAddress, .allocate, .stageBackup, .restoreBackup, .changeNetwork:
+            .freeAddress, .allocate, .stageBackup, .restoreBackup, .changeNetwork, .edit:
             false
         }
     }

@@ -18,7 +18,7 @@ extension ReplicatedState {
             + staticZoneRecords + stageRecords + signedZoneRecords + guestLedgerRecords
         let provisioning = provisionedRecords + reservationRecords + allocationRecords
         let others = zoneChangeRecords + linkRecords + markRecords + backupPartRecords
-        for record in records + others + provisioning + devices.records {
+        for record in records + others + provisioning + devices.records + editRecords {
             octets += Digest128(hashing: Wire.encode(record)).octets
         }
         for (name, ledger) in providers.sorted(by: { $0.key < $1.key }) {

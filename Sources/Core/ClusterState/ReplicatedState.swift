@@ -85,6 +85,10 @@ package struct ReplicatedState: Sendable {
     var endedClaims = ClaimTable()
     /// The devices that are no guests.
     package internal(set) var devices = DeviceTable()
+    /// The operator's entries for addresses.
+    var entries = EntryTable()
+    /// The operator's recent changes, the latest last.
+    package internal(set) var revisions: [Revision] = []
     /// The addresses that are reserved for hosts.
     var reservationTable = ReservationTable()
     /// The addresses that IPAM servers make for claims.
@@ -105,6 +109,9 @@ package struct ReplicatedState: Sendable {
 
     /// The claims that the last `advance` let expire.
     package internal(set) var expiredClaims: [Claim] = []
+
+    /// What the last `edit` did.
+    package internal(set) var lastSteps: [EditStep] = []
 
     var guestAddresses = GuestAddresses()
     /// The name of the host that has an address.
@@ -155,6 +162,14 @@ package struct ReplicatedState: Sendable {
         return changes
     }
 
+    /// What a command would do now, and the state after it.
+    package func trying(_ command: Command) -> (step: Applied.Step, state: ReplicatedState) {
+        var state = self
+        state.index += 1
+        let (outcome, changes) = state.carryOut(command, by: nil)
+        return (Applied.Step(command: command, outcome: outcome, changes: changes), state)
+    }
+
     /// When the next `advance` would do something, in seconds since 1970; `nil` if never. Nodes
     /// that wait to join do not count.
     package var nextDueSeconds: UInt64? {
@@ -200,6 +215,6 @@ package struct ReplicatedState: Sendable {
         guard let entry = guests[report.guest.id], entry.goneAtSeconds == nil,
             entry.awaitedUntilSeconds == nil
         else { return true }
-        return entry.guest.updated(by: report, under: rules) != entry.guest
+        return entry.reported.updated(by: report, under: rules) != entry.reported
     }
 }

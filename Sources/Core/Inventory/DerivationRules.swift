@@ -160,6 +160,10 @@ package struct DerivationRules: Hashable, Sendable {
     /// Devices that are no guests are recorded, and keep claims away.
     package var keepsDevices: Bool { level >= 4 }
 
+    /// The operator can set guests' names and addresses, keep entries for other addresses, and undo
+    /// recent changes.
+    package var takesEdits: Bool { level >= 4 }
+
     /// Networks can be added by command, beside those of the settings file.
     package var addsNetworks: Bool { level >= 4 }
 }

@@ -13,6 +13,8 @@ extension Problem {
         case approve
         /// Read what is held back, and let it pass.
         case reviewPlan
+        /// Give up the guests that are not back after a restore.
+        case forgetMissing
     }
 
     /// A network as it could be declared.
@@ -37,10 +39,11 @@ extension ProblemCode {
     var action: Problem.Action? {
         switch self {
         case .guestNoAgent, .guestAgentNotRunning, .guestNoAddress, .guestLocked,
-            .guestAddressDoubted, .guestAddressRefused:
+            .guestAddressDoubted, .guestAddressRefused, .guestAddressContradicted:
             .setAddress
         case .guestNoUsableName, .guestNameTaken: .rename
         case .guestNameWithheld: .hide
+        case .guestsNotBack: .forgetMissing
         case .providerZoneUnapproved: .approve
         case .providerBrake, .zoneBrake, .settingsWaiting: .reviewPlan
         default: nil

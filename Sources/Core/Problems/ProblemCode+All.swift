@@ -19,7 +19,7 @@ extension ProblemCode {
         signaturesEnding, keysOnTooFewHosts, keysNotReadable, networkNotApplied, networkDrift,
         addressInUseTwice, tokenMissing, listeningFailed, publishingPaused, guestsNotRecorded,
         addressContested, guestsNotBack,
-        addressUsedByDevice, tooManyDevices,
+        addressUsedByDevice, tooManyDevices, guestAddressContradicted,
         guestAddressDoubted, guestAddressRefused, networkUnmapped, guestNoAgent,
         guestAgentNotRunning, guestLocked, guestNoAddress, guestNoUsableName, guestNameTaken,
         guestNameWithheld, memberSilent, leaderSilent, versionsDiffer, twoHosts, recordsLeftBehind,
@@ -347,6 +347,10 @@ extension ProblemCode {
         "too_many_devices", .notice, .network,
         "A network has a flood of ARP or a router with proxy ARP, so not every device is recorded.",
         remedy: "stop the sender, or turn off proxy ARP at the router")
+    package static let guestAddressContradicted = Self(
+        "guest_address_contradicted", .notice, .guests,
+        "A running guest is found with another address than the one that was set for it.",
+        remedy: "run pipamctl guest unset VMID --address, or correct the address in the guest")
     package static let guestAddressDoubted = Self(
         "guest_address_doubted", .notice, .guests,
         "A VM has been heard for a minute with another address, and not with its published one.",

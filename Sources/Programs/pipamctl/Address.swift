@@ -6,12 +6,15 @@ import TerminalText
 /// `pipamctl address`
 struct Address: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        abstract: "Claim addresses, and show who holds which.",
+        abstract: "Keep, claim and import addresses, and show who holds which.",
         discussion: """
             Exits with 3 if the cluster did not answer in time. It is safe to try again: the same \
             key gets the same address.
             """,
-        subcommands: [Claim.self, Confirm.self, Release.self, List.self])
+        subcommands: [
+            List.self, AddEntry.self, SetEntry.self, RemoveEntry.self, ImportEntries.self,
+            ExportEntries.self, Claim.self, Confirm.self, Release.self,
+        ])
 
     /// Options that name an address by its network and key.
     struct Holder: ParsableArguments {

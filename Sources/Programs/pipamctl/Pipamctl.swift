@@ -25,7 +25,8 @@ struct Pipamctl: AsyncParsableCommand {
             Zone.self, Record.self, Plan.self,
             Adopt.self,
             Conflicts.self, Collect.self, Publish.self, Events.self, Cluster.self, Config.self,
-            Address.self, Provisioned.self, Resolver.self, History.self, Backup.self, Restore.self,
+            Address.self, Provisioned.self, Resolver.self, History.self, Undo.self,
+            Backup.self, Restore.self,
         ])
 
     /// First reports a misspelt command, with a suggestion.
@@ -84,8 +85,11 @@ struct Status: AsyncParsableCommand {
 /// `pipamctl guest`
 struct Guest: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        abstract: "Show guests, and hide them.",
-        subcommands: [List.self, Show.self, Hide.self, Unhide.self])
+        abstract: "Show guests, name them, and hide them.",
+        subcommands: [
+            List.self, Show.self, SetOverrides.self, UnsetOverrides.self, Hide.self, Unhide.self,
+            Forget.self,
+        ])
 
     /// `pipamctl guest show`
     struct Show: AsyncParsableCommand {

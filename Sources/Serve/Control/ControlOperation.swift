@@ -261,6 +261,32 @@ extension ControlOperation {
         .open(to: .claiming)
 }
 
+// MARK: - The operator's edits
+
+extension ControlOperation {
+    /// Set a guest's name, aliases or addresses.
+    package static let setGuest = Self(.action, "/v1/guests/{vmid}/set").open(to: .changing)
+    /// Take them away again.
+    package static let unsetGuest = Self(.action, "/v1/guests/{vmid}/unset").open(to: .changing)
+    /// Give up guests that are not back after a restore.
+    package static let forgetGuests = Self(.action, "/v1/missing-guests/forget").open(to: .changing)
+    /// Add an entry for an address.
+    package static let addEntry = Self(.action, "/v1/addresses/add").open(to: .changing)
+    /// Change an entry.
+    package static let setEntry = Self(.action, "/v1/addresses/set").open(to: .changing)
+    /// Remove an entry.
+    package static let removeEntry = Self(.action, "/v1/addresses/remove").open(to: .changing)
+    /// Add and update entries from a table.
+    package static let importEntries = Self(
+        .action, "/v1/addresses/import", textLimit: EntryRequest.maximumFileOctets
+    ).open(to: .changing)
+    /// The entries as CSV.
+    package static let exportEntries = Self(.question, "/v1/addresses/export", reading: .stale)
+        .open(to: .looking)
+    /// Take a recent change back.
+    package static let undo = Self(.action, "/v1/undo").open(to: .changing)
+}
+
 // MARK: - The page
 
 extension ControlOperation {

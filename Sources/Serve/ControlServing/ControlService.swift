@@ -106,6 +106,37 @@ package protocol ControlService: Sendable {
     /// Publishes a guest again.
     func unhideGuest(_ vmid: UInt32) async throws(ControlError) -> GuestHideAnswer
 
+    // MARK: The operator's edits
+
+    /// Sets a guest's name, aliases or addresses.
+    func setGuest(_ vmid: UInt32, _ request: GuestSetRequest) async throws(ControlError)
+        -> EditAnswer
+
+    /// Takes them away again.
+    func unsetGuest(_ vmid: UInt32, _ request: GuestUnsetRequest) async throws(ControlError)
+        -> EditAnswer
+
+    /// Gives up guests that are not back after a restore.
+    func forgetGuests(_ request: ForgetRequest) async throws(ControlError) -> EditAnswer
+
+    /// Adds an entry for an address.
+    func addEntry(_ request: EntryRequest) async throws(ControlError) -> EditAnswer
+
+    /// Changes the fields of an entry that the request names.
+    func setEntry(_ request: EntryRequest) async throws(ControlError) -> EditAnswer
+
+    /// Removes an entry with its records.
+    func removeEntry(_ request: EntryRequest) async throws(ControlError) -> EditAnswer
+
+    /// Adds and updates entries from a table or a hosts file.
+    func importEntries(text: [UInt8], dryRun: Bool) async throws(ControlError) -> EditAnswer
+
+    /// The entries as CSV.
+    func exportEntries() async throws(ControlError) -> String
+
+    /// Takes a recent change back.
+    func undo(_ request: UndoRequest) async throws(ControlError) -> EditAnswer
+
     // MARK: The cluster
 
     /// Throws `unavailable` while a starting agent has not loaded its state. The server calls it

@@ -45,7 +45,7 @@ extension GuestAnswer {
         head.printable + "\n\n" + interfaceTable + "\n"
             + items("NAME", names, withInterface: false) + "\n"
             + items("ADDRESS", addresses, withInterface: true)
-            + recordTable
+            + recordTable + section("Set with pipamctl guest set", overrides?.lines ?? [])
             + driftSection(drifts) + section("Heard on its ports", heard)
             + section("Asked on its ports", questions)
             + section("Other guests have the same address", (duplicates ?? []).map(\.line))

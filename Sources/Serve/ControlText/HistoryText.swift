@@ -78,8 +78,18 @@ extension HistoryAnswer: TabularAnswer {
         return table.wholeText.split(separator: "\n").contains { $0.count > width }
     }
 
+    /// The number of each change that can be undone, with the first thing that it changed.
+    private var undoLines: [String] {
+        (undoable ?? []).compactMap { index in
+            items.first { $0.index == index }.map { item in
+                "pipamctl undo \(index) takes back: \(item.cause), \(item.subject)".printable
+            }
+        }
+    }
+
     private var remarks: String {
         var lines = (holders ?? []).map { "Now: \($0.sentence).".printable }
+        lines += undoLines
         if isCut { lines.append("There are more changes; --limit shows them.") }
         if let begins { lines.append("The history begins at \(Wording.time(begins)).") }
         lines += gaps.map(\.text)

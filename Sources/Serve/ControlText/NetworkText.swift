@@ -136,13 +136,18 @@ extension AddressHolder {
     /// Such as "101 web (stopped)".
     var label: String {
         let state = status.flatMap { $0 == "running" ? nil : " (\($0))" } ?? ""
-        return name.isEmpty ? Wording.nothing : (vmid.map { "\($0) " } ?? "") + name + state
+        let parts = [
+            vmid.map(String.init), name.isEmpty ? nil : name + state, note.map { "\"\($0)\"" },
+        ]
+        return name.isEmpty && note == nil
+            ? Wording.nothing : parts.compactMap(\.self).joined(separator: " ")
     }
 
     fileprivate var words: String {
         let kind =
             isRange ? "the \(kind == .dhcp ? "DHCP" : "reserved") range" : Wording.words(kind)
-        return name.isEmpty ? "a \(kind)" : "\(kind) \(label)"
+        let article = kind == "entry" ? "an" : "a"
+        return name.isEmpty && note == nil ? "\(article) \(kind)" : "\(kind) \(label)"
     }
 }
 

@@ -102,23 +102,15 @@ def a_guest_leaves_an_address_that_is_claimed_for_another(lab):
     problem.ends()
 
 
-@case('guests_not_back', slow=True)
-def guests_of_a_backup_come_back_or_are_forgotten(lab):
-    for vmid in (228, 229):
-        lab.proxmox.add_container(lab.follower, vmid, f'lost{vmid}', f'10.0.5.{vmid}')
-        is_named(lab, f'lost{vmid}', f'10.0.5.{vmid}')
-    lab.leader.run('pipamctl backup /run/before-the-loss')
-    # A VMID that is taken again ends its former guest at once, so the cluster no longer knows them.
-    lab.proxmox.destroy(228, 229)
-    lab.reconfigure({'': {'delete_grace': 0}})
-    wait('they are forgotten', lambda: 'lost22' not in lab.leader.run('pipamctl guest list'))
-    lab.leader.run('pipamctl restore /run/before-the-loss', status=(0, 2))
-    problem = lab.see('guests_not_back', words='2 guests')
-    lab.proxmox.add_container(lab.follower, 228, 'lost228', '10.0.5.228')
-    problem = lab.see('guests_not_back', words='1 guest')
-    problem.type('pipamctl guest forget', lab.follower)
+@case('guest_address_contradicted')
+def a_wrong_address_is_unset(lab):
+    lab.proxmox.add_container(lab.follower, 228, 'mistaken', '10.0.5.228')
+    is_named(lab, 'mistaken', '10.0.5.228')
+    lab.follower.run('pipamctl guest set 228 --address 10.0.5.229')
+    problem = lab.see('guest_address_contradicted')
+    problem.type('pipamctl guest unset 228 --address', lab.follower)
     problem.ends()
-    is_named(lab, 'lost228', '10.0.5.228')
+    is_named(lab, 'mistaken', '10.0.5.228')
 
 
 @case('network_not_applied')

@@ -62,6 +62,26 @@ def the_only_host_loses_its_disk(lab):
     is_whole(lab)
 
 
+@case('guests_not_back', hosts=1, bare=True, slow=True)
+def guests_of_a_backup_come_back_or_are_forgotten(lab):
+    begin(lab)
+    for vmid in (228, 229):
+        lab.proxmox.add_container(lab.leader, vmid, f'lost{vmid}', f'10.0.5.{vmid}')
+        wait('it has a name', lambda vmid=vmid: lab.leader.resolve(f'lost{vmid}.{DOMAIN}'))
+    lab.leader.run('pipamctl backup /run/backup')
+    lab.proxmox.destroy(228, 229)
+    lab.leader.run(ANEW)
+    lab.settle()
+    lab.leader.run('pipamctl restore /run/backup')
+    wait('both are missed', lambda: shown(lab.leader, 'guests_not_back', '2 guests'))
+    lab.proxmox.add_container(lab.leader, 228, 'lost228', '10.0.5.228')
+    problem = lab.see('guests_not_back', words='1 guest')
+    problem.type('pipamctl guest forget', lab.leader)
+    problem.ends()
+    assert lab.leader.resolve(f'lost228.{DOMAIN}') == ['10.0.5.228']
+    assert not lab.leader.resolve(f'lost229.{DOMAIN}')
+
+
 @case(hosts=(2, 3), bare=True, slow=True)
 def a_host_does_not_come_back(lab):
     begin(lab)

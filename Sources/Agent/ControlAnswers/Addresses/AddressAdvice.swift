@@ -11,7 +11,7 @@ package struct AddressAdvice: Sendable {
     package let range: AddressRange?
 
     /// Where a router that nobody knows of would be. Not meant for a request with a range.
-    package let likelyGateways: [AddressRange]
+    private let likelyGateways: [AddressRange]
 
     private let known: KnownNetwork
     private let gateway: IPAddress?
@@ -41,6 +41,14 @@ package struct AddressAdvice: Sendable {
             .filter { state.guests(using: $0).isEmpty && state.endedClaim(on: $0) == nil }
             .map { AddressRange($0.address) }
         spared = unused.prefix(ClaimRequest.excludedLimit).map { AddressRange($0) }
+    }
+
+    /// The request without the addresses to spare, if pipam is to choose.
+    package func narrowing(_ request: ClaimRequest) -> ClaimRequest {
+        guard request.isChosenHere else { return request }
+        return request.with(
+            range: request.range ?? range,
+            excluded: spared + (request.range == nil ? likelyGateways : []))
     }
 
     /// What a person should check before using an address that was chosen here; `nil` if nothing.

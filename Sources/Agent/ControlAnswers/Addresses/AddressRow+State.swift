@@ -13,9 +13,11 @@ extension AddressRow {
         let address = entry.address
         self.init(address: "\(address.address)", routingDomain: address.routingDomain.name)
         holder = entry.holder.map { AddressHolder($0, at: address, in: state) }
-        others = entry.others.prefix(Self.maximumOthers).map {
-            AddressHolder($0, at: address, in: state)
-        }
+        // An entry stands for the records that were made for it.
+        let own = state.ownEntry(at: address)?.name?.description
+        others = entry.others.prefix(Self.maximumOthers)
+            .map { AddressHolder($0, at: address, in: state) }
+            .filter { $0.kind != .record || $0.name != own }
         isConflict = entry.isConflict
     }
 
@@ -60,6 +62,9 @@ extension AddressHolder {
                 .claim, name: claim.guest?.description ?? claim.shownKey ?? "",
                 evidence: claim.evidence)
             mac = claim.key.mac?.description
+        case .entry(let entry):
+            self.init(.entry, name: entry.name?.description ?? "", evidence: "your own entry")
+            (mac, note) = (entry.mac?.description, entry.note.isEmpty ? nil : entry.note)
         case .gateway(let evidence): self.init(.gateway, name: "", evidence: evidence.phrase)
         case .sdnEntry(let entry):
             self.init(

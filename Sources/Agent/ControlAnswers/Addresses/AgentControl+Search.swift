@@ -158,7 +158,7 @@ private struct Search {
             })
     }
 
-    /// Addresses that match, and those of matching hosts, claims, reservations and devices.
+    /// Addresses that match, and those of matching hosts, claims, entries, reservations and devices.
     private var addresses: Found<ScopedAddress> {
         var found: [(SearchPattern.Match?, ScopedAddress)] = []
         if pattern.isAboutAddresses {
@@ -175,6 +175,11 @@ private struct Search {
                 ?? claim.shownKey.flatMap { pattern.match($0) }
                 ?? claim.guest?.name.flatMap { pattern.match($0) }
             if match != nil { found.append((match, claim.scopedAddress)) }
+        }
+        for entry in state.ownEntries {
+            let name = entry.name.flatMap { pattern.match($0) }
+            let match = name ?? entry.mac.flatMap { pattern.match($0) } ?? pattern.match(entry.note)
+            if match != nil { found.append((match, entry.address)) }
         }
         found += state.reservations.map { reservation in
             (

@@ -51,9 +51,10 @@ extension ReplicatedState {
         if let other = conflict.other {
             let release =
                 other.canBeReleased ? ", or end the claim with pipamctl address release" : ""
+            let move = other.entry == nil ? "" : ", or change the entry with pipamctl address set"
             return Problem(
                 .addressContested, .guest(first.vmid), "\(start), and so has \(other)",
-                remedy: "give the guest another address\(release)")
+                remedy: "give the guest another address\(release)\(move)")
         }
         let rest = conflict.guests.compactMap(\.guest).filter { $0 != first }
         let state = running.count > 1 ? "which does not use it now" : "which does not run"

@@ -19,7 +19,10 @@ extension ReplicatedState {
         let settled = drifts.filter { $0.0.derivedAtSeconds <= settledSeconds }
         let drift = Self.problem(of: settled.map { ($0.0.guest.id, $0.1) })
         let problems = [pendingProblem, drift, missingProblem, hasAPI ? nil : tokenAdvice]
-        return (problems.compactMap(\.self) + conflictProblems, settled.count < drifts.count)
+        return (
+            problems.compactMap(\.self) + conflictProblems + contradictions,
+            settled.count < drifts.count
+        )
     }
 
     /// Advises to make a token for Proxmox's API where the addresses of virtual machines are

@@ -22,11 +22,7 @@ struct RecordList {
     /// `nil` if the file has no records, or if its format cannot be read. Throws for JSON or YAML
     /// with a syntax error.
     init?(_ octets: [UInt8], _ format: OtherFileFormat) throws(ControlError) {
-        let lines = SavedText.utf8(octets)
-            .split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
-            .map(Self.decoded)
-            // The client may have appended this comment.
-            .map { $0.hasPrefix(ZoneFileReader.zoneComment) ? "" : $0 }
+        let lines = Self.lines(of: octets)
         hasWholeNames = [.hosts, .configuration].contains(format)
         guard format.hasRecords else { return nil }
         switch format {
@@ -48,6 +44,15 @@ struct RecordList {
             (records, warnings) = (document.records, document.warnings)
         }
         guard !records.isEmpty || !warnings.isEmpty else { return nil }
+    }
+
+    /// The lines of a file as people save it.
+    static func lines(of octets: [UInt8]) -> [String] {
+        SavedText.utf8(octets)
+            .split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
+            .map(Self.decoded)
+            // The client may have appended this comment.
+            .map { $0.hasPrefix(ZoneFileReader.zoneComment) ? "" : $0 }
     }
 
     /// Text that is not UTF-8 is mostly Latin 1, whose octets are Unicode's first 256 letters.

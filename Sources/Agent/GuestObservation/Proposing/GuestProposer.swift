@@ -134,7 +134,7 @@ package final class GuestProposer: Sendable {
         try await catchUp()
         // Keep no copy of the state: the next command would have to duplicate it.
         let known = await stateStore.read { state in
-            vmids.map { state.guest(numbered: $0).map { ($0.guest, $0.goneAtSeconds != nil) } }
+            vmids.map { state.guest(numbered: $0).map { ($0.reported, $0.goneAtSeconds != nil) } }
         }
         let now = Moment(.now, seconds: WallClock.nowSeconds())
         let drafts = values.withLock { values in

@@ -69,7 +69,7 @@ extension AppliedStep {
             .requestJoin, .allowReplacement, .claim, .settleClaim, .editRecords, .stageRecords,
             .importZone, .removeZone, .reverseZone, .publishZone, .unsignZone, .keepSecret,
             .shareSecret, .hideGuest, .restoreState, .allocate, .stageBackup, .restoreBackup,
-            .changeNetwork:
+            .changeNetwork, .edit:
             "asked for"
         }
     }
@@ -91,6 +91,8 @@ extension AppliedStep {
             reports.compactMap { item(origin, $0) } + addressItems(origin)
         case .reportGone(let ids): ids.compactMap { item(origin, gone: $0) } + addressItems(origin)
         case .hideGuest(let hiding): [item(origin, hiding)]
+        case .edit(.forget(let ids)): ids.compactMap { item(origin, gone: $0) }
+        case .edit: editSteps.compactMap { $0.item(origin) } + settingItems(origin)
         case .approve, .releaseBrake, .pausePublishing, .restoreState, .allowReplacement,
             .raiseLevel, .turnClockBack:
             [clusterItem(origin)].compactMap(\.self)

@@ -38,6 +38,8 @@ struct AppliedStep: Sendable {
     private(set) var expiredClaims: [Claim] = []
     /// Devices that the command recorded or forgot.
     private(set) var devices: [DeviceTable.Change] = []
+    /// What an edit of the operator's did.
+    private(set) var editSteps: [EditStep] = []
     /// The guests that were reported, after the command.
     private(set) var guests: [GuestID: CommandContext.Past] = [:]
 
@@ -56,6 +58,7 @@ struct AppliedStep: Sendable {
         case .advance, .reportDevices: devices = state.devices.changes
         default: break
         }
+        if case .edit = command.body { editSteps = state.lastSteps }
         if case .reportGuests(let reports) = command.body {
             for id in reports.map(\.guest.id) + context.guests.keys {
                 guests[id] = state.guests[id].map(CommandContext.Past.init)

@@ -33,7 +33,7 @@ struct CommandContext: Sendable {
 
     init(_ command: Command, in state: ReplicatedState) {
         switch command.body {
-        case .configure, .settleSettings, .restoreBackup, .changeNetwork:
+        case .configure, .settleSettings, .restoreBackup, .changeNetwork, .edit(.undo):
             settings = state.settings
             zones = state.zones.zones
         case .importZone, .removeZone, .reverseZone, .reportHosts, .raiseLevel:
@@ -42,7 +42,8 @@ struct CommandContext: Sendable {
             // A report about a new guest with the same VMID ends the former one.
             note(
                 reports.compactMap { state.guest(numbered: $0.guest.id.vmid)?.guest.id }, in: state)
-        case .reportGone(let ids): note(ids, in: state)
+        case .edit(.guest(let edit)): note([edit.guest], in: state)
+        case .reportGone(let ids), .edit(.forget(let ids)): note(ids, in: state)
         case .hideGuest(let hiding): note([hiding.guest], in: state)
         case .advance: note(state.guestsDue(bySeconds: command.timeSeconds), in: state)
         case .signZone(let order): keys = state.zones.signed[order.apex]?.keys ?? []
@@ -57,7 +58,7 @@ struct CommandContext: Sendable {
             .publishZone, .keepSecret, .shareSecret, .oweGuests, .recordGuests, .restoreState,
             .reportDevices,
             .reportLinks, .keepMarks, .forgetProvider, .provisionRecord, .reserveAddress,
-            .freeAddress, .allocate, .stageBackup, .turnClockBack:
+            .freeAddress, .allocate, .stageBackup, .edit(.entries), .turnClockBack:
             break
         }
     }

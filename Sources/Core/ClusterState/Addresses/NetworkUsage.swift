@@ -111,6 +111,7 @@ extension ReplicatedState {
         add(guestAddresses.missing.all.lazy.map(\.key))
         add(guestAddresses.destroyed.all.lazy.map(\.key))
         add(claims.lazy.map(\.scopedAddress))
+        add(entries.all.keys)
         add(zones.statics.addresses.all.lazy.map(\.key))
         add(zones.provisioned.addresses.all.lazy.map(\.key))
         add(devices.addresses)

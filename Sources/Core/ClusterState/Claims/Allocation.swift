@@ -111,7 +111,7 @@ extension ReplicatedState {
     }
 
     private func isClaimed(_ allocation: Allocation) -> Bool {
-        allocation.scopedAddress.map { claim(on: $0) != nil } ?? false
+        allocation.scopedAddress.map { claim(on: $0) != nil || entries.all[$0] != nil } ?? false
     }
 }
 

@@ -104,7 +104,7 @@ extension Command.Body {
         case .oweGuests, .recordGuests, .hideGuest, .restoreState, .reportLinks, .keepMarks,
             .reportDevices,
             .forgetProvider, .provisionRecord, .reserveAddress, .freeAddress, .allocateAddress,
-            .stageBackup, .restoreBackup, .turnClockBack, .changeNetwork:
+            .stageBackup, .restoreBackup, .turnClockBack, .changeNetwork, .edit:
             self = try Self(later: message, cluster: cluster)
         }
     }
@@ -133,6 +133,7 @@ extension Command.Body {
             self = .restoreBackup(message.number, parts: message.parts)
         case .turnClockBack: self = .turnClockBack
         case .changeNetwork(let message): self = .changeNetwork(try NetworkChange(message))
+        case .edit(let message): self = .edit(try Edit(message, cluster: try Self.founded(cluster)))
         default: throw .unknownCommand
         }
     }
@@ -211,7 +212,7 @@ extension Command.Body {
         case .shareSecret(let offer): return .shareSecret(offer.shareMessage)
         case .oweGuests, .recordGuests, .reportLinks, .hideGuest, .restoreState, .keepMarks,
             .reportDevices, .forgetProvider, .allocate, .stageBackup, .restoreBackup,
-            .turnClockBack, .changeNetwork:
+            .turnClockBack, .changeNetwork, .edit:
             return laterMessage
         case .provisionRecord, .reserveAddress, .freeAddress: return provisioningMessage
         }
@@ -235,6 +236,7 @@ extension Command.Body {
             return .restoreBackup(.with { ($0.number, $0.parts) = (number, parts) })
         case .turnClockBack: return .turnClockBack(MessageTurnClockBack())
         case .changeNetwork(let change): return .changeNetwork(change.message)
+        case .edit(let edit): return .edit(edit.message)
         default: preconditionFailure("\(self) has a message of level 1")
         }
     }

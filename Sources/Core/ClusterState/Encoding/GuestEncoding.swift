@@ -180,7 +180,8 @@ extension GuestAddress.Origin {
     var message: MessageAddress.Origin {
         switch self {
         case .cloudInit: .cloudInit
-        case .configured: .configured
+        // What the operator has set is encoded beside the guest.
+        case .configured, .assigned: .configured
         case .agent: .agent
         case .host: .host
         case .neighbour: .neighbour

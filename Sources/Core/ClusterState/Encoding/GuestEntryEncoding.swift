@@ -5,6 +5,7 @@ import Records
 extension GuestEntry {
     init(_ message: MessageGuestEntry, cluster: ClusterID) throws(ClusterStateError) {
         self.init(try Guest(message.guest, cluster: cluster))
+        set(guest, try GuestOverrides(message.overrides))
         for held in message.names {
             nameStamps[try FieldReading.name(held.name, "held_name.name")] = Stamp(
                 order: held.order, seconds: held.sinceSeconds)
@@ -27,7 +28,8 @@ extension GuestEntry {
 
     var message: MessageGuestEntry {
         var message = MessageGuestEntry()
-        message.guest = guest.message
+        message.guest = reported.message
+        if !guest.overrides.isEmpty { message.overrides = guest.overrides.message }
         message.names = nameStamps.sorted { $0.key < $1.key }.map { $1.message(of: $0) }
         message.addresses = addressStamps.sorted { $0.key < $1.key }.map { $1.message(of: $0) }
         if let goneAtSeconds { message.goneAtSeconds = goneAtSeconds }

@@ -26,7 +26,15 @@ package struct GuestEntry: Hashable, Sendable {
         package let sinceSeconds: UInt64
     }
 
+    /// Out of line, since few guests have overrides.
+    private indirect enum Original: Hashable {
+        case guest(Guest)
+    }
+
+    /// The guest with what the operator has set. `set` replaces it.
     package internal(set) var guest: Guest
+    /// `nil` if the operator has set nothing.
+    private var original: Original?
     /// Since when it has claimed each of its names.
     package internal(set) var nameStamps: [DomainName: Stamp] = [:]
     /// Since when it has had each address on its interfaces; by the address as it is published.
@@ -52,6 +60,17 @@ package struct GuestEntry: Hashable, Sendable {
 
     init(_ guest: Guest) {
         self.guest = guest
+    }
+
+    /// The guest as it was reported.
+    package var reported: Guest {
+        guard case .guest(let reported)? = original else { return guest }
+        return reported
+    }
+
+    mutating func set(_ reported: Guest, _ overrides: GuestOverrides) {
+        original = overrides.isEmpty ? nil : .guest(reported)
+        guest = overrides.isEmpty ? reported : reported.applying(overrides)
     }
 
     /// How long a guest of a restored backup may take to come back.
@@ -140,7 +159,7 @@ package struct GuestEntry: Hashable, Sendable {
             StampedClaim(
                 claim, nameOrder: nameStamps[claim.name]?.order ?? order,
                 addressOrder: claim.address.flatMap { addressStamps[$0]?.order } ?? 0,
-                presence: presence)
+                presence: presence, isAssigned: publication.assignedNames.contains(claim.name))
         }
     }
 

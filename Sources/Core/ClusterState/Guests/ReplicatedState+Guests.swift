@@ -59,11 +59,13 @@ extension ReplicatedState {
         }
         idsByNumber[id.vmid] = id
         var entry = guests[id] ?? GuestEntry(Guest(id: id, kind: report.guest.kind, node: ""))
-        if rules.awaitsRestoredGuests, let before, before.isRestored(as: report.guest) {
-            entry.hiding = before.hiding
-        }
+        // What the operator has said follows a guest through a restore, and ends with it.
+        let isRestored = rules.awaitsRestoredGuests && before?.isRestored(as: report.guest) == true
+        let goesOn = isRestored || before?.guest.id == id && entry.goneAtSeconds == nil
+        let overrides = (goesOn ? before?.guest.overrides : nil) ?? GuestOverrides()
+        if isRestored { entry.hiding = before?.hiding }
         let (former, used) = (entry.guest, awaitsAddresses ? entry.usedAddresses : [])
-        entry.guest = former.updated(by: report, under: rules)
+        entry.set(entry.reported.updated(by: report, under: rules), overrides)
         (entry.goneAtSeconds, entry.awaitedUntilSeconds) = (nil, nil)
         guard rules.remembersGuests else { return derive(entry, atSeconds: clockSeconds) }
         entry.past.note(entry.guest, after: former, atSeconds: clockSeconds)

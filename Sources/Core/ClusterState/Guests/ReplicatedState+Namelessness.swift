@@ -104,7 +104,7 @@ extension Withholding {
             .taken
         case .noName, .illegalName, .tooLong, .outsideZones: .name
         case .noAddress, .inTransition, .selfAssigned, .notAttached, .notInUse, .notReported,
-            .maturing, .otherCardUnmapped, .givenUp, .heardInVain:
+            .maturing, .otherCardUnmapped, .givenUp, .heardInVain, .overridden:
             .address
         case .notTrusted, .delegated, .staticZone, .privateInPublicZone, .braked, .virtualRouter,
             .hostRoute, .movesAbout:

@@ -72,6 +72,14 @@ package struct Refusal: Hashable, Sendable {
         case unusableSecret = 62
         // Guests.
         case unknownGuest = 240
+        // Edits.
+        case unusableEdit = 410
+        case noEntry = 411
+        case addressTaken = 412
+        case nameTaken = 413
+        case heldByOther = 414
+        case changedSince = 415
+        case heldSince = 416
         // Restores.
         case ownRecords = 241
         case ownZone = 242
@@ -140,6 +148,10 @@ extension Refusal: CustomStringConvertible {
         case .unknownSecret: "there is no secret \(detail)"
         case .unusableSecret: "no member could open secret \(detail)"
         case .unknownGuest: "there is no guest \(detail)"
+        case .unusableEdit, .addressTaken, .nameTaken, .heldByOther: detail
+        case .noEntry: "there is no entry for \(detail)"
+        case .changedSince: "\(detail) has changed since"
+        case .heldSince: "\(detail) by now"
         case .ownRecords: "this cluster has records of its own, such as \(detail)"
         case .ownZone: "this cluster has a zone of its own, \(detail)"
         case .otherKeys: "\(detail) is signed with other keys"

@@ -96,6 +96,11 @@ extension ReplicatedState {
         case .configure, .settleSettings, .reportHosts, .raiseLevel, .importZone, .removeZone,
             .reverseZone, .changeNetwork:
             keys = zones.contents.map(\.key).filter(zones.isForProviders)
+        case .edit(.undo): keys = zones.contents.map(\.key).filter(zones.isForProviders)
+        case .edit:
+            keys = lastSteps.compactMap { step in
+                if case .record(let place, _, _) = step { place.key } else { nil }
+            }
         case .editRecords(let edit): keys = edit.changes.map(\.key)
         default: return
         }

@@ -92,6 +92,7 @@ extension ReplicatedState {
     /// Replaces the indexes of the former log, where they are compared with those of this one.
     private mutating func restamp() {
         staticIndex.version = index
+        for place in revisions.indices { revisions[place].index = nil }
         for (place, note) in staticIndex.notes {
             // An undo leaves alone what was edited after the change.
             let apex = place.outer ?? zones.apex(of: place.key.owner)
@@ -131,15 +132,16 @@ extension ReplicatedState {
         where entry.awaitedUntilSeconds == nil {
             // A guest that was made anew from Proxmox's own backup may have another identity.
             let hiding = entry.hiding ?? guest(numbered: id.vmid)?.hiding
-            let guest = entry.guest
+            let guest = entry.reported
             let isSeen = guest.hasBeenObserved && guest.runState == .running
             var report = GuestReport(
                 guest: guest,
                 addresses: isSeen ? .observed : .unknown(reason: guest.addressProblem ?? .stopped))
-            if rules.weighsEvidence { report.joinHearing(with: guests[id]?.guest) }
+            if rules.weighsEvidence { report.joinHearing(with: guests[id]?.reported) }
             take(report)
             guard var kept = guests[id] else { continue }
             (kept.hiding, kept.goneAtSeconds) = (hiding, entry.goneAtSeconds)
+            if !entry.guest.overrides.isEmpty { kept.set(kept.reported, entry.guest.overrides) }
             derive(kept, atSeconds: clockSeconds)
         }
     }
@@ -157,6 +159,7 @@ extension ReplicatedState {
         }
         let ended = present.endedClaims.claims.values.filter { claim(on: $0.scopedAddress) == nil }
         remember(ended: ended.sorted { $0.slot < $1.slot })
+        for entry in present.entries.all.values { entries.put(entry, at: entry.address) }
         for reservation in present.reservations {
             reservationTable.remove(reservation.slot)
             reservationTable.put(reservation)

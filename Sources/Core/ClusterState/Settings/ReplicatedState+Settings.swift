@@ -26,10 +26,12 @@ extension ReplicatedState {
 
     /// Changes the added networks in the same way. A change that removes no name does not wait for
     /// other settings that do.
-    mutating func apply(_ change: NetworkChange) -> (outcome: Outcome, changes: [ZoneChange]) {
+    mutating func apply(_ change: NetworkChange, isApproved: Bool = false) -> (
+        outcome: Outcome, changes: [ZoneChange]
+    ) {
         if let refusal = objection(to: change) { return (.refused(refusal), []) }
         let waiting = pendingSettings
-        let result = replaceSettings(by: givenSettings.applying(change))
+        let result = replaceSettings(by: givenSettings.applying(change), isApproved: isApproved)
         guard let waiting, result.outcome.refusal == nil else { return result }
         let isHeld = pendingSettings != nil
         let rest = replaceSettings(by: waiting.settings.applying(change))

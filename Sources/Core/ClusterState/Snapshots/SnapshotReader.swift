@@ -146,6 +146,8 @@ extension SnapshotReader {
         case .provisionedRecords(let message): try state.restore(message, into: &provisioned)
         case .reservation(let message): try state.restore(message)
         case .allocation(let message): try state.restore(message)
+        case .ownEntries(let message): try state.restore(message)
+        case .revision(let message): try state.restore(message)
         case .backupPart(let message): state.restore(message)
         case .end(let end):
             guard end.records == count + 1 else {
@@ -219,7 +221,7 @@ extension SnapshotReader {
             case .providerMarks: 19
             case .provisionedRecords: 20
             case .reservation: 21
-            case .allocation: 22
+            case .allocation, .ownEntries, .revision: 22
             case .backupPart: 23
             case .end: 24
             }

@@ -34,7 +34,7 @@ package struct SnapshotWriter: Sendable {
     private enum Section {
         case head, serials, guests, claims, endedClaims, brakes, formerProviders
         case staticZones, statics, stages, zoneChanges, guestLedgers, links, devices, marks
-        case provisioned, reservations, allocations, backupParts, end
+        case provisioned, reservations, allocations, edits, backupParts, end
         case journal(DomainName)
         case provider(String)
         case owed(String)
@@ -63,7 +63,7 @@ package struct SnapshotWriter: Sendable {
             sections += [.signedZone(apex), .signedSets(apex)]
         }
         sections += [.zoneChanges, .guestLedgers, .links, .devices, .marks]
-        sections += [.provisioned, .reservations, .allocations, .backupParts, .end]
+        sections += [.provisioned, .reservations, .allocations, .edits, .backupParts, .end]
         sections.reverse()
     }
 
@@ -168,6 +168,7 @@ package struct SnapshotWriter: Sendable {
         case .provisioned: return .records(state.provisionedRecords)
         case .reservations: return .records(state.reservationRecords)
         case .allocations: return .records(state.allocationRecords)
+        case .edits: return .records(state.editRecords)
         case .backupParts: return .records(state.backupPartRecords)
         case .signedZone(let apex):
             return .records(state.zones.signed[apex].map { [$0.record(for: apex)] } ?? [])

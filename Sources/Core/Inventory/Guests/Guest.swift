@@ -55,6 +55,8 @@ package struct Guest: Hashable, Sendable {
     package var settings: GuestSettings
     /// What is wrong with the block in the notes; `nil` when nothing is.
     package var settingsProblem: String?
+    /// What the operator has set. Empty in reports, and before level 4.
+    package internal(set) var overrides = GuestOverrides()
 
     /// A guest of which nothing else is known yet.
     package init(id: GuestID, kind: Kind, node: String) {
@@ -200,10 +202,12 @@ package struct GuestAddress: Hashable, Sendable {
         case agent
         /// Seen on the interface by the host.
         case host
+        /// Set by the operator. Never in a report.
+        case assigned
 
         package static func < (left: Self, right: Self) -> Bool { left.rawValue < right.rawValue }
 
-        /// The guest agent or the host saw it in use.
+        /// The guest agent or the host saw it in use, or the operator says so.
         package var isObserved: Bool { self >= .agent }
 
         /// It is in the guest's configuration in Proxmox.

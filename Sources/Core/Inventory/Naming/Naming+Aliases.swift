@@ -1,22 +1,24 @@
 extension Naming {
-    /// Claims the aliases in the notes.
+    /// Claims the aliases that the operator has set, and those in the notes.
     ///
     /// - `target`: the guest's first name; `nil` if it has none.
     mutating func claimAliases(of target: DomainName?) {
-        for wish in guest.settings.aliases {
-            switch alias(wish, of: target) {
+        let wishes =
+            guest.overrides.aliases.map { ($0, true) } + guest.settings.aliases.map { ($0, false) }
+        for (wish, isAssigned) in wishes {
+            switch alias(wish, of: target, isAssigned: isAssigned) {
             case .failure(let reason): find(wish, reason)
             case .success(let name):
                 guard let target, !publication.claims.contains(where: { $0.name == name }) else {
                     continue
                 }
-                claim(.alias(name: name, target: target))
+                claim(.alias(name: name, target: target), isAssigned: isAssigned)
             }
         }
     }
 
     private mutating func alias(
-        _ wish: String, of target: DomainName?
+        _ wish: String, of target: DomainName?, isAssigned: Bool
     ) -> Result<DomainName, Withholding> {
         let isWildcard = rules.derivesNames && wish.hasPrefix("*.")
         return GivenName.read(isWildcard ? String(wish.dropFirst(2)) : wish).flatMap { given in
@@ -35,7 +37,8 @@ extension Naming {
                 return .failure(.reserved(name))
             }
             // The name above a wildcard needs the same rights as the wildcard.
-            let reason = objection(to: base, isWish: true, domain: nil, address: nil)
+            let reason = objection(
+                to: base, isWish: true, domain: nil, address: nil, isAssigned: isAssigned)
             return reason.map { .failure($0) } ?? .success(name)
         }
     }

@@ -1,6 +1,9 @@
 extension Naming {
     /// The name to publish, and whether the guest's side chose it; `nil` if there is none.
     mutating func ownName() -> ChosenName? {
+        if case .success(let given)? = guest.overrides.name.map(GivenName.read) {
+            return ChosenName(given: given, isWish: false, origin: .notes, isAssigned: true)
+        }
         guard let wish = guest.settings.name else { return usualName() }
         var chosen = read(wish, isWish: true)
         guard rules.survivesWishes else { return chosen }
@@ -100,6 +103,8 @@ struct ChosenName {
     let given: GivenName
     let isWish: Bool
     var origin = Publication.NameOrigin.given
+    /// The operator has set it.
+    var isAssigned = false
 }
 
 /// Host names that come with operating system images and do not identify a guest.

@@ -67,7 +67,9 @@ package struct Naming {
         if found.insert(finding).inserted { publication.findings.append(finding) }
     }
 
-    mutating func claim(_ claim: Publication.Claim) {
+    /// - `isAssigned`: the operator has set the name.
+    mutating func claim(_ claim: Publication.Claim, isAssigned: Bool = false) {
+        if isAssigned { publication.assignedNames.insert(claim.name) }
         if claimed.insert(claim).inserted { publication.claims.append(claim) }
     }
 
@@ -156,11 +158,12 @@ extension Naming {
                 .host(
                     name: name, address: verdict.address,
                     hasReverse: mapping?.hasReverse ?? (verdict.address.routingDomain == .global),
-                    evidence: evidence(for: verdict, chosen.origin)))
+                    evidence: evidence(for: verdict, chosen.origin)), isAssigned: chosen.isAssigned)
             return true
         case .failure(let reason):
             // The address may still get the guest's usual name.
-            let wish = chosen.origin == .notes && reason != .noMapping ? guest.settings.name : nil
+            let given = guest.overrides.name ?? guest.settings.name
+            let wish = chosen.origin == .notes && reason != .noMapping ? given : nil
             find(wish ?? verdict.address.description, reason)
             return false
         }
@@ -179,7 +182,7 @@ extension Naming {
             isSeen: guest.hasInUse(verdict.found) || rules.weighsEvidence && isRunning && isHeard,
             isWeak: interface?.isOtherCard ?? false || isHeard,
             isLeased: interface?.isLeased(address) ?? false,
-            nameOrigin: origin)
+            nameOrigin: origin, isAssigned: verdict.found.origin == .assigned)
     }
 
     /// The full name of one address.
@@ -207,7 +210,8 @@ extension Naming {
             name = whole
         }
         if let reason = objection(
-            to: name, isWish: chosen.isWish, domain: domain, address: verdict.address.address)
+            to: name, isWish: chosen.isWish, domain: domain, address: verdict.address.address,
+            isAssigned: chosen.isAssigned)
         {
             return .failure(reason)
         }
@@ -220,7 +224,7 @@ extension Naming {
     /// Why this guest may not have a name; `nil` if it may.
     mutating func objection(
         to name: DomainName, isWish: Bool, domain: DomainName?, address: IPAddress?,
-        isService: Bool = false
+        isService: Bool = false, isAssigned: Bool = false
     ) -> Withholding? {
         guard let zone = policy.zone(of: name) else { return .outsideZones(name) }
         let right = rights.right(to: name)
@@ -233,7 +237,7 @@ extension Naming {
         }
         // Proxmox's name for a guest is always directly below the mapped domain.
         let isOrdinary = !isWish && domain != nil && name.parent == domain
-        if !isOrdinary, !(right?.isTrusted ?? false) {
+        if !isOrdinary, !isAssigned, !(right?.isTrusted ?? false) {
             return .notTrusted(name, zone: right?.domain ?? zone)
         }
         if let address, let right, right.isPublic, AddressClass.isPrivate(address) {

@@ -5,7 +5,7 @@ package struct Publication: Hashable, Sendable {
     package enum NameOrigin: Hashable, Sendable {
         /// It stands in Proxmox, or before level 4 in the notes.
         case given
-        /// It stands in the notes.
+        /// It stands in the notes, or the operator has set it.
         case notes
         /// It is the host name inside the guest, and differs from the name in Proxmox.
         case inside
@@ -39,11 +39,13 @@ package struct Publication: Hashable, Sendable {
         /// A DHCP server was heard to grant it to the guest. Always `false` before level 4.
         package let isLeased: Bool
         package let nameOrigin: NameOrigin
+        /// The operator has set the address for the guest, which goes before all the rest.
+        package let isAssigned: Bool
 
         package init(
             mac: MACAddress?, isRunning: Bool, isConfigured: Bool, isPluggedIn: Bool = true,
             isSeen: Bool = false, isWeak: Bool = false, isLeased: Bool = false,
-            nameOrigin: NameOrigin = .given
+            nameOrigin: NameOrigin = .given, isAssigned: Bool = false
         ) {
             self.mac = mac
             self.isRunning = isRunning
@@ -53,6 +55,7 @@ package struct Publication: Hashable, Sendable {
             self.isWeak = isWeak
             self.isLeased = isLeased
             self.nameOrigin = nameOrigin
+            self.isAssigned = isAssigned
         }
     }
 
@@ -109,6 +112,8 @@ package struct Publication: Hashable, Sendable {
 
     /// In the order of interfaces and addresses; no duplicates.
     package var claims: [Claim] = []
+    /// The claimed names that the operator has set.
+    package var assignedNames: Set<DomainName> = []
     /// What is not published, in the order in which it was found.
     package var findings: [Finding] = []
     /// When time alone changes the verdict on an address, in seconds since 1970; `nil` for never.

@@ -116,6 +116,7 @@ package struct AddressSelection {
         of candidate: GuestAddress, on interface: GuestInterface, besidePrefixes widths: Set<Int>,
         grown: [IPAddress: Withholding]
     ) -> AddressVerdict.Outcome {
+        if candidate.origin == .assigned { return .accepted }
         if let reason = rejection(of: candidate, on: interface) {
             return .withheld(reason)
         }
@@ -140,6 +141,7 @@ package struct AddressSelection {
         let address = candidate.address.address
         if let reason = AddressClass.rejection(of: address) { return reason }
         if AddressClass.isNetworkOrBroadcast(candidate.address) { return .notRoutable }
+        if let set = assigned(inPlaceOf: candidate, on: interface) { return .overridden(by: set) }
         if let network = policy.selection.skipped.first(where: { $0.contains(address) }) {
             return .skipped(by: network)
         }
@@ -162,6 +164,25 @@ package struct AddressSelection {
                 || rules.yieldsSightings && !interface.sightings(address.bitWidth).isEmpty
         else { return nil }
         return candidate.origin.isConfigured ? .notInUse : .notReported
+    }
+
+    /// The address of the same family that the operator has set on the interface, or on another one
+    /// for the same domain.
+    private func assigned(
+        inPlaceOf candidate: GuestAddress, on interface: GuestInterface
+    ) -> IPAddress? {
+        guard !guest.overrides.addresses.isEmpty, candidate.origin != .assigned else { return nil }
+        let domain = policy.mapping(for: scoped(candidate, on: interface))?.domain
+        for other in guest.interfaces {
+            let set = other.addresses.first { set in
+                set.origin == .assigned
+                    && set.address.address.bitWidth == candidate.address.address.bitWidth
+                    && (other.key == interface.key || domain == nil
+                        || policy.mapping(for: scoped(set, on: other))?.domain == domain)
+            }
+            if let set { return set.address.address }
+        }
+        return nil
     }
 
     /// Why a /32 or /128 beside a shorter prefix counts as floating; `nil` if it does not. Programs

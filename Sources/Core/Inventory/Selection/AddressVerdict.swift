@@ -49,6 +49,7 @@ package enum Withholding: Hashable, Sendable {
     case notPrimary(MACAddress)
     case notInUse
     case givenUp
+    case overridden(by: IPAddress)
     case notReported
     case virtualRouter(MACAddress)
     case hostRoute
@@ -108,6 +109,7 @@ extension Withholding: CustomStringConvertible {
         case .notPrimary(let mac): "the notes name \(mac) as primary_mac"
         case .notInUse: "configured, but not seen in use on the guest"
         case .givenUp: "configured, but the guest was heard to use another address in its place"
+        case .overridden(let address): "\(address) was set in its place with pipamctl guest set"
         case .notReported: "seen by its host, but the guest does not report it"
         case .virtualRouter(let mac):
             "address of the virtual router \(mac); give its guests a service name"

@@ -30,6 +30,8 @@ package struct AddressClaimant {
 
     /// The guest that gets the address; `nil` if none may have it.
     ///
+    /// An address that the operator has set is that guest's.
+    ///
     /// A lease ends the right of guests that do not run. Running guests come before stopped ones,
     /// which must have lost the address, and then plugged-in interfaces before unplugged ones.
     /// Among the rest the first holder keeps it, so that no tenant can take another's record by
@@ -37,6 +39,8 @@ package struct AddressClaimant {
     /// address are clones, and the lowest VMID gets it; else the only one that has it in its
     /// configuration. If there is none, it is a floating address.
     package static func owner(among rivals: [AddressClaimant]) -> GuestID? {
+        let assigned = rivals.filter { $0.evidence.isAssigned && $0.presence != .gone }
+        if let first = first(of: assigned) { return first }
         let lessees = rivals.filter { $0.evidence.isLeased && $0.presence != .gone }
         let rivals = rivals.filter { rival in !lessees.contains(where: rival.yields) }
         guard let best = rivals.map(\.strength).min(by: { $0 < $1 }) else { return nil }

@@ -22,15 +22,18 @@ package struct StampedClaim: Hashable, Sendable {
     package let addressOrder: UInt64
     /// Whether the guest runs, is stopped or was destroyed.
     package let presence: Presence
+    /// The operator has set the name for this guest.
+    package let isAssigned: Bool
 
     package init(
         _ claim: Publication.Claim, nameOrder: UInt64, addressOrder: UInt64,
-        presence: Presence = .running
+        presence: Presence = .running, isAssigned: Bool = false
     ) {
         self.claim = claim
         self.nameOrder = nameOrder
         self.addressOrder = addressOrder
         self.presence = presence
+        self.isAssigned = isAssigned
     }
 }
 

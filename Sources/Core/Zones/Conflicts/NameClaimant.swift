@@ -6,6 +6,8 @@ struct NameClaimant: Hashable, Sendable {
     let name: DomainName
     /// Whether the guest runs, is stopped or was destroyed.
     let presence: Presence
+    /// The operator has set the name for this guest.
+    let isAssigned: Bool
     /// The index of the command that brought the guest this name.
     private(set) var order: UInt64
     /// It claims the name as its own, for one of its addresses.
@@ -33,6 +35,7 @@ struct NameClaimant: Hashable, Sendable {
         self.guest = guest
         name = claim.claim.name
         presence = claim.presence
+        isAssigned = claim.isAssigned
         order = claim.nameOrder
     }
 
@@ -83,10 +86,11 @@ extension NameClaimant {
         rivals.min { ($0.order, $0.rank, $0.guest) < ($1.order, $1.rank, $1.guest) }
     }
 
-    /// The first claim decides what the name is: a guest's own, a service's or an alias. Of the
-    /// guests that claim it as that, a running one gets it first, then one whose interface is
-    /// plugged in, then the earliest. Destroyed guests, and aliases without a target, count only if
-    /// nobody else claims the name. A modest claim does not count against an earlier one.
+    /// A name that the operator has set is that guest's. Otherwise the first claim decides what the
+    /// name is: a guest's own, a service's or an alias. Of the guests that claim it as that, a
+    /// running one gets it first, then one whose interface is plugged in, then the earliest.
+    /// Destroyed guests, and aliases without a target, count only if nobody else claims the name. A
+    /// modest claim does not count against an earlier one.
     ///
     /// - `holdingTargets`: selects the guests that have the names that their aliases point at.
     static func holder(
@@ -94,6 +98,7 @@ extension NameClaimant {
     ) -> NameClaimant? {
         let living = rivals.filter { $0.presence != .gone }
         var counted = living.isEmpty ? rivals : living
+        if living.contains(where: \.isAssigned) { counted = living.filter(\.isAssigned) }
         if let earliest = counted.filter({ !$0.isModest }).map(\.order).min() {
             counted.removeAll { $0.isModest && $0.order >= earliest }
         }

@@ -54,6 +54,7 @@ package struct AddressClaimRequest: Encodable, Hashable, Sendable {
         case name, vmid
     }
 
+    /// Writes `key` as `id` if it is one.
     package func encode(to encoder: any Encoder) throws {
         var fields = encoder.container(keyedBy: CodingKeys.self)
         try fields.encode(subnet, forKey: .subnet)
@@ -126,6 +127,7 @@ package struct AddressSettleRequest: Encodable, Hashable, Sendable {
         case subnet, key, id, address, fence, routingDomain, user
     }
 
+    /// Writes `key` as `id` if it is one.
     package func encode(to encoder: any Encoder) throws {
         var fields = encoder.container(keyedBy: CodingKeys.self)
         try fields.encode(subnet, forKey: .subnet)

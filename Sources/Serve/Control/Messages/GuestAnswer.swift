@@ -16,6 +16,8 @@ package struct GuestAnswer: Codable, Hashable, Sendable {
     package let isTemplate: Bool
     /// The guest was destroyed, and its records are about to be removed.
     package let isGone: Bool
+    /// What the operator has set; missing if nothing.
+    package var overrides: GuestOverridesAnswer?
     /// `true` if the operator hides it; otherwise missing.
     package var isHidden: Bool?
     package let pool: String?
@@ -69,6 +71,7 @@ package struct GuestAnswer: Codable, Hashable, Sendable {
             tags
         case virtualCPUs = "virtualCpus"
         case memoryBytes, diskBytes, interfaces, names, addresses, duplicates, problem
+        case overrides
     }
 }
 

@@ -8,7 +8,7 @@ package struct HistoryItem: Codable, Hashable, Sendable {
         case zone
         /// A guest was created, moved to another host, removed or hidden.
         case guest
-        /// An address was claimed or released.
+        /// An address was claimed or released, or its entry was changed.
         case claim
         /// A device that is no guest was first seen at an address, or was forgotten.
         case device
@@ -155,6 +155,8 @@ package struct HistoryAnswer: Codable, Hashable, Sendable {
     package var hosts: [String]
     /// If the query is about an address: who has it now, in each routing domain.
     package var holders: [AddressRow]?
+    /// The log entries of the changes that can be undone; missing if there are none.
+    package var undoable: [UInt64]?
 
     package init(
         index: UInt64, items: [HistoryItem] = [], isCut: Bool = false, begins: UInt64? = nil,

@@ -3,6 +3,8 @@ package struct AddressHolder: Codable, Hashable, Sendable {
     /// The kinds of uses.
     package enum Kind: String, Codable, Hashable, Sendable, CaseIterable {
         case host, gateway, guest, record, claim
+        /// One of the operator's.
+        case entry
         /// One of Foreman's.
         case reservation
         case nameServer = "name_server"
@@ -33,6 +35,8 @@ package struct AddressHolder: Codable, Hashable, Sendable {
     package var mac: String?
     /// The name that a guest has for the address in DNS; missing if it has none.
     package var dnsName: String?
+    /// The note of an entry; missing if it has none.
+    package var note: String?
 
     package init(_ kind: Kind, name: String, evidence: String) {
         self.kind = kind

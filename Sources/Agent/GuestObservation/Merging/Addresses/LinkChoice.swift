@@ -35,7 +35,7 @@ struct LinkChoice {
             case .heard: return choice.tag(of: found.address.address) == tag
             case .neighbour: return tag == nil
             case .cloudInit, .configured: return tag == nil && choice.counts(configured: found)
-            case .agent, .host:
+            case .agent, .host, .assigned:
                 // The name of a VLAN's interface need not have its number.
                 let isOnVLAN =
                     found.device.contains(".") || found.device.lowercased().contains("vlan")

@@ -8,7 +8,7 @@ package struct UseConflict: Hashable, Sendable {
     package let guests: [AddressUse]
     /// Those of them that answer at the address now.
     package let answering: [AddressUse]
-    /// What else has the address: a host, or another's claim, reservation or entry of SDN.
+    /// What else has the address: a host, or another's claim, reservation or entry.
     package let other: AddressUse?
     /// Two machines answer at the address now.
     package let isInUseTwice: Bool
@@ -21,7 +21,7 @@ extension AddressTable {
         return conflicts(
             at: state.guestAddresses.living.shared.union(state.hostAddresses.keys)
                 .union(state.zones.keptPointers.keys).union(claimed.map(\.scopedAddress))
-                .union(doubtfulSDNAddresses))
+                .union(doubtfulSDNAddresses).union(state.entries.all.keys))
     }
 
     /// The addresses in SDN's IPAM at which another guest is than the one with the entry's VMID.
@@ -58,6 +58,7 @@ extension AddressTable {
             case .claim(let claim):
                 isDisplaced(owner(of: address, among: living), at: address)
                     || stranger(at: claim) != nil
+            case .entry(let entry): !rivals.contains { entry.isOf($0.entry.guest) }
             case .guest, .gateway, .record, .nameServer, .device, .range: false
             }
         }

@@ -27,6 +27,10 @@ extension AddressTable {
                 AddressUse(kind, .reservation($0), sinceSeconds: $0.sinceSeconds)
             }
         case .claim: claimUses(kind, state.claimTable.claim(on: address))
+        case .entry:
+            state.ownEntry(at: address).map {
+                [AddressUse(kind, .entry($0), sinceSeconds: $0.sinceSeconds)]
+            } ?? []
         case .endedClaim: claimUses(kind, state.endedClaims.claim(on: address))
         case .gateway:
             gatewayEvidence(of: address, declared).map { [AddressUse(kind, .gateway($0))] } ?? []

@@ -62,7 +62,7 @@ package struct AddressTable {
             mac: user.interface.mac, isRunning: entry.guest.runState == .running,
             isConfigured: origins.contains(where: \.isConfigured),
             isPluggedIn: !user.interface.isLinkDown, isWeak: origins == [.heard] || !user.isRival,
-            isLeased: user.isLeased)
+            isLeased: user.isLeased, isAssigned: origins.contains(.assigned))
         return AddressClaimant(
             entry.guest.id, evidence: evidence,
             order: entry.addressStamps[state.published(address)]?.order ?? .max,

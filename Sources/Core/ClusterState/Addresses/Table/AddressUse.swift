@@ -10,6 +10,7 @@ package struct AddressUse: Hashable, Sendable {
         case guest(GuestID, interface: String, mac: MACAddress?, origin: GuestAddress.Origin)
         case reservation(Reservation)
         case claim(Claim)
+        case entry(OwnEntry)
         case gateway(GatewayEvidence)
         case sdnEntry(SDNEntry)
         /// A record of the operator's, or one that Foreman made.
@@ -76,8 +77,19 @@ package struct AddressUse: Hashable, Sendable {
         return claim
     }
 
+    /// The operator's entry, if it is one.
+    package var entry: OwnEntry? {
+        guard case .entry(let entry) = usedBy else { return nil }
+        return entry
+    }
+
     /// `pipamctl address release` would end it.
     package var canBeReleased: Bool { useKind == .claim || useKind == .reservation }
+
+    /// What follows "it is" in a sentence about its address.
+    package var phrase: String {
+        useKind == .range ? description : "that of \(self)"
+    }
 
     /// It is a gateway's, and nobody's in particular.
     var isGateway: Bool { useKind == .gateway }
@@ -97,6 +109,7 @@ extension AddressUse: CustomStringConvertible {
         case .guest(let id, _, _, _): "guest \(id)"
         case .reservation(let reservation): "Foreman's reservation for \(reservation.key)"
         case .claim(let claim): "the claim of \(claim.holder)"
+        case .entry(let entry): "your entry " + (entry.phrases.first ?? "without a name")
         case .gateway: "a gateway"
         case .sdnEntry(let entry):
             "the entry\(entry.owner.map { " for \($0)" } ?? "") in Proxmox's IPAM"

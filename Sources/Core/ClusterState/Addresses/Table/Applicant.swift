@@ -14,6 +14,11 @@ package enum Applicant {
     case foreman(Set<MACAddress>)
     /// A guest that was heard with the address. It can forge every frame of its own.
     case heard(HeardAddress, on: GuestInterface, of: Guest)
+    /// An entry of the operator's. `former` is where it was before, `claim` the key of the claim
+    /// that found the address for it.
+    case entry(OwnEntry, former: ScopedAddress?, claim: ClaimKey? = nil)
+    /// A guest for which the operator sets the address.
+    case assigned(to: Guest)
 }
 
 extension AddressTable {
@@ -38,7 +43,7 @@ extension AddressTable {
         objections(to: address, for: .chosen(request)).allSatisfy { $0.useKind == .endedClaim }
     }
 
-    private func objections(to address: ScopedAddress, for applicant: Applicant) -> [AddressUse] {
+    func objections(to address: ScopedAddress, for applicant: Applicant) -> [AddressUse] {
         let uses = uses(of: address)
         return uses.filter { use in
             switch verdict(on: use.useKind, for: applicant) {
@@ -55,6 +60,7 @@ extension AddressTable {
         case .byNumber: earlierVerdict(on: kind) ?? kind.row.byNumber
         case .foreman: kind.row.foreman
         case .heard: kind.row.heard
+        case .entry, .assigned: kind.row.entry
         }
     }
 
@@ -81,6 +87,8 @@ extension AddressTable {
         case .foreman(let macs): isOwn(use, at: address, toHostWith: macs)
         case .heard(let heard, let interface, let guest):
             isOwn(use, at: address, hearing: heard, on: interface, of: guest)
+        case .entry(let entry, let former, let key): isOwn(use, to: entry, from: former, claim: key)
+        case .assigned(let guest): isOwn(use, among: uses, at: address, to: guest)
         }
     }
 
@@ -103,6 +111,10 @@ extension AddressTable {
         case .record(let key, _):
             return hasGuest || reservation.map { isRecord(key, of: $0) } ?? false
         case .device(let device): return hasGuest || device.mac == request.key.mac
+        case .entry(let entry):
+            // A note on an address does not keep a rebuilt guest from it.
+            return hasGuest || entry.mac != nil && entry.mac == request.key.mac
+                || entry.isNote && state.endedClaims.claim(on: address)?.key == request.key
         case .host, .gateway, .nameServer, .range: return hasGuest
         }
     }
@@ -147,6 +159,7 @@ extension AddressTable {
                 || claim.expiresAtSeconds != nil
                     && (claim.isOffer || !state.rules.sharesAddressTable)
         case .sdnEntry(let entry): return isHosts(entry.mac)
+        case .entry(let entry): return isHosts(entry.mac)
         case .record(_, let isProvisioned): return isProvisioned || !macs.isEmpty
         case .host, .gateway, .nameServer, .device, .range: return false
         }
@@ -167,7 +180,7 @@ extension AddressTable {
         case .sdnEntry(let entry): return entry.fits(guest.id, mac: interface.mac)
         // Every guest may answer for its gateway, but only the gateway asks from its address.
         case .gateway: return heard.evidence == .request
-        case .host, .record, .nameServer, .device, .range: return false
+        case .host, .entry, .record, .nameServer, .device, .range: return false
         }
     }
 

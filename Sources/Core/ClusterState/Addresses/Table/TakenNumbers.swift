@@ -49,6 +49,7 @@ struct TakenNumbers {
         // A claim holds the address of each.
         case .reservation: break
         case .claim: indexes.append(state.claimTable.numbers(in: space))
+        case .entry: indexes.append(state.entries.numbers(in: space))
         case .endedClaim: indexes.append(state.endedClaims.numbers(in: space))
         case .sdnEntry: indexes.append(state.sdn.addresses.numbers(in: space))
         case .device: indexes.append(state.devices.numbers(in: space))

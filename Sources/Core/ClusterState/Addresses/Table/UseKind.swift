@@ -4,7 +4,7 @@
 /// A new kind needs a row here, its uses in `AddressTable+Uses.swift`, its numbers in
 /// `TakenNumbers.swift`, and a line in docs/NETWORKS.md.
 enum UseKind: CaseIterable, Sendable {
-    case host, guest, reservation, claim, gateway, sdnEntry, record, nameServer
+    case host, guest, reservation, claim, entry, gateway, sdnEntry, record, nameServer
     case missingGuest, device, destroyedGuest, range, endedClaim
 
     /// Whether an applicant may have an address that has such a use.
@@ -27,32 +27,37 @@ enum UseKind: CaseIterable, Sendable {
         let foreman: Verdict
         /// A guest that was heard with the address.
         let heard: Verdict
+        /// An entry of the operator's, or an address that the operator sets for a guest.
+        let entry: Verdict
 
         fileprivate init(
             _ title: String, _ chosen: Verdict, _ byNumber: Verdict, _ foreman: Verdict,
-            _ heard: Verdict
+            _ heard: Verdict, _ entry: Verdict
         ) {
             self.title = title
             (self.chosen, self.byNumber) = (chosen, byNumber)
-            (self.foreman, self.heard) = (foreman, heard)
+            (self.foreman, self.heard, self.entry) = (foreman, heard, entry)
         }
     }
 
     var row: Row {
         switch self {
-        case .host: Row("a host", .no, .no, .no, .no)
-        case .guest: Row("a guest", .own, .own, .own, .own)
-        case .reservation: Row("a reservation of Foreman's", .own, .own, .own, .own)
-        case .claim: Row("a claim", .own, .own, .own, .own)
-        case .gateway: Row("a gateway", .own, .own, .no, .own)
-        case .sdnEntry: Row("an entry in the IPAM of Proxmox's SDN", .own, .own, .own, .own)
-        case .record: Row("a record", .own, .own, .own, .yes)
-        case .nameServer: Row("a name server", .own, .own, .no, .yes)
-        case .missingGuest: Row("a guest that is not back after a restore", .own, .own, .own, .yes)
-        case .device: Row("a device that was seen", .last, .yes, .yes, .yes)
-        case .destroyedGuest: Row("a destroyed guest", .yes, .yes, .yes, .yes)
-        case .range: Row("a DHCP or reserved range, a broadcast address", .own, .own, .no, .yes)
-        case .endedClaim: Row("a claim that has ended", .last, .yes, .yes, .yes)
+        case .host: Row("a host", .no, .no, .no, .no, .no)
+        case .guest: Row("a guest", .own, .own, .own, .own, .own)
+        case .reservation: Row("a reservation of Foreman's", .own, .own, .own, .own, .own)
+        case .claim: Row("a claim", .own, .own, .own, .own, .own)
+        case .entry: Row("an entry of yours", .own, .own, .own, .yes, .own)
+        case .gateway: Row("a gateway", .own, .own, .no, .own, .own)
+        case .sdnEntry: Row("an entry in the IPAM of Proxmox's SDN", .own, .own, .own, .own, .own)
+        case .record: Row("a record", .own, .own, .own, .yes, .own)
+        case .nameServer: Row("a name server", .own, .own, .no, .yes, .own)
+        case .missingGuest:
+            Row("a guest that is not back after a restore", .own, .own, .own, .yes, .own)
+        case .device: Row("a device that was seen", .last, .yes, .yes, .yes, .yes)
+        case .destroyedGuest: Row("a destroyed guest", .yes, .yes, .yes, .yes, .yes)
+        case .range:
+            Row("a DHCP or reserved range, a broadcast address", .own, .own, .no, .yes, .own)
+        case .endedClaim: Row("a claim that has ended", .last, .yes, .yes, .yes, .yes)
         }
     }
 
@@ -64,7 +69,8 @@ extension AddressTable {
     /// The rows of the matrix, as docs/NETWORKS.md prints them.
     package static var printedRows: [String] {
         UseKind.allCases.map(\.row).map { row in
-            let verdicts = [row.chosen, row.byNumber, row.foreman, row.heard].map(\.rawValue)
+            let verdicts = [row.chosen, row.byNumber, row.foreman, row.heard, row.entry].map(
+                \.rawValue)
             return "| " + ([row.title] + verdicts).joined(separator: " | ") + " |"
         }
     }

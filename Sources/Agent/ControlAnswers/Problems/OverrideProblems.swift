@@ -1,0 +1,41 @@
+import ClusterState
+import Inventory
+import Problems
+
+extension ReplicatedState {
+    /// A notice for each running guest that is found with another address than the operator has set.
+    var contradictions: [Problem] {
+        let entries = guests.values.filter {
+            !$0.guest.overrides.addresses.isEmpty && $0.goneAtSeconds == nil
+                && $0.guest.runState == .running && $0.hiding == nil
+        }
+        return entries.sorted { $0.guest.id < $1.guest.id }.compactMap { entry in
+            entry.guest.overrides.addresses.lazy.compactMap {
+                contradiction(of: $0, entry.reported)
+            }.first
+        }
+    }
+
+    private func contradiction(of set: GuestOverrides.Address, _ guest: Guest) -> Problem? {
+        let address = set.address.address
+        guard let place = guest.place(ofInterface: set.interface) else { return nil }
+        let interface = guest.interfaces[place]
+        let family = interface.addresses.filter { found in
+            found.address.address.bitWidth == address.bitWidth && !found.isGivenUp
+                && !found.address.address.isLinkLocal && found.deviceMAC == nil
+        }
+        // What is only configured says less than what was seen.
+        let seen = family.filter { !$0.origin.isConfigured }
+        let evidence = seen.isEmpty ? family : seen
+        guard let other = evidence.first,
+            !evidence.contains(where: { $0.address.address == address })
+        else { return nil }
+        return Problem(
+            .guestAddressContradicted, .guest(guest.id.vmid),
+            "\(label(of: [guest.id])) is set to \(address), but has \(other.address.address) on "
+                + "\(interface.key), according to \(other.origin.sentence)",
+            remedy:
+                "if that is right, run pipamctl guest unset \(guest.id.vmid) --address; if not, "
+                + "correct the address in the guest")
+    }
+}

@@ -1,0 +1,75 @@
+/// What the columns of a plan of addresses hold, taken from its head.
+struct SheetColumns {
+    let mark: Character
+    let addresses: [Int]
+    /// The first one with a text has the name; the others are notes.
+    let names: [Int]
+    let macs: [Int]
+    let notes: [Int]
+    let states: [Int]
+    let routingDomains: [Int]
+
+    /// The letters of titles, the most specific first.
+    private static let addressTitles = [
+        "ip", "ipaddress", "ipadresse", "ipaddr", "ipv", "ipvaddress", "ipvadresse", "address",
+        "adresse",
+        "addresses", "ipaddresses", "staticip", "adresseip",
+    ]
+    private static let nameTitles = [
+        "dnsname", "hostname", "fqdn", "name", "host", "computername", "rechnername", "rechner",
+        "servername",
+        "server", "devicename", "gerätename", "nom",
+    ]
+    /// A column with one of these has names if no other one has.
+    private static let deviceTitles = ["device", "gerät"]
+    private static let macTitles = [
+        "mac", "macaddress", "macadresse", "macaddr", "hwaddress", "hardwareaddress", "hwaddr",
+        "physicaladdress",
+        "adressemac",
+    ]
+    private static let noteTitles = [
+        "description", "beschreibung", "bezeichnung", "note", "notes", "notiz", "notizen",
+        "comment", "comments",
+        "kommentar", "remark", "remarks", "bemerkung", "bemerkungen", "purpose", "usage", "zweck",
+        "info",
+        "location", "standort", "room", "raum", "owner", "alias", "aliases",
+    ]
+    private static let stateTitles = ["status", "state", "ipstate", "tag"]
+    private static let blanks: Set = [
+        "", "-", "--", "–", "—", "/", "?", "n/a", "none", "null", "free", "frei", "unused",
+        "available",
+    ]
+    private static let usedStates: Set = [
+        "used", "active", "reserved", "offline", "online", "deprecated", "static", "in use",
+        "belegt", "reserviert",
+    ]
+
+    /// `nil` if the line names no column of addresses.
+    init?(head: String) {
+        let count = { (mark: Character) in head.count { $0 == mark } }
+        guard let mark = "\t;,".max(by: { count($0) < count($1) }), count(mark) > 0 else {
+            return nil
+        }
+        var row = TableRow(line: 1, mark: mark)
+        row.append(head)
+        let titles = row.cells.map { $0.lowercased().filter(\.isLetter) }
+        let places = { (words: [String]) in
+            words.flatMap { word in titles.indices.filter { titles[$0] == word } }
+        }
+        self.mark = mark
+        addresses = places(Self.addressTitles)
+        guard !addresses.isEmpty else { return nil }
+        let (named, devices) = (places(Self.nameTitles), places(Self.deviceTitles))
+        names = named.isEmpty ? devices : named
+        notes = places(Self.noteTitles) + (named.isEmpty ? [] : devices)
+        macs = places(Self.macTitles)
+        states = places(Self.stateTitles)
+        routingDomains = places(["routingdomain"])
+    }
+
+    /// The cell says nothing, or that the address is free.
+    static func isBlank(_ cell: String) -> Bool { blanks.contains(cell.lowercased()) }
+
+    /// A cell of states says that the address is in use.
+    static func isUsed(_ cell: String) -> Bool { usedStates.contains(cell.lowercased()) }
+}

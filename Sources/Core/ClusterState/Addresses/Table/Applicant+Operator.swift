@@ -1,0 +1,69 @@
+import Inventory
+import Records
+import Zones
+
+// What is the operator's own: to an entry, and to a guest whose address is set.
+
+extension AddressTable {
+    func isOwn(
+        _ use: AddressUse, to entry: OwnEntry, from former: ScopedAddress?, claim key: ClaimKey?
+    ) -> Bool {
+        switch use.usedBy {
+        case .guest(_, _, let mac, _): mac != nil && mac == entry.mac
+        case .reservation(let reservation): entry.mac != nil && entry.mac == reservation.key.mac
+        case .claim(let claim): claim.key == key || entry.mac != nil && entry.mac == claim.key.mac
+        case .entry: former == entry.address
+        case .sdnEntry(let other):
+            other.vmid == nil && (other.mac == nil || entry.mac ?? other.mac == other.mac)
+        case .record(let record, _):
+            former == entry.address || record.owner == entry.name || record.type == .ptr
+        // The entry says what the router or the server is.
+        case .gateway, .nameServer: true
+        case .range(_, let purpose): purpose == .dhcp || purpose == .reserved
+        case .host, .device: false
+        }
+    }
+
+    func isOwn(
+        _ use: AddressUse, among uses: [AddressUse], at address: ScopedAddress, to guest: Guest
+    ) -> Bool {
+        let macs = Set(guest.interfaces.compactMap(\.mac))
+        return switch use.usedBy {
+        case .guest(let id, _, _, _): id == guest.id
+        case .reservation(let reservation): reservation.key.mac.map(macs.contains) ?? false
+        case .claim(let claim):
+            claim.key.mac.map(macs.contains)
+                ?? (claim.guest ?? ClaimedGuest(name: claim.key.text)).matches(guest)
+        case .entry(let entry): entry.isOf(guest)
+        case .sdnEntry(let entry): guest.interfaces.contains { entry.fits(guest.id, mac: $0.mac) }
+        case .record, .gateway, .nameServer: uses.contains { $0.guest == guest.id }
+        case .range(_, let purpose): purpose == .dhcp || purpose == .reserved
+        case .host, .device: false
+        }
+    }
+
+    /// The address is a host's, or a network's own or broadcast one: nobody can take it.
+    func isFixed(_ use: AddressUse) -> Bool { use.useKind == .host || use.useKind == .range }
+
+    /// A guest, claim, entry or record that has got the address since a command of this order.
+    func newcomer(at address: ScopedAddress, since order: UInt64) -> AddressUse? {
+        uses(of: address).first { use in
+            let since: UInt64? =
+                switch use.usedBy {
+                case .guest(let id, _, _, _) where use.useKind == .guest:
+                    state.guests[id]?.addressStamps[state.published(address)]?.order
+                case .claim(let claim) where use.useKind == .claim:
+                    claim.grantedAtIndex + state.orderOffset
+                case .entry(let entry): entry.order
+                case .record(let key, false):
+                    state.staticIndex.notes[StaticKey(key)].flatMap { note in
+                        // A restore gives all records new versions.
+                        note.seconds < state.revision(order: order)?.seconds ?? 0
+                            ? nil : note.version + state.orderOffset
+                    }
+                default: nil
+                }
+            return since ?? 0 > order
+        }
+    }
+}

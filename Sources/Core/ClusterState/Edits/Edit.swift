@@ -1,0 +1,133 @@
+package import Inventory
+import Records
+package import Zones
+
+/// A change that the operator asks for. It is made as a whole or not at all. From level 4 on.
+package enum Edit: Hashable, Sendable {
+    case guest(GuestEdit)
+    case entries(EntryEdit)
+    /// Take back the revision of this order.
+    case undo(order: UInt64)
+    /// These guests of a restored backup will not come back.
+    case forget([GuestID])
+}
+
+/// Replaces what the operator has set for a guest.
+package struct GuestEdit: Hashable, Sendable {
+    package let guest: GuestID
+    /// As the caller saw it.
+    package let former: GuestOverrides
+    package let new: GuestOverrides
+    /// Others that have the names or addresses lose them; otherwise the edit is refused.
+    package let replaces: Bool
+
+    package init(
+        _ guest: GuestID, from former: GuestOverrides, to new: GuestOverrides,
+        replaces: Bool = false
+    ) {
+        (self.guest, self.replaces) = (guest, replaces)
+        (self.former, self.new) = (former, new)
+    }
+}
+
+/// Adds, changes and removes entries, with their records.
+package struct EntryEdit: Hashable, Sendable {
+    /// The change of one entry.
+    package struct Change: Hashable, Sendable {
+        /// Its address before; `nil` for a new one.
+        package let former: ScopedAddress?
+        /// `nil` to remove it.
+        package let new: OwnEntry?
+
+        package init(from former: ScopedAddress?, to new: OwnEntry?) {
+            self.former = former
+            self.new = new
+        }
+    }
+
+    /// No address twice.
+    package let changes: [Change]
+    /// Guests and other addresses that have the names lose them; otherwise the edit is refused.
+    package let replaces: Bool
+    /// The key of a claim that found the address of a new entry, and ends with this edit.
+    package let claim: ClaimKey?
+
+    package init(_ changes: [Change], replaces: Bool = false, claim: ClaimKey? = nil) {
+        self.changes = changes
+        self.replaces = replaces
+        self.claim = claim
+    }
+}
+
+/// One thing before and after a change of the operator's.
+package enum EditStep: Hashable, Sendable {
+    /// A record set of the operator's, with its comment.
+    package struct Record: Hashable, Sendable {
+        let set: RecordSet
+        let comment: String
+    }
+
+    case record(StaticKey, from: Record?, to: Record?)
+    case entry(ScopedAddress, from: OwnEntry?, to: OwnEntry?)
+    case overrides(GuestID, from: GuestOverrides, to: GuestOverrides)
+    /// The texts are the comments of the hiding; `nil` for a guest that is shown.
+    case hiding(GuestID, from: String?, to: String?)
+    case network(NetworkChange)
+    /// An import, addition or removal of a zone, which `ZoneChangeRecord` has.
+    case zone(DomainName)
+
+    var reversed: EditStep {
+        switch self {
+        case .record(let place, let from, let to): .record(place, from: to, to: from)
+        case .entry(let address, let from, let to): .entry(address, from: to, to: from)
+        case .overrides(let id, let from, let to): .overrides(id, from: to, to: from)
+        case .hiding(let id, let from, let to): .hiding(id, from: to, to: from)
+        case .network(let change): .network(NetworkChange(from: change.new, to: change.former))
+        case .zone: self
+        }
+    }
+
+    var changesNothing: Bool {
+        if case .zone = self { false } else { self == reversed }
+    }
+
+    /// What it is about, for people.
+    var subject: String {
+        switch self {
+        case .record(let place, _, _): "the record \(place)"
+        case .entry(let address, _, _): "the entry for \(address)"
+        case .overrides(let id, _, _), .hiding(let id, _, _): "guest \(id)"
+        case .network(let change): "network \(change.name)"
+        case .zone(let apex): "zone \(apex)"
+        }
+    }
+}
+
+/// A recent change of the operator's, which can be undone.
+package struct Revision: Hashable, Sendable {
+    /// Tells it from all others, also after a restore; see `ReplicatedState.order`.
+    package let order: UInt64
+    /// Its entry in the log, as the history names it; `nil` if it is from a restored backup.
+    package internal(set) var index: UInt64?
+    /// When it was made, in seconds since 1970.
+    package let seconds: UInt64
+    /// Who made it, see `CommandAuthor.person`.
+    package let person: String
+    /// What was asked for, in the words of the control API.
+    package let request: String
+    let steps: [EditStep]
+    package internal(set) var isUndone = false
+
+    /// The most that are kept.
+    static let countLimit = 200
+    /// The most steps in all of them together; the latest one is kept in any case.
+    static let stepLimit = 100_000
+}
+
+extension CommandAuthor {
+    /// Who it was, on whichever host and with or without `sudo`.
+    package var person: String {
+        let user = login ?? user
+        return user.name.isEmpty ? "\(user.number)" : user.name
+    }
+}

@@ -1,0 +1,85 @@
+package import Inventory
+import Records
+import Zones
+
+extension EditPlan {
+    init(_ edit: EntryEdit, in state: ReplicatedState) throws(Refusal) {
+        self.init(state)
+        guard
+            state.entries.all.count + edit.changes.count(where: { $0.former == nil })
+                <= OwnEntry.limit
+        else {
+            throw Refusal(.tooMany, "entries: there can be \(OwnEntry.limit)")
+        }
+        for change in edit.changes {
+            let former = change.former.flatMap(state.editableEntry)
+            if let address = change.former, former == nil { throw Refusal(.noEntry, "\(address)") }
+            if let new = change.new { try check(new, after: former, edit) }
+            if let former { remove(former) }
+            if let new = change.new { add(new) }
+        }
+        if let refusal = state.objection(to: records, ZoneAudit.Scope(), takesNames: edit.replaces)
+        {
+            throw refusal
+        }
+    }
+
+    private mutating func check(_ new: OwnEntry, after former: OwnEntry?, _ edit: EntryEdit)
+        throws(Refusal)
+    {
+        guard new.note.utf8.count <= OwnEntry.noteLimitOctets, entries[new.address] == nil else {
+            throw Refusal(.unusableEdit, "\(new.address) stands twice, or its note is too long")
+        }
+        if let use = state.objection(to: new, after: former, claim: edit.claim) {
+            throw Refusal(.addressTaken, "\(new.address) is taken: it is \(use.phrase)")
+        }
+        guard let key = new.recordKey, key != former?.recordKey else { return }
+        if let refusal = state.objection(toName: key.owner, of: new.address) {
+            guard refusal.reason == .heldByOther, edit.replaces else { throw refusal }
+            clear(key)
+        }
+        if let taken = records[key] ?? nil, !taken.data.contains(new.address.address.octets) {
+            throw Refusal(.unusableEdit, "\(key.owner) stands twice")
+        }
+    }
+}
+
+extension ReplicatedState {
+    /// What speaks against an entry's address. A note can be put on any address, and an entry stays
+    /// where it is whoever has come there.
+    ///
+    /// - `claim`: the key of the claim that found the address.
+    package func objection(
+        to new: OwnEntry, after former: OwnEntry?, claim: ClaimKey? = nil
+    ) -> AddressUse? {
+        let isInPlace = former?.address == new.address
+        if isInPlace, new.isNote || former?.isNote == false { return nil }
+        let uses = addressTable.objections(
+            to: new.address, for: .entry(new, former: former?.address, claim: claim))
+        return former == nil && new.isNote ? uses.first { $0.entry != nil } : uses.first
+    }
+
+    /// Why an entry cannot have a name; `nil` if it can, or if only a guest has it.
+    package func objection(toName name: DomainName, of address: ScopedAddress) -> Refusal? {
+        guard zones.apex(of: name) != nil else {
+            return Refusal(.unusableEdit, "\(name) lies in none of the zones")
+        }
+        let own = zones.staticSets(at: name).filter {
+            $0.key.type == .cname || $0.key.type == address.address.recordType
+        }
+        if let set = own.first {
+            guard set.key.type == .cname || !set.data.contains(address.address.octets) else {
+                return nil
+            }
+            return Refusal(
+                .nameTaken,
+                "\(name) has the \(set.key.type) record \(set.presentations.first ?? "")")
+        }
+        switch zones.obstacle(at: name, to: address.address.recordType) {
+        case .reserved?: return Refusal(.nameTaken, "\(name) is the name of a host or a zone")
+        case .delegated(_, let cut)?:
+            return Refusal(.unusableEdit, "\(name) lies below \(cut), which is delegated")
+        default: return nil
+        }
+    }
+}

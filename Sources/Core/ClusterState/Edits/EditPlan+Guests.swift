@@ -1,0 +1,138 @@
+package import Inventory
+import Records
+import Zones
+
+extension EditPlan {
+    init(_ edit: GuestEdit, in state: ReplicatedState) throws(Refusal) {
+        self.init(state)
+        guard let entry = state.guests[edit.guest] else {
+            throw Refusal(.unknownGuest, "\(edit.guest.vmid)")
+        }
+        guard entry.guest.overrides == edit.former else {
+            throw Refusal(.changedSince, "guest \(edit.guest)")
+        }
+        guard max(edit.new.aliases.count, edit.new.addresses.count) <= GuestOverrides.limit else {
+            throw Refusal(
+                .tooMany, "aliases or addresses: a guest can have \(GuestOverrides.limit)")
+        }
+        overrides[edit.guest] = edit.new
+        var changed = entry
+        changed.set(entry.reported, edit.new)
+        for address in changed.assignedAddresses.subtracting(entry.assignedAddresses).sorted() {
+            try take(address, for: entry.guest, replaces: edit.replaces)
+        }
+        let before = Set(state.assignedNames(of: entry).map(\.name))
+        for (name, text) in state.assignedNames(of: changed) where !before.contains(name) {
+            try check(name, isAlias: text != edit.new.name)
+            try take(name, for: edit.guest, isAlias: text != edit.new.name, replaces: edit.replaces)
+        }
+    }
+
+    private mutating func take(
+        _ address: ScopedAddress, for guest: Guest, replaces: Bool
+    ) throws(Refusal) {
+        let table = state.addressTable
+        for use in table.objections(to: address, for: .assigned(to: guest)) {
+            let text = "\(address) is \(use.phrase)"
+            guard !table.isFixed(use) else { throw Refusal(.addressTaken, text) }
+            guard replaces else { throw Refusal(.heldByOther, text) }
+            if let entry = use.entry { remove(entry) }
+            if let other = use.guest {
+                change(other) { $0.addresses.removeAll { $0.address.address == address.address } }
+            }
+        }
+    }
+
+    /// Throws for a name that no guest can have.
+    private func check(_ name: DomainName, isAlias: Bool) throws(Refusal) {
+        let policy = state.settings.naming
+        guard policy.zone(of: name) != nil else {
+            throw Refusal(.unusableEdit, "\(name) lies in none of the guests' zones")
+        }
+        let isWildcard = "\(name)".hasPrefix("*.")
+        let base = (isWildcard ? name.parent : nil) ?? name
+        if isWildcard, policy.zones.contains(base) || policy.mapping(holding: base)?.domain == base
+        {
+            throw Refusal(.unusableEdit, "\(name) would answer for every guest that does not exist")
+        }
+        if policy.reservedNames.contains(base) || policy.isDeclaredService(base) {
+            throw Refusal(.nameTaken, "\(base) is reserved in the settings")
+        }
+        switch state.zones.obstacle(at: name, to: .a) {
+        case .staticName?, nil: break
+        case let obstacle?: throw Refusal(.nameTaken, "\(obstacle)")
+        }
+    }
+
+    private mutating func take(
+        _ name: DomainName, for id: GuestID, isAlias: Bool, replaces: Bool
+    ) throws(Refusal) {
+        let sets = state.zones.staticSets(at: name).filter { set in
+            isAlias || [.a, .aaaa, .cname].contains(set.key.type)
+        }
+        for key in sets.map(\.key) where set(key) != nil {
+            guard replaces else {
+                throw Refusal(.heldByOther, "\(name) has a \(key.type) record of yours")
+            }
+            clear(key)
+        }
+        for other in state.zones.guests(claiming: name).subtracting([id]).sorted() {
+            guard let entry = state.guests[other], entry.goneAtSeconds == nil || entry.isMissing
+            else { continue }
+            let texts = state.assignedNames(of: entry).filter { $0.name == name }.map(\.text)
+            let isHolder = state.zones.occupants(of: name).contains(other) || !texts.isEmpty
+            guard replaces || !isHolder else {
+                throw Refusal(.heldByOther, "\(name) is a name of guest \(other)")
+            }
+            change(other) { overrides in
+                if overrides.name.map(texts.contains) ?? false { overrides.name = nil }
+                overrides.aliases.removeAll(where: texts.contains)
+            }
+        }
+    }
+
+    private mutating func change(_ id: GuestID, _ body: (inout GuestOverrides) -> Void) {
+        guard var changed = overrides[id] ?? state.guests[id]?.guest.overrides else { return }
+        body(&changed)
+        overrides[id] = changed
+    }
+}
+
+extension GuestEntry {
+    /// The addresses that the operator has set.
+    var assignedAddresses: Set<ScopedAddress> {
+        Set(
+            guest.interfaces.flatMap { interface in
+                interface.addresses.filter { $0.origin == .assigned }
+                    .map { ScopedAddress($0.address.address, in: interface.routingDomain) }
+            })
+    }
+}
+
+extension ReplicatedState {
+    /// The full names that the texts set for a guest stand for. While the guest has no address, a
+    /// label may come to lie in any domain.
+    package func assignedNames(of entry: GuestEntry) -> [(name: DomainName, text: String)] {
+        let overrides = entry.guest.overrides
+        guard !overrides.isEmpty else { return [] }
+        var shown = entry
+        shown.hiding = nil
+        let hosts = shown.publication(under: settings.naming, rules).claims.filter(\.isHost)
+        let domains =
+            hosts.isEmpty ? settings.naming.mappings.map(\.domain) : hosts.compactMap(\.name.parent)
+        let names = { (text: String, domains: [DomainName]) -> [(DomainName, String)] in
+            let isWildcard = text.hasPrefix("*.")
+            let bases: [DomainName] =
+                switch GivenName.read(isWildcard ? String(text.dropFirst(2)) : text) {
+                case .success(.full(let full)): [full]
+                case .success(.label(let label)): Set(domains).sorted().compactMap(label.name)
+                case .failure: []
+                }
+            return bases.compactMap { isWildcard ? DomainName(label: "*".utf8, in: $0) : $0 }
+                .map { ($0, text) }
+        }
+        let aliasDomains = hosts.isEmpty ? domains : Array(domains.prefix(1))
+        return (overrides.name.map { names($0, domains) } ?? [])
+            + overrides.aliases.flatMap { names($0, aliasDomains) }
+    }
+}

@@ -1,0 +1,107 @@
+import Inventory
+import Records
+import Zones
+
+extension Refusal: Error {}
+
+/// Collects the steps of an edit. Nothing changes before all of them are known to be possible.
+struct EditPlan {
+    let state: ReplicatedState
+    /// The own record sets that change; a value of `nil` removes one.
+    private(set) var records: ZoneAudit.Changes = [:]
+    /// The same for entries.
+    private(set) var entries: [ScopedAddress: OwnEntry?] = [:]
+    /// What is set for guests.
+    var overrides: [GuestID: GuestOverrides] = [:]
+
+    init(_ state: ReplicatedState) {
+        self.state = state
+    }
+
+    /// The steps, in an order that is the same on every node.
+    var steps: [EditStep] {
+        let entrySteps = entries.sorted { $0.key < $1.key }.map { address, entry in
+            EditStep.entry(address, from: state.entries.all[address], to: entry)
+        }
+        let guestSteps = overrides.sorted { $0.key < $1.key }.map { id, new in
+            EditStep.overrides(id, from: state.guests[id]?.guest.overrides ?? new, to: new)
+        }
+        let recordSteps = records.sorted { $0.key < $1.key }.map { key, set in
+            let former = state.record(at: StaticKey(key))
+            return EditStep.record(
+                StaticKey(key), from: former,
+                to: set.map { EditStep.Record(set: $0, comment: former?.comment ?? "") })
+        }
+        return (entrySteps + guestSteps + recordSteps).filter { !$0.changesNothing }
+    }
+
+    /// An own record set as it will be.
+    func set(_ key: RecordSetKey) -> RecordSet? { records[key] ?? state.zones.statics.sets[key] }
+
+    /// Gives an own record set other data; none removes it.
+    mutating func setData(_ data: [[UInt8]], at key: RecordSetKey) {
+        let ttl = state.zones.statics.sets[key]?.ttlSeconds ?? state.settings.zones.times.fixed
+        let new =
+            data.isEmpty
+            ? nil : RecordSet(owner: key.owner, type: key.type, ttlSeconds: ttl, data: data)
+        records[key] = new == state.zones.statics.sets[key] ? nil : .some(new)
+    }
+
+    /// Removes an entry with its A or AAAA record, and the PTR record that leads to its name.
+    mutating func remove(_ entry: OwnEntry) {
+        entries[entry.address] = .some(nil)
+        guard let key = entry.recordKey else { return }
+        setData((set(key)?.data ?? []).filter { $0 != entry.address.address.octets }, at: key)
+        if let pointer = pointerKey(of: entry), set(pointer)?.data == [key.owner.wire] {
+            setData([], at: pointer)
+        }
+    }
+
+    /// Adds an entry with its records. A PTR record of a guest or of the operator's stays.
+    mutating func add(_ entry: OwnEntry) {
+        var entry = entry
+        let present = state.entries.all[entry.address]
+        entry.sinceSeconds = present?.sinceSeconds ?? state.clockSeconds
+        entry.order = present?.order ?? state.order
+        entries[entry.address] = entry
+        guard let key = entry.recordKey else { return }
+        setData((set(key)?.data ?? []) + [entry.address.address.octets], at: key)
+        if let pointer = pointerKey(of: entry), set(pointer) == nil,
+            state.zones.occupants(of: pointer.owner).isEmpty
+        {
+            setData([key.owner.wire], at: pointer)
+        }
+    }
+
+    /// Removes an own record set. Entries that have it as their name stay without one.
+    mutating func clear(_ key: RecordSetKey) {
+        let addresses = (set(key)?.data ?? []).compactMap { IPAddress(octets: $0) }
+        for address in addresses.map({ ScopedAddress($0) }) where entries[address] == nil {
+            guard var entry = state.editableEntry(at: address), entry.recordKey == key else {
+                continue
+            }
+            remove(entry)
+            entry.name = nil
+            if state.entries.all[address] != nil { add(entry) }
+        }
+        setData([], at: key)
+    }
+
+    /// `nil` if the address lies in no reverse zone of ours.
+    private func pointerKey(of entry: OwnEntry) -> RecordSetKey? {
+        guard entry.address.routingDomain == .global else { return nil }
+        let address = entry.address.address
+        let plain = DomainName(reverseOf: address)
+        let owner =
+            state.zones.pointerOwner(of: address) ?? state.zones.apex(of: plain).map { _ in plain }
+        return owner.map { RecordSetKey(owner: $0, type: .ptr) }
+    }
+}
+
+extension ReplicatedState {
+    func record(at place: StaticKey) -> EditStep.Record? {
+        zones.statics[place].map {
+            EditStep.Record(set: $0, comment: staticIndex.notes[place]?.comment ?? "")
+        }
+    }
+}

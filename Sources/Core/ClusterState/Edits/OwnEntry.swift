@@ -1,0 +1,94 @@
+package import Inventory
+import Records
+import Zones
+
+/// The operator's entry for an address: a printer, an access point, a note. It lasts until it is
+/// removed.
+package struct OwnEntry: Hashable, Sendable {
+    package var address: ScopedAddress
+    /// The owner of the record set that was made for it. That set is an own record like any other;
+    /// when it no longer has the address, the entry has no name.
+    package var name: DomainName?
+    package var mac: MACAddress?
+    package var note: String
+    /// Since when it has had the address, in seconds since 1970.
+    package internal(set) var sinceSeconds: UInt64 = 0
+    /// The order of the command that gave it the address.
+    var order: UInt64 = 0
+
+    /// The longest note, in bytes.
+    package static let noteLimitOctets = 1_000
+    /// The most entries.
+    static let limit = 250_000
+
+    package init(
+        _ address: ScopedAddress, name: DomainName? = nil, mac: MACAddress? = nil, note: String = ""
+    ) {
+        (self.address, self.name, self.mac, self.note) = (address, name, mac, note)
+    }
+
+    /// It does not say whose the address is, so it may stand beside any holder.
+    package var isNote: Bool { name == nil && mac == nil }
+
+    /// Its name, its MAC address and its note in quotes, as far as it has them.
+    package var phrases: [String] {
+        [name?.description, mac?.description, note.isEmpty ? nil : "\"\(note)\""].compactMap(\.self)
+    }
+
+    /// It says nothing against the guest having the address.
+    func isOf(_ guest: Guest) -> Bool {
+        if let mac { return guest.interfaces.contains { $0.mac == mac } }
+        return name.map { guest.isCalled(String("\($0)".dropLast())) } ?? true
+    }
+
+    /// The key of its A or AAAA record.
+    var recordKey: RecordSetKey? {
+        name.map { RecordSetKey(owner: $0, type: address.address.recordType) }
+    }
+}
+
+/// The entries by address.
+struct EntryTable: Sendable {
+    private(set) var all: [ScopedAddress: OwnEntry] = [:]
+    private var numbers: [AddressSpace: NumberRuns] = [:]
+
+    func numbers(in space: AddressSpace) -> NumberRuns { numbers[space] ?? NumberRuns() }
+
+    /// `nil` removes the entry.
+    mutating func put(_ entry: OwnEntry?, at address: ScopedAddress) {
+        all[address] = entry
+        if entry == nil {
+            numbers[AddressSpace(address)]?.remove(address.address.number)
+        } else {
+            numbers[AddressSpace(address), default: NumberRuns()].insert(address.address.number)
+        }
+    }
+}
+
+extension ReplicatedState {
+    /// The operator's entries, in no particular order.
+    package var ownEntries: [OwnEntry] { entries.all.keys.compactMap(ownEntry) }
+
+    /// The operator's entry for an address.
+    package func ownEntry(at address: ScopedAddress) -> OwnEntry? {
+        guard var entry = entries.all[address] else { return nil }
+        let set = entry.recordKey.flatMap { zones.statics.sets[$0] }
+        if set?.data.contains(address.address.octets) != true { entry.name = nil }
+        return entry
+    }
+
+    /// The same; an address that only has a record of the operator's counts as an entry with that
+    /// name.
+    package func editableEntry(at address: ScopedAddress) -> OwnEntry? {
+        ownEntry(at: address)
+            ?? zones.statics.addresses[address].first { $0.type != .ptr }
+            .map { OwnEntry(address, name: $0.owner) }
+    }
+
+    /// The domain in which an address gets its name; `nil` if its network has none.
+    package func domain(of address: ScopedAddress) -> DomainName? {
+        let declared = settings.networks.filter { $0.contains(address) }.compactMap(\.domain)
+        return settings.naming.mapping(for: published(address))?.domain
+            ?? declared.compactMap { DomainName($0) }.last { zones.apex(of: $0) != nil }
+    }
+}

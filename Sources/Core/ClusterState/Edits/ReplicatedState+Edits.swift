@@ -1,0 +1,58 @@
+import Inventory
+import Records
+import Zones
+
+extension ReplicatedState {
+    mutating func apply(
+        _ edit: Edit, of command: Command, by node: NodeID?
+    ) -> (outcome: Outcome, changes: [ZoneChange]) {
+        guard rules.takesEdits else {
+            return (.refused(Refusal(.levelUnsupported, "a member")), [])
+        }
+        lastSteps = []
+        do throws(Refusal) {
+            switch edit {
+            case .guest(let edit): lastSteps = try EditPlan(edit, in: self).steps
+            case .entries(let edit):
+                lastSteps = try EditPlan(edit, in: self).steps
+                endClaim(of: edit)
+            case .undo(let order): return try undo(order, by: node)
+            case .forget(let ids):
+                for id in ids where guests[id]?.isMissing ?? false { remove(id) }
+                zones.followOperator()
+            }
+        } catch {
+            return (.refused(error), [])
+        }
+        keepRevision(of: lastSteps, command)
+        return (.done, carryOut(lastSteps, by: node))
+    }
+
+    private mutating func endClaim(of edit: EntryEdit) {
+        let claim = edit.changes.first?.new.flatMap { self.claim(on: $0.address) }
+        if let claim, claim.key == edit.claim { claimTable.remove(claim.slot) }
+    }
+
+    /// Makes steps that are known to be possible. The brake lets them through.
+    mutating func carryOut(_ steps: [EditStep], by node: NodeID?) -> [ZoneChange] {
+        for step in steps {
+            switch step {
+            case .record(let place, _, let new):
+                put(new?.set, at: place, comment: new?.comment ?? "", by: node)
+            case .entry(let address, _, let new): entries.put(new, at: address)
+            case .overrides(let id, _, let new):
+                guard var entry = guests[id] else { continue }
+                entry.set(entry.reported, new)
+                // Whether its new name is taken remains to be seen.
+                entry.isHostNameTaken = false
+                derive(entry, atSeconds: clockSeconds)
+                zones.followOperator()
+                oweToIPAM([id])
+            case .hiding(let id, _, let comment):
+                _ = take(GuestHiding(id, isHidden: comment != nil, comment: comment ?? ""))
+            case .network, .zone: preconditionFailure("\(step.subject) has a command of its own")
+            }
+        }
+        return commitZones()
+    }
+}

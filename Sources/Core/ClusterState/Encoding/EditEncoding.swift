@@ -1,0 +1,226 @@
+import ClusterMessages
+import Inventory
+import Records
+import Zones
+
+extension GuestOverrides {
+    init(_ message: MessageGuestOverrides) throws(ClusterStateError) {
+        self.init()
+        name = message.hasName ? message.name : nil
+        aliases = message.aliases
+        for set in message.addresses {
+            let address = try FieldReading.interfaceAddress(set.address, "overrides.addresses")
+            addresses.append(Address(address, on: set.interface))
+        }
+    }
+
+    var message: MessageGuestOverrides {
+        var message = MessageGuestOverrides()
+        if let name { message.name = name }
+        message.aliases = aliases
+        message.addresses = addresses.map { set in
+            var message = MessageGuestOverrides.Address()
+            (message.interface, message.address) = (set.interface, set.address.description)
+            return message
+        }
+        return message
+    }
+}
+
+extension ScopedAddress {
+    fileprivate init(_ message: MessageScopedAddress) throws(ClusterStateError) {
+        self.init(
+            try FieldReading.address(message.address, "scoped_address.address"),
+            in: try FieldReading.routingDomain(
+                message.routingDomain, "scoped_address.routing_domain"))
+    }
+
+    fileprivate var message: MessageScopedAddress {
+        var message = MessageScopedAddress()
+        (message.address, message.routingDomain) = (address.description, routingDomain.fieldText)
+        return message
+    }
+}
+
+extension OwnEntry {
+    init(_ message: MessageOwnEntry) throws(ClusterStateError) {
+        self.init(
+            try ScopedAddress(message.address),
+            name: message.hasName ? try FieldReading.name(message.name, "own_entry.name") : nil,
+            mac: message.hasMac ? try FieldReading.mac(message.mac, "own_entry.mac") : nil,
+            note: message.note)
+        (sinceSeconds, order) = (message.sinceSeconds, message.order)
+    }
+
+    var message: MessageOwnEntry {
+        var message = MessageOwnEntry()
+        message.address = address.message
+        if let name { message.name = name.description }
+        if let mac { message.mac = mac.bits }
+        (message.note, message.sinceSeconds, message.order) = (note, sinceSeconds, order)
+        return message
+    }
+}
+
+extension Edit {
+    init(_ message: MessageEdit, cluster: ClusterID) throws(ClusterStateError) {
+        switch message.edit {
+        case .guest(let change):
+            self = .guest(
+                GuestEdit(
+                    GuestID(change.guest, cluster: cluster),
+                    from: try GuestOverrides(change.former),
+                    to: try GuestOverrides(change.new), replaces: message.replaces))
+        case .entries(let list):
+            var changes: [EntryEdit.Change] = []
+            for change in list.changes {
+                changes.append(
+                    EntryEdit.Change(
+                        from: change.hasFormer ? try ScopedAddress(change.former) : nil,
+                        to: change.hasNew ? try OwnEntry(change.new) : nil))
+            }
+            let claim = list.hasClaim ? try ClaimKey(list.claim) : nil
+            self = .entries(EntryEdit(changes, replaces: message.replaces, claim: claim))
+        case .undo(let order): self = .undo(order: order)
+        case .forget(let list): self = .forget(list.guests.map { GuestID($0, cluster: cluster) })
+        case nil: throw .unknownCommand
+        }
+    }
+
+    var message: MessageEdit {
+        var message = MessageEdit()
+        switch self {
+        case .guest(let edit):
+            message.guest.guest = edit.guest.message
+            message.guest.former = edit.former.message
+            message.guest.new = edit.new.message
+            message.replaces = edit.replaces
+        case .entries(let edit):
+            message.entries.changes = edit.changes.map { change in
+                var message = MessageEdit.Entries.Change()
+                if let former = change.former { message.former = former.message }
+                if let new = change.new { message.new = new.message }
+                return message
+            }
+            if let claim = edit.claim { message.entries.claim = claim.message }
+            message.replaces = edit.replaces
+        case .undo(let order): message.undo = order
+        case .forget(let ids): message.forget.guests = ids.map(\.message)
+        }
+        return message
+    }
+}
+
+extension EditStep.Record {
+    fileprivate init(_ message: MessageRecordChange) throws(ClusterStateError) {
+        self.init(set: try RecordSet(message.set, "revision.record"), comment: message.comment)
+    }
+
+    fileprivate var message: MessageRecordChange {
+        var message = MessageRecordChange()
+        (message.set, message.comment) = (set.message, comment)
+        return message
+    }
+}
+
+extension EditStep {
+    fileprivate init(_ message: MessageRevision.Step, cluster: ClusterID) throws(ClusterStateError)
+    {
+        switch message.step {
+        case .record(let step):
+            let outer = step.hasOuter ? try FieldReading.name(step.outer, "revision.outer") : nil
+            self = .record(
+                StaticKey(try FieldReading.key(step.key, "revision.key"), outer: outer),
+                from: step.hasFormer ? try Record(step.former) : nil,
+                to: step.hasNew ? try Record(step.new) : nil)
+        case .entry(let step):
+            self = .entry(
+                try ScopedAddress(step.address),
+                from: step.hasFormer ? try OwnEntry(step.former) : nil,
+                to: step.hasNew ? try OwnEntry(step.new) : nil)
+        case .overrides(let step):
+            self = .overrides(
+                GuestID(step.guest, cluster: cluster), from: try GuestOverrides(step.former),
+                to: try GuestOverrides(step.new))
+        case .hiding(let step):
+            self = .hiding(
+                GuestID(step.guest, cluster: cluster), from: step.hasFormer ? step.former : nil,
+                to: step.hasNew ? step.new : nil)
+        case .network(let change): self = .network(try NetworkChange(change))
+        case .zone(let apex): self = .zone(try FieldReading.name(apex, "revision.zone"))
+        case nil: throw .unknownField(what: "a revision")
+        }
+    }
+
+    fileprivate var message: MessageRevision.Step {
+        var message = MessageRevision.Step()
+        switch self {
+        case .record(let place, let former, let new):
+            message.record.key = place.key.message
+            if let outer = place.outer { message.record.outer = outer.description }
+            if let former { message.record.former = former.message }
+            if let new { message.record.new = new.message }
+        case .entry(let address, let former, let new):
+            message.entry.address = address.message
+            if let former { message.entry.former = former.message }
+            if let new { message.entry.new = new.message }
+        case .overrides(let id, let former, let new):
+            message.overrides.guest = id.message
+            message.overrides.former = former.message
+            message.overrides.new = new.message
+        case .hiding(let id, let former, let new):
+            message.hiding.guest = id.message
+            if let former { message.hiding.former = former }
+            if let new { message.hiding.new = new }
+        case .network(let change): message.network = change.message
+        case .zone(let apex): message.zone = apex.description
+        }
+        return message
+    }
+}
+
+extension ReplicatedState {
+    /// The entries and the revisions, as records of a snapshot.
+    var editRecords: [MessageSnapshotRecord] {
+        let sorted = entries.all.values.sorted { $0.address < $1.address }
+        let batches = stride(from: 0, to: sorted.count, by: Self.stageBatch).map { start in
+            var record = MessageSnapshotRecord()
+            record.ownEntries.entries = sorted.dropFirst(start).prefix(Self.stageBatch).map(
+                \.message)
+            return record
+        }
+        return batches + revisions.map(\.record)
+    }
+
+    mutating func restore(_ message: MessageOwnEntries) throws(ClusterStateError) {
+        for message in message.entries {
+            let entry = try OwnEntry(message)
+            entries.put(entry, at: entry.address)
+        }
+    }
+
+    mutating func restore(_ message: MessageRevision) throws(ClusterStateError) {
+        var steps: [EditStep] = []
+        // Without a cluster there are no guests.
+        let cluster = cluster ?? ClusterID(high: 0, low: 0)
+        for step in message.steps { steps.append(try EditStep(step, cluster: cluster)) }
+        revisions.append(
+            Revision(
+                order: message.order, index: message.hasIndex ? message.index : nil,
+                seconds: message.seconds, person: message.person, request: message.request,
+                steps: steps, isUndone: message.isUndone))
+    }
+}
+
+extension Revision {
+    fileprivate var record: MessageSnapshotRecord {
+        var message = MessageRevision()
+        (message.order, message.seconds, message.isUndone) = (order, seconds, isUndone)
+        if let index { message.index = index }
+        (message.person, message.request) = (person, request)
+        message.steps = steps.map(\.message)
+        var record = MessageSnapshotRecord()
+        record.revision = message
+        return record
+    }
+}

@@ -1,0 +1,60 @@
+/// What the operator has set for a guest. It needs no trust, and goes before the guest's notes and
+/// every source.
+package struct GuestOverrides: Hashable, Sendable {
+    /// An address that the guest is published with.
+    package struct Address: Hashable, Sendable {
+        /// The key of its interface, such as `net0`.
+        package let interface: String
+        package let address: InterfaceAddress
+
+        package init(_ address: InterfaceAddress, on interface: String) {
+            self.interface = interface
+            self.address = address
+        }
+    }
+
+    /// With or without domain.
+    package var name: String?
+    /// Further names, beside those in the notes; each may begin with "*.".
+    package var aliases: [String] = []
+    /// They take the place of the others of their family, on their interface and in their domain.
+    package var addresses: [Address] = []
+
+    /// The most aliases, and the most addresses.
+    package static let limit = 64
+
+    package init() {}
+
+    package var isEmpty: Bool { self == Self() }
+
+    /// For people: "name series", "alias *.apps", "address 10.0.5.7".
+    package var phrases: [String] {
+        (name.map { ["name \($0)"] } ?? []) + aliases.map { "alias \($0)" }
+            + addresses.map { "address \($0.address.address)" }
+    }
+}
+
+extension Guest {
+    /// The guest as the operator says that it is.
+    package func applying(_ overrides: GuestOverrides) -> Guest {
+        var guest = self
+        guest.overrides = overrides
+        if overrides.name != nil || !overrides.addresses.isEmpty {
+            guest.settings.isIgnored = false
+        }
+        for set in overrides.addresses {
+            guard let place = place(ofInterface: set.interface) else { continue }
+            var found = GuestAddress(set.address, origin: .assigned)
+            found.isAlsoConfigured = true
+            guest.interfaces[place].addresses = (guest.interfaces[place].addresses + [found])
+                .sorted()
+            guest.interfaces[place].doubt = nil
+        }
+        return guest
+    }
+
+    /// Where the interface of a set address is. If it was removed, the first one stands in.
+    package func place(ofInterface key: String) -> Int? {
+        interfaces.firstIndex { $0.key == key } ?? interfaces.firstIndex { !$0.isOtherCard }
+    }
+}

@@ -1,0 +1,149 @@
+import ArgumentParser
+import Control
+import ControlText
+import TerminalText
+
+extension Address {
+    /// The fields of an entry.
+    struct EntryFields: ParsableArguments {
+        @Option(help: "Its name in DNS, with or without domain.")
+        var name: String?
+
+        @Option(help: "Its MAC address.")
+        var mac: String?
+
+        @Option(help: "A note, which search finds.")
+        var note: String?
+
+        @Option(help: "The routing domain, where several networks use the same addresses.")
+        var routingDomain: String?
+
+        @Flag(help: "Take the name from a guest or another address that has it.")
+        var replace = false
+
+        @OptionGroup var trial: DryRunOption
+
+        func request(for address: String) -> EntryRequest {
+            var request = EntryRequest(address: address)
+            // As for networks, "none" takes something away.
+            let given = [name, mac, note].map { $0 == "none" ? "" : $0 }
+            (request.name, request.mac, request.note) = (given[0], given[1], given[2])
+            (request.routingDomain, request.replace) = (routingDomain, replace)
+            request.dryRun = trial.dryRun
+            return request
+        }
+    }
+
+    /// `pipamctl address add`
+    struct AddEntry: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            commandName: "add", abstract: "Keep an address for something that is no guest.",
+            discussion: """
+                The entry lasts until it is removed, and no claim gets its address. With a name, \
+                it has an A or AAAA record, and a PTR record if the reverse zone is pipam's.
+                """)
+
+        @OptionGroup var common: CommonOptions
+
+        @Argument(help: "The address; or a network's name or prefix, for its next free one.")
+        var address: String
+
+        @OptionGroup var fields: EntryFields
+
+        func run() async throws {
+            try await common.show(try .addEntry(fields.request(for: address)), text: \.text)
+        }
+    }
+
+    /// `pipamctl address set`
+    struct SetEntry: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            commandName: "set", abstract: "Change an entry; the value none takes a field away.")
+
+        @OptionGroup var common: CommonOptions
+
+        @Argument(help: "The entry's address or name.")
+        var entry: String
+
+        @Option(help: "Move it to this address, with its records.")
+        var address: String?
+
+        @OptionGroup var fields: EntryFields
+
+        func validate() throws {
+            guard [address, fields.name, fields.mac, fields.note].contains(where: { $0 != nil })
+            else {
+                throw ValidationError("Give --address, --name, --mac or --note.")
+            }
+        }
+
+        func run() async throws {
+            var request = fields.request(for: entry)
+            request.newAddress = address
+            try await common.show(try .setEntry(request), text: \.text)
+        }
+    }
+
+    /// `pipamctl address remove`
+    struct RemoveEntry: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            commandName: "remove", abstract: "Remove an entry with its records.")
+
+        @OptionGroup var common: CommonOptions
+        @OptionGroup var dialog: EditDialog
+
+        @Argument(help: "The entry's address or name.")
+        var entry: String
+
+        @Option(help: "The routing domain, where several networks use the same addresses.")
+        var routingDomain: String?
+
+        func run() async throws {
+            try await dialog.run(common) { isDryRun, _ in
+                var request = EntryRequest(address: entry)
+                (request.routingDomain, request.dryRun) = (routingDomain, isDryRun)
+                return try .removeEntry(request)
+            }
+        }
+    }
+
+    /// `pipamctl address import`
+    struct ImportEntries: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            commandName: "import", abstract: "Add and update entries from a spreadsheet.",
+            discussion: """
+                It reads CSV, also as phpIPAM and NetBox export it, and hosts files. Nothing is \
+                removed, and empty rows are free addresses. On a terminal it shows what would \
+                change, and asks.
+                """)
+
+        @OptionGroup var common: CommonOptions
+        @OptionGroup var dialog: EditDialog
+
+        @Argument(help: "The file; - for standard input.", completion: .file())
+        var file: String
+
+        func run() async throws {
+            let text = try await common.withClient { _ in try ZoneFileReader.read(file) }
+            try await dialog.run(common) { isDryRun, _ in
+                .importEntries(text: text, dryRun: isDryRun)
+            }
+        }
+    }
+
+    /// `pipamctl address export`
+    struct ExportEntries: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            commandName: "export", abstract: "Print the entries as CSV, which address import reads."
+        )
+
+        @OptionGroup var common: CommonOptions
+
+        func run() async throws {
+            try await common.withClient { client in
+                try StandardStreams.emit(
+                    try await client.octets(of: ControlCall<String>.exportEntries))
+            }
+        }
+    }
+}

@@ -1,0 +1,68 @@
+import ArgumentParser
+import Control
+import ControlText
+import Glibc
+import TerminalText
+
+/// The option to see what an edit would do.
+struct DryRunOption: ParsableArguments {
+    @Flag(help: "Only show what would change.")
+    var dryRun = false
+}
+
+/// An edit that is shown first on a terminal, and has to be confirmed there; scripts are not asked.
+struct EditDialog: ParsableArguments {
+    @OptionGroup var question: ChangeQuestion
+    @OptionGroup var trial: DryRunOption
+
+    /// - `makeCall`: gets whether it is a dry run, and the answer that was shown, if any.
+    func run(
+        _ common: CommonOptions,
+        _ makeCall: (Bool, EditAnswer?) throws -> ControlCall<EditAnswer>
+    ) async throws {
+        try await common.withClient { client in
+            let isAsked =
+                !question.yes && !common.json && !trial.dryRun && isatty(STDIN_FILENO) == 1
+                && isatty(STDOUT_FILENO) == 1
+            var shown: EditAnswer?
+            if isAsked {
+                shown = try await common.print(try makeCall(true, nil), of: client, text: \.text)
+                guard shown?.outcome == .shown else { return }
+                try StandardStreams.emit("Change it? [y/N] ")
+                guard ["y", "yes"].contains(readLine()?.lowercased()) else {
+                    return try StandardStreams.emit("Nothing was changed.\n")
+                }
+            }
+            _ = try await common.print(
+                try makeCall(trial.dryRun, shown), of: client, text: isAsked ? \.briefText : \.text)
+        }
+    }
+}
+
+extension EditAnswer {
+    /// For those who have just read the changes.
+    fileprivate var briefText: String { outcome == .done ? "Done.\n" : text }
+}
+
+/// `pipamctl undo`
+struct Undo: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        abstract: "Take back your last change, or one that pipamctl history names.",
+        discussion: """
+            It takes back changes of guests, entries, records, zones and networks. It refuses if \
+            the thing has changed since, or has another holder. Repeating it changes nothing. On a \
+            terminal it shows what would change, and asks.
+            """)
+
+    @OptionGroup var common: CommonOptions
+    @OptionGroup var dialog: EditDialog
+
+    @Argument(help: "The number of the change, as pipamctl history shows it.")
+    var change: UInt64?
+
+    func run() async throws {
+        try await dialog.run(common) { isDryRun, shown in
+            try .undo(UndoRequest(index: change ?? shown?.undoes?.index, dryRun: isDryRun))
+        }
+    }
+}

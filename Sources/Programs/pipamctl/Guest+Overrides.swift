@@ -1,0 +1,115 @@
+import ArgumentParser
+import Control
+import ControlText
+
+extension Guest {
+    /// `pipamctl guest set`
+    struct SetOverrides: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            commandName: "set", abstract: "Give a guest a name, aliases or an address in DNS.",
+            discussion: """
+                What you set goes before the guest's notes and all that pipam finds out, until \
+                guest unset or the end of the guest. Nothing is changed in Proxmox.
+                """)
+
+        @OptionGroup var common: CommonOptions
+        @OptionGroup var trial: DryRunOption
+
+        @Argument(help: "The guest's number, name or address.", completion: AgentCompletion.guests)
+        var guest: String
+
+        @Option(help: "Its name, with or without domain.")
+        var name: String?
+
+        @Option(help: "Add this name for it, such as www or '*.apps'. May be repeated.")
+        var alias: [String] = []
+
+        @Option(help: "Its address, in place of those that were found. May be repeated.")
+        var address: [String] = []
+
+        @Option(help: "The interface that has the address (default: the one in its network).")
+        var interface: String?
+
+        @Flag(help: "Take the name or address from whoever has it.")
+        var replace = false
+
+        func validate() throws {
+            guard name != nil || !alias.isEmpty || !address.isEmpty else {
+                throw ValidationError("Give --name, --alias or --address.")
+            }
+        }
+
+        func run() async throws {
+            var request = GuestSetRequest()
+            (request.name, request.aliases, request.addresses) = (name, alias, address)
+            (request.interface, request.replace, request.dryRun) = (
+                interface, replace, trial.dryRun
+            )
+            try await common.withClient { [request] client in
+                let number = try await client.guestNumber(guest)
+                _ = try await common.print(try .setGuest(number, request), of: client, text: \.text)
+            }
+        }
+    }
+
+    /// `pipamctl guest unset`
+    struct UnsetOverrides: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            commandName: "unset",
+            abstract: "Take away what guest set has set; without options, all of it.")
+
+        @OptionGroup var common: CommonOptions
+        @OptionGroup var trial: DryRunOption
+
+        @Argument(help: "The guest's number, name or address.", completion: AgentCompletion.guests)
+        var guest: String
+
+        @Argument(help: "With --alias: only these aliases.")
+        var aliases: [String] = []
+
+        @Flag(help: "Take away the name.")
+        var name = false
+
+        @Flag(help: "Take away the aliases.")
+        var alias = false
+
+        @Flag(help: "Take away the addresses.")
+        var address = false
+
+        func validate() throws {
+            guard alias || aliases.isEmpty else {
+                throw ValidationError("Only --alias takes a value; leave out '\(aliases[0])'.")
+            }
+        }
+
+        func run() async throws {
+            var request = GuestUnsetRequest()
+            (request.name, request.addresses, request.dryRun) = (name, address, trial.dryRun)
+            (request.aliases, request.onlyAliases) = (alias && aliases.isEmpty, aliases)
+            try await common.withClient { [request] client in
+                let number = try await client.guestNumber(guest)
+                _ = try await common.print(
+                    try .unsetGuest(number, request), of: client, text: \.text)
+            }
+        }
+    }
+
+    /// `pipamctl guest forget`
+    struct Forget: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            abstract:
+                "Give up guests that are not back after a restore, with their names and claims.")
+
+        @OptionGroup var common: CommonOptions
+        @OptionGroup var dialog: EditDialog
+
+        @Argument(help: "The guest's number (default: all that are not back).")
+        var vmid: UInt32?
+
+        func run() async throws {
+            try await dialog.run(common) { isDryRun, _ in
+                try .forgetGuests(ForgetRequest(vmid: vmid, dryRun: isDryRun))
+            }
+        }
+    }
+}

@@ -1,0 +1,60 @@
+package import Control
+
+extension FakeService {
+    package func setGuest(_ vmid: UInt32, _ request: GuestSetRequest) async throws(ControlError)
+        -> EditAnswer
+    {
+        _ = try await guest(vmid)
+        return edit(
+            "guest \(vmid)", to: [request.name].compactMap(\.self) + request.aliases, request.dryRun
+        )
+    }
+
+    package func unsetGuest(_ vmid: UInt32, _ request: GuestUnsetRequest) async throws(ControlError)
+        -> EditAnswer
+    {
+        _ = try await guest(vmid)
+        return edit("guest \(vmid)", to: [], request.dryRun)
+    }
+
+    package func forgetGuests(_ request: ForgetRequest) async throws(ControlError) -> EditAnswer {
+        edit("guest \(request.vmid ?? 101)", to: ["destroyed"], request.dryRun)
+    }
+
+    package func addEntry(_ request: EntryRequest) async throws(ControlError) -> EditAnswer {
+        var answer = edit("entry \(request.address)", to: [request.note ?? "kept"], request.dryRun)
+        (answer.address, answer.warnings) = (request.address, ["it lies in the DHCP range"])
+        return answer
+    }
+
+    package func setEntry(_ request: EntryRequest) async throws(ControlError) -> EditAnswer {
+        edit("entry \(request.newAddress ?? request.address)", to: ["kept"], request.dryRun)
+    }
+
+    package func removeEntry(_ request: EntryRequest) async throws(ControlError) -> EditAnswer {
+        edit("entry \(request.address)", to: [], request.dryRun)
+    }
+
+    package func importEntries(text: [UInt8], dryRun: Bool) async throws(ControlError) -> EditAnswer
+    {
+        edit("entry 10.0.0.30", to: ["\(text.count) bytes"], dryRun)
+    }
+
+    package func exportEntries() async throws(ControlError) -> String {
+        "address,name,mac,note,status\n10.0.0.30,printer.example.com,,second floor,used\n"
+    }
+
+    package func undo(_ request: UndoRequest) async throws(ControlError) -> EditAnswer {
+        var answer = edit("entry 10.0.0.30", to: [], request.dryRun)
+        answer.undoes = .init(
+            index: request.index ?? 41, time: time, user: "anna", request: "addresses add")
+        return answer
+    }
+
+    private func edit(_ subject: String, to: [String], _ isDryRun: Bool) -> EditAnswer {
+        let origin = HistoryItem.Origin(index: 42, time: time, host: "pve1", cause: "asked for")
+        return EditAnswer(
+            index: 42, outcome: isDryRun ? .shown : .done,
+            items: [HistoryItem(origin, .claim, subject, from: ["before"], to: to)])
+    }
+}
