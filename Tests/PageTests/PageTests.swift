@@ -22,6 +22,10 @@ import Testing
         try await expectSuccess(of: "page_jobs.py")
     }
 
+    @Test func aScanFindsADeviceToName() async throws {
+        try await expectSuccess(of: "page_scan.py")
+    }
+
     @Test func theModulesAgreeWithTheAPI() async throws {
         try await expectSuccess(of: "page_modules.py")
     }

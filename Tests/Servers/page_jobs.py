@@ -130,12 +130,22 @@ def records(visit: Visit, page: Page) -> None:
         expect_outcome(page, told)
     expect(page.locator("#outcome .note")).to_contain_text("wbe.lab.example")
     row = page.locator("main tr", has_text="key.lab.example")
-    check("a long text folds", row.bounding_box()["height"] < 60, True)
+    check("a long text folds", row.bounding_box()["height"] < 100, True)
     press(page, "Add a record")
     submit(page, "Add", {"Name": "db", "Data (IPv4 address)": "10.0.5.99"})
     expect(page.get_by_role("alert")).to_contain_text("102 (db.lab.example. A)")
     check("a guest's name is not taken unasked", "--" in page.inner_text("dialog"), False)
     press(page, "Cancel", "dialog")
+    for what, fields in (("lab.example MX", {"Priority": "20"}), ("key.lab.example TXT", {})):
+        press(page, f"Edit {what}")
+        submit(page, "Save", {**fields, "TTL in seconds": "77"})
+        expect_outcome(page, f"{what} is changed")
+    found = visit.node.ask("record", "list")["records"]
+    check(
+        "a record is edited in place",
+        sorted(one["data"].replace('" "', "") for one in found if one["ttl"] == 77),
+        [f'"p={"Ab" * 300}"', "20 web.lab.example."],
+    )
 
 
 def staying_true(visit: Visit, page: Page) -> None:

@@ -21,22 +21,24 @@ SCHEMAS = DOCUMENT["components"]["schemas"]
 MODULES = {path: path.read_text() for path in PAGE.rglob("*.js")}
 
 
-def type_of(schema: dict) -> str:
-    """As JSDoc writes it."""
+def type_of(schema: dict, written: str) -> str:
+    """As JSDoc writes it. An object without a name gets the one that types.js has `written`."""
     if "$ref" in schema:
         name = schema["$ref"].rpartition("/")[2]
-        return name if "properties" in SCHEMAS[name] else type_of(SCHEMAS[name])
+        return name if "properties" in SCHEMAS[name] else type_of(SCHEMAS[name], written)
     if schema["type"] == "array":
-        return type_of(schema["items"]) + "[]"
+        return type_of(schema["items"], written.removesuffix("[]")) + "[]"
+    if "properties" in schema:
+        return written if SCHEMAS.setdefault(written, schema) is schema else "object"
     return "number" if schema["type"] == "integer" else schema["type"]
 
 
-def fields_of(name: str) -> set[str]:
-    schema = SCHEMAS.get(name, {})
-    return {
-        f"{key}{'' if key in schema.get('required', []) else '?'}: {type_of(value)}"
-        for key, value in schema.get("properties", {}).items()
-    }
+def is_right(field: str, schema: dict) -> bool:
+    """Whether a field such as `vlan?: number` is so in the schema."""
+    key, mark, written = re.fullmatch(r"(\w+)(\??): (.*)", field).groups()
+    value = schema.get("properties", {}).get(key)
+    is_optional = key not in schema.get("required", [])
+    return bool(value) and (bool(mark), written) == (is_optional, type_of(value, written))
 
 
 def types() -> None:
@@ -47,7 +49,7 @@ def types() -> None:
         (name, field)
         for fields, name in found
         for field in fields.split(", ")
-        if field not in fields_of(name)
+        if not is_right(field, SCHEMAS.get(name, {}))
     ]
     check(f"{len(found)} types are as the document has them", wrong, [])
 

@@ -24,7 +24,7 @@
  * @typedef {{vmid: number, type: string, node: string, status: string, name?: string,
  *   is_gone: boolean, is_hidden?: boolean, names: string[], addresses: string[],
  *   unpublished_addresses?: string[], macs?: string[], vlans?: number[], tags?: string[],
- *   pool?: string, reason?: string, code?: string}} GuestSummary
+ *   aliases?: string[], pool?: string, reason?: string, code?: string}} GuestSummary
  * @typedef {{vmid: number, type: string, node: string, status: string, name?: string,
  *   host_name?: string, pool?: string, tags: string[], is_gone: boolean, is_hidden?: boolean,
  *   interfaces: GuestInterface[], names: GuestItem[], addresses: GuestItem[],
@@ -53,15 +53,21 @@
  *   status?: string, mac?: string}} AddressHolder
  * @typedef {{outcome: string, name: string, prefix: string, network?: NetworkSummary,
  *   named_guests: number, held?: HeldSettings}} NetworkChangeAnswer
+ * @typedef {{host: string, asked: number, total: number, next?: string,
+ *   devices: ScannedDevice[], proxies: string[]}} NetworkScanAnswer
+ * @typedef {{address: string, mac: string}} ScannedDevice
  * @typedef {{warning?: string, guest?: GuestNetworkSettings}} AddressAnswer
  * @typedef {{ipconfig: string, net: string}} GuestNetworkSettings
  */
 
 /**
  * @typedef {{guests: GuestSummary[], addresses: AddressRow[], networks: NetworkSummary[],
- *   records: FoundRecord[], guest_count: number, is_cut: boolean}} SearchAnswer
+ *   records: FoundRecord[], hosts?: HostSummary[], order?: string[], guest_count: number,
+ *   is_cut: boolean}} SearchAnswer
  * @typedef {{name: string, type: string, data: string[], is_provisioned: boolean,
- *   version?: number}} FoundRecord
+ *   version?: number, comment?: string}} FoundRecord
+ * @typedef {{records: RecordItem[]}} RecordListAnswer
+ * @typedef {{ttl: number}} RecordItem
  * @typedef {{outcome: string, differences: RecordDifference[],
  *   findings: RecordRemark[]}} RecordChangeAnswer
  * @typedef {{name: string, type: string, from: string[], to: string[]}} RecordDifference

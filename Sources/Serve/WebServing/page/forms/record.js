@@ -162,6 +162,30 @@ export async function askToAddRecord() {
 }
 
 /**
+ * Replaces one value of a set, unless somebody has changed the set since it was shown.
+ *
+ * @param {FoundRecord} set
+ * @param {string} data
+ */
+export async function askToEditRecord({ name, type, version, comment }, data) {
+  /** @type {import('../types.js').RecordListAnswer} */
+  const { records } = await get('/v1/records', { name, type });
+  const [words, count] = [data.split(' '), partsOf(type).length];
+  const parts = [...words.slice(0, count - 1), words.slice(count - 1).join(' ')];
+  /** @param {Values} values */
+  const act = (values) => {
+    const request = { name, type, version, old: [data], data: dataOf(type, values) };
+    const done = `${undotted(name)} ${type} is changed.`;
+    return changeOrReplace('/v1/records/set', { ...request, ...commonOf(values) }, done);
+  };
+  ask(
+    `Edit ${undotted(name)} ${type}`,
+    [dataFields(type, parts), commonFields({ ttl: records[0]?.ttl, comment })],
+    [{ text: 'Save', act }],
+  );
+}
+
+/**
  * Shows what would go, and removes no other version than that.
  *
  * @param {FoundRecord} set

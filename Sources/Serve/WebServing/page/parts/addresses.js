@@ -15,6 +15,8 @@ const KINDS = new Map([
   ['record', ['Record', 'R']],
   ['claim', ['Claim', 'C']],
   ['reservation', ['Foreman', 'F']],
+  ['sdn', ['Proxmox IPAM', 'P']],
+  ['device', ['Seen', '?']],
   ['dhcp', ['DHCP', '~']],
   ['reserved', ['Reserved', '×']],
   ['conflict', ['Conflict', '!']],
@@ -60,7 +62,7 @@ export function addressTable(rows, use) {
           element('span', { class: 'mono muted' }, span),
           aside(
             row.holder && [badge(wordsOf(row.holder.kind)[0], row.holder.kind), ' '],
-            `${sentence(amount(row.count, 'address', 'addresses'))} `,
+            row.count > 1 ? `${sentence(amount(row.count, 'address', 'addresses'))} ` : 'Nobody ',
             action,
           ),
           aside(UNUSED),

@@ -25,14 +25,16 @@ export const tagLink = (tag) => link(linkTo('guests', { tag }), badge(tag), 'tag
 export const addressesOf = (guest) => [...guest.addresses, ...(guest.unpublished_addresses || [])];
 
 /**
- * Its names: the one that it has in Proxmox first, wildcards and services last.
+ * Its names: the one that it has in Proxmox first, then aliases, wildcards and services last.
  *
- * @param {{name?: string, names: string[]}} guest
+ * @param {{name?: string, names: string[], aliases?: string[]}} guest
  */
-export function namesOf({ name = '', names }) {
+export function namesOf({ name = '', names, aliases = [] }) {
   /** @param {string} one */
-  const rank = (one) => Number(/^[*_]/.test(one)) - Number(one.startsWith(`${name}.`));
-  return names.map(undotted).sort((one, other) => rank(one) - rank(other));
+  const rank = (one) =>
+    Number(/^[*_]/.test(one)) + Number(aliases.includes(one)) - Number(one.startsWith(`${name}.`));
+  const all = [...new Set([...names, ...aliases])];
+  return all.sort((one, other) => rank(one) - rank(other)).map(undotted);
 }
 
 /**

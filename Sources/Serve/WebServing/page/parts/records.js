@@ -1,7 +1,7 @@
 // The operator's own records as rows.
 
-import { badge, button, buttons, copyable, folded, muted, table } from '../dom.js';
-import { askToRemoveRecord } from '../forms/record.js';
+import { aside, badge, button, buttons, copyable, folded, muted, table } from '../dom.js';
+import { askToEditRecord, askToRemoveRecord } from '../forms/record.js';
 import { undotted } from '../words.js';
 
 /**
@@ -15,12 +15,13 @@ export function recordTable(sets, mayChange) {
     records.map(({ set, data }) => {
       const what = `${undotted(set.name)} ${set.type}${set.data.length > 1 ? ` ${data}` : ''}`;
       const actions = buttons(
+        button('Edit', () => askToEditRecord(set, data), 'small', `Edit ${what}`),
         button('Remove', () => askToRemoveRecord(set, data), 'small', `Remove ${what}`),
       );
       return [
         copyable(undotted(set.name)),
         badge(set.type),
-        folded(data),
+        [folded(data), set.comment && aside(set.comment)],
         set.is_provisioned ? muted('Foreman’s') : mayChange && actions,
       ];
     }),

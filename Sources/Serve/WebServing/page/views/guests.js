@@ -121,7 +121,7 @@ function filters(guests, networks, query) {
   return [
     byTrait('Host', 'host', 'All hosts'),
     filter('Network', 'network', [['', 'All networks'], ...named], query),
-    byTrait('VLAN', 'vlan', 'All VLANs'),
+    byTrait('VLAN', 'vlan', 'All VLANs', (tag) => `VLAN ${tag}`),
     byTrait('Tag', 'tag', 'All tags'),
     byTrait('State', 'state', 'All states', sentence),
   ];

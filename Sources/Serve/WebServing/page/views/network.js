@@ -9,6 +9,7 @@ import {
   askToRemoveNetwork,
   rangesText,
 } from '../forms/network.js';
+import { askToScan } from '../forms/scan.js';
 import { addressGrid, addressTable } from '../parts/addresses.js';
 import { nested, networkTable, portsOf } from '../parts/networks.js';
 import { linkTo, networkLink } from '../place.js';
@@ -21,9 +22,14 @@ import { amount, undotted } from '../words.js';
 const MAP = { prefixLength: 22, rows: 1024 };
 const LIST_ROWS = 256;
 
+/** @param {string} prefix */
+const fitsMap = (prefix) =>
+  !prefix.includes(':') && Number(prefix.split('/')[1]) >= MAP.prefixLength;
+
 /** @param {Network} network */
 function networkButtons(network) {
   return buttons(
+    fitsMap(network.prefix) && button('Scan', () => askToScan(network)),
     !network.is_declared && button('Declare', () => askToDeclareNetwork(network)),
     network.is_added && [
       button('Edit network', () => askToEditNetwork(network)),
@@ -54,7 +60,7 @@ function networkFacts(network, outer) {
 /** @param {import('../place.js').Place} place */
 export async function networkView({ name, query, session }) {
   const from = query.get('from');
-  const hasMap = !from && !name.includes(':') && Number(name.split('/')[1]) >= MAP.prefixLength;
+  const hasMap = !from && fitsMap(name);
   /** @type {[import('../types.js').NetworkAnswer, import('../types.js').NetworkListAnswer]} */
   const [{ network, conflicts, rows, next }, { networks }] = await Promise.all([
     get('/v1/networks/addresses', {

@@ -1,14 +1,13 @@
 // What a text finds, the exact holder first.
 
 import { get } from '../api.js';
-import { element, moreLink, section, title } from '../dom.js';
-import { bitsOf } from '../ip.js';
+import { copyable, element, line, link, moreLink, section, table, title } from '../dom.js';
 import { addressTable } from '../parts/addresses.js';
 import { guestTable } from '../parts/guests.js';
 import { networkTable } from '../parts/networks.js';
 import { recordTable } from '../parts/records.js';
-import { limitOf } from '../place.js';
-import { amount, undotted } from '../words.js';
+import { limitOf, linkTo } from '../place.js';
+import { amount, sentence, undotted } from '../words.js';
 
 const ROWS = 25;
 
@@ -19,43 +18,27 @@ export async function searchView(place) {
   const limit = limitOf(place, ROWS);
   /** @type {import('../types.js').SearchAnswer} */
   const found = await get('/v1/search', { text, limit });
-  const { guests, addresses, networks, records } = found;
+  const { guests, addresses, networks, records, hosts = [] } = found;
   const sought = undotted(text.trim().toLowerCase());
-  /** @param {string | number | undefined} name Or the first label of it. */
-  const isExact = (name) => `${name}.`.toLowerCase().startsWith(`${sought}.`);
-  const kinds = [
-    {
-      heading: 'Guests',
-      count: guests.length,
-      hasExact: guests.some(({ vmid, name, names }) => [vmid, name, ...names].some(isExact)),
-      table: () => guestTable(guests, session, (one) => one.includes(sought)),
-    },
-    {
-      heading: 'Addresses',
-      count: addresses.length,
-      hasExact: Boolean(bitsOf(sought)) || addresses.some((row) => isExact(row.holder?.name)),
-      table: () => addressTable(addresses),
-    },
-    {
-      heading: 'Networks',
-      count: networks.length,
-      hasExact: networks.some(({ name, prefix }) => sought === name || sought === prefix),
-      table: () => networkTable(networks),
-    },
-    {
-      heading: 'Records',
-      count: records.length,
-      hasExact: records.some(({ name }) => isExact(name)),
-      table: () => recordTable(records, session.may_change),
-    },
-  ]
-    .filter(({ count }) => count > 0)
-    .sort((one, other) => Number(other.hasExact) - Number(one.hasExact));
+  const hostRows = hosts.map(({ name, addresses: all, guests: count }) => [
+    link(linkTo('guests', { host: name }), name),
+    all.map((address) => line(copyable(address))),
+    amount(count),
+  ]);
+  /** @type {Record<string, Node | false>} */
+  const tables = {
+    guests: guests.length > 0 && guestTable(guests, session, (one) => one.includes(sought)),
+    addresses: addresses.length > 0 && addressTable(addresses),
+    hosts: hosts.length > 0 && table(['Host', 'Addresses', 'Guests|end'], hostRows),
+    records: records.length > 0 && recordTable(records, session.may_change),
+    networks: networks.length > 0 && networkTable(networks),
+  };
+  const kinds = (found.order || Object.keys(tables)).filter((kind) => tables[kind]);
   const matches = amount(found.guest_count, 'guest matches', 'guests match');
   const summary = kinds.length ? found.guest_count > 0 && `${matches}.` : 'Nothing matches.';
   return [
     title(`Results for “${text}”`, element('span', { role: 'status' }, summary)),
-    ...kinds.map(({ heading, table }) => section(heading, table())),
+    ...kinds.map((kind) => section(sentence(kind), tables[kind])),
     found.is_cut && moreLink(limit),
   ];
 }

@@ -12,7 +12,7 @@ export async function topologyView() {
   /** @type {import('../types.js').TopologyAnswer} */
   const { hosts } = await get('/v1/topology', { per_group: GUESTS_SHOWN });
   return [
-    title('Topology', 'From the guests over VLANs and bridges to the cards that lead out.'),
+    title('Topology', 'From the guests over VLANs and bridges to the NICs that lead out.'),
     ...(hosts.length
       ? hosts.map(hostSection)
       : [element('section', {}, nothing('No host is known yet.'))]),
