@@ -48,7 +48,7 @@ import Zones
         let taken = try address("10.0.0.102")
         #expect(
             throws: ClusterStateError.refused(
-                Refusal(.heldByOther, "10.0.0.102 is that of guest 101"))
+                Refusal(.heldByOther, "10.0.0.102 belongs to guest 101"))
         ) {
             try set(100) { $0.addresses = [taken] }
         }

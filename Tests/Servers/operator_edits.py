@@ -26,6 +26,7 @@ api_key = "{key}"
 delay = 0
 auto_approve = true
 """
+NO_CACHES = [f"--setting={kind}cache-ttl=0" for kind in ("", "query-", "negquery-")]
 GUESTS = [
     container(101, "sonarr", "10.0.5.11/24"),
     container(102, "web", "10.0.5.12/24", "pve2"),
@@ -60,7 +61,8 @@ def run(node: Node, *words: object, status: int = 0) -> str:
 
 
 def says(text: str, *parts: str) -> None:
-    check(f"what {text!r} lacks", [part for part in parts if part not in text], [])
+    if missing := [part for part in parts if part not in text]:
+        raise AssertionError(f"{missing} are not in: {text}")
 
 
 class Site:
@@ -128,7 +130,7 @@ def keep_a_printer(site: Site, node: Node) -> None:
     says(run(node, "search", "floor"), "10.0.5.44")
     says(run(node, "history", "10.0.5.44"), "root", f"pipamctl undo {moved}")
     run(node, "address", "claim", "lan", "--key", "new", "--address", "10.0.5.30")
-    says(run(node, "undo", str(moved), status=1), "10.0.5.30 is that of the claim of new")
+    says(run(node, "undo", str(moved), status=1), "10.0.5.30 belongs to the claim of new")
 
     check("the next address", node.ask("address", "add", "lan", "--name", "nas")["address"], "10.0.5.50")
     says(run(node, "address", "remove", "nas"), "nas.lab.example. A: 10.0.5.50 -> -")
@@ -183,7 +185,7 @@ def is_as_left(site: Site) -> None:
 
 
 def main() -> None:
-    powerdns = Server(HERE / "powerdns.py", "--setting", "cache-ttl=0", "--setting", "negquery-cache-ttl=0", "--setting", "query-cache-ttl=0")
+    powerdns = Server(HERE / "powerdns.py", *NO_CACHES)
     try:
         for zone in ("lab.example.", "5.0.10.in-addr.arpa."):
             body = json.dumps({"name": zone, "kind": "Native"}).encode()

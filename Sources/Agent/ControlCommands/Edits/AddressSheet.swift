@@ -65,9 +65,11 @@ struct AddressSheet {
     private mutating func add(_ cells: [String], _ columns: SheetColumns, line: Int)
         throws(ControlError)
     {
+        let states = columns.states.filter(cells.indices.contains).map { cells[$0] }
+        let isUsed = states.contains(where: SheetColumns.isUsed)
         let texts = { (places: [Int]) in
             places.filter(cells.indices.contains).map { cells[$0] }.filter {
-                !SheetColumns.isBlank($0)
+                !SheetColumns.isBlank($0, isUsed: isUsed)
             }
         }
         let (names, mac) = (texts(columns.names), texts(columns.macs).first ?? "")
@@ -76,7 +78,6 @@ struct AddressSheet {
         where !notes.contains(note) && note != names.first {
             notes.append(note)
         }
-        let isUsed = texts(columns.states).contains(where: SheetColumns.isUsed)
         guard !names.isEmpty || !mac.isEmpty || !notes.isEmpty || isUsed else { return }
         for cell in texts(columns.addresses) {
             for address in try addresses(in: cell, line: line) {

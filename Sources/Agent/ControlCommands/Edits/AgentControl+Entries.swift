@@ -202,7 +202,7 @@ extension ReplicatedState {
         guard let new = change.new, new.address != change.former else { return warnings }
         let row = addressTable.entry(of: new.address)
         if let holder = row.holder, holder.entry == nil {
-            warnings.append("\(new.address) stays \(holder.phrase)")
+            warnings.append("\(new.address) \(holder.phrase), and the entry does not change that")
         }
         let pools = settings.networks.filter { $0.contains(new.address) }.flatMap(\.dhcpRanges)
         if let pool = pools.first(where: { $0.contains(new.address.address) }),

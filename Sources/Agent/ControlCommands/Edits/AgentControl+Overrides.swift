@@ -169,7 +169,8 @@ extension ReplicatedState {
             + conflicts.map { conflict in
                 let others =
                     conflict.guests.filter { $0.guest != id } + [conflict.other].compactMap(\.self)
-                return "\(conflict.address) is still \(others.first?.phrase ?? "in a conflict")"
+                return
+                    "\(conflict.address) also \(others.first?.phrase ?? "belongs to somebody else")"
             }
     }
 }

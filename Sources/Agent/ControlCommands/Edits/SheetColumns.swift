@@ -35,10 +35,8 @@ struct SheetColumns {
         "location", "standort", "room", "raum", "owner", "alias", "aliases",
     ]
     private static let stateTitles = ["status", "state", "ipstate", "tag"]
-    private static let blanks: Set = [
-        "", "-", "--", "–", "—", "/", "?", "n/a", "none", "null", "free", "frei", "unused",
-        "available",
-    ]
+    private static let blanks: Set = ["", "-", "--", "–", "—", "/", "n/a", "null"]
+    private static let freeWords: Set = ["?", "none", "free", "frei", "unused", "available"]
     private static let usedStates: Set = [
         "used", "active", "reserved", "offline", "online", "deprecated", "static", "in use",
         "belegt", "reserviert",
@@ -68,7 +66,11 @@ struct SheetColumns {
     }
 
     /// The cell says nothing, or that the address is free.
-    static func isBlank(_ cell: String) -> Bool { blanks.contains(cell.lowercased()) }
+    ///
+    /// - `isUsed`: the row's status says otherwise.
+    static func isBlank(_ cell: String, isUsed: Bool = false) -> Bool {
+        blanks.contains(cell.lowercased()) || !isUsed && freeWords.contains(cell.lowercased())
+    }
 
     /// A cell of states says that the address is in use.
     static func isUsed(_ cell: String) -> Bool { usedStates.contains(cell.lowercased()) }

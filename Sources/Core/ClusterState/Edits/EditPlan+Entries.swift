@@ -31,7 +31,7 @@ extension EditPlan {
             throw Refusal(.unusableEdit, "\(new.address) stands twice, or its note is too long")
         }
         if let use = state.objection(to: new, after: former, claim: edit.claim) {
-            throw Refusal(.addressTaken, "\(new.address) is taken: it is \(use.phrase)")
+            throw Refusal(.addressTaken, "\(new.address) \(use.phrase)")
         }
         guard let key = new.recordKey, key != former?.recordKey else { return }
         if let refusal = state.objection(toName: key.owner, of: new.address) {

@@ -33,7 +33,7 @@ extension EditPlan {
     ) throws(Refusal) {
         let table = state.addressTable
         for use in table.objections(to: address, for: .assigned(to: guest)) {
-            let text = "\(address) is \(use.phrase)"
+            let text = "\(address) \(use.phrase)"
             guard !table.isFixed(use) else { throw Refusal(.addressTaken, text) }
             guard replaces else { throw Refusal(.heldByOther, text) }
             if let entry = use.entry { remove(entry) }

@@ -53,6 +53,24 @@ extension ReplicatedState {
             case .network, .zone: preconditionFailure("\(step.subject) has a command of its own")
             }
         }
-        return commitZones()
+        let changes = commitZones()
+        passBrakeAtProviders(changes)
+        return changes
+    }
+
+    /// The operator has seen these changes, so providers' brakes count them no more than sightings.
+    private mutating func passBrakeAtProviders(_ changes: [ZoneChange]) {
+        let keys = changes.flatMap { change -> [RecordSetKey] in
+            switch change {
+            case .updated(let difference), .drafted(let difference):
+                difference.removed + difference.changed.map(\.key)
+            case .signed, .replaced, .removed: []
+            }
+        }
+        for name in providers.keys {
+            for key in keys where providers[name]?.owed[key] == index {
+                providers[name]?.owe(key, since: index, isSighting: true)
+            }
+        }
     }
 }

@@ -108,7 +108,7 @@ extension ReplicatedState {
             let (names, addresses) = regained(by: step)
             for address in addresses.sorted() {
                 guard let use = addressTable.newcomer(at: address, since: order) else { continue }
-                throw Refusal(.heldSince, "\(address) is \(use.phrase)")
+                throw Refusal(.heldSince, "\(address) \(use.phrase)")
             }
             for name in names.sorted() {
                 guard let holder = newcomer(at: name, since: order, besides: step) else { continue }

@@ -86,10 +86,8 @@ package struct AddressUse: Hashable, Sendable {
     /// `pipamctl address release` would end it.
     package var canBeReleased: Bool { useKind == .claim || useKind == .reservation }
 
-    /// What follows "it is" in a sentence about its address.
-    package var phrase: String {
-        useKind == .range ? description : "that of \(self)"
-    }
+    /// The rest of a sentence that begins with its address: "belongs to guest 101".
+    package var phrase: String { useKind == .range ? "is \(self)" : "belongs to \(self)" }
 
     /// It is a gateway's, and nobody's in particular.
     var isGateway: Bool { useKind == .gateway }
