@@ -151,12 +151,17 @@ extension AgentControl {
             + comparison.current.sorted { $0.key < $1.key }.flatMap { $1.problems(of: $0) }
     }
 
+    /// Fewer guests than this are surveyed again after every change.
+    private static let cheapGuests = 500
+
     private func surveyGuests(at index: UInt64, thrift: Int) async {
         let start = ContinuousClock.now
         if let last = parts.current.guests {
             let took = last.time.upperBound - last.time.lowerBound
+            // A survey of few guests is only slow if the host was busy with something else.
+            let isCheap = await stateStore.read(\.guests.count) < Self.cheapGuests
             guard last.index != index || last.isUnsettled,
-                start > last.time.upperBound + took * thrift
+                isCheap || start > last.time.upperBound + took * thrift
             else { return }
         }
         let hasAPI = !parts.current.source.isOff
