@@ -171,11 +171,11 @@ import Threads
         _ = try await claim("a")
         _ = try await claim("b")
         try await release("a")
-        // Until the entry is removed, another key may get the address.
-        #expect(try await claim("c", from: 1) == "1")
+        // Until the entry is removed, its key may get the address again.
+        #expect(try await claim("a", from: 1) == "1")
         try await tidy()
         #expect(await made == ["10.0.5.1", "10.0.5.2"])
-        try await release("c")
+        try await release("a")
         await server.set { $0.failure = ProviderError(.transient, reason: "away", remedy: "") }
         await #expect(throws: ProviderError.self) { try await tidy() }
         // The entry is being removed, so nobody gets its address.
@@ -184,7 +184,9 @@ import Threads
         try await tidy()
         #expect(await made == ["10.0.5.2", "10.0.5.3"])
         #expect(await server.entries.contains { $0.number == nil })
-        #expect(try await claim("e") == "1")
+        // The server would choose the address that is kept for the key that had it.
+        #expect(try await claim("e") == "4")
+        #expect(try await claim("a") == "1")
     }
 
     @Test func entriesAtAFormerServerDoNotKeepOthers() async throws {

@@ -113,7 +113,8 @@ import Zones
     private var content: [String] {
         let state = cluster.state
         let rows = state.usedAddresses { _ in true }.map(state.addressTable.entry).map { row in
-            "\(row.address) \(row.holder?.entry?.phrases ?? []) \(([row.holder].compactMap(\.self) + row.others).map(\.description))"
+            "\(row.address) \(row.holder?.entry?.phrases ?? []) "
+                + "\(([row.holder].compactMap(\.self) + row.others).map(\.description))"
         }
         return state.zones.contents.map { "\($0.key) \($0.ttlSeconds) \($0.presentations)" }
             .sorted() + rows

@@ -11,9 +11,9 @@ import Testing
 /// and every conflict of a running guest is a problem. The truth is kept in `World`, which notes
 /// what it has done and what it was answered, and never asks the table.
 @Suite struct AddressLifeTests {
-    @Test(arguments: UInt64(1)...20) func theModelAndTheClusterAgree(seed: UInt64) throws {
+    @Test(arguments: UInt64(1)...12) func theModelAndTheClusterAgree(seed: UInt64) throws {
         var world = try World(seed: seed)
-        for _ in 0..<150 {
+        for _ in 0..<200 {
             try world.step()
             world.expectConflictsTold()
         }

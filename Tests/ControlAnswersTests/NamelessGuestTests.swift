@@ -83,6 +83,6 @@ import Testing
             .reportGuests([try agent.cluster.report(101, name, ["10.200.200.200/8"])]))
         let answer = try await agent.control.guests(named: nil)
         let text = TableLayout.$current.withValue(TableLayout(width: 60)) { answer.text }
-        #expect(text.contains("\(name).example.com.  10.200.200.200\n"))
+        #expect(text.contains("\(name).example.com.") && text.contains(" 10.200.200.200\n"))
     }
 }

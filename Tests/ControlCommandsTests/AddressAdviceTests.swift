@@ -28,8 +28,12 @@ import Testing
         #expect(wanted.claim.address == "10.0.5.1" && wanted.warning == nil)
     }
 
+    @Test func theEndsOfANetworkAreLeftToARouterThatNobodyKnows() async throws {
+        #expect(try await claim("10.0.5.0/28").claim.address == "10.0.5.2")
+    }
+
     @Test func anAddressThatMayBeTheRoutersIsTold() async throws {
-        let answer = try await claim("10.0.5.0/24")
+        let answer = try await claim("10.0.5.0/29")
         #expect(answer.claim.address == "10.0.5.1")
         #expect(answer.warning?.contains("router at 10.0.5.1") == true)
         #expect(answer.warning?.contains("mapping") == false)

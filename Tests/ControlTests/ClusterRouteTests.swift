@@ -196,7 +196,9 @@ import control_fixture
                     .replacing("{zone}", with: "example.com")
                     .replacing("networks/addresses", with: "networks/addresses?network=10.0.0.0/24")
                 // These have the formats of other programs.
-                guard !["/file", "/inventory", "/targets"].contains(where: path.hasSuffix) else {
+                guard
+                    !["/file", "/inventory", "/targets", "/export"].contains(where: path.hasSuffix)
+                else {
                     continue
                 }
                 let (_, json, _) = try await server.send(.get, path)

@@ -47,7 +47,9 @@ import control_fixture
             for (arguments, expected) in cases {
                 let result = try await pipamctl(arguments, at: server.settings.socketPath)
                 #expect(result.status == expected, "\(arguments): \(result.errors)")
-                #expect((expected == 1 || expected == 64) == !result.errors.isEmpty, "\(arguments)")
+                // A scan shows its progress there.
+                let complains = [1, 64].contains(expected) || arguments.hasPrefix("network scan")
+                #expect(complains == !result.errors.isEmpty, "\(arguments)")
             }
         }
     }

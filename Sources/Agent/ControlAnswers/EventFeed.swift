@@ -85,11 +85,7 @@ package struct EventFeed: Sendable {
         case .found(let id, _): [("cluster \(id) founded", nil)]
         case .configure: [("settings changed", nil)]
         case .changeNetwork(let change): [("network \(change.name) changed", nil)]
-        case .edit(.guest(let edit)): [("guest changed by the operator", edit.guest.vmid)]
-        case .edit(.entries(let edit)):
-            [("\(Wording.count(edit.changes.count, "entry", "entries")) changed", nil)]
-        case .edit(.undo): [("a change undone", nil)]
-        case .edit(.forget(let ids)): each(ids.map(\.vmid), "guest forgotten", "guests forgotten")
+        case .edit(let edit): sentences(edit)
         case .reportHosts(let hosts): [("\(Wording.count(hosts.count, "host")) reported", nil)]
         case .reportGuests(let reports):
             each(reports.map(\.guest.id.vmid), "guest reported", "guests reported")
@@ -97,14 +93,8 @@ package struct EventFeed: Sendable {
             each(ids.map(\.vmid), "guest destroyed", "guests destroyed")
         case .advance: [("expired entries were handled", nil)]
         case .recordWrites(let report):
-            [
-                (
-                    "up to date at \(report.provider): "
-                        + Wording.count(report.done.count, "record set"), nil
-                )
-            ]
-        case .owe(let provider, let keys):
-            [("owed to \(provider): \(Wording.count(keys.count, "record set"))", nil)]
+            [("up to date at \(report.provider): \(sets(report.done.count))", nil)]
+        case .owe(let provider, let keys): [("owed to \(provider): \(sets(keys.count))", nil)]
         case .approve(let provider, let zone): [("\(zone) at \(provider) approved", nil)]
         case .releaseBrake(.zones): [("the brake in our own zones released", nil)]
         case .releaseBrake(.provider(let name, let zone)):
@@ -132,7 +122,7 @@ package struct EventFeed: Sendable {
         case .reportDevices(let report):
             [("\(Wording.count(report.devices.count, "device")) seen in \(report.pool)", nil)]
         case .keepMarks(let provider, let marks):
-            [("marks kept for \(provider): \(Wording.count(marks.count, "record set"))", nil)]
+            [("marks kept for \(provider): \(sets(marks.count))", nil)]
         case .forgetProvider(let name): [("nothing of pipam's is left at \(name)", nil)]
         case .provisionRecord, .reserveAddress, .freeAddress, .allocate:
             [(body.provisioningText, nil)]
@@ -155,6 +145,18 @@ package struct EventFeed: Sendable {
         case .turnClockBack: [("the cluster's time set back", nil)]
         }
     }
+
+    private static func sentences(_ edit: Edit) -> [(String, guest: UInt32?)] {
+        switch edit {
+        case .guest(let edit): [("guest changed by the operator", edit.guest.vmid)]
+        case .entries(let edit):
+            [("\(Wording.count(edit.changes.count, "entry", "entries")) changed", nil)]
+        case .undo: [("a change undone", nil)]
+        case .forget(let ids): each(ids.map(\.vmid), "guest forgotten", "guests forgotten")
+        }
+    }
+
+    private static func sets(_ count: Int) -> String { Wording.count(count, "record set") }
 
     private static func each(
         _ vmids: [UInt32], _ one: String, _ many: String

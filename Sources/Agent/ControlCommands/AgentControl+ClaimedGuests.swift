@@ -64,8 +64,8 @@ extension AgentControl {
             remedy: "pipamctl address list", conflict)
     }
 
-    /// The network that a token means by a prefix: the declared one that has its key's claim, if the
-    /// prefix has changed since.
+    /// The network that a token means by a prefix: the declared one that has its key's claim, if
+    /// the prefix has changed since.
     func present(_ pool: ClaimPool, for key: ClaimKey) async -> ClaimPool {
         guard RemoteCaller.current?.user.hasToken ?? false else { return pool }
         return await stateStore.read { state in

@@ -158,7 +158,8 @@ private struct Search {
             })
     }
 
-    /// Addresses that match, and those of matching hosts, claims, entries, reservations and devices.
+    /// Addresses that match, and those of matching hosts, claims, entries, reservations and
+    /// devices.
     private var addresses: Found<ScopedAddress> {
         var found: [(SearchPattern.Match?, ScopedAddress)] = []
         if pattern.isAboutAddresses {

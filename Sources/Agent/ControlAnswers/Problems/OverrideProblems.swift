@@ -3,7 +3,8 @@ import Inventory
 import Problems
 
 extension ReplicatedState {
-    /// A notice for each running guest that is found with another address than the operator has set.
+    /// A notice for each running guest that is found with another address than the operator has
+    /// set.
     var contradictions: [Problem] {
         let entries = guests.values.filter {
             !$0.guest.overrides.addresses.isEmpty && $0.goneAtSeconds == nil

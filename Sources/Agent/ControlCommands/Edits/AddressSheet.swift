@@ -90,7 +90,8 @@ struct AddressSheet {
         }
     }
 
-    /// A line of a hosts file, or of a table without a head, whose cells are known by their content.
+    /// A line of a hosts file, or of a table without a head, whose cells are known by their
+    /// content.
     private mutating func read(headless line: String, number: Int) throws(ControlError) {
         let line = line.withoutBlanksAround
         guard !line.hasPrefix("#") else { return }

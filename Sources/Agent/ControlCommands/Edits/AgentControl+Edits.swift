@@ -74,7 +74,8 @@ extension AgentControl {
         // The rest of an entry of the log is for its author.
         guard command.encodedOctets < StateStore.maximumOctets - (4 << 10) else {
             throw .tooLarge(
-                "the changes take more than \(StateStore.maximumOctets >> 10) KiB, which is about 10,000 rows",
+                "the changes take more than \(StateStore.maximumOctets >> 10) KiB, which is "
+                    + "about 10,000 rows",
                 remedy: "split the file, and import its parts one after the other")
         }
         let preview = CommandPreview(of: command, in: state)

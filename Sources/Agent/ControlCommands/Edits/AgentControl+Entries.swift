@@ -122,7 +122,8 @@ extension OwnEntry {
 }
 
 extension ReplicatedState {
-    /// Without a routing domain: the global one, unless only networks of one other have the address.
+    /// Without a routing domain: the global one, unless only networks of one other have the
+    /// address.
     func scoped(_ address: IPAddress, in domain: RoutingDomain?) -> ScopedAddress {
         if let domain { return ScopedAddress(address, in: domain) }
         let pools = settings.networks.map(\.pool) + mappedPools
@@ -148,7 +149,8 @@ extension ReplicatedState {
             throw .notFound(
                 "there is no entry for \(address)",
                 remedy:
-                    "pipamctl address add makes one; pipamctl search \(address.address) shows who has the address"
+                    "pipamctl address add makes one; "
+                    + "pipamctl search \(address.address) shows who has the address"
             )
         }
         return entry
@@ -185,7 +187,8 @@ extension ReplicatedState {
             throw .invalid(
                 "\(address) lies in no network with a domain, so \(name) has none",
                 remedy:
-                    "give the whole name, or give the network a domain with pipamctl network add or network set"
+                    "give the whole name, or give the network a domain with "
+                    + "pipamctl network add or network set"
             )
         }
         return full

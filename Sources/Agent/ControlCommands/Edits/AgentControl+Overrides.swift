@@ -164,7 +164,8 @@ extension ReplicatedState {
         let findings = status.findings.filter { subjects.contains($0.subject) && !set.isEmpty }
         let conflicts = addresses.sorted().compactMap(addressTable.conflict)
         return findings.map {
-            "\($0.subject == "guest" ? "guest \(id.vmid)" : $0.subject) is not published: \($0.reason)"
+            ($0.subject == "guest" ? "guest \(id.vmid)" : $0.subject)
+                + " is not published: \($0.reason)"
         }
             + conflicts.map { conflict in
                 let others =
