@@ -121,7 +121,7 @@ def search(visit: Visit, page: Page) -> None:
 
 
 def changes(visit: Visit, page: Page) -> None:
-    for address, name, verb in (("10.0.5.30", "new", "Claim"), ("10.0.5.31", "tv", "Add a record")):
+    for address, name, verb in (("10.0.5.30", "new", "Claim"), ("10.0.5.31", "tv", "Add device")):
         visit.go(page, "networks/10.0.5.0/24", "Map")
         press(page, f"{address}: not known to be in use")
         page.get_by_label("Name", exact=True).fill(name)
@@ -135,7 +135,7 @@ def changes(visit: Visit, page: Page) -> None:
         [one["key"] for one in visit.node.ask("address", "list")["claims"]],
         ["new"],
     )
-    visit.go(page, "records", "tv.lab.example")
+    visit.go(page, "records", "note.lab.example")
     press(page, "Add a record")
     page.get_by_label("Name", exact=True).fill("nas.lab.example")
     page.get_by_label("Data").fill("10.0.5.400")
@@ -143,15 +143,13 @@ def changes(visit: Visit, page: Page) -> None:
     expect(page.get_by_role("alert")).to_contain_text("10.0.5.400")
     page.get_by_label("Data").fill("10.0.5.40")
     press(page, "Add", "dialog")
-    press(page, "Remove tv.lab.example A")
-    expect(page.locator("dialog")).to_contain_text("10.0.5.31")
+    expect(page.locator("main")).to_contain_text("10.0.5.40")
+    check("a record is added", "10.0.5.40" in visit.records(), True)
+    press(page, "Remove nas.lab.example A")
+    expect(page.locator("dialog")).to_contain_text("10.0.5.40")
     press(page, "Remove", "dialog")
-    expect(page.locator("main")).not_to_contain_text("tv.lab.example")
-    check(
-        "records come and go",
-        ("10.0.5.40" in visit.records(), "10.0.5.31" in visit.records()),
-        (True, False),
-    )
+    expect(page.locator("main")).not_to_contain_text("nas.lab.example")
+    check("a record is removed", "10.0.5.40" in visit.records(), False)
     check(
         "the history has the user", "ann@pve" in visit.node.ctl("history", "nas.lab.example"), True
     )

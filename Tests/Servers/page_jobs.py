@@ -148,6 +148,100 @@ def records(visit: Visit, page: Page) -> None:
     )
 
 
+def answers(visit: Visit, name: str) -> list[str]:
+    found = visit.node.ask("record", "list", "--name", f"{name}.lab.example")
+    return [one["data"] for one in found.get("records", [])]
+
+
+def guests(visit: Visit, page: Page) -> None:
+    visit.go(page, "", "No guest agent: silent")
+    press(page, "Set the address")
+    submit(page, "Save", {"Address": "10.0.5.15"})
+    expect_outcome(page, "silent.lab.example A")
+    page.get_by_role("link", name="silent", exact=True).click()
+    press(page, "Rename")
+    submit(page, "Rename", {"Name": "series"})
+    expect_outcome(page, "series.lab.example A", "silent.lab.example A")
+    press(page, "Add an alias")
+    submit(page, "Add", {"Alias": "*.apps"})
+    expect(page.locator("main")).to_contain_text("*.apps.lab.example")
+    check("a guest gets an address and names", answers(visit, "series"), ["10.0.5.15"])
+    press(page, "Remove the name series")
+    submit(page, "Remove", {})
+    expect_outcome(page, "no longer")
+    check("and its own name back", answers(visit, "silent"), ["10.0.5.15"])
+    press(page, "Rename")
+    submit(page, "Rename", {"Name": "db"})
+    expect(page.get_by_role("alert")).to_contain_text("102")
+    submit(page, "Replace", {})
+    expect_outcome(page, "is named db", "10.0.5.9")
+    check("another guest's name is taken on request", answers(visit, "db"), ["10.0.5.15"])
+    press(page, "Undo", "#outcome")
+    submit(page, "Undo", {})
+    expect_outcome(page, "undone")
+
+
+def devices(visit: Visit, page: Page) -> None:
+    def cell(address: str, holder: str = "not known to be in use") -> None:
+        press(page, f"{address}: {holder}")
+
+    visit.go(page, "networks/10.0.5.0/24", "Map")
+    cell("10.0.5.30")
+    submit(page, "Add device", {"Name": "printer", "Note": MARKUP})
+    press(page, "Edit 10.0.5.30")
+    submit(page, "Save", {"Address": "10.0.5.31"})
+    expect_outcome(page, "has moved", "10.0.5.30")
+    check("a printer is added and moved", answers(visit, "printer"), ["10.0.5.31"])
+    expect(page.locator("main tr", has_text="10.0.5.31")).to_contain_text(MARKUP)
+    cell("10.0.5.44")
+    submit(page, "Add device", {"Name": "printer"})
+    expect(page.get_by_role("alert")).to_contain_text("10.0.5.31")
+    submit(page, "Move it here", {})
+    expect_outcome(page, "moved to 10.0.5.44", "10.0.5.31")
+    check("its name at another address moves it", answers(visit, "printer"), ["10.0.5.44"])
+    press(page, "Undo", "#outcome")
+    submit(page, "Undo", {})
+    expect_outcome(page, "undone")
+    check("that is undone", answers(visit, "printer"), ["10.0.5.31"])
+    visit.node.ctl("address", "claim", "lan", "--key", "later", "--address", "10.0.5.60")
+    cell("10.0.5.60", "Claim later")
+    submit(page, "Release", {})
+    cell("10.0.5.60")
+    submit(page, "Reserve", {"Note": "for the heat pump"})
+    expect_outcome(page, "10.0.5.60 is reserved")
+    page.get_by_role("searchbox").fill("heat pump")
+    expect(page.locator("h1")).to_contain_text("heat pump")
+    press(page, "Release 10.0.5.60")
+    submit(page, "Release", {})
+    expect(page.locator("main")).to_contain_text("Nothing matches")
+    print("a claim is released; a reservation is found by its note, and released")
+
+
+def importing(visit: Visit, page: Page) -> None:
+    visit.go(page, "networks", "lan")
+    press(page, "Import")
+    submit(page, "Preview", {"Paste rows": "10.0.5.81 scanner\n"})
+    expect(page.get_by_role("alert")).to_contain_text("scanner.lab.example")
+    # Larger than other requests may be.
+    sheet = f"IP;Name;Description\n10.0.5.80;tv;{MARKUP}\n" + ";;\n" * 25_000
+    page.get_by_label("Or choose a file").set_input_files(
+        {"name": "lan.csv", "mimeType": "text/csv", "buffer": sheet.encode()}
+    )
+    submit(page, "Preview", {})
+    expect(page.get_by_role("alert")).to_contain_text("tv.lab.example")
+    check("a preview changes nothing", answers(visit, "tv"), [])
+    submit(page, "Import", {})
+    expect_outcome(page, "The import made")
+    with page.expect_download() as saved:
+        page.get_by_role("link", name="Export CSV").click()
+    check("a file is imported", "10.0.5.80" in pathlib.Path(saved.value.path()).read_text(), True)
+    visit.go(page, "activity", "tv.lab.example")
+    page.locator("main tr", has_text="tv.lab.example").get_by_role("button", name="Undo").click()
+    submit(page, "Undo", {})
+    expect_outcome(page, "undone")
+    check("Activity undoes it", answers(visit, "tv"), [])
+
+
 def staying_true(visit: Visit, page: Page) -> None:
     visit.go(page, "records", "wifi.lab.example")
     remove = page.get_by_role("button", name="Remove wifi.lab.example A")
@@ -187,8 +281,9 @@ def reader(visit: Visit) -> None:
     page = visit.open(visit.ticket("eve@pve", LOOKING))
     offered = set()
     for path, text in (
-        ("", "No guest agent"),
-        ("guests/105", "no name"),
+        ("", "Needs you"),
+        ("guests/105", "Set by you"),
+        ("networks/10.0.5.0/24", MARKUP),
         ("networks", "site"),
         ("networks/10.0.0.0/16", "DHCP pool"),
         ("records", "aaa.lab.example"),
@@ -208,6 +303,8 @@ def main() -> None:
         ticket = visit.ticket("ann@pve", CHANGING)
         page = visit.open(ticket)
         for job in (guest_list, finding, networks, records, staying_true):
+            job(visit, page)
+        for job in (guests, devices, importing):
             job(visit, page)
         page.context.close()
         tabs(visit, ticket)

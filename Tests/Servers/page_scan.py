@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""A scan from the page, in Chromium, finds a silent device.
+"""A scan from the page, in Chromium, finds a silent device, which is then given a name.
 
     page_scan.py
 
@@ -78,8 +78,11 @@ def main() -> None:
         press(page, "Scan")
         submit(page, "Scan", {})
         expect_outcome(page, "254 of 254", printer.mac)
-        cell = page.get_by_role("button", name=f"10.20.0.180: Seen {printer.mac}")
-        check("a silent device is on the map", cell.inner_text().split(), ["?", "180"])
+        press(page, f"10.20.0.180: Seen {printer.mac}")
+        submit(page, "Add device", {"Name": "printer"})
+        expect_outcome(page, "printer.lab.example A")
+        found = host.ctl("search", "printer", "--json")
+        check("a device is found, and named with its MAC address", printer.mac in found, True)
         host_lab.end(host.agent)
 
 

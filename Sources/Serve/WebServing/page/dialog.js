@@ -1,7 +1,7 @@
 // Forms and questions before a change.
 
 import { Failure } from './api.js';
-import { button, element, line } from './dom.js';
+import { button, element } from './dom.js';
 import { sentence, withoutCommands } from './words.js';
 
 /**
@@ -10,23 +10,13 @@ import { sentence, withoutCommands } from './words.js';
  * @typedef {object} Choice
  * @property {string} text
  * @property {string} [style]
- * @property {(values: Values) => Promise<unknown>} act
+ * @property {(values: Values) => Promise<Preview | void>} act
  *   The dialog closes when it is done, and shows what it throws.
+ *
+ * @typedef {object} Preview Keeps the dialog open: what a further choice would do.
+ * @property {import('./dom.js').Part[]} content
+ * @property {Choice} [choice]
  */
-
-/** A refusal that the user can overrule. */
-export class Objection extends Failure {
-  /**
-   * @param {string} error
-   * @param {import('./dom.js').Part[]} consequences
-   * @param {Choice} choice
-   */
-  constructor(error, consequences, choice) {
-    super(409, { error });
-    this.consequences = consequences;
-    this.choice = choice;
-  }
-}
 
 /** @param {Failure} failure */
 export function failureText({ message, remedy }) {
@@ -90,7 +80,7 @@ export const listOf = (text) => text.split(/[\s,;]+/).filter(Boolean);
  */
 export function ask(heading, content, choices) {
   const id = `dialog-${++lastID}`;
-  const problem = element('div', { role: 'alert' });
+  const answer = element('div', { role: 'alert' });
   /** @type {Map<HTMLElement | null, Choice>} */
   const offered = new Map();
   /** @param {Choice} one */
@@ -102,12 +92,12 @@ export function ask(heading, content, choices) {
   const cancel = button(choices.length ? 'Cancel' : 'Close', () => dialog.close());
   const form = element(
     'form',
-    // What was refused, and may be overruled, is what the fields had then.
-    { submit, input: () => problem.replaceChildren() },
+    // A preview is of what the fields had then.
+    { submit, input: () => answer.replaceChildren() },
     element('h2', { id }, heading),
     content,
     element('div', { class: 'actions' }, cancel, choices.map(offer)),
-    problem,
+    answer,
   );
   /** @type {HTMLDialogElement} */
   const dialog = element('dialog', { 'aria-labelledby': id, close: () => dialog.remove() }, form);
@@ -120,20 +110,18 @@ export function ask(heading, content, choices) {
     const values = [...new FormData(form)].map(([name, value]) => [name, String(value).trim()]);
     form.setAttribute('aria-busy', 'true');
     try {
-      await chosen.act(Object.fromEntries(values));
-      dialog.close();
+      const preview = await chosen.act(Object.fromEntries(values));
+      if (!preview) return dialog.close();
+      const next = preview.choice && element('div', { class: 'actions' }, offer(preview.choice));
+      answer.replaceChildren(element('div', {}, preview.content, next));
     } catch (error) {
       // If the dialog was closed meanwhile, the page says it.
       if (!(error instanceof Failure) || !dialog.open) throw error;
-      problem.replaceChildren(element('p', { class: 'bad' }, failureText(error)));
-      if (error instanceof Objection) {
-        const actions = element('div', { class: 'actions' }, offer(error.choice));
-        problem.append(line(error.consequences), actions);
-      }
-      problem.scrollIntoView({ block: 'nearest' });
+      answer.replaceChildren(element('p', { class: 'bad' }, failureText(error)));
     } finally {
       form.removeAttribute('aria-busy');
     }
+    return answer.scrollIntoView({ block: 'nearest' });
   }
 
   document.body.append(dialog);

@@ -22,8 +22,8 @@ import { sentence, withoutCommands } from './words.js';
 
 /** @typedef {(place: import('./place.js').Place) => Promise<import('./dom.js').Part[]>} View */
 
-/** @type {Map<string, View>} */
-const views = new Map([
+/** @type {[string, View][]} */
+const paths = [
   ['search', searchView],
   ['guests', (place) => (place.name ? guestView(place) : guestListView(place))],
   ['networks', (place) => (place.name ? networkView(place) : networkListView(place))],
@@ -32,7 +32,8 @@ const views = new Map([
   ['plans', planView],
   ['topology', topologyView],
   ['cluster', clusterView],
-]);
+];
+const views = new Map(paths);
 
 const main = /** @type {HTMLElement} */ (document.querySelector('main'));
 const search = /** @type {HTMLInputElement} */ (byId('search'));

@@ -28,7 +28,9 @@
  * @typedef {{vmid: number, type: string, node: string, status: string, name?: string,
  *   host_name?: string, pool?: string, tags: string[], is_gone: boolean, is_hidden?: boolean,
  *   interfaces: GuestInterface[], names: GuestItem[], addresses: GuestItem[],
- *   duplicates?: TopologyDuplicate[], problem?: ReportedProblem}} GuestAnswer
+ *   duplicates?: TopologyDuplicate[], problem?: ReportedProblem,
+ *   overrides?: GuestOverrides}} GuestAnswer
+ * @typedef {{name?: string, aliases: string[], addresses: string[]}} GuestOverrides
  * @typedef {{value: string, origin: string, interface?: string, since?: number,
  *   is_published: boolean, reason?: string}} GuestItem
  * @typedef {{key: string, mac?: string, bridge?: string, vlan?: number, path?: string[],
@@ -50,13 +52,17 @@
  * @typedef {{address: string, routing_domain: string, last?: string, count: number,
  *   holder?: AddressHolder, others: AddressHolder[], is_conflict: boolean}} AddressRow
  * @typedef {{kind: string, name: string, evidence: string, since?: number, vmid?: number,
- *   status?: string, mac?: string}} AddressHolder
+ *   status?: string, mac?: string, note?: string}} AddressHolder
  * @typedef {{outcome: string, name: string, prefix: string, network?: NetworkSummary,
  *   named_guests: number, held?: HeldSettings}} NetworkChangeAnswer
  * @typedef {{host: string, asked: number, total: number, next?: string,
  *   devices: ScannedDevice[], proxies: string[]}} NetworkScanAnswer
  * @typedef {{address: string, mac: string}} ScannedDevice
- * @typedef {{warning?: string, guest?: GuestNetworkSettings}} AddressAnswer
+ * @typedef {{claim: AddressClaim, warning?: string, guest?: GuestNetworkSettings}} AddressAnswer
+ * @typedef {{claims: AddressClaim[]}} AddressListAnswer
+ * @typedef {{address: string, subnet: string, key: string, fence: number,
+ *   user?: string}} AddressClaim
+ * @typedef {{address?: string}} AddressReleaseAnswer
  * @typedef {{ipconfig: string, net: string}} GuestNetworkSettings
  */
 
@@ -68,11 +74,16 @@
  *   version?: number, comment?: string}} FoundRecord
  * @typedef {{records: RecordItem[]}} RecordListAnswer
  * @typedef {{ttl: number}} RecordItem
- * @typedef {{outcome: string, differences: RecordDifference[],
+ * @typedef {{index: number, outcome: string, differences: RecordDifference[],
  *   findings: RecordRemark[]}} RecordChangeAnswer
  * @typedef {{name: string, type: string, from: string[], to: string[]}} RecordDifference
  * @typedef {{message: string}} RecordRemark
- * @typedef {{items: HistoryItem[], gaps: HistoryGap[], is_cut: boolean}} HistoryAnswer
+ * @typedef {{index: number, outcome: string, changes: EditChange[], further_changes: number,
+ *   warnings: string[], address?: string, undoes?: UndoneChange}} EditAnswer
+ * @typedef {{subject: string, from: string[], to: string[]}} EditChange
+ * @typedef {{index?: number}} UndoneChange
+ * @typedef {{items: HistoryItem[], gaps: HistoryGap[], is_cut: boolean,
+ *   undoable?: number[]}} HistoryAnswer
  * @typedef {{index: number, time: number, host: string, user?: string, login?: string,
  *   cause: string, comment?: string, subject: string, from: string[], to: string[],
  *   guest?: number}} HistoryItem

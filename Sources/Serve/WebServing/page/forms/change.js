@@ -1,21 +1,35 @@
-// Sends a change of names or addresses, and shows what it answered.
+// Sends a change of names or addresses, shows what it answered, and takes it back.
 
 import { Failure, post } from '../api.js';
-import { Objection } from '../dialog.js';
+import { ask } from '../dialog.js';
+import { button, element } from '../dom.js';
 import { report, warningNotes } from '../outcome.js';
-import { stepTable } from '../parts/steps.js';
+import { changeTable, stepTable } from '../parts/steps.js';
+import { withoutCommands } from '../words.js';
 
-/** @typedef {import('../types.js').RecordChangeAnswer} Answer */
+/** @typedef {import('../types.js').EditAnswer} EditAnswer */
+/** @typedef {import('../types.js').RecordChangeAnswer | EditAnswer} Answer */
+/** @typedef {string | ((answer: Answer) => string)} Heading */
 
 /**
  * All that a change did or would do, and its warnings.
  *
  * @param {Answer} answer
  */
-export const consequences = ({ differences, findings }) => [
-  ...warningNotes(findings.map(({ message }) => message)),
-  differences.length > 0 && stepTable(differences),
-];
+export function consequences(answer) {
+  if ('changes' in answer) {
+    const { warnings, changes, further_changes: further } = answer;
+    return [...warningNotes(warnings), changes.length > 0 && changeTable(changes, further)];
+  }
+  return [
+    ...warningNotes(answer.findings.map(({ message }) => message)),
+    answer.differences.length > 0 && stepTable(answer.differences),
+  ];
+}
+
+/** @param {Answer} answer */
+export const scrolled = (answer) =>
+  element('div', { class: 'details', tabindex: '0' }, consequences(answer));
 
 /**
  * Throws if the change is refused.
@@ -26,18 +40,21 @@ export const consequences = ({ differences, findings }) => [
 export async function send(path, request) {
   /** @type {Answer} */
   const answer = await post(path, request);
-  if (answer.outcome !== 'refused') return answer;
+  if (!('findings' in answer) || answer.outcome !== 'refused') return answer;
   throw new Failure(400, { error: answer.findings.map(({ message }) => message).join('; ') });
 }
 
 /**
  * @param {string} path
  * @param {object} request
- * @param {string} done What to say then.
+ * @param {Heading} done What to say then.
+ * @param {string[]} [overruled] What was in the way.
  */
-export async function change(path, request, done) {
+export async function change(path, request, done, overruled = []) {
   const answer = await send(path, request);
-  report(answer.outcome === 'unchanged' ? 'That was so already.' : done, consequences(answer));
+  const details = [...warningNotes(overruled), ...consequences(answer)];
+  if (answer.outcome === 'unchanged') report('That was so already.', details);
+  else report(typeof done === 'string' ? done : done(answer), details, undoButton(answer.index));
 }
 
 /**
@@ -45,19 +62,56 @@ export async function change(path, request, done) {
  *
  * @param {string} path
  * @param {object} request
- * @param {string} done
+ * @param {Heading} done
+ * @returns {Promise<import('../dialog.js').Preview | void>}
  */
 export async function changeOrReplace(path, request, done) {
   try {
-    await change(path, request, done);
+    return await change(path, request, done);
   } catch (error) {
     if (!(error instanceof Failure) || error.status !== 409) throw error;
     const forced = { ...request, replace: true };
     const preview = await send(path, { ...forced, dry_run: true }).catch(() => {
       throw error;
     });
-    const act = () => change(path, forced, done);
-    const choice = { text: 'Replace', style: 'danger', act };
-    throw new Objection(error.message, consequences(preview), choice);
+    const objection = withoutCommands(error.message);
+    const act = () => change(path, forced, done, [`Before: ${objection}`]);
+    return {
+      content: [...warningNotes([objection]), scrolled(preview)],
+      choice: { text: 'Replace', style: 'danger', act },
+    };
   }
 }
+
+/**
+ * Shows what a change would do, and makes it when the user agrees.
+ *
+ * @param {string} path
+ * @param {object} request
+ * @param {{question: string, verb: string, done: string}} words
+ */
+export async function askToConfirm(path, request, { question, verb, done }) {
+  const preview = await send(path, { ...request, dry_run: true });
+  const act = () => change(path, request, done);
+  ask(question, scrolled(preview), [{ text: verb, style: 'danger', act }]);
+}
+
+/** @param {number} [given] The change's place in the log; without it, the user's last change. */
+async function askToUndo(given) {
+  /** @type {EditAnswer} */
+  const preview = await post('/v1/undo', { index: given, dry_run: true });
+  if (preview.outcome === 'unchanged') return report('That was undone already.');
+  const index = given || preview.undoes?.index;
+  const act = async () => report('It is undone.', consequences(await send('/v1/undo', { index })));
+  return ask(
+    'Undo this change?',
+    [element('p', {}, 'Undoing it does this:'), scrolled(preview)],
+    [{ text: 'Undo', act }],
+  );
+}
+
+/**
+ * @param {number} [index]
+ * @param {string} [label]
+ */
+export const undoButton = (index, label) => button('Undo', () => askToUndo(index), 'small', label);

@@ -1,29 +1,99 @@
 // What the operator says of a guest.
 
 import { get, post } from '../api.js';
-import { ask, field } from '../dialog.js';
+import { ask, choice, field, listOf } from '../dialog.js';
 import { element } from '../dom.js';
 import { report } from '../outcome.js';
 import { guestName, undotted } from '../words.js';
+import { askToConfirm, changeOrReplace, undoButton } from './change.js';
 
 /** @typedef {{vmid: number, name?: string}} Guest */
+/** @typedef {import('../dialog.js').Values} Values */
 
 /** @param {string[]} names */
 const nameLines = (names) => names.map((name) => element('p', { class: 'mono' }, undotted(name)));
 
+/** @type {(guest: Guest) => Promise<import('../types.js').GuestAnswer>} */
+const detailsOf = ({ vmid }) => get(`/v1/guests/${vmid}`);
+
+/** @type {(guest: Guest, request: object, done: string) => ReturnType<changeOrReplace>} */
+const set = ({ vmid }, request, done) => changeOrReplace(`/v1/guests/${vmid}/set`, request, done);
+
+/** @param {Guest} guest */
+export async function askToRename(guest) {
+  const { overrides } = await detailsOf(guest);
+  const hint = 'Its name in DNS: a short one, or a whole one. Proxmox keeps its own.';
+  /** @param {Values} values */
+  const act = ({ name }) => set(guest, { name }, `${guestName(guest)} is named ${name}.`);
+  const value = overrides?.name;
+  ask(
+    `Rename ${guestName(guest)}`,
+    field('Name', 'name', { required: true, value, placeholder: guest.name, hint }),
+    [{ text: 'Rename', act }],
+  );
+}
+
+/** @param {Guest} guest */
+export function askToAddAlias(guest) {
+  const hint = 'A further name, such as films, or a wildcard, such as *.apps.';
+  /** @param {Values} values */
+  const act = ({ alias }) =>
+    set(guest, { aliases: listOf(alias) }, `${guestName(guest)} also answers to ${alias}.`);
+  ask(`Add an alias of ${guestName(guest)}`, field('Alias', 'alias', { required: true, hint }), [
+    { text: 'Add', act },
+  ]);
+}
+
+/** @param {Guest} guest */
+export async function askToSetAddress(guest) {
+  const { overrides, interfaces } = await detailsOf(guest);
+  const hint = 'What pipam publishes, whatever else it learns. The guest itself is not changed.';
+  const value = overrides?.addresses.join(', ');
+  const keys = interfaces.map(({ key }) => key);
+  /** @param {Values} values */
+  const act = ({ address, key }) => {
+    const request = { addresses: listOf(address), interface: key };
+    return set(guest, request, `${guestName(guest)} has ${address}.`);
+  };
+  ask(
+    `Set the address of ${guestName(guest)}`,
+    [
+      field('Address', 'address', { required: true, value, hint }),
+      keys.length > 1 && choice('Interface', 'key', keys),
+    ],
+    [{ text: 'Save', act }],
+  );
+}
+
+/**
+ * @param {Guest} guest
+ * @param {object} request What is no longer set.
+ * @param {string} what
+ */
+export const askToUnset = ({ vmid }, request, what) =>
+  askToConfirm(`/v1/guests/${vmid}/unset`, request, {
+    question: `Remove ${what}?`,
+    verb: 'Remove',
+    done: `You no longer set ${what}.`,
+  });
+
+export const askToForgetMissing = () =>
+  askToConfirm(
+    '/v1/missing-guests/forget',
+    {},
+    { question: 'Forget the missing guests?', verb: 'Forget', done: 'They are forgotten.' },
+  );
+
 /** @param {Guest} guest */
 export async function askToHide(guest) {
-  /** @type {import('../types.js').GuestAnswer} */
-  const { names } = await get(`/v1/guests/${guest.vmid}`);
+  const { names } = await detailsOf(guest);
   const published = names.filter((item) => item.is_published).map((item) => item.value);
-  /** @param {import('../dialog.js').Values} values */
+  /** @param {Values} values */
   const act = async ({ comment }) => {
     /** @type {import('../types.js').GuestHideAnswer} */
     const answer = await post(`/v1/guests/${guest.vmid}/hide`, comment ? { comment } : {});
-    report(`${guestName(guest)} is hidden.`, [
-      answer.names.length > 0 && element('p', {}, 'These names have left DNS:'),
-      ...nameLines(answer.names),
-    ]);
+    const lead = answer.names.length > 0 && element('p', {}, 'These names have left DNS:');
+    report(`${guestName(guest)} is hidden.`, [lead, ...nameLines(answer.names)], undoButton());
   };
   const text = published.length
     ? 'These names and their reverse records leave DNS:'
@@ -44,7 +114,7 @@ export function askToPublish(guest) {
   const act = async () => {
     /** @type {import('../types.js').GuestHideAnswer} */
     const { names } = await post(`/v1/guests/${guest.vmid}/unhide`);
-    report(`${guestName(guest)} is published again.`, nameLines(names));
+    report(`${guestName(guest)} is published again.`, nameLines(names), undoButton());
   };
   ask(`Publish ${guestName(guest)} again?`, [], [{ text: 'Publish', act }]);
 }

@@ -6,6 +6,7 @@ import { element, link } from '../dom.js';
 import { report } from '../outcome.js';
 import { networkLink } from '../place.js';
 import { amount, undotted } from '../words.js';
+import { undoButton } from './change.js';
 import { heldNames } from './plan.js';
 
 /** @typedef {import('../types.js').NetworkSummary} Network */
@@ -21,7 +22,10 @@ function reportChange({ outcome, name, prefix, network, held, named_guests: name
   return report(
     `Network ${name} (${prefix}) is ${outcome}.`,
     network && element('p', {}, `${amount(named, 'guest has', 'guests have')} a name${names}.`),
-    network && link(networkLink(network), 'Show', 'button small'),
+    [
+      network && link(networkLink(network), 'Show', 'button small'),
+      outcome !== 'unchanged' && undoButton(),
+    ],
   );
 }
 

@@ -4,7 +4,7 @@ import { get } from '../api.js';
 import { ask, choice, field, pair } from '../dialog.js';
 import { element, line } from '../dom.js';
 import { undotted } from '../words.js';
-import { change, changeOrReplace, consequences, send } from './change.js';
+import { askToConfirm, changeOrReplace } from './change.js';
 
 /** @typedef {import('../types.js').FoundRecord} FoundRecord */
 /** @typedef {import('../dialog.js').Values} Values */
@@ -191,11 +191,11 @@ export async function askToEditRecord({ name, type, version, comment }, data) {
  * @param {FoundRecord} set
  * @param {string} data
  */
-export async function askToRemoveRecord({ name, type, version, data: all }, data) {
+export function askToRemoveRecord({ name, type, version, data: all }, data) {
   const request = { name, type, version, data: all.length > 1 ? [data] : undefined };
-  const preview = await send('/v1/records/remove', { ...request, dry_run: true });
-  const act = () => change('/v1/records/remove', request, `${undotted(name)} ${type} is removed.`);
-  ask(`Remove ${undotted(name)}?`, consequences(preview), [
-    { text: 'Remove', style: 'danger', act },
-  ]);
+  return askToConfirm('/v1/records/remove', request, {
+    question: `Remove ${undotted(name)}?`,
+    verb: 'Remove',
+    done: `${undotted(name)} ${type} is removed.`,
+  });
 }

@@ -1,6 +1,25 @@
 // Addresses with their holders: as a list with its gaps, and as a map.
 
-import { ago, aside, badge, button, copyable, element, line, link, muted, table } from '../dom.js';
+import {
+  ago,
+  aside,
+  badge,
+  button,
+  buttons,
+  copyable,
+  element,
+  folded,
+  line,
+  link,
+  muted,
+  table,
+} from '../dom.js';
+import {
+  askToEditEntry,
+  askToNameDevice,
+  askToReleaseClaim,
+  askToReleaseEntry,
+} from '../forms/address.js';
 import { amount, sentence, undotted } from '../words.js';
 
 /** @typedef {import('../types.js').AddressRow} Row */
@@ -13,6 +32,7 @@ const KINDS = new Map([
   ['gateway', ['Gateway', '↑']],
   ['name_server', ['Name server', 'N']],
   ['record', ['Record', 'R']],
+  ['entry', ['Device', 'D']],
   ['claim', ['Claim', 'C']],
   ['reservation', ['Foreman', 'F']],
   ['sdn', ['Proxmox IPAM', 'P']],
@@ -23,8 +43,11 @@ const KINDS = new Map([
 ]);
 const UNUSED = 'Not known to be in use';
 
-/** @param {string} kind */
-const wordsOf = (kind) => KINDS.get(kind) || [kind, '?'];
+/** @param {{kind: string, name?: string, mac?: string}} use */
+function wordsOf({ kind, name, mac }) {
+  if (kind === 'entry' && !name && !mac) return ['Reserved', '×'];
+  return KINDS.get(kind) || [kind, '?'];
+}
 
 /** @param {Row} row */
 const usesOf = (row) => [
@@ -32,54 +55,87 @@ const usesOf = (row) => [
   ...row.others.filter((use) => !['dhcp', 'reserved'].includes(use.kind)),
 ];
 
-/** @param {Holder} use */
-function holderLine(use) {
+/**
+ * @param {Holder} use
+ * @param {number} rank An entry without a name behind the holder is a note on that one's address.
+ */
+function holderLine(use, rank) {
   const name = undotted(use.name);
+  const details = [use.kind === 'entry' && use.mac, use.note].filter(Boolean).join(' · ');
   return line(
-    badge(wordsOf(use.kind)[0], use.kind),
+    badge(rank && use.kind === 'entry' && !name ? 'Note' : wordsOf(use)[0], use.kind),
     ' ',
     use.vmid ? link(`#/guests/${use.vmid}`, name) : name,
     use.status && use.status !== 'running' && muted(` ${use.status}`),
+    details && aside(folded(details, (text) => text)),
   );
 }
 
 /**
- * @param {Row[]} rows
- * @param {((address: string) => void) | false} [use] Called for the first address of a gap.
+ * What the user can do with an address that is in use, the most usual first.
+ *
+ * @param {Row} row
+ * @returns {{text: string, act: () => unknown}[]}
  */
-export function addressTable(rows, use) {
+export function actionsOf(row) {
+  /** @param {string} kind */
+  const find = (kind) => usesOf(row).find((use) => use.kind === kind);
+  const [entry, claim, record, device] = ['entry', 'claim', 'record', 'device'].map(find);
+  if (entry) {
+    return [
+      { text: 'Edit', act: () => askToEditEntry(row, entry) },
+      { text: 'Release', act: () => askToReleaseEntry(row) },
+    ];
+  }
+  if (find('guest') || find('host')) return [];
+  if (claim) return [{ text: 'Release', act: () => askToReleaseClaim(row, claim) }];
+  if (record) return [{ text: 'Edit', act: () => askToEditEntry(row, record) }];
+  return device ? [{ text: 'Name it', act: () => askToNameDevice(row, device) }] : [];
+}
+
+/**
+ * @param {Row} row
+ * @param {(address: string) => void} [use]
+ */
+function gapCells({ address, last, count, holder }, use) {
+  return [
+    element('span', { class: 'mono muted' }, count > 1 ? `${address} – ${last}` : address),
+    aside(
+      holder && [badge(wordsOf(holder)[0], holder.kind), ' '],
+      count > 1 ? sentence(amount(count, 'address', 'addresses')) : 'Nobody',
+    ),
+    aside(UNUSED),
+    null,
+    use && !holder && button('Use', () => use(address), 'small', `Use ${address}`),
+  ];
+}
+
+/**
+ * @param {Row[]} rows
+ * @param {boolean} mayChange
+ * @param {(address: string) => void} [use] Called for the first address of a gap.
+ */
+export function addressTable(rows, mayChange, use) {
+  /** @param {Row} row */
+  const cellsOf = (row) => {
+    const uses = usesOf(row);
+    if (row.last || !uses.length) return gapCells(row, mayChange ? use : undefined);
+    const actions = mayChange ? actionsOf(row) : [];
+    return [
+      [
+        copyable(row.address),
+        row.routing_domain !== 'global' && aside(row.routing_domain),
+        row.is_conflict && line(badge('Conflict', 'conflict')),
+      ],
+      uses.map(holderLine),
+      uses.map((one) => aside(sentence(one.evidence))),
+      aside(ago(uses[0].since)),
+      buttons(actions.map(({ text, act }) => button(text, act, 'small', `${text} ${row.address}`))),
+    ];
+  };
   return table(
-    ['Address', 'Holder', 'Known from|minor', 'Since|minor whole end'],
-    rows.map((row) => {
-      const uses = usesOf(row);
-      if (row.last || !uses.length) {
-        const span = row.count > 1 ? `${row.address} – ${row.last}` : row.address;
-        const action =
-          use &&
-          !row.holder &&
-          button('Use', () => use(row.address), 'small', `Use ${row.address}`);
-        return [
-          element('span', { class: 'mono muted' }, span),
-          aside(
-            row.holder && [badge(wordsOf(row.holder.kind)[0], row.holder.kind), ' '],
-            row.count > 1 ? `${sentence(amount(row.count, 'address', 'addresses'))} ` : 'Nobody ',
-            action,
-          ),
-          aside(UNUSED),
-          null,
-        ];
-      }
-      return [
-        [
-          copyable(row.address),
-          row.routing_domain !== 'global' && aside(row.routing_domain),
-          row.is_conflict && line(badge('Conflict', 'conflict')),
-        ],
-        uses.map(holderLine),
-        uses.map((one) => aside(sentence(one.evidence))),
-        aside(ago(uses[0].since)),
-      ];
-    }),
+    ['Address|address', 'Holder', 'Known from|minor', 'Since|minor whole', '|end'],
+    rows.map(cellsOf),
     rows.map((row) => `${row.address} ${row.routing_domain}`),
   );
 }
@@ -112,7 +168,7 @@ export function addressGrid(rows, choose) {
       const [first] = usesOf(row);
       const kind = row.is_conflict ? 'conflict' : first && first.kind;
       const words = usesOf(row)
-        .map((use) => `${wordsOf(use.kind)[0]} ${undotted(use.name)}`.trim())
+        .map((use) => `${wordsOf(use)[0]} ${undotted(use.name) || use.note || ''}`.trim())
         .join(', ');
       const holders = row.is_conflict ? `conflict of ${words}` : words;
       const label = `${address}: ${holders || UNUSED.toLowerCase()}`;
@@ -128,7 +184,7 @@ export function addressGrid(rows, choose) {
           'aria-label': label,
           click: () => choose(address, row),
         },
-        kind && element('b', {}, wordsOf(kind)[1]),
+        kind && element('b', {}, wordsOf({ ...first, kind })[1]),
         number & 255,
       );
     }),

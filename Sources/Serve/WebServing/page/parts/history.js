@@ -1,8 +1,9 @@
 // Changes as rows: one for each command, with all that it changed.
 
 import { element, line, link, muted, table } from '../dom.js';
+import { undoButton } from '../forms/change.js';
 import { amount, sentence } from '../words.js';
-import { fromTo } from './steps.js';
+import { fromTo, subjectText } from './steps.js';
 
 /** @typedef {import('../types.js').HistoryItem} Item */
 
@@ -26,7 +27,7 @@ function causeText(cause) {
 
 /** @param {Item} item */
 function itemLine(item) {
-  const subject = item.subject.replace(/\.( |$)/, '$1');
+  const subject = subjectText(item.subject);
   return element(
     'div',
     { class: 'change' },
@@ -49,14 +50,17 @@ function timeOf(seconds) {
   );
 }
 
-/** @param {Item[]} items The oldest first. */
-export function historyTable(items) {
+/**
+ * @param {Item[]} items The oldest first.
+ * @param {number[]} [undoable] The indexes of those that get a button.
+ */
+export function historyTable(items, undoable = []) {
   /** @type {Map<number, Item[]>} */
   const byIndex = new Map(items.map(({ index }) => [index, []]));
   for (const item of items) (byIndex.get(item.index) || []).push(item);
   const commands = [...byIndex.values()].reverse();
   const rows = commands.map((all) => {
-    const [{ time, user, login, host, cause, comment }] = all;
+    const [{ index, subject, time, user, login, host, cause, comment }] = all;
     const rest = all.slice(UNFOLDED);
     return [
       timeOf(time),
@@ -72,10 +76,11 @@ export function historyTable(items) {
             rest.map(itemLine),
           ),
       ],
+      undoable.includes(index) && undoButton(index, `Undo ${subjectText(subject)}`),
     ];
   });
   const keys = commands.map(([{ index }]) => index);
-  const made = table(['When|whole', 'Who|name', 'What|wide'], rows, keys);
+  const made = table(['When|whole', 'Who|name', 'What|wide', '|end'], rows, keys);
   made.className = 'stacks';
   return made;
 }

@@ -2,7 +2,7 @@
 
 import { ask } from '../dialog.js';
 import { button, buttons, element, link, muted, note, table } from '../dom.js';
-import { askToHide } from '../forms/guest.js';
+import { askToForgetMissing, askToHide, askToRename, askToSetAddress } from '../forms/guest.js';
 import { askToNameNetwork } from '../forms/network.js';
 import { askToApprove } from '../forms/plan.js';
 import { amount, guestName, sentence, withoutCommands } from '../words.js';
@@ -23,6 +23,7 @@ const CAUSES = new Map([
   ['guest_name_taken', 'Name or address taken'],
   ['guest_name_withheld', 'Name withheld'],
   ['guest_address_doubted', 'Heard with another address'],
+  ['guest_address_contradicted', 'Has another address than you set'],
   ['guest_address_refused', 'Address does not count'],
 ]);
 
@@ -38,7 +39,11 @@ function mendsOf({ action, subject = {} }, guest) {
     case 'name_network':
       return [{ text: 'Name this network', act: () => askToNameNetwork(action) }];
     case 'set_address':
+      return guest ? [{ text: 'Set the address', act: () => askToSetAddress(guest) }, ...hide] : [];
     case 'rename':
+      return guest ? [{ text: 'Rename', act: () => askToRename(guest) }, ...hide] : [];
+    case 'forget_missing':
+      return [{ text: 'Forget them', act: askToForgetMissing }];
     case 'hide':
       return hide;
     case 'approve':
@@ -113,6 +118,9 @@ export function problemWithGuests(problem, all, mayChange) {
   const keys = shown.map(({ vmid }) => vmid);
   return [
     problemNote(problem, mayChange),
+    !guests.length &&
+      CAUSES.has(problem.code || '') &&
+      element('p', { class: 'more' }, link('#/guests?state=unnamed', 'Guests without a name', '')),
     rows.length > 0 && table(['Guest', '|end'], rows, keys),
     guests.length > shown.length &&
       element('p', { class: 'more' }, `And ${amount(guests.length - shown.length)} more.`),

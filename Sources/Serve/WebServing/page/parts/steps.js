@@ -7,7 +7,10 @@ import { amount, sentence, undotted } from '../words.js';
 
 const LISTED = 500;
 
-/** @param {Step} step */
+/** @param {string} subject Such as "www.example.org. A". */
+export const subjectText = (subject) => subject.replace(/\.( |$)/, '$1');
+
+/** @param {{action?: string, from: string[], to: string[]}} step */
 function actionOf({ action, from, to }) {
   if (action) return action;
   if (!to.length) return 'remove';
@@ -44,5 +47,23 @@ export function stepTable(steps) {
     ),
     steps.length > LISTED &&
       element('p', { class: 'more' }, `And ${amount(steps.length - LISTED)} more.`),
+  );
+}
+
+/**
+ * @param {{subject: string, from: string[], to: string[]}[]} changes
+ * @param {number} further How many more there are.
+ */
+export function changeTable(changes, further) {
+  const rows = changes.map((change) => [
+    change.to.length
+      ? badge(change.from.length ? 'Change' : 'Set', 'record')
+      : badge('Remove', 'conflict'),
+    element('span', { class: 'fit' }, subjectText(change.subject)),
+    fromTo(change),
+  ]);
+  return line(
+    table(['Step|whole', 'What', 'Value'], rows),
+    further > 0 && element('p', { class: 'more' }, `And ${amount(further)} more.`),
   );
 }

@@ -21,7 +21,9 @@ export async function activityView(place) {
   const since = hours > 0 ? Math.max(0, Math.floor(Date.now() / 1000 - hours * 3600)) : null;
   const limit = limitOf(place, ITEMS);
   /** @type {import('../types.js').HistoryAnswer} */
-  const { items, gaps, is_cut: isCut } = await get('/v1/history', { about, since, limit });
+  const history = await get('/v1/history', { about, since, limit });
+  const { items, gaps, is_cut: isCut } = history;
+  const undoable = place.session.may_change ? history.undoable : [];
   /** @param {import('../types.js').HistoryItem} item */
   const authorOf = ({ user, login }) => (user ? login || user : 'pipam');
   const authors = [...new Set(items.map(authorOf))].sort().map((name) => [name]);
@@ -40,7 +42,7 @@ export async function activityView(place) {
       'section',
       { class: 'close' },
       tools,
-      chosen.length ? historyTable(chosen) : nothing('No changes are known.'),
+      chosen.length ? historyTable(chosen, undoable) : nothing('No changes are known.'),
       isCut && moreLink(limit),
     ),
   ];

@@ -18,7 +18,14 @@ import {
   table,
   title,
 } from '../dom.js';
-import { askToHide, askToPublish } from '../forms/guest.js';
+import {
+  askToAddAlias,
+  askToHide,
+  askToPublish,
+  askToRename,
+  askToSetAddress,
+  askToUnset,
+} from '../forms/guest.js';
 import { warningNotes } from '../outcome.js';
 import { guestLinks, guestState, tagLink } from '../parts/guests.js';
 import { historyTable } from '../parts/history.js';
@@ -48,6 +55,7 @@ export async function guestView({ name, session }) {
     ...(guest.duplicates || []).map((duplicate) => duplicateNote(duplicate, guest)),
     ...warningNotes(findings.map((item) => item.reason || '')),
   ];
+  const undoable = session.may_change ? history.undoable : [];
   const older = link(linkTo('activity', { about: name }), 'Earlier changes', '');
   return [
     title(
@@ -68,6 +76,7 @@ export async function guestView({ name, session }) {
       'Addresses',
       addresses.length ? itemTable('Address', addresses) : nothing('No address is known.'),
     ),
+    overrideSection(guest, session.may_change),
     heardSection(guest),
     guest.interfaces.length > 0 &&
       section(
@@ -76,7 +85,7 @@ export async function guestView({ name, session }) {
       ),
     section(
       'History',
-      history.items.length ? historyTable(history.items) : nothing('No changes are known.'),
+      history.items.length ? historyTable(history.items, undoable) : nothing('None is known.'),
       history.is_cut && element('p', { class: 'more' }, older),
     ),
   ];
@@ -93,11 +102,37 @@ function guestButtons(guest, session) {
   const mayChange = session.may_change && !guest.is_gone;
   return buttons(
     guestLinks({ ...guest, ...reached }, session, 'button'),
-    mayChange &&
-      (guest.is_hidden
+    mayChange && [
+      button('Rename', () => askToRename(guest)),
+      button('Add an alias', () => askToAddAlias(guest)),
+      button('Set the address', () => askToSetAddress(guest)),
+      guest.is_hidden
         ? button('Publish again', () => askToPublish(guest))
-        : button('Hide', () => askToHide(guest))),
+        : button('Hide', () => askToHide(guest)),
+    ],
   );
+}
+
+/**
+ * @param {Guest} guest
+ * @param {boolean} mayChange
+ */
+function overrideSection(guest, mayChange) {
+  if (!guest.overrides) return null;
+  const { name, aliases, addresses } = guest.overrides;
+  const all = [
+    { kind: 'Name', value: name, request: { name: true } },
+    ...aliases.map((value) => ({ kind: 'Alias', value, request: { only_aliases: [value] } })),
+    { kind: 'Address', value: addresses.join(', '), request: { addresses: true } },
+  ].filter(({ value }) => value);
+  const rows = all.map(({ kind, value = '', request }) => {
+    const what = `the ${kind.toLowerCase()} ${value}`;
+    const remove = () => askToUnset(guest, request, what);
+    const action = mayChange && button('Remove', remove, 'small', `Remove ${what}`);
+    return [kind, copyable(value), action];
+  });
+  const keys = all.map(({ kind, value }) => `${kind} ${value}`);
+  return section('Set by you', table(['What|whole', 'Value|wide', '|end'], rows, keys));
 }
 
 /**
@@ -147,7 +182,7 @@ function itemTable(heading, items) {
       .slice(0, 100)
       .map((item) => [
         [copyable(undotted(item.value)), item.interface && aside(item.interface)],
-        sentence(item.origin),
+        sentence(withoutCommands(item.origin) || 'set by you'),
         ago(item.since),
         verdict(item.is_published, item.reason),
       ]),

@@ -3,6 +3,7 @@
 import { get } from '../api.js';
 import { button, buttons, copyable, element, facts, link, section, title } from '../dom.js';
 import { askToUseAddress } from '../forms/address.js';
+import { askToImport } from '../forms/import.js';
 import {
   askToDeclareNetwork,
   askToEditNetwork,
@@ -10,7 +11,7 @@ import {
   rangesText,
 } from '../forms/network.js';
 import { askToScan } from '../forms/scan.js';
-import { addressGrid, addressTable } from '../parts/addresses.js';
+import { actionsOf, addressGrid, addressTable } from '../parts/addresses.js';
 import { nested, networkTable, portsOf } from '../parts/networks.js';
 import { linkTo, networkLink } from '../place.js';
 import { amount, undotted } from '../words.js';
@@ -29,6 +30,8 @@ const fitsMap = (prefix) =>
 /** @param {Network} network */
 function networkButtons(network) {
   return buttons(
+    button('Add a device', () => askToUseAddress(network), 'primary'),
+    button('Import', askToImport),
     fitsMap(network.prefix) && button('Scan', () => askToScan(network)),
     !network.is_declared && button('Declare', () => askToDeclareNetwork(network)),
     network.is_added && [
@@ -75,26 +78,30 @@ export async function networkView({ name, query, session }) {
   const tree = nested([network, ...others]);
   const outer = tree.filter((one) => one.network === network).flatMap((one) => one.outer);
   const inner = tree.filter((one) => one.outer.includes(network)).map((one) => one.network);
-  const use = session.may_change && ((address = '') => askToUseAddress(address, network));
-  /** @type {(address: string, row: Row) => void} */
+  const mayChange = session.may_change;
+  const use = (address = '') => askToUseAddress(network, address);
+  /** @type {(address: string, row: Row) => unknown} */
   const choose = (address, row) => {
+    const isPlain = mayChange && !row.is_conflict;
+    if (isPlain && row.last && row.holder?.kind !== 'reserved') return use(address);
     const vmid = !row.is_conflict && row.holder?.vmid;
-    if (use && row.last && !row.holder) use(address);
-    else location.hash = vmid ? `#/guests/${vmid}` : linkTo('search', { q: address });
+    const [action] = isPlain && !vmid ? actionsOf(row) : [];
+    if (action) return action.act();
+    return location.assign(vmid ? `#/guests/${vmid}` : linkTo('search', { q: address }));
   };
   return [
     title(
       network.name || network.prefix,
       [network.name && network.prefix, network.description].filter(Boolean).join(' · '),
-      session.may_change && networkButtons(network),
+      mayChange && networkButtons(network),
     ),
     networkFacts(network, outer),
-    conflicts.length > 0 && section('Conflicts', addressTable(conflicts)),
+    conflicts.length > 0 && section('Conflicts', addressTable(conflicts, mayChange)),
     hasMap && section('Map', addressGrid(rows, choose)),
     inner.length > 0 && section('Networks in it', networkTable(inner)),
     section(
       'Addresses',
-      addressTable(rows, use),
+      addressTable(rows, mayChange, use),
       next && element('p', { class: 'more' }, link(networkLink(network, next), `Go on at ${next}`)),
     ),
   ];

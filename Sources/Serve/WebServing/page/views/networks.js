@@ -2,6 +2,7 @@
 
 import { get } from '../api.js';
 import { button, buttons, element, nothing, title } from '../dom.js';
+import { askToImport } from '../forms/import.js';
 import { askToDeclareNetwork } from '../forms/network.js';
 import { networkTable } from '../parts/networks.js';
 
@@ -14,7 +15,15 @@ export async function networkListView({ session }) {
       'Networks',
       'Declared ones, and those that hosts and guests show.',
       buttons(
-        session.may_change && button('Declare a network', () => askToDeclareNetwork(), 'primary'),
+        session.may_change && [
+          button('Declare a network', () => askToDeclareNetwork(), 'primary'),
+          button('Import', askToImport),
+        ],
+        element(
+          'a',
+          { class: 'button', href: '/v1/addresses/export', download: 'addresses.csv' },
+          'Export CSV',
+        ),
       ),
     ),
     element(

@@ -28,7 +28,7 @@ export async function searchView(place) {
   /** @type {Record<string, Node | false>} */
   const tables = {
     guests: guests.length > 0 && guestTable(guests, session, (one) => one.includes(sought)),
-    addresses: addresses.length > 0 && addressTable(addresses),
+    addresses: addresses.length > 0 && addressTable(addresses, session.may_change),
     hosts: hosts.length > 0 && table(['Host', 'Addresses', 'Guests|end'], hostRows),
     records: records.length > 0 && recordTable(records, session.may_change),
     networks: networks.length > 0 && networkTable(networks),
