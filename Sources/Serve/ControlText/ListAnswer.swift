@@ -66,7 +66,9 @@ extension GuestListAnswer: ListAnswer {
 
 extension AddressListAnswer: ListAnswer {
     package static let fields =
-        headings.map(TableLayout.columnName) + ["vmid", "status", "mac", "dns-name", "conflict"]
+        headings.map(TableLayout.columnName) + [
+            "vmid", "status", "mac", "dns-name", "conflict", "note",
+        ]
 
     package var values: [[String]] {
         let claimed = claimsByAddress
@@ -78,6 +80,7 @@ extension AddressListAnswer: ListAnswer {
                 claim?.fence.description, claim?.expiresAt.map(Wording.time),
                 use?.kind.rawValue ?? "claim", use?.name, use?.vmid?.description, use?.status,
                 use?.mac, use?.dnsName, Wording.yesOrNo(row.isConflict),
+                use?.note ?? row.others.lazy.compactMap(\.note).first,
             ]
             return texts.map { $0 ?? "" }
         }
