@@ -67,7 +67,9 @@ enum CodeRules {
             return []
         }
         return breaches(file, file.code, "the kind of a use; ask AddressTable") {
-            $0.contains(#/\.usedBy\b|\.useKind\b|\bUseKind\b/#)
+            line in
+            line.utf8.contains(UInt8(ascii: "B")) && line.contains(".usedBy")
+                || line.utf8.contains(UInt8(ascii: "K")) && line.contains("seKind")
         }
     }
 

@@ -23,8 +23,9 @@ extension HostProvisioning {
                 networks[pool] = Network(pool.subnet, in: pool.routingDomain)
             }
             for network in configured + state.settings.networks { networks[network.pool] = network }
-            return networks.values.filter { $0.routingDomain == .global }.map { HostNetwork($0) }
-                .sorted { $0.network < $1.network }
+            // Foreman names a network by its prefix alone.
+            return networks.values.filter { $0.pool == state.pool(meantBy: $0.prefix) }
+                .map { HostNetwork($0) }.sorted { $0.network < $1.network }
         }
     }
 
@@ -117,7 +118,8 @@ extension HostProvisioning {
     }
 
     package func guests(at address: IPAddress) async -> [HostReservation] {
-        let scoped = ScopedAddress(address)
+        let network = await networks().last { $0.network.contains(address) }
+        let scoped = ScopedAddress(address, in: network?.routingDomain ?? .global)
         return await stateStore.read { state in
             // The guest that took an offer is the host that Foreman is making.
             guard !state.isOffered(scoped),
@@ -141,7 +143,7 @@ extension HostProvisioning {
         if let file = reservation.options["filename"], DHCPHostLines.quoted(file) == nil {
             throw .unusable("filename has to be 1 to 255 printable ASCII characters")
         }
-        let scoped = ScopedAddress(reservation.address)
+        let scoped = ScopedAddress(reservation.address, in: network.routingDomain)
         if isRouter(reservation.address, in: network),
             await stateStore.read({ $0.guests(using: scoped).isEmpty })
         {
@@ -186,7 +188,7 @@ extension HostProvisioning {
         if isHeld { return true }
         let since = WallClock.nowSeconds() - Self.offerSeconds
         return try await read { state in
-            let scoped = ScopedAddress(address)
+            let scoped = ScopedAddress(address, in: network.routingDomain)
             // Older reservations are those of other hosts than the one that Foreman is making.
             let recent = state.reservations(of: scoped).filter { $0.sinceSeconds >= since }
             let own = Set(recent.compactMap(\.key.mac))
@@ -198,7 +200,8 @@ extension HostProvisioning {
     package func register(
         _ address: IPAddress, in network: HostNetwork, for requester: String
     ) async throws(ProvisioningError) {
-        let holder = await stateStore.read { $0.claim(on: ScopedAddress(address))?.key }
+        let scoped = ScopedAddress(address, in: network.routingDomain)
+        let holder = await stateStore.read { $0.claim(on: scoped)?.key }
         guard holder != .stranger(at: address), !isRouter(address, in: network) else {
             throw .taken("\(address)")
         }
@@ -244,6 +247,7 @@ extension HostNetwork {
         {
             range = first...last
         }
+        routingDomain = network.routingDomain
         routers = network.gateways
         nameServers = network.nameServers
         domainName = network.domain
@@ -251,7 +255,7 @@ extension HostNetwork {
         description = network.summary
     }
 
-    var pool: ClaimPool { ClaimPool(network) }
+    var pool: ClaimPool { ClaimPool(network, in: routingDomain) }
 }
 
 extension HostReservation {

@@ -33,18 +33,13 @@ package struct LeaseWatch: Service {
     ///   when such a reservation ends, the host is gone, even if its lease lasts longer.
     private func claimLeases(_ reserved: inout Set<HostLease>) async {
         let current = provisioning.leases.current().map(\.withoutEnd)
+        let networks = current.isEmpty ? [] : await provisioning.networks().map(\.network)
         reserved = await provisioning.stateStore.read { [reserved] state in
-            Set(
-                current.filter { lease in
-                    reserved.contains(lease)
-                        || state.reservations(of: ScopedAddress(lease.address))
-                            .contains { $0.key == .mac(lease.mac) }
-                })
+            Set(current.filter { reserved.contains($0) || Self.isReserved($0, networks, state) })
         }
         let known = reserved
         let leases = provisioning.leases.current().filter { !known.contains($0.withoutEnd) }
         guard !leases.isEmpty else { return }
-        let networks = await provisioning.networks().map(\.network)
         let now = WallClock.nowSeconds()
         let wanted = await provisioning.stateStore.read { state in
             leases.compactMap { lease in
@@ -58,16 +53,27 @@ package struct LeaseWatch: Service {
         }
     }
 
+    private static func isReserved(
+        _ lease: HostLease, _ networks: [CIDR], _ state: borrowing ReplicatedState
+    ) -> Bool {
+        var scoped = ScopedAddress(lease.address)
+        if let network = networks.first(where: { $0.contains(lease.address) }) {
+            scoped = ScopedAddress(lease.address, in: state.pool(meantBy: network).routingDomain)
+        }
+        return state.reservations(of: scoped).contains { $0.key == .mac(lease.mac) }
+    }
+
     /// `nil` if the address has a holder already, normally the guest or host itself.
     static func claim(
         for lease: HostLease, among leases: [HostLease], _ networks: [CIDR],
         _ state: borrowing ReplicatedState, _ now: UInt64
     ) -> ClaimRequest? {
-        let scoped = ScopedAddress(lease.address)
-        guard let network = networks.first(where: { $0.contains(lease.address) }),
-            state.guests(using: scoped).isEmpty
-        else { return nil }
-        let pool = ClaimPool(network)
+        guard let network = networks.first(where: { $0.contains(lease.address) }) else {
+            return nil
+        }
+        let pool = state.pool(meantBy: network)
+        let scoped = ScopedAddress(lease.address, in: pool.routingDomain)
+        guard state.guests(using: scoped).isEmpty else { return nil }
         // A key has one address of a network, but a host that was set up anew may have two leases.
         if let held = state.claim(of: .mac(lease.mac), in: pool), held.address != lease.address {
             let isLeased = leases.contains { $0.mac == lease.mac && $0.address == held.address }

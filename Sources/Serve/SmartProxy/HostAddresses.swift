@@ -3,6 +3,8 @@ package import Inventory
 /// A network in which hosts get addresses, with the settings that its DHCP server passes on.
 package struct HostNetwork: Hashable, Sendable {
     package let network: CIDR
+    /// That of its bridge and VLAN, of which Foreman knows nothing.
+    package var routingDomain = RoutingDomain.global
     /// The addresses that are offered; `nil` for all.
     package var range: ClosedRange<IPAddress>?
     package var routers: [IPAddress] = []

@@ -18,7 +18,7 @@ package struct Reservation: Hashable, Sendable {
         }
     }
 
-    package let pool: ClaimPool
+    package internal(set) var pool: ClaimPool
     /// A hardware address if a DHCP server gives out the address; a token if the address is only
     /// noted, which is possible once for each address.
     package let key: ClaimKey

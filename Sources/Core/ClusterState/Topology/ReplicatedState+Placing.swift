@@ -64,7 +64,7 @@ extension ReplicatedState {
         }
     }
 
-    /// Foreman knows only the global routing domain, so its claims stay there too.
+    /// Foreman's reservations go with the claims that hold their addresses.
     private mutating func moveClaims(from old: ClaimPool, to new: ClaimPool) {
         let others = Set((settings.networks + sdn.networks).map(\.pool))
         let isMeant = { (claim: Claim) in
@@ -72,11 +72,15 @@ extension ReplicatedState {
                 && !others.contains(claim.pool)
         }
         for claim in claimTable.claims.values.filter(isMeant).sorted(by: { $0.slot < $1.slot }) {
-            let stays = !reservations(of: claim.scopedAddress).isEmpty
-            claimTable.move(claim, to: new, keepingFormer: stays)
+            guard claimTable.move(claim, to: new) else { continue }
+            for var reservation in reservations(of: claim.scopedAddress) {
+                reservationTable.remove(reservation.slot)
+                reservation.pool = new
+                reservationTable.put(reservation)
+            }
         }
         for claim in endedClaims.claims.values.filter(isMeant).sorted(by: { $0.slot < $1.slot }) {
-            endedClaims.move(claim, to: new, keepingFormer: false)
+            endedClaims.move(claim, to: new)
         }
     }
 
@@ -101,11 +105,14 @@ extension Network {
 
 extension ClaimTable {
     /// The claim stays where it is if its key or address has another one in the new pool.
-    fileprivate mutating func move(_ former: Claim, to pool: ClaimPool, keepingFormer: Bool) {
+    /// Returns whether it has moved.
+    @discardableResult
+    fileprivate mutating func move(_ former: Claim, to pool: ClaimPool) -> Bool {
         var moved = former
         moved.pool = pool
-        guard claims[moved.slot] == nil, claim(on: moved.scopedAddress) == nil else { return }
-        if !keepingFormer { remove(former.slot) }
+        guard claims[moved.slot] == nil, claim(on: moved.scopedAddress) == nil else { return false }
+        remove(former.slot)
         put(moved)
+        return true
     }
 }
