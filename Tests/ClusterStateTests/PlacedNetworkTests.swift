@@ -1,0 +1,33 @@
+import ClusterState
+import Inventory
+import Testing
+
+/// A declared network whose bridge gets a routing domain.
+@Suite struct PlacedNetworkTests {
+    @Test func foremansReservationFollowsItsNetwork() throws {
+        var lab = try StateUnderTest()
+        let (prefix, blue) = (
+            try #require(CIDR("10.0.5.0/24")), try #require(RoutingDomain("blue"))
+        )
+        let address = try #require(IPAddress("10.0.5.60"))
+        let key = ClaimKey.mac(try #require(MACAddress(bits: 0x5254_0000_0001)))
+        var network = Network(prefix)
+        network.bridges = ["vmbr1"]
+        lab.settings.networks = [network]
+        try lab.apply(.configure(lab.settings))
+        let reservation = Reservation(
+            pool: ClaimPool(prefix), key: key, address: address, requester: "foreman")
+        try lab.apply(.reserveAddress(reservation, takesOffer: false))
+
+        var layout = SDNLayout()
+        layout.routingDomains = ["vmbr1": blue]
+        try lab.apply(.changeSDN(SDNChange(layout: layout)))
+
+        let placed = ScopedAddress(address, in: blue)
+        #expect(lab.state.pool(meantBy: prefix) == ClaimPool(prefix, in: blue))
+        #expect(lab.state.reservations(of: placed).map(\.key) == [key])
+        #expect(lab.state.claim(on: placed)?.key == key)
+        #expect(lab.state.reservations(of: ScopedAddress(address)).isEmpty)
+        #expect(lab.state.claim(on: ScopedAddress(address)) == nil)
+    }
+}
