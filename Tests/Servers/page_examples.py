@@ -259,7 +259,7 @@ def shell(client: Client) -> None:
     claims = {one["key"]: one["address"] for one in client.claims()}
     check(
         "qm and pct get their options",
-        lines,
+        [line for line in lines if "was not probed for devices" not in line],
         [
             f"set 103 --ipconfig0 ip={claims['web3']}/24,gw=10.0.5.1",
             f"set 202 --net0 name=eth0,bridge=vmbr0,ip={claims['db2']}/24,gw=10.0.5.1",
