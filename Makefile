@@ -153,7 +153,7 @@ bench: servers engine ## Measure against others (ONLY=name for one of them, ARGS
 	$(if $(filter netbox,$(ONLY)),,$(RELEASE) --product pipam-observer)
 	$(if $(filter netbox,$(ONLY)),,$(RELEASE) --product pipamctl)
 	@# These run the agent alone.
-	@for product in $(if $(filter footprint scale host page smartproxy,$(ONLY)),,$(BENCHED)); do \
+	@for product in $(if $(filter footprint scale host page smartproxy updates,$(ONLY)),,$(BENCHED)); do \
 	    PIPAM_BENCHMARKS=1 $(RELEASE) --product $$product || exit 1; \
 	done
 	@[ -z "$(ONLY)" ] || [ -x "Benchmarks/$(ONLY)/run" ] || \

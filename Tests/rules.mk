@@ -47,6 +47,12 @@ replay-test:
 problem-test:
 	.build/servers/bin/python Tests/Servers/problems.py $(ARGS)
 
+.PHONY: update-test
+update-test:
+	@Tests/Servers/install long
+	unshare --net --mount --pid --fork --kill-child --mount-proc .build/servers/bin/python \
+	    Tests/Servers/cluster_update_clients.py --program $(abspath $(PIPAM_PROGRAMS))/pipam $(ARGS)
+
 .PHONY: test
 test: BUILD_PACKAGES += debhelper mmdebstrap $(LINTERS)
 test: dependencies ## Everything that a change must pass, with the programs of the package (root)
@@ -62,10 +68,11 @@ test: dependencies ## Everything that a change must pass, with the programs of t
 
 .PHONY: test-long
 test-long: BUILD_PACKAGES += debhelper user-mode-linux
-test-long: servers tests $(PROGRAMS) ## The rest: 600 simulations, slow problems, more mutated inputs, recordings with pauses, user-mode Linux, fuzzers
+test-long: servers tests $(PROGRAMS) ## The rest: 600 simulations, clients of updates, slow problems, more mutated inputs, recordings with pauses, user-mode Linux, fuzzers
 	@Tests/again --filter '$(call filter_of,$(LONG))'
 	.build/servers/bin/python Tests/Servers/mutated_inputs.py --programs $(PIPAM_PROGRAMS) --rounds 10
 	[ ! -x .build/servers/tofu/bin/tofu ] || .build/servers/bin/python Tests/Servers/tofu_month.py --whole
+	@$(submake) update-test
 	@$(submake) problem-test ARGS=--slow
 	@$(submake) replay-test ARGS=--pauses
 	@LAYOUTS=optional Tests/Layouts/run $(PIPAM_PROGRAMS)/pipam-observer

@@ -37,9 +37,10 @@ class Network:
         run('ip', 'address', 'add', HUB + '/24', 'dev', 'br0')
         run('ip', 'link', 'set', 'br0', 'up')
         for node in nodes:
-            self._join(node)
+            self.join(node)
 
-    def _join(self, node):
+    def join(self, node):
+        """Gives a node its namespace and its link to the bridge."""
         name = 'n{0}'.format(node)
         run('ip', 'netns', 'add', name)
         run('ip', 'link', 'add', 'v{0}'.format(node), 'type', 'veth', 'peer', 'name', 'eth0',

@@ -134,6 +134,25 @@ def a_secondary_is_started(lab):
         f'dig +short @{HUB} notified.{DOMAIN}'))
 
 
+@case('update_refused')
+def a_key_gets_the_rights_that_its_client_needs(lab):
+    settings = lab.leader.run(f'pipamctl key add script --for nsupdate --zone apps.{DOMAIN}')
+
+    def update(host):
+        write(host.path('/run/script.key'), settings, 0o600)
+        return host.attempt(
+            f"printf '%s\\n' 'server {host.address}' 'update add nas.{DOMAIN} 60 TXT here' send"
+            ' | nsupdate -k /run/script.key')
+    for host in lab.both:
+        wait(f'{host} refuses', lambda host=host: 'failed: REFUSED' in update(host).stderr)
+    problem = lab.see('update_refused')
+    problem.says(f'nas.{DOMAIN}')
+    problem.type('pipamctl key set script', lab.follower, script=f'script --zone {DOMAIN}')
+    problem.ends()
+    assert update(lab.follower).returncode == 0
+    lab.leader.run('pipamctl key remove script')
+
+
 @case('firewall_blocks')
 def the_firewall_gets_its_rules(lab):
     write(lab.proxmox.files.root / 'firewall/cluster.fw', '[OPTIONS]\nenable: 1\n', mode=0o640)

@@ -1,0 +1,203 @@
+#!/usr/bin/env python3
+"""Three agents take dynamic updates from nsupdate and from hand-made messages.
+
+    unshare --net --mount --pid --fork --kill-child --mount-proc \\
+        python cluster_updates.py --program .build/debug/pipam [--only CHECK...]
+
+Each function of CHECKS says what it shows; cluster_update_clients.py has the slow checks. Needs
+root. Prints one JSON object; the status is 1 if a check fails, and the logs are kept then.
+"""
+
+import base64
+import concurrent.futures
+
+import dns.query
+import dns.rcode
+import dns.tsig
+import update_lab
+from cluster_scenario import wait
+from update_lab import Lab, expect
+from update_messages import REVERSE, ZONE, Sender, pointer
+
+DHCID = 'AAEBY2/AuCccgoJbsaxcQc9TUapptP69lOjxfNuVAA2kjEA='
+FORGERIES = 100
+
+
+def nsupdate_writes_at_any_host(lab: Lab) -> None:
+    """Over UDP and TCP; the host that answers serves the change already."""
+    key, name = lab.key('script', 'nsupdate'), 'nas.' + ZONE
+    for node, host in enumerate(lab.unsigned, 1):
+        expect(lab.nsupdate(key, node, f'update delete {name} A',
+                            f'update add {name} 60 A 10.0.60.{node}', tcp=node == 2), '')
+        expect(host.data(name, 'A'), [f'10.0.60.{node}'])
+    lab.see(name, 'A', '10.0.60.3')
+    expect(lab.covers(name, 'A', 'script'), [None])
+    expect(lab.nsupdate(key, 1, f'prereq nxdomain {name}', f'update add {name} 60 TXT late'),
+           'update failed: YXDOMAIN')
+    expect(lab.unsigned[0].data(name, 'TXT'), [])
+    wait('the history names the key', lambda: 'script' in lab.control('history', name))
+    assert 'script' in lab.control('search', 'nas')
+
+
+def one_of_three_hosts_succeeds(lab: Lab) -> None:
+    """Updates that each demand an unused name arrive at all hosts at once."""
+    key = lab.key('race', 'nsupdate')
+
+    def take(name: str, number: int) -> str:
+        message = key.at[number].message()
+        message.absent(name)
+        message.add(name, 60, 'TXT', str(number))
+        return key.at[number].send(message)
+    with concurrent.futures.ThreadPoolExecutor(3) as pool:
+        for name in (f'race{number}' for number in range(5)):
+            codes = list(pool.map(take, [name] * 3, range(3)))
+            expect(sorted(codes), ['NOERROR', 'YXDOMAIN', 'YXDOMAIN'])
+            lab.see(name, 'TXT', f'"{codes.index("NOERROR")}"')
+
+
+def a_repeat_gets_the_first_answer(lab: Lab) -> None:
+    """Kea sends an update again after 100 ms, under a new id."""
+    host = lab.key('hasty', 'kea').at[1]
+    for _ in range(2):
+        message = host.message()
+        message.absent('phone')
+        message.add('phone', 60, 'A', '10.0.60.20')
+        message.add('phone', 60, 'DHCID', DHCID)
+        expect(host.send(message), 'NOERROR')
+    lab.see('phone', 'DHCID', 'AAEBY2/AuCccgoJbsaxcQc9TUapptP69 lOjxfNuVAA2kjEA=')
+
+
+def guests_keep_their_names(lab: Lab) -> None:
+    """A key's records at a guest's name and address are kept, and not served."""
+    host, reverse = lab.key('router', 'kea').at[0], pointer('10.0.1.1')
+    message = host.message(REVERSE)
+    message.delete(reverse, 'PTR')
+    message.add(reverse, 60, 'PTR', 'ubuntu.' + ZONE)
+    expect(host.send(message), 'NOERROR')
+    expect(host.add('app100', 'A', '10.0.60.30'), 'NOERROR')
+    expect(host.add('app100', 'AAAA', 'fd00::30'), 'NOERROR')
+    for name, kind, data in ((reverse, 'PTR', ['app100.' + ZONE]), ('app100', 'A', ['10.0.1.1']),
+                             ('app100', 'AAAA', [])):
+        expect(host.data(name, kind), data)
+        expect(lab.covers(name, kind, 'router'), ['guest 100'])
+    assert 'covered by guest 100' in lab.control('record', 'list')
+    expect(host.delete('app100'), 'NOERROR')
+    expect(host.delete(reverse, zone=REVERSE), 'NOERROR')
+    expect(lab.covers('app100', 'A', 'router'), [])
+    lab.see('app100', 'A', '10.0.1.1')
+    lab.see(reverse, 'PTR', 'app100.' + ZONE)
+    message = host.message()
+    message.absent('app101')
+    expect(host.send(message), 'YXDOMAIN')
+
+
+def later_owners_win(lab: Lab) -> None:
+    """The operator and a guest cover what a key had first; another key does not."""
+    first, second = (lab.key(name, 'nsupdate').at[0] for name in ('first', 'second'))
+    expect(first.add('wiki', 'A', '10.0.60.40'), 'NOERROR')
+    expect(second.add('wiki', 'A', '10.0.60.41'), 'NOERROR')
+    expect(lab.covers('wiki', 'A', 'second'), ['key first'])
+    expect(second.delete('wiki'), 'NOERROR')
+    lab.see('wiki', 'A', '10.0.60.40')
+    lab.control('record', 'add', 'wiki.' + ZONE, 'A', '10.0.60.42')
+    lab.see('wiki', 'A', '10.0.60.42')
+    lab.control('record', 'remove', 'wiki.' + ZONE, 'A', '10.0.60.42')
+    lab.see('wiki', 'A', '10.0.60.40')
+    lab.cluster.proxmox.command(do='set', vmid=104, config={'hostname': 'wiki'})
+    lab.see('wiki', 'A', '10.0.1.5')
+    expect(lab.covers('wiki', 'A', 'first'), ['guest 104'])
+
+
+def addresses_are_in_use(lab: Lab) -> None:
+    """Nobody gets an address that a key has named."""
+    host = lab.key('leases', 'kea').at[0]
+    expect(host.add('tv', 'A', '10.0.61.1'), 'NOERROR')
+    claim = {'subnet': '10.0.61.0/24', 'key': 'new', 'strategy': 'exact', 'address': '10.0.61.1'}
+    expect(lab.agents[0].ask('POST', '/v1/addresses/claim', claim, 60)[0], 409)
+    expect(host.delete('tv'), 'NOERROR')
+    expect(lab.agents[0].ask('POST', '/v1/addresses/claim', claim, 60)[0], 200)
+
+
+def rights_are_kept(lab: Lab) -> None:
+    """What lies outside a key's rights is refused, with all else in its message."""
+    host = lab.key('narrow', 'external-dns', '--zone', 'k8s.' + ZONE).at[0]
+    expect(host.add('shop.k8s', 'A', '10.0.60.50'), 'NOERROR')
+    expect(host.add('shop.k8s', 'MX', '10 mail.example.org.'), 'REFUSED')
+    expect(host.add('sub.k8s', 'NS', 'ns.example.org.'), 'REFUSED')
+    expect(host.add(pointer('10.0.60.50'), 'PTR', 'shop.k8s.' + ZONE, REVERSE), 'REFUSED')
+    message = host.message()
+    message.add('cart.k8s', 60, 'A', '10.0.60.51')
+    message.add('cart', 60, 'A', '10.0.60.51')
+    expect(host.send(message), 'REFUSED')
+    expect(host.data('cart.k8s', 'A'), [])
+    wait('it is a notice', lambda: 'update_refused' in lab.control('status', '--json'))
+    lab.control('key', 'set', 'narrow', '--zone', ZONE)
+    expect(host.add('cart', 'A', '10.0.60.51'), 'NOERROR')
+    expect(host.add('wpad', 'A', '10.0.60.51'), 'REFUSED')
+    lab.control('key', 'remove', 'narrow')
+    lab.see('cart', 'A')
+    lab.see('shop.k8s', 'A')
+    assert 'narrow' not in [key['name'] for key in lab.json('key', 'list')['keys']]
+    expect(rejection(host), 'PeerBadKey')
+
+
+def a_batch_is_written_and_transferred(lab: Lab) -> None:
+    """As external-dns does: 50 names with TTL 0 over TCP, one of them a guest's."""
+    host = lab.key('kubernetes', 'external-dns').at[2]
+    message = host.message()
+    for name in ['app200', *(f'svc{number}' for number in range(49))]:
+        message.add(name, 0, 'A', '10.0.60.60')
+        message.add('a-' + name, 0, 'TXT', '"heritage=external-dns,external-dns/owner=k"')
+    expect(host.send(message, tcp=True), 'NOERROR')
+    zone = host.transfer()
+    expect(len([record for record in zone if record[1:] == (0, 'A', '10.0.60.60')]), 49)
+    expect(host.data('app200', 'A'), ['10.0.2.1'])
+
+
+def a_long_text_is_read_back(lab: Lab) -> None:
+    """As dnsweaver does: a catalog of 3,500 octets over UDP, read by an unsigned query."""
+    host = lab.key('docker', 'dnsweaver').at[0]
+    catalog = ' '.join(f'"{number:0249}"' for number in range(14))
+    expect(host.add('_dnsweaver-catalog-0', 'TXT', catalog), 'NOERROR')
+    lab.see('_dnsweaver-catalog-0', 'TXT', catalog)
+
+
+def rejection(host: Sender) -> str:
+    """The response code, or the TSIG error, for an update that the host must not take."""
+    message = host.message()
+    message.add('forged', 60, 'TXT', str(message.id))
+    try:
+        return dns.rcode.to_text(
+            dns.query.tcp(message, host.address, host.timeout, host.port).rcode())
+    except dns.tsig.PeerError as error:
+        return type(error).__name__
+
+
+def forgeries_never_reach_the_log(lab: Lab) -> None:
+    """Unsigned updates, and those with a wrong secret or an unknown key."""
+    key = lab.key('honest', 'nsupdate')
+    before = lab.json('cluster', 'status')['applied_index']
+    for tsig, wanted in ((None, 'REFUSED'), (dns.tsig.Key('honest', bytes(32)), 'PeerBadSignature'),
+                         (dns.tsig.Key('unknown', key.tsig.secret), 'PeerBadKey')):
+        for number in range(FORGERIES):
+            expect(rejection(Sender(key.at[number % 3].address, tsig)), wanted)
+    expect(key.at[0].add('genuine', 'TXT', 'yes'), 'NOERROR')
+    lab.see('genuine', 'TXT', '"yes"')
+    # The agents write a few entries of their own meanwhile.
+    assert lab.json('cluster', 'status')['applied_index'] - before < FORGERIES / 2
+    for agent in lab.agents:
+        log = b''.join(path.read_bytes() for path in agent.state.glob('log/wal/*.wal'))
+        expect((b'genuine' in log, b'forged' in log), (True, False))
+    secret = base64.b64encode(key.tsig.secret).decode()
+    for text in (lab.control('key', 'list', '--json'), lab.control('history', '--json'),
+                 *((agent.directory / 'log').read_text() for agent in lab.agents)):
+        assert secret not in text
+
+
+CHECKS = [
+    nsupdate_writes_at_any_host, one_of_three_hosts_succeeds, a_repeat_gets_the_first_answer,
+    guests_keep_their_names, later_owners_win, addresses_are_in_use, rights_are_kept,
+    a_batch_is_written_and_transferred, a_long_text_is_read_back, forgeries_never_reach_the_log]
+
+if __name__ == '__main__':
+    update_lab.main(__doc__, CHECKS)

@@ -1,0 +1,132 @@
+"""Three agents that take dynamic updates at port 53, and checks that run against them."""
+
+import argparse
+import dataclasses
+import json
+import pathlib
+import subprocess
+import sys
+import time
+from collections.abc import Callable
+
+import cluster_network
+import cluster_scenario
+import dns.tsig
+from cluster_agents import Agent
+from cluster_history import control, leader
+from cluster_scenario import have_votes, wait
+from update_messages import ZONE, Sender, key_in
+
+NODES = [1, 2, 3]
+NAME_SERVERS = '[dns.name_servers]\n' + ''.join(
+    f'"ns{node}.{ZONE}" = ["{cluster_network.address(node)}"]\n' for node in NODES)
+
+
+@dataclasses.dataclass
+class Key:
+    """What `pipamctl key add` printed, and a sender with that key for each host."""
+
+    settings: str
+    tsig: dns.tsig.Key
+    at: list[Sender]
+
+
+def expect(found: object, wanted: object) -> None:
+    """Ends the scenario unless the two are equal."""
+    assert found == wanted, f'{found!r}, wanted {wanted!r}'
+
+
+class Lab:
+    """The cluster. Its guests are app100 at 10.0.1.1 to app304 at 10.0.3.5."""
+
+    def __init__(self, cluster: cluster_scenario.Cluster) -> None:
+        self.cluster, self.agents = cluster, cluster.agents
+        self.directory: pathlib.Path = self.agents[0].directory.parent
+        self.unsigned = [Sender(cluster_network.address(node)) for node in NODES]
+
+    def start(self, more: str = '') -> None:
+        """Starts the agents, with `more` at the end of their configuration."""
+        for agent in self.agents:
+            # A busy machine must not bring about an election, since updates fail during one.
+            agent.configuration.write_text(
+                agent.configuration.read_text().replace(':5300', ':53')
+                .replace('election_timeout = 1000', 'election_timeout = 3000')
+                .replace('[dns]\n', '[dns]\nsoa_minimum = 1\n') + NAME_SERVERS + more)
+            agent.enroll()
+            agent.start()
+        self.settle()
+
+    def settle(self) -> None:
+        """Waits until all hosts vote, and answer for the guests of all."""
+        wait('the cluster forms', lambda: have_votes(self.agents) and leader(self.agents))
+        for node in NODES:
+            self.see(f'app{node}00', 'A', f'10.0.{node}.1')
+
+    def leader(self) -> Agent:
+        """The agent that leads."""
+        return wait('somebody leads', lambda: leader(self.agents))
+
+    def control(self, *words: str) -> str:
+        """What pipamctl prints on the first host."""
+        return control(self.agents[0], *words)
+
+    def json(self, *words: str) -> dict:
+        """The same with --json."""
+        return json.loads(self.control(*words, '--json'))
+
+    def key(self, name: str, client: str, *options: str) -> Key:
+        """Adds a key, and waits until all hosts know it."""
+        settings = wait(f'the key {name} is added', lambda: self.control(
+            'key', 'add', name, '--for', client, *options))
+        tsig = key_in(name, settings)
+        key = Key(settings, tsig, [Sender(host.address, tsig) for host in self.unsigned])
+        for host in key.at:
+            wait(f'{host.address} knows {name}', lambda host=host: host.data(ZONE, 'SOA'))
+        return key
+
+    def see(self, name: str, kind: str, *data: str) -> None:
+        """Waits until all hosts answer with exactly these records."""
+        for host in self.unsigned:
+            wait(f'{host.address} has {name} {kind} {data}',
+                 lambda host=host: expect(host.data(name, kind), sorted(data)) is None)
+
+    def records(self, name: str, kind: str) -> list[dict]:
+        """The entries of `record list` for a name and a type."""
+        name = name if name.endswith('.') else f'{name}.{ZONE}'
+        return [record for record in self.json('record', 'list')['records']
+                if (record['name'], record['type']) == (name, kind)]
+
+    def covers(self, name: str, kind: str, key: str) -> list[str | None]:
+        """Who covers the key's record set, by `record list`; empty if the key has none."""
+        return [record.get('covered_by') for record in self.records(name, kind)
+                if record.get('key') == key]
+
+    def nsupdate(self, key: Key, node: int, *lines: str, tcp: bool = False) -> str:
+        """Sends one update with the printed key file; returns what nsupdate complains of."""
+        file = self.directory / 'nsupdate.key'
+        file.write_text(key.settings)
+        done = subprocess.run(
+            ['nsupdate', '-k', file, '-u', '20', *(['-v'] if tcp else [])], text=True, timeout=120,
+            input='\n'.join([f'server {cluster_network.address(node)}', *lines, 'send', '']),
+            capture_output=True, check=False)
+        expect(done.returncode != 0, bool(done.stderr))
+        return done.stderr.strip()
+
+
+def main(description: str, checks: list[Callable[[Lab], object]],
+         start: Callable[[Lab], None] = Lab.start) -> None:
+    """Runs the checks, or those that `--only` names, and prints the seconds that each took."""
+    parser = argparse.ArgumentParser(add_help=False)
+    parser.add_argument('--only', nargs='+', choices=[check.__name__ for check in checks])
+    options, sys.argv[1:] = parser.parse_known_args()
+
+    def carry_out(cluster: cluster_scenario.Cluster) -> dict:
+        lab, seconds = Lab(cluster), {}
+        chosen = [check for check in checks if not options.only or check.__name__ in options.only]
+        for step in [start, *chosen]:
+            print(step.__name__, file=sys.stderr, flush=True)
+            begun = time.monotonic()
+            step(lab)
+            seconds[step.__name__] = round(time.monotonic() - begun, 1)
+        return {'seconds': seconds}
+    cluster_scenario.run(description, NODES, 'pcu', carry_out)
