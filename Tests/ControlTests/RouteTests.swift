@@ -17,7 +17,7 @@ import control_fixture
             "/v1/cluster", "/v1/cluster?stale=false", "/v1/cluster/members",
             "/v1/cluster/members?stale=true", "/v1/config/difference", "/v1/addresses",
             "/v1/addresses?subnet=10.0.0.0/24&routing_domain=global&stale=true",
-            "/v1/addresses/export",
+            "/v1/addresses/export", "/v1/keys",
             "/v1/provisioned", "/v1/networks", "/v1/networks/addresses?network=10.0.0.0/24",
             "/v1/search?text=web", "/v1/hosts", "/v1/inventory", "/v1/targets?port=9100",
             "/v1/plan?", "/v1/zones/example.com/file", "/v1/openapi.yaml", "/v1/events",
@@ -77,6 +77,9 @@ import control_fixture
             ("/v1/networks/scan", #"{"network": "10.0.0.0/24", "from": "10.0.0.129"}"#),
             ("/v1/networks/set", #"{"network": "lan", "domain": "example.com"}"#),
             ("/v1/networks/remove", #"{"network": "lan"}"#),
+            ("/v1/keys/add", #"{"name": "router", "client": "kea"}"#),
+            ("/v1/keys/set", #"{"name": "router", "zones": ["dhcp.example.com"]}"#),
+            ("/v1/keys/remove", #"{"name": "router"}"#),
         ]
         try await RunningServer.with { server in
             for (path, body) in bodies {
@@ -87,8 +90,8 @@ import control_fixture
     }
 
     @Test func theRoutesOfThisTestAreAllThereAre() {
-        #expect(Route.all.filter { $0.operation.kind == .question }.count == 28)
-        #expect(Route.all.filter { $0.operation.kind == .action }.count == 48)
+        #expect(Route.all.filter { $0.operation.kind == .question }.count == 29)
+        #expect(Route.all.filter { $0.operation.kind == .action }.count == 51)
     }
 
     @Test func badQuestionsAreRefused() async throws {

@@ -108,6 +108,7 @@ import control_fixture
         check(try await service.conflicts(), \.text)
         check(try await service.clusterMembers(), \.text)
         check(try await service.provisioned(), \.text)
+        check(try await service.updateKeys(), \.text)
         check(
             try await service.addresses(AddressQuery(subnet: nil, routingDomain: nil)), \.text)
     }

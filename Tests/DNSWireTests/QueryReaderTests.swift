@@ -93,8 +93,8 @@ struct RFC1035Section4_1 {
     }
 
     @Test func otherOpcodesAreNotLookedInto() {
-        guard case .reject(_, .notImplemented) = read(header([9, 9, 9, 9], flags: [0x28, 0])) else {
-            Issue.record("UPDATE is not implemented")
+        guard case .reject(_, .notImplemented) = read(header([9, 9, 9, 9], flags: [0x20, 0])) else {
+            Issue.record("NOTIFY is not implemented")
             return
         }
     }

@@ -9,7 +9,7 @@ FUZZ_RUN := -max_total_time=$(SECONDS) -timeout=5 -print_final_stats=1 -artifact
 FUZZ_C := -I Sources/System/COpenSSL -I Sources/System/CLDNS -I .build/fuzz/modules/CSystemCalls
 
 .PHONY: fuzz
-fuzz: fuzz-query fuzz-answer fuzz-reply fuzz-stream fuzz-tsig fuzz-frame fuzz-zone fuzz-host ## Feed what reads strangers' bytes with random ones (SECONDS=n)
+fuzz: fuzz-query fuzz-answer fuzz-reply fuzz-stream fuzz-tsig fuzz-update fuzz-frame fuzz-zone fuzz-host ## Feed what reads strangers' bytes with random ones (SECONDS=n)
 
 # The code for HMACs is a module of its own, as it is for DNSWire.
 FUZZ_HMAC := $(addprefix Sources/Platform/OpenSSL/,MessageCode.swift OpenSSLError.swift SHA1Hasher.swift SHA256Hasher.swift)
@@ -29,6 +29,12 @@ fuzz-tsig: fuzz-hmac
 	$(FUZZ) -o .build/fuzz/tsig Tests/Fuzz/TSIGFuzz.swift $(FUZZ_WIRE)
 	.build/fuzz/tsig $(FUZZ_RUN) -max_len=1000 .build/fuzz/signatures Tests/Fuzz/Seeds/tsig
 
+.PHONY: fuzz-update
+fuzz-update: fuzz-hmac
+	@mkdir -p .build/fuzz/updates
+	$(FUZZ) -o .build/fuzz/update Tests/Fuzz/UpdateFuzz.swift $(FUZZ_WIRE)
+	.build/fuzz/update $(FUZZ_RUN) -max_len=2000 .build/fuzz/updates Tests/Fuzz/Seeds/update
+
 .PHONY: fuzz-query
 fuzz-query: fuzz-hmac
 	@mkdir -p .build/fuzz/corpus
@@ -39,7 +45,7 @@ fuzz-query: fuzz-hmac
 # answers.
 FUZZ_ANSWER := $(wildcard $(addprefix Sources/Publish/Nameserver/,Answering/*.swift Answering/*/*.swift \
     Table/*.swift Transfers/Announcer.swift Transfers/TransferSettings.swift ZoneStore.swift NameserverError.swift \
-    NameserverSettings.swift PrivateZones.swift Dnstap/DnstapSettings.swift))
+    NameserverSettings.swift PrivateZones.swift Dnstap/DnstapSettings.swift Updates/UpdateDesk.swift))
 
 .PHONY: fuzz-wire
 fuzz-wire: fuzz-hmac

@@ -136,7 +136,9 @@ struct RFC1035Section4_1_1 {
         var query = TestQuery("www.example.com", .a)
         query.flags |= opcode << 11
         let raw = try #require(try TestServer(exampleStore()).raw(query.wire))
-        let head = [0x1234, 0x8104 | opcode << 11, 1, 0, 0, 0].flatMap(octets)
+        // An update without a signature is refused.
+        let flags: UInt16 = opcode == 5 ? 0x8105 : 0x8104
+        let head = [0x1234, flags | opcode << 11, 1, 0, 0, 0].flatMap(octets)
         #expect(raw == head + query.wire.dropFirst(12))
     }
 

@@ -20,7 +20,7 @@ import Testing
         var query = Self.question
         query.flags |= opcode << 11
         let answer = try ask(query.wire, transport)
-        #expect(answer.code == ResponseCode.notImplemented.rawValue)
+        #expect(answer.code == (opcode == 5 ? ResponseCode.refused : .notImplemented).rawValue)
         #expect(answer.optPayloadOctets == 1_232 && answer.question == Self.asked)
         query.payloadOctets = nil
         #expect(try ask(query.wire, transport).optPayloadOctets == nil)

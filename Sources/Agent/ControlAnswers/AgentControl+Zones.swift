@@ -44,10 +44,12 @@ extension AgentControl {
         if let name = query.zone { zones = [try Self.zone(name, in: state)] }
         let owner = query.name.flatMap { DomainName($0) }
         if query.name != nil, owner == nil { return RecordListAnswer(index: state.index) }
-        let records = zones.flatMap { zone in
-            zone.allSets.filter { set in
-                (owner == nil || set.key.owner == owner) && (type == nil || set.key.type == type)
-            }.flatMap { list.items($0, in: zone) }
+        let records = zones.flatMap { zone -> [RecordItem] in
+            let isAsked = { (key: RecordSetKey) in
+                (owner == nil || key.owner == owner) && (type == nil || key.type == type)
+            }
+            return zone.allSets.filter { isAsked($0.key) }.flatMap { list.items($0, in: zone) }
+                + list.coveredItems(in: zone, where: isAsked)
         }
         return RecordListAnswer(
             index: state.index,
@@ -95,7 +97,32 @@ private struct RecordLister {
         }
     }
 
+    /// The records of keys that are kept but not published.
+    func coveredItems(in zone: Zone, where isAsked: (RecordSetKey) -> Bool) -> [RecordItem] {
+        let zones = state.zones
+        let names = zones.provisioned.keyed.byName.keys.filter { zones.apex(of: $0) == zone.apex }
+        return names.sorted().flatMap { zones.keyedSets(at: $0) }
+            .filter { $0.cover != nil && isAsked($0.set.records.key) }
+            .flatMap { items($0.set, coveredBy: $0.cover, in: zone) }
+    }
+
+    private func items(_ keyed: KeyedSet, coveredBy cover: Cover?, in zone: Zone) -> [RecordItem] {
+        let set = keyed.records
+        return set.presentations.map { data in
+            var item = RecordItem(
+                zone: zone.apex.description, name: set.key.owner.description,
+                type: set.key.type.description, ttl: set.ttlSeconds, data: data,
+                origin: .provisioned, since: keyed.sinceSeconds,
+                providers: cover == nil ? view.states(of: set.key) : [])
+            (item.key, item.coveredBy) = (keyed.keyName, cover?.description)
+            return item
+        }
+    }
+
     func items(_ set: RecordSet, in zone: Zone) -> [RecordItem] {
+        if let keyed = state.zones.uncoveredSet(set.key), keyed.records == set {
+            return items(keyed, coveredBy: nil, in: zone)
+        }
         let states = view.states(of: set.key)
         let guest = guestsByName[set.key.owner]
         let place = state.zones.place(of: set.key, in: zone.apex)

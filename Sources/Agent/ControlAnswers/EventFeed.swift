@@ -88,6 +88,8 @@ package struct EventFeed: Sendable {
         case .edit(.guest(let edit)): [("guest changed by the operator", edit.guest.vmid)]
         case .edit(.entries(let edit)):
             [("\(Wording.count(edit.changes.count, "entry", "entries")) changed", nil)]
+        case .keyed(.update(let update)): [("update with key \(update.keyName)", nil)]
+        case .keyed(let change): [("key \(change.keyName) changed", nil)]
         case .edit(.undo): [("a change undone", nil)]
         case .edit(.forget(let ids)): each(ids.map(\.vmid), "guest forgotten", "guests forgotten")
         case .reportHosts(let hosts): [("\(Wording.count(hosts.count, "host")) reported", nil)]

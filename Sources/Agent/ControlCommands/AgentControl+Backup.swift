@@ -30,14 +30,11 @@ extension AgentControl {
             throw .unavailable(
                 "this host has nothing of a cluster yet", remedy: "pipamctl cluster status")
         }
-        let needed = Set(
-            state.zones.signed.values.flatMap(\.keys).compactMap {
-                ClusterSecret.id(of: $0.sealedPrivateKey)
-            })
+        let needed = state.usedSecrets
         let secrets = signing.keys.secrets.all.filter { needed.contains($0.id) }
         guard secrets.count == needed.count else {
             throw .unavailable(
-                "this host does not know all secrets that zones' keys are sealed with",
+                "this host does not know all secrets that keys are sealed with",
                 remedy: "run pipamctl backup on another host, or try again in a minute")
         }
         do {
@@ -82,7 +79,9 @@ extension AgentControl {
         let displaced = await stateStore.read { $0.claimsDisplaced(in: backup) }
         if !request.dryRun {
             var handed = backup
-            handed.handOver(to: cluster, keys: try resealedKeys(of: content))
+            handed.handOver(
+                to: cluster, keys: try resealedKeys(of: content),
+                updateSecrets: try resealedUpdateSecrets(of: content))
             for command in handed.restoringCommands(as: .random(in: 1 ... .max)) {
                 let receipt = try await submit(command)
                 if let refusal = receipt.outcomes.first?.refusal {
@@ -117,6 +116,23 @@ extension AgentControl {
             }
         }
         return keys
+    }
+
+    /// The same for the secrets of its keys for dynamic updates.
+    private func resealedUpdateSecrets(
+        of content: BackupContent
+    ) throws(ControlError) -> [String: [UInt8]] {
+        let others = SecretStore()
+        for secret in content.secrets { others.add(secret) }
+        var sealed: [String: [UInt8]] = [:]
+        for (name, key) in content.state.updateKeys {
+            do throws(SecretError) {
+                sealed[name] = try key.secret(from: others, sealedWith: signing.keys.secrets)
+            } catch {
+                throw .unavailable("the key \(name): \(error)", remedy: "try again in a minute")
+            }
+        }
+        return sealed
     }
 
     private static func restoreError(_ refusal: Refusal) -> ControlError {
@@ -157,6 +173,8 @@ extension AgentControl {
                 + "\(Wording.time(state.clockSeconds)), "
                 + "\(Wording.count(minutes, "minute")) old"
         let noted = state.guests.values.count { !$0.guest.comment.isEmpty }
+        let count = state.updateKeys.count
+        let keys = count == 0 ? "" : ", \(Wording.count(count, "key")) for dynamic updates"
         let notes =
             noted == 0
             ? "" : ", the notes of \(Wording.count(noted, "guest")) with any passwords in them"
@@ -172,7 +190,7 @@ extension AgentControl {
                 Wording.count(state.zones.signed.count, "signed zone"),
                 Wording.count(state.zones.provisioned.count, "record set") + " of Foreman's",
                 Wording.count(state.guests.count, "guest"), "the settings",
-            ].joined(separator: ", ") + notes,
+            ].joined(separator: ", ") + keys + notes,
         ]
     }
 }

@@ -224,6 +224,8 @@ package struct Agent: Sendable {
                 restored: { [cluster] in await cluster.restored() }),
             CookieService(
                 secretStore: cluster.secrets, changed: cluster.secretsChanged, store: store),
+            UpdateService(
+                desk: store.updates, stateStore: stateStore, secrets: cluster.secrets, parts: parts),
         ]
     }
 

@@ -495,6 +495,14 @@ package nonisolated struct MessageCommand: @unchecked Sendable {
     set {_uniqueStorage()._body = .edit(newValue)}
   }
 
+  package var keyed: MessageKeyedChange {
+    get {
+      if case .keyed(let v)? = _storage._body {return v}
+      return MessageKeyedChange()
+    }
+    set {_uniqueStorage()._body = .keyed(newValue)}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package nonisolated enum OneOf_Body: Equatable, Sendable {
@@ -545,6 +553,7 @@ package nonisolated struct MessageCommand: @unchecked Sendable {
     case turnClockBack(MessageTurnClockBack)
     case changeNetwork(MessageChangeNetwork)
     case edit(MessageEdit)
+    case keyed(MessageKeyedChange)
 
   }
 
@@ -1881,6 +1890,200 @@ package nonisolated struct MessageProvisionedRecords: Sendable {
 
   fileprivate var _key: MessageRecordSetKey? = nil
   fileprivate var _mac: UInt64? = nil
+}
+
+/// A TSIG key for dynamic updates, with its rights.
+package nonisolated struct MessageUpdateKey: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var name: String = String()
+
+  package var client: String = String()
+
+  package var sealedSecret: Data = Data()
+
+  package var subtrees: [String] = []
+
+  package var networks: [String] = []
+
+  package var types: [UInt64] = []
+
+  package var isForChallenges: Bool = false
+
+  package var apexPrefixes: [String] = []
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+}
+
+/// A record set that belongs to such a key.
+package nonisolated struct MessageKeyedSet: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var keyName: String = String()
+
+  package var set: MessageStaticSet {
+    get {_set ?? MessageStaticSet()}
+    set {_set = newValue}
+  }
+  /// Returns true if `set` has been explicitly set.
+  package var hasSet: Bool {self._set != nil}
+  /// Clears the value of `set`. Subsequent reads from it will return its default value.
+  package mutating func clearSet() {self._set = nil}
+
+  package var sinceSeconds: UInt64 = 0
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+
+  fileprivate var _set: MessageStaticSet? = nil
+}
+
+/// An update whose repeats succeed as it did.
+package nonisolated struct MessageRecentUpdate: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var digest: Data = Data()
+
+  package var seconds: UInt64 = 0
+
+  package var names: [String] = []
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+}
+
+/// A change of a key for dynamic updates, or of its records. From level 4 on.
+package nonisolated struct MessageKeyedChange: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var change: MessageKeyedChange.OneOf_Change? = nil
+
+  package var add: MessageUpdateKey {
+    get {
+      if case .add(let v)? = change {return v}
+      return MessageUpdateKey()
+    }
+    set {change = .add(newValue)}
+  }
+
+  /// The secret stays.
+  package var setRights: MessageUpdateKey {
+    get {
+      if case .setRights(let v)? = change {return v}
+      return MessageUpdateKey()
+    }
+    set {change = .setRights(newValue)}
+  }
+
+  package var remove: String {
+    get {
+      if case .remove(let v)? = change {return v}
+      return String()
+    }
+    set {change = .remove(newValue)}
+  }
+
+  package var reseal: MessageKeyedChange.Reseal {
+    get {
+      if case .reseal(let v)? = change {return v}
+      return MessageKeyedChange.Reseal()
+    }
+    set {change = .reseal(newValue)}
+  }
+
+  package var update: MessageKeyedChange.Update {
+    get {
+      if case .update(let v)? = change {return v}
+      return MessageKeyedChange.Update()
+    }
+    set {change = .update(newValue)}
+  }
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package nonisolated enum OneOf_Change: Equatable, Sendable {
+    case add(MessageUpdateKey)
+    /// The secret stays.
+    case setRights(MessageUpdateKey)
+    case remove(String)
+    case reseal(MessageKeyedChange.Reseal)
+    case update(MessageKeyedChange.Update)
+
+  }
+
+  package nonisolated struct Step: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    /// A number of `ZoneUpdate.Kind`.
+    package var kind: UInt32 = 0
+
+    package var key: MessageRecordSetKey {
+      get {_key ?? MessageRecordSetKey()}
+      set {_key = newValue}
+    }
+    /// Returns true if `key` has been explicitly set.
+    package var hasKey: Bool {self._key != nil}
+    /// Clears the value of `key`. Subsequent reads from it will return its default value.
+    package mutating func clearKey() {self._key = nil}
+
+    package var ttlSeconds: UInt32 = 0
+
+    package var data: Data = Data()
+
+    package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    package init() {}
+
+    fileprivate var _key: MessageRecordSetKey? = nil
+  }
+
+  package nonisolated struct Update: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    package var keyName: String = String()
+
+    package var zone: String = String()
+
+    package var steps: [MessageKeyedChange.Step] = []
+
+    package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    package init() {}
+  }
+
+  package nonisolated struct Reseal: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    package var keyName: String = String()
+
+    package var former: Data = Data()
+
+    package var sealedSecret: Data = Data()
+
+    package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    package init() {}
+  }
+
+  package init() {}
 }
 
 /// These guests were found missing or different at an IPAM server. From level 2 on.
@@ -5358,6 +5561,31 @@ package nonisolated struct MessageSnapshotRecord: Sendable {
     set {record = .provisionedRecords(newValue)}
   }
 
+  /// From level 4 on. The sets of one name are in the order in which they came.
+  package var updateKey: MessageUpdateKey {
+    get {
+      if case .updateKey(let v)? = record {return v}
+      return MessageUpdateKey()
+    }
+    set {record = .updateKey(newValue)}
+  }
+
+  package var keyedSet: MessageKeyedSet {
+    get {
+      if case .keyedSet(let v)? = record {return v}
+      return MessageKeyedSet()
+    }
+    set {record = .keyedSet(newValue)}
+  }
+
+  package var recentUpdate: MessageRecentUpdate {
+    get {
+      if case .recentUpdate(let v)? = record {return v}
+      return MessageRecentUpdate()
+    }
+    set {record = .recentUpdate(newValue)}
+  }
+
   package var reservation: MessageReservation {
     get {
       if case .reservation(let v)? = record {return v}
@@ -5439,6 +5667,10 @@ package nonisolated struct MessageSnapshotRecord: Sendable {
     /// In several pieces if there are many.
     case providerMarks(MessageProviderMarks)
     case provisionedRecords(MessageProvisionedRecords)
+    /// From level 4 on. The sets of one name are in the order in which they came.
+    case updateKey(MessageUpdateKey)
+    case keyedSet(MessageKeyedSet)
+    case recentUpdate(MessageRecentUpdate)
     case reservation(MessageReservation)
     case allocation(MessageAllocation)
     /// From level 4 on, as are the revisions after them, the latest last.
@@ -6394,7 +6626,7 @@ nonisolated extension MessageNodeKey: SwiftProtobuf.Message, SwiftProtobuf._Mess
 
 nonisolated extension MessageCommand: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Command"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}time_seconds\0\u{1}found\0\u{1}configure\0\u{3}report_guests\0\u{3}report_hosts\0\u{3}report_gone\0\u{1}advance\0\u{3}record_writes\0\u{1}owe\0\u{1}approve\0\u{3}release_brake\0\u{3}pause_publishing\0\u{3}report_sdn\0\u{1}term\0\u{3}covered_nodes\0\u{3}report_member\0\u{3}request_join\0\u{3}allow_replacement\0\u{3}settle_settings\0\u{3}raise_level\0\u{3}claim_address\0\u{3}settle_claim\0\u{3}turn_clock_back\0\u{3}change_network\0\u{1}edit\0\u{4}\u{f}edit_records\0\u{3}stage_records\0\u{3}import_zone\0\u{3}remove_zone\0\u{4}\u{7}sign_zone\0\u{3}publish_zone\0\u{3}unsign_zone\0\u{4}\u{8}keep_secret\0\u{3}share_secret\0\u{4}'reverse_zone\0\u{4}d\u{1}owe_guests\0\u{3}record_guests\0\u{4}\u{13}provision_record\0\u{3}reserve_address\0\u{3}free_address\0\u{2}\u{12}author\0\u{3}hide_guest\0\u{3}restore_state\0\u{3}stage_backup\0\u{3}restore_backup\0\u{4}\u{10}keep_marks\0\u{3}forget_provider\0\u{4}\u{13}report_links\0\u{3}report_devices\0\u{4};allocate_address\0\u{4}<change_sdn\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}time_seconds\0\u{1}found\0\u{1}configure\0\u{3}report_guests\0\u{3}report_hosts\0\u{3}report_gone\0\u{1}advance\0\u{3}record_writes\0\u{1}owe\0\u{1}approve\0\u{3}release_brake\0\u{3}pause_publishing\0\u{3}report_sdn\0\u{1}term\0\u{3}covered_nodes\0\u{3}report_member\0\u{3}request_join\0\u{3}allow_replacement\0\u{3}settle_settings\0\u{3}raise_level\0\u{3}claim_address\0\u{3}settle_claim\0\u{3}turn_clock_back\0\u{3}change_network\0\u{1}edit\0\u{4}\u{f}edit_records\0\u{3}stage_records\0\u{3}import_zone\0\u{3}remove_zone\0\u{4}\u{7}sign_zone\0\u{3}publish_zone\0\u{3}unsign_zone\0\u{4}\u{8}keep_secret\0\u{3}share_secret\0\u{4}'reverse_zone\0\u{4}d\u{1}owe_guests\0\u{3}record_guests\0\u{4}\u{13}provision_record\0\u{3}reserve_address\0\u{3}free_address\0\u{2}\u{12}author\0\u{3}hide_guest\0\u{3}restore_state\0\u{3}stage_backup\0\u{3}restore_backup\0\u{4}\u{10}keep_marks\0\u{3}forget_provider\0\u{4}\u{13}report_links\0\u{3}report_devices\0\u{4};allocate_address\0\u{4}<change_sdn\0\u{2}\u{14}keyed\0")
 
   fileprivate class _StorageClass {
     var _timeSeconds: UInt64 = 0
@@ -7050,6 +7282,19 @@ nonisolated extension MessageCommand: SwiftProtobuf.Message, SwiftProtobuf._Mess
             _storage._body = .changeSdn(v)
           }
         }()
+        case 420: try {
+          var v: MessageKeyedChange?
+          var hadOneofValue = false
+          if let current = _storage._body {
+            hadOneofValue = true
+            if case .keyed(let m) = current {v = m}
+          }
+          try decoder.decodeSingularMessageField(value: &v)
+          if let v = v {
+            if hadOneofValue {try decoder.handleConflictingOneOf()}
+            _storage._body = .keyed(v)
+          }
+        }()
         default: break
         }
       }
@@ -7268,6 +7513,10 @@ nonisolated extension MessageCommand: SwiftProtobuf.Message, SwiftProtobuf._Mess
       case .changeSdn?: try {
         guard case .changeSdn(let v)? = _storage._body else { preconditionFailure() }
         try visitor.visitSingularMessageField(value: v, fieldNumber: 400)
+      }()
+      case .keyed?: try {
+        guard case .keyed(let v)? = _storage._body else { preconditionFailure() }
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 420)
       }()
       default: break
       }
@@ -9273,6 +9522,397 @@ nonisolated extension MessageProvisionedRecords: SwiftProtobuf.Message, SwiftPro
     if lhs.requester != rhs.requester {return false}
     if lhs._mac != rhs._mac {return false}
     if lhs.sinceSeconds != rhs.sinceSeconds {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageUpdateKey: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".UpdateKey"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{1}client\0\u{3}sealed_secret\0\u{1}subtrees\0\u{1}networks\0\u{1}types\0\u{3}is_for_challenges\0\u{3}apex_prefixes\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularStringField(value: &self.name) }()
+      case 2: try { try decoder.decodeSingularStringField(value: &self.client) }()
+      case 3: try { try decoder.decodeSingularBytesField(value: &self.sealedSecret) }()
+      case 4: try { try decoder.decodeRepeatedStringField(value: &self.subtrees) }()
+      case 5: try { try decoder.decodeRepeatedStringField(value: &self.networks) }()
+      case 6: try { try decoder.decodeRepeatedUInt64Field(value: &self.types) }()
+      case 7: try { try decoder.decodeSingularBoolField(value: &self.isForChallenges) }()
+      case 8: try { try decoder.decodeRepeatedStringField(value: &self.apexPrefixes) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.name.isEmpty {
+      try visitor.visitSingularStringField(value: self.name, fieldNumber: 1)
+    }
+    if !self.client.isEmpty {
+      try visitor.visitSingularStringField(value: self.client, fieldNumber: 2)
+    }
+    if !self.sealedSecret.isEmpty {
+      try visitor.visitSingularBytesField(value: self.sealedSecret, fieldNumber: 3)
+    }
+    if !self.subtrees.isEmpty {
+      try visitor.visitRepeatedStringField(value: self.subtrees, fieldNumber: 4)
+    }
+    if !self.networks.isEmpty {
+      try visitor.visitRepeatedStringField(value: self.networks, fieldNumber: 5)
+    }
+    if !self.types.isEmpty {
+      try visitor.visitPackedUInt64Field(value: self.types, fieldNumber: 6)
+    }
+    if self.isForChallenges != false {
+      try visitor.visitSingularBoolField(value: self.isForChallenges, fieldNumber: 7)
+    }
+    if !self.apexPrefixes.isEmpty {
+      try visitor.visitRepeatedStringField(value: self.apexPrefixes, fieldNumber: 8)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageUpdateKey, rhs: MessageUpdateKey) -> Bool {
+    if lhs.name != rhs.name {return false}
+    if lhs.client != rhs.client {return false}
+    if lhs.sealedSecret != rhs.sealedSecret {return false}
+    if lhs.subtrees != rhs.subtrees {return false}
+    if lhs.networks != rhs.networks {return false}
+    if lhs.types != rhs.types {return false}
+    if lhs.isForChallenges != rhs.isForChallenges {return false}
+    if lhs.apexPrefixes != rhs.apexPrefixes {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageKeyedSet: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".KeyedSet"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}key_name\0\u{1}set\0\u{3}since_seconds\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularStringField(value: &self.keyName) }()
+      case 2: try { try decoder.decodeSingularMessageField(value: &self._set) }()
+      case 3: try { try decoder.decodeSingularUInt64Field(value: &self.sinceSeconds) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    if !self.keyName.isEmpty {
+      try visitor.visitSingularStringField(value: self.keyName, fieldNumber: 1)
+    }
+    try { if let v = self._set {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
+    } }()
+    if self.sinceSeconds != 0 {
+      try visitor.visitSingularUInt64Field(value: self.sinceSeconds, fieldNumber: 3)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageKeyedSet, rhs: MessageKeyedSet) -> Bool {
+    if lhs.keyName != rhs.keyName {return false}
+    if lhs._set != rhs._set {return false}
+    if lhs.sinceSeconds != rhs.sinceSeconds {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageRecentUpdate: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".RecentUpdate"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}digest\0\u{1}seconds\0\u{1}names\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularBytesField(value: &self.digest) }()
+      case 2: try { try decoder.decodeSingularUInt64Field(value: &self.seconds) }()
+      case 3: try { try decoder.decodeRepeatedStringField(value: &self.names) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.digest.isEmpty {
+      try visitor.visitSingularBytesField(value: self.digest, fieldNumber: 1)
+    }
+    if self.seconds != 0 {
+      try visitor.visitSingularUInt64Field(value: self.seconds, fieldNumber: 2)
+    }
+    if !self.names.isEmpty {
+      try visitor.visitRepeatedStringField(value: self.names, fieldNumber: 3)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageRecentUpdate, rhs: MessageRecentUpdate) -> Bool {
+    if lhs.digest != rhs.digest {return false}
+    if lhs.seconds != rhs.seconds {return false}
+    if lhs.names != rhs.names {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageKeyedChange: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".KeyedChange"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}add\0\u{3}set_rights\0\u{1}remove\0\u{1}reseal\0\u{1}update\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try {
+        var v: MessageUpdateKey?
+        var hadOneofValue = false
+        if let current = self.change {
+          hadOneofValue = true
+          if case .add(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.change = .add(v)
+        }
+      }()
+      case 2: try {
+        var v: MessageUpdateKey?
+        var hadOneofValue = false
+        if let current = self.change {
+          hadOneofValue = true
+          if case .setRights(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.change = .setRights(v)
+        }
+      }()
+      case 3: try {
+        var v: String?
+        try decoder.decodeSingularStringField(value: &v)
+        if let v = v {
+          if self.change != nil {try decoder.handleConflictingOneOf()}
+          self.change = .remove(v)
+        }
+      }()
+      case 4: try {
+        var v: MessageKeyedChange.Reseal?
+        var hadOneofValue = false
+        if let current = self.change {
+          hadOneofValue = true
+          if case .reseal(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.change = .reseal(v)
+        }
+      }()
+      case 5: try {
+        var v: MessageKeyedChange.Update?
+        var hadOneofValue = false
+        if let current = self.change {
+          hadOneofValue = true
+          if case .update(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.change = .update(v)
+        }
+      }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    switch self.change {
+    case .add?: try {
+      guard case .add(let v)? = self.change else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
+    }()
+    case .setRights?: try {
+      guard case .setRights(let v)? = self.change else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
+    }()
+    case .remove?: try {
+      guard case .remove(let v)? = self.change else { preconditionFailure() }
+      try visitor.visitSingularStringField(value: v, fieldNumber: 3)
+    }()
+    case .reseal?: try {
+      guard case .reseal(let v)? = self.change else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 4)
+    }()
+    case .update?: try {
+      guard case .update(let v)? = self.change else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 5)
+    }()
+    case nil: break
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageKeyedChange, rhs: MessageKeyedChange) -> Bool {
+    if lhs.change != rhs.change {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageKeyedChange.Step: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = MessageKeyedChange.protoMessageName + ".Step"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}kind\0\u{1}key\0\u{3}ttl_seconds\0\u{1}data\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt32Field(value: &self.kind) }()
+      case 2: try { try decoder.decodeSingularMessageField(value: &self._key) }()
+      case 3: try { try decoder.decodeSingularUInt32Field(value: &self.ttlSeconds) }()
+      case 4: try { try decoder.decodeSingularBytesField(value: &self.data) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    if self.kind != 0 {
+      try visitor.visitSingularUInt32Field(value: self.kind, fieldNumber: 1)
+    }
+    try { if let v = self._key {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
+    } }()
+    if self.ttlSeconds != 0 {
+      try visitor.visitSingularUInt32Field(value: self.ttlSeconds, fieldNumber: 3)
+    }
+    if !self.data.isEmpty {
+      try visitor.visitSingularBytesField(value: self.data, fieldNumber: 4)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageKeyedChange.Step, rhs: MessageKeyedChange.Step) -> Bool {
+    if lhs.kind != rhs.kind {return false}
+    if lhs._key != rhs._key {return false}
+    if lhs.ttlSeconds != rhs.ttlSeconds {return false}
+    if lhs.data != rhs.data {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageKeyedChange.Update: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = MessageKeyedChange.protoMessageName + ".Update"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}key_name\0\u{1}zone\0\u{1}steps\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularStringField(value: &self.keyName) }()
+      case 2: try { try decoder.decodeSingularStringField(value: &self.zone) }()
+      case 3: try { try decoder.decodeRepeatedMessageField(value: &self.steps) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.keyName.isEmpty {
+      try visitor.visitSingularStringField(value: self.keyName, fieldNumber: 1)
+    }
+    if !self.zone.isEmpty {
+      try visitor.visitSingularStringField(value: self.zone, fieldNumber: 2)
+    }
+    if !self.steps.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.steps, fieldNumber: 3)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageKeyedChange.Update, rhs: MessageKeyedChange.Update) -> Bool {
+    if lhs.keyName != rhs.keyName {return false}
+    if lhs.zone != rhs.zone {return false}
+    if lhs.steps != rhs.steps {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageKeyedChange.Reseal: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = MessageKeyedChange.protoMessageName + ".Reseal"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}key_name\0\u{1}former\0\u{3}sealed_secret\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularStringField(value: &self.keyName) }()
+      case 2: try { try decoder.decodeSingularBytesField(value: &self.former) }()
+      case 3: try { try decoder.decodeSingularBytesField(value: &self.sealedSecret) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.keyName.isEmpty {
+      try visitor.visitSingularStringField(value: self.keyName, fieldNumber: 1)
+    }
+    if !self.former.isEmpty {
+      try visitor.visitSingularBytesField(value: self.former, fieldNumber: 2)
+    }
+    if !self.sealedSecret.isEmpty {
+      try visitor.visitSingularBytesField(value: self.sealedSecret, fieldNumber: 3)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageKeyedChange.Reseal, rhs: MessageKeyedChange.Reseal) -> Bool {
+    if lhs.keyName != rhs.keyName {return false}
+    if lhs.former != rhs.former {return false}
+    if lhs.sealedSecret != rhs.sealedSecret {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -14673,7 +15313,7 @@ nonisolated extension MessageGuestFilter: SwiftProtobuf.Message, SwiftProtobuf._
 
 nonisolated extension MessageSnapshotRecord: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".SnapshotRecord"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}header\0\u{1}member\0\u{3}pending_join\0\u{1}proposals\0\u{1}serial\0\u{1}guest\0\u{1}claim\0\u{1}brake\0\u{1}provider\0\u{1}owed\0\u{3}former_provider\0\u{1}end\0\u{1}journal\0\u{3}ended_claim\0\u{3}own_entries\0\u{1}revision\0\u{4}\u{4}static_zone\0\u{1}statics\0\u{1}stage\0\u{4}\u{8}signed_zone\0\u{3}signed_sets\0\u{2}\u{9}secret\0\u{4}<zone_change\0\u{4}d\u{1}guest_ledger\0\u{4}\u{14}provisioned_records\0\u{1}reservation\0\u{4}\u{16}backup_part\0\u{4}\u{11}provider_marks\0\u{4}\u{14}host_links\0\u{3}network_devices\0\u{2};allocation\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}header\0\u{1}member\0\u{3}pending_join\0\u{1}proposals\0\u{1}serial\0\u{1}guest\0\u{1}claim\0\u{1}brake\0\u{1}provider\0\u{1}owed\0\u{3}former_provider\0\u{1}end\0\u{1}journal\0\u{3}ended_claim\0\u{3}own_entries\0\u{1}revision\0\u{4}\u{4}static_zone\0\u{1}statics\0\u{1}stage\0\u{4}\u{8}signed_zone\0\u{3}signed_sets\0\u{2}\u{9}secret\0\u{4}<zone_change\0\u{4}d\u{1}guest_ledger\0\u{4}\u{14}provisioned_records\0\u{1}reservation\0\u{4}\u{16}backup_part\0\u{4}\u{11}provider_marks\0\u{4}\u{14}host_links\0\u{3}network_devices\0\u{2};allocation\0\u{4}P\u{1}update_key\0\u{3}keyed_set\0\u{3}recent_update\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -15084,6 +15724,45 @@ nonisolated extension MessageSnapshotRecord: SwiftProtobuf.Message, SwiftProtobu
           self.record = .allocation(v)
         }
       }()
+      case 420: try {
+        var v: MessageUpdateKey?
+        var hadOneofValue = false
+        if let current = self.record {
+          hadOneofValue = true
+          if case .updateKey(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.record = .updateKey(v)
+        }
+      }()
+      case 421: try {
+        var v: MessageKeyedSet?
+        var hadOneofValue = false
+        if let current = self.record {
+          hadOneofValue = true
+          if case .keyedSet(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.record = .keyedSet(v)
+        }
+      }()
+      case 422: try {
+        var v: MessageRecentUpdate?
+        var hadOneofValue = false
+        if let current = self.record {
+          hadOneofValue = true
+          if case .recentUpdate(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.record = .recentUpdate(v)
+        }
+      }()
       default: break
       }
     }
@@ -15218,6 +15897,18 @@ nonisolated extension MessageSnapshotRecord: SwiftProtobuf.Message, SwiftProtobu
     case .allocation?: try {
       guard case .allocation(let v)? = self.record else { preconditionFailure() }
       try visitor.visitSingularMessageField(value: v, fieldNumber: 340)
+    }()
+    case .updateKey?: try {
+      guard case .updateKey(let v)? = self.record else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 420)
+    }()
+    case .keyedSet?: try {
+      guard case .keyedSet(let v)? = self.record else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 421)
+    }()
+    case .recentUpdate?: try {
+      guard case .recentUpdate(let v)? = self.record else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 422)
     }()
     case nil: break
     }

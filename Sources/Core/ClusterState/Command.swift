@@ -111,6 +111,8 @@ package struct Command: Hashable, Sendable {
         case changeNetwork(NetworkChange)
         /// Set a guest's names and addresses, change entries, or undo a change.
         case edit(Edit)
+        /// Change a key for dynamic updates, or carry out such an update. From level 4 on.
+        case keyed(KeyedChange)
     }
 
     /// When it was proposed, in seconds since 1970.

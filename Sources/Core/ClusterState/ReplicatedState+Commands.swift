@@ -78,7 +78,7 @@ extension ReplicatedState {
             .keepSecret, .shareSecret, .oweGuests, .recordGuests, .reportLinks, .hideGuest,
             .reportDevices,
             .keepMarks, .forgetProvider, .provisionRecord, .reserveAddress, .freeAddress,
-            .allocate:
+            .allocate, .keyed:
             let outcome = changeParts(command, by: node)
             return (outcome, commitZones())
         }
@@ -123,6 +123,7 @@ extension ReplicatedState {
             return reserve(reservation, takesOffer: takesOffer)
         case .freeAddress(let end): return take(end)
         case .allocate(let step): return take(step)
+        case .keyed(let change): return take(change)
         case .configure, .settleSettings, .reportHosts, .advance, .raiseLevel,
             .releaseBrake(.zones), .importZone, .removeZone, .reverseZone, .publishZone,
             .unsignZone, .restoreState, .stageBackup, .restoreBackup, .turnClockBack,
@@ -202,7 +203,7 @@ extension Command.Body {
             .removeZone, .reverseZone, .signZone, .unsignZone, .shareSecret, .hideGuest,
             .reportDevices,
             .restoreState, .reportLinks, .forgetProvider, .provisionRecord, .reserveAddress,
-            .freeAddress, .allocate, .stageBackup, .restoreBackup, .changeNetwork, .edit:
+            .freeAddress, .allocate, .stageBackup, .restoreBackup, .changeNetwork, .edit, .keyed:
             false
         }
     }

@@ -16,7 +16,7 @@ extension ReplicatedState {
         let records =
             headRecords + serialRecords + brakeRecords + formerProviderRecords
             + staticZoneRecords + stageRecords + signedZoneRecords + guestLedgerRecords
-        let provisioning = provisionedRecords + reservationRecords + allocationRecords
+        let provisioning = provisionedRecords + reservationRecords + allocationRecords + keyRecords
         let others = zoneChangeRecords + linkRecords + markRecords + backupPartRecords
         for record in records + others + provisioning + devices.records + editRecords {
             octets += Digest128(hashing: Wire.encode(record)).octets

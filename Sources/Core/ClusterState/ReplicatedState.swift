@@ -95,6 +95,10 @@ package struct ReplicatedState: Sendable {
     var allocationTable = AllocationTable()
     /// Who asked for the records of provisioned hosts: one note for each such record set.
     var provisionNotes: [RecordSetKey: ProvisionNote] = [:]
+    /// The keys for dynamic updates, by name.
+    package internal(set) var updateKeys: [String: UpdateKey] = [:]
+    /// The updates that their clients may still repeat, the latest last.
+    var recentUpdates: [RecentUpdate] = []
     /// Who gave which static records, and imports under way.
     var staticIndex = StaticIndex()
     /// The parts of a backup that is being restored.

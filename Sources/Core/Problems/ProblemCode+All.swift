@@ -13,6 +13,7 @@ extension ProblemCode {
         apiCallFailed, proxmoxNoQuorum, proxmoxHostOffline, guestNotListed, guestTooLarge, noDomain,
         observerDown, unitDown, nameServersUnreachable, sdnGatewayTaken, tlsCertificateUnusable,
         tlsCertificateDates, metricsDown, smartProxyDown, smartProxyFiles, secondaryBehind,
+        updateRefused,
         controlSocketDown, providerFailing, providerZoneBlocked, providerZoneUnapproved,
         providerBrake, providerZoneWarning, providerConflict, providerDrift, providerZoneLeft,
         providerAbandoned, leaderProblem, zoneBrake, zoneNotSigned, keyWaitsForParent,
@@ -220,6 +221,10 @@ extension ProblemCode {
         "secondary_behind", .error, .secondaries,
         "A secondary name server does not learn of changes.",
         remedy: "start it, and let it accept NOTIFY from this host")
+    package static let updateRefused = Self(
+        "update_refused", .notice, .zones,
+        "This host refused a signed dynamic update within the last hour.",
+        remedy: "correct the client, or give its key the rights with pipamctl key set")
     package static let controlSocketDown = Self(
         "control_socket_down", .error, .controlSocket, "The control socket cannot be opened.",
         remedy: "check control.socket")

@@ -24,6 +24,8 @@ package struct ProblemRegistry: Sendable {
         case formerCluster
         /// Asks systemd about the other units.
         case units
+        /// Carries out dynamic updates.
+        case updates
     }
 
     /// The problems that began and ended with one call.

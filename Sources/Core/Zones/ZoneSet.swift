@@ -187,6 +187,10 @@ extension ZoneSet {
                 sets[type] = set
             }
             addProvisioned(at: name, to: &sets)
+            for (set, cover) in keyedSets(at: name) {
+                types.append(set.records.key.type)
+                if cover == nil { sets[set.records.key.type] = set.records }
+            }
         }
         types += touched.ownTypes[name] ?? []
         var wanted: [RecordType: RecordSet?] = [:]

@@ -81,9 +81,14 @@ package enum QueryReader {
     @inline(__always)
     private static func objection(to records: Records, of header: Header) -> ResponseCode? {
         let isQuery = header.flags.opcode == 0
-        if records.isBroken { return isQuery ? .formatError : .notImplemented }
+        if records.isBroken {
+            return isQuery || header.flags.opcode == UpdateMessage.opcode
+                ? .formatError : .notImplemented
+        }
         if let edns = records.edns, edns.version > 0 { return .badVersion }
-        return isQuery ? nil : .notImplemented
+        if isQuery { return nil }
+        // Whoever takes updates looks at their signatures before this answer is sent.
+        return header.flags.opcode == UpdateMessage.opcode ? .refused : .notImplemented
     }
 
     /// The offset after the questions, whose names are not checked; `nil` if they run beyond the

@@ -115,7 +115,7 @@ extension WireRecord {
         case octets(Int), name
     }
 
-    fileprivate init?(_ message: Span<UInt8>, at offset: Int, _ frame: Record) {
+    init?(_ message: Span<UInt8>, at offset: Int, _ frame: Record) {
         guard let owner = WireName.read(from: message, at: offset),
             let data = Self.data(of: frame, message)
         else { return nil }

@@ -5,7 +5,11 @@ package enum TransferRequest {
     /// the octets directly, since it runs for every query.
     @inline(__always)
     package static func mayConcern(_ message: Span<UInt8>) -> Bool {
-        guard message.count > Header.sizeOctets + 4, message[2] & 0xF8 == 0 else { return false }
+        guard message.count > Header.sizeOctets + 4 else { return false }
+        // Of other opcodes, only an update with additional records.
+        guard message[2] & 0xF8 == 0 else {
+            return message[2] & 0xF8 == 0x28 && message.number16(at: 10) > 0
+        }
         var offset = Header.sizeOctets
         while offset < message.count, message[offset] != 0 {
             offset += 1 + Int(message[offset])

@@ -25,7 +25,7 @@ struct Pipamctl: AsyncParsableCommand {
             Zone.self, Record.self, Plan.self,
             Adopt.self,
             Conflicts.self, Collect.self, Publish.self, Events.self, Cluster.self, Config.self,
-            Address.self, Provisioned.self, Resolver.self, History.self, Undo.self,
+            Address.self, Provisioned.self, Keys.self, Resolver.self, History.self, Undo.self,
             Backup.self, Restore.self,
         ])
 

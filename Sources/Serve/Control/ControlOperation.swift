@@ -287,6 +287,19 @@ extension ControlOperation {
     package static let undo = Self(.action, "/v1/undo").open(to: .changing)
 }
 
+// MARK: - Keys for dynamic updates
+
+extension ControlOperation {
+    /// The keys, without their secrets.
+    package static let updateKeys = Self(.question, "/v1/keys", reading: .stale).open(to: .looking)
+    /// Make a key. The answer has its secret.
+    package static let addUpdateKey = Self(.action, "/v1/keys/add", access: .root)
+    /// Change a key's rights. The answer has its secret.
+    package static let setUpdateKey = Self(.action, "/v1/keys/set", access: .root)
+    /// Remove a key with its records.
+    package static let removeUpdateKey = Self(.action, "/v1/keys/remove", access: .root)
+}
+
 // MARK: - The page
 
 extension ControlOperation {

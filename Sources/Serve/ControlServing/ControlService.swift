@@ -236,6 +236,20 @@ package protocol ControlService: Sendable {
     /// The records and addresses of provisioned hosts.
     func provisioned() async throws(ControlError) -> ProvisionedAnswer
 
+    // MARK: Keys for dynamic updates
+
+    /// The keys, without their secrets.
+    func updateKeys() async throws(ControlError) -> UpdateKeyListAnswer
+
+    /// Makes a key.
+    func addUpdateKey(_ request: UpdateKeyRequest) async throws(ControlError) -> UpdateKeyAnswer
+
+    /// Changes a key's rights.
+    func setUpdateKey(_ request: UpdateKeyRequest) async throws(ControlError) -> UpdateKeyAnswer
+
+    /// Removes a key with its records.
+    func removeUpdateKey(_ name: String) async throws(ControlError) -> UpdateKeyAnswer
+
     // MARK: Static records
 
     /// Adds a static record. `invalid` for an impossible one, `conflict` for a name that a guest

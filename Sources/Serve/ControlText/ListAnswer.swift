@@ -101,7 +101,7 @@ extension RecordListAnswer: ListAnswer {
         records.map { record in
             [
                 record.name, "\(record.ttl)", record.type, record.data,
-                record.guest?.description ?? record.origin.rawValue,
+                record.owner,
                 record.providers.isEmpty ? "" : Wording.states(record.providers), record.zone,
                 record.remark ?? "",
             ]

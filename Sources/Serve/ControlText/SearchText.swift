@@ -42,17 +42,25 @@ extension SearchAnswer {
 
     private var recordTable: String {
         let head = ["RECORD", "TYPE", "DATA"]
-        let hasComments = records.contains { $0.comment != nil }
+        let hasComments = records.contains { $0.remark != nil }
         var table = TextTable(head + (hasComments ? ["COMMENT"] : []), whole: head)
         for record in records {
             table.append(
                 [record.name, record.type, list(record.data)]
-                    + (hasComments ? [record.comment ?? Wording.nothing] : []))
+                    + (hasComments ? [record.remark ?? Wording.nothing] : []))
         }
         return table.text
     }
 
     private func list(_ texts: [String]) -> String {
         texts.isEmpty ? Wording.nothing : texts.joined(separator: ", ")
+    }
+}
+
+extension SearchAnswer.Record {
+    /// The operator's comment, or the key that it belongs to and what covers it.
+    fileprivate var remark: String? {
+        guard let key else { return comment }
+        return "of key \(key)" + (coveredBy.map { ", covered by \($0)" } ?? "")
     }
 }

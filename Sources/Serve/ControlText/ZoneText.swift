@@ -34,8 +34,12 @@ extension RecordListAnswer: TabularAnswer {
 }
 
 extension RecordItem {
-    /// The operator's comment, or the host that it was made for.
+    /// Whose it is.
+    var owner: String { guest.map { "\($0)" } ?? key.map { "key \($0)" } ?? origin.rawValue }
+
+    /// The operator's comment, the host that it was made for, or what covers it.
     var remark: String? {
+        if let coveredBy { return "covered by \(coveredBy)" }
         let host = [requester.map { "for \($0)" }, mac].compactMap(\.self)
         return comment ?? (host.isEmpty ? nil : host.joined(separator: ", "))
     }
@@ -50,12 +54,15 @@ extension RecordItem {
         let hasComments = isCommentChosen || records.contains { $0.remark != nil }
         var table = TextTable(
             headings(withZone: withZone, withComments: hasComments),
-            minor: ["PROVIDERS", "ZONE", "COMMENT", "OF", "TTL"], whole: ["NAME", "TYPE", "DATA"])
+            // Without its comment, a covered record would look published.
+            minor: records.contains { $0.coveredBy != nil }
+                ? ["PROVIDERS", "ZONE", "TTL"] : ["PROVIDERS", "ZONE", "COMMENT", "OF", "TTL"],
+            whole: ["NAME", "TYPE", "DATA"])
         for record in records {
             table.append(
                 [
                     record.name, "\(record.ttl)", record.type, record.data,
-                    record.guest.map(String.init) ?? record.origin.rawValue,
+                    record.owner,
                     Wording.states(record.providers),
                 ] + (withZone ? [record.zone] : [])
                     + (hasComments ? [record.remark ?? Wording.nothing] : []))

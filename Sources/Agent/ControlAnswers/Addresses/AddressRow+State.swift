@@ -76,6 +76,8 @@ extension AddressHolder {
             self.init(
                 .record, name: (key.type == .ptr ? target : nil) ?? "\(key.owner)",
                 evidence: "\(isProvisioned ? "Foreman's" : "your own") \(key.type) record")
+        case .keyRecord(let key, let name):
+            self.init(.record, name: "\(key.owner)", evidence: "\(key.type) record of key \(name)")
         case .nameServer: self.init(.nameServer, name: "", evidence: "named in the settings")
         case .device(let device):
             self.init(.device, name: "\(device.mac)", evidence: "last seen on \(device.lastDay)")

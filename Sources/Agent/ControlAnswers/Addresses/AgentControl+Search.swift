@@ -73,15 +73,29 @@ private struct Search {
     }
 
     private func shown(_ keys: [RecordSetKey]) -> [SearchAnswer.Record] {
-        keys.prefix(limit).compactMap { key in
+        keys.prefix(limit).flatMap { key -> [SearchAnswer.Record] in
+            let keyed = keyedRecords(key)
             let own = state.zones.statics.sets[key]
-            guard let set = own ?? state.zones.set(key) else { return nil }
+            guard own != nil || state.zones.provisioned[key] != nil,
+                let set = own ?? state.zones.set(key)
+            else { return keyed }
             var record = SearchAnswer.Record(
                 name: "\(key.owner)", type: "\(key.type)", data: set.presentations)
             record.isProvisioned = own == nil
             let note = state.staticNote(of: key)
             record.version = note?.version
             record.comment = note.flatMap { $0.comment.isEmpty ? nil : $0.comment }
+            return [record] + keyed
+        }
+    }
+
+    private func keyedRecords(_ key: RecordSetKey) -> [SearchAnswer.Record] {
+        state.zones.keyedSets(at: key.owner).filter { $0.set.records.key == key }.map {
+            set, cover in
+            var record = SearchAnswer.Record(
+                name: "\(key.owner)", type: "\(key.type)", data: set.records.presentations)
+            record.isProvisioned = true
+            (record.key, record.coveredBy) = (set.keyName, cover?.description)
             return record
         }
     }
@@ -215,9 +229,13 @@ private struct Search {
             .compactMap { pattern.match($0) }.min()
     }
 
-    /// The operator's and Foreman's record sets that match by name or comment.
+    /// The record sets of the operator, Foreman and keys that match by name or comment.
     private var records: Found<RecordSetKey> {
-        let keys = [Array(state.zones.statics.sets.keys), Array(state.zones.provisioned.data.keys)]
+        let provisioned = state.zones.provisioned
+        let keys: [[RecordSetKey]] = [
+            Array(state.zones.statics.sets.keys), Array(provisioned.data.keys),
+            provisioned.keyed.byName.values.joined().map(\.records.key),
+        ]
         return Self.ranked(
             keys.joined().lazy.map { key -> (SearchPattern.Match?, RecordSetKey) in
                 guard !pattern.octets.isEmpty else { return (.part, key) }

@@ -64,12 +64,13 @@ extension AppliedStep {
         case .reportDevices(let report): report.wasAsked ? "device answered" : "device heard"
         case .provisionRecord(let wish): "asked for by \(wish.requester)"
         case .reserveAddress(let reservation, _): "asked for by \(reservation.requester)"
+        case .keyed(.update(let update)): "update with key \(update.keyName)"
         case .freeAddress: "host removed"
         case .settleSettings, .approve, .releaseBrake, .pausePublishing, .reportSDN, .reportMember,
             .requestJoin, .allowReplacement, .claim, .settleClaim, .editRecords, .stageRecords,
             .importZone, .removeZone, .reverseZone, .publishZone, .unsignZone, .keepSecret,
             .shareSecret, .hideGuest, .restoreState, .allocate, .stageBackup, .restoreBackup,
-            .changeNetwork, .edit:
+            .changeNetwork, .edit, .keyed:
             "asked for"
         }
     }
@@ -101,6 +102,7 @@ extension AppliedStep {
         case .claim, .settleClaim, .allocate: claimItems(origin)
         case .reserveAddress, .freeAddress: [reservationItem(origin)].compactMap(\.self)
         case .signZone(let order): keyItems(origin, order.apex, order.keys)
+        case .keyed(let change): items(origin, change)
         case .unsignZone(let apex, _): keyItems(origin, apex, [])
         case .reportHosts, .advance, .recordWrites, .owe, .reportSDN, .reportMember, .requestJoin,
             .changeSDN,

@@ -40,6 +40,8 @@ struct AppliedStep: Sendable {
     private(set) var devices: [DeviceTable.Change] = []
     /// What an edit of the operator's did.
     private(set) var editSteps: [EditStep] = []
+    /// The sets of an update that are kept but not published.
+    private(set) var covered: [(set: RecordSet, cover: Cover)] = []
     /// The guests that were reported, after the command.
     private(set) var guests: [GuestID: CommandContext.Past] = [:]
 
@@ -59,6 +61,11 @@ struct AppliedStep: Sendable {
         default: break
         }
         if case .edit = command.body { editSteps = state.lastSteps }
+        if case .keyed(.update(let update)) = command.body {
+            covered = update.coveredSets(in: state.zones).filter {
+                !update.isPassing($0.set.key, in: state)
+            }
+        }
         if case .reportGuests(let reports) = command.body {
             for id in reports.map(\.guest.id) + context.guests.keys {
                 guests[id] = state.guests[id].map(CommandContext.Past.init)
@@ -101,6 +108,9 @@ struct AppliedStep: Sendable {
         _ state: ReplicatedState
     ) {
         guard key.type != .soa, former != present else { return }
+        if case .keyed(.update(let update)) = command.body, update.isPassing(key, in: state) {
+            return
+        }
         guard sets.count < Self.setLimit else {
             furtherSets += 1
             return

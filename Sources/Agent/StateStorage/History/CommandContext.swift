@@ -58,7 +58,7 @@ struct CommandContext: Sendable {
             .publishZone, .keepSecret, .shareSecret, .oweGuests, .recordGuests, .restoreState,
             .reportDevices,
             .reportLinks, .keepMarks, .forgetProvider, .provisionRecord, .reserveAddress,
-            .freeAddress, .allocate, .stageBackup, .edit(.entries), .turnClockBack:
+            .freeAddress, .allocate, .stageBackup, .edit(.entries), .turnClockBack, .keyed:
             break
         }
     }

@@ -114,6 +114,7 @@ extension ReplicatedState {
         add(entries.all.keys)
         add(zones.statics.addresses.all.lazy.map(\.key))
         add(zones.provisioned.addresses.all.lazy.map(\.key))
+        add(zones.provisioned.keyed.addresses.all.lazy.map(\.key))
         add(devices.addresses)
         add(hostAddresses.keys)
         add(sdn.addresses.all.lazy.map(\.key))

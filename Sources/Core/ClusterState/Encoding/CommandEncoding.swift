@@ -104,7 +104,7 @@ extension Command.Body {
         case .oweGuests, .recordGuests, .hideGuest, .restoreState, .reportLinks, .keepMarks,
             .reportDevices,
             .forgetProvider, .provisionRecord, .reserveAddress, .freeAddress, .allocateAddress,
-            .stageBackup, .restoreBackup, .turnClockBack, .changeNetwork, .edit:
+            .stageBackup, .restoreBackup, .turnClockBack, .changeNetwork, .edit, .keyed:
             self = try Self(later: message, cluster: cluster)
         }
     }
@@ -134,6 +134,7 @@ extension Command.Body {
         case .turnClockBack: self = .turnClockBack
         case .changeNetwork(let message): self = .changeNetwork(try NetworkChange(message))
         case .edit(let message): self = .edit(try Edit(message, cluster: try Self.founded(cluster)))
+        case .keyed(let message): self = .keyed(try KeyedChange(message))
         default: throw .unknownCommand
         }
     }
@@ -212,7 +213,7 @@ extension Command.Body {
         case .shareSecret(let offer): return .shareSecret(offer.shareMessage)
         case .oweGuests, .recordGuests, .reportLinks, .hideGuest, .restoreState, .keepMarks,
             .reportDevices, .forgetProvider, .allocate, .stageBackup, .restoreBackup,
-            .turnClockBack, .changeNetwork, .edit:
+            .turnClockBack, .changeNetwork, .edit, .keyed:
             return laterMessage
         case .provisionRecord, .reserveAddress, .freeAddress: return provisioningMessage
         }
@@ -237,6 +238,7 @@ extension Command.Body {
         case .turnClockBack: return .turnClockBack(MessageTurnClockBack())
         case .changeNetwork(let change): return .changeNetwork(change.message)
         case .edit(let edit): return .edit(edit.message)
+        case .keyed(let change): return .keyed(change.message)
         default: preconditionFailure("\(self) has a message of level 1")
         }
     }

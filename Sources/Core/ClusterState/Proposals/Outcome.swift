@@ -88,6 +88,13 @@ package struct Refusal: Hashable, Sendable {
         case unusableBackup = 245
         // Hosts that are provisioned.
         case noRecord = 220
+        // Dynamic updates.
+        case unknownKey = 420
+        case keyExists = 421
+        case beyondRights = 422
+        case outsideZone = 423
+        case nameInUse = 424
+        case nameMissing = 425
         // Addresses that IPAM servers make.
         case allocationLost = 340
     }
@@ -159,6 +166,11 @@ extension Refusal: CustomStringConvertible {
         case .unusableBackup: "the backup cannot be used: \(detail)"
         case .allocationLost: "the server took so long that the claim was given up"
         case .noRecord: "there is no record \(detail)"
+        case .unknownKey: "there is no key \(detail)"
+        case .keyExists: "there is a key \(detail) already"
+        case .beyondRights, .outsideZone: detail
+        case .nameInUse: "\(detail) is in use"
+        case .nameMissing: "there is nothing at \(detail)"
         case .claimsFull: "no more than \(detail) addresses can be claimed"
         }
     }

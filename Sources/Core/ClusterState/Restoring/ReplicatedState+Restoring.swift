@@ -17,7 +17,12 @@ extension ReplicatedState {
     /// Readies a backup's state for `restoringCommands`. It is of no use for anything else then.
     ///
     /// - `keys`: the keys of the signed zones, sealed with the new cluster's secret.
-    package mutating func handOver(to successor: ClusterID, keys: [DomainName: [ZoneKey]]) {
+    /// - `updateSecrets`: the same of the keys for dynamic updates, by name.
+    package mutating func handOver(
+        to successor: ClusterID, keys: [DomainName: [ZoneKey]],
+        updateSecrets: [String: [UInt8]] = [:]
+    ) {
+        for (name, sealed) in updateSecrets { updateKeys[name]?.sealedSecret = sealed }
         formerCluster = markingCluster == successor ? nil : markingCluster
         cluster = successor
         secrets = []
@@ -64,6 +69,7 @@ extension ReplicatedState {
         devices.merge(present.devices)
         keepGuests(of: present)
         keepAddresses(of: present)
+        keepKeys(of: present)
         keepAllPointers()
         keepLedgers(of: present)
         _ = rederive()

@@ -43,11 +43,16 @@ extension ReplicatedState {
         return .done
     }
 
+    /// The numbers of the secrets that something is encrypted with.
+    package var usedSecrets: Set<UInt64> {
+        let sealed = zones.signed.values.flatMap(\.keys).map(\.sealedPrivateKey)
+        return Set((sealed + updateKeys.values.map(\.sealedSecret)).compactMap(SealedForm.secretID))
+    }
+
     /// The place of the oldest secret that nothing is encrypted with; the latest one does not
     /// count.
     private var spareSecret: Int? {
-        let sealed = zones.signed.values.flatMap(\.keys).map(\.sealedPrivateKey)
-        let used = Set(sealed.compactMap(SealedForm.secretID))
+        let used = usedSecrets
         return secrets.indices.dropLast().first { !used.contains(secrets[$0].id) }
     }
 

@@ -144,6 +144,9 @@ extension SnapshotReader {
         case .networkDevices(let message): try state.devices.restore(message)
         case .providerMarks(let message): try state.restore(message)
         case .provisionedRecords(let message): try state.restore(message, into: &provisioned)
+        case .updateKey(let message): state.updateKeys[message.name] = try UpdateKey(message)
+        case .keyedSet(let message): try provisioned.keyed.restore(message)
+        case .recentUpdate(let message): try state.restore(message)
         case .reservation(let message): try state.restore(message)
         case .allocation(let message): try state.restore(message)
         case .ownEntries(let message): try state.restore(message)
@@ -219,7 +222,7 @@ extension SnapshotReader {
             case .guestLedger: 17
             case .hostLinks, .networkDevices: 18
             case .providerMarks: 19
-            case .provisionedRecords: 20
+            case .provisionedRecords, .updateKey, .keyedSet, .recentUpdate: 20
             case .reservation: 21
             case .allocation, .ownEntries, .revision: 22
             case .backupPart: 23

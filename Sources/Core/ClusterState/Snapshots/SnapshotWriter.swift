@@ -165,7 +165,7 @@ package struct SnapshotWriter: Sendable {
         case .links: return .records(state.linkRecords)
         case .devices: return .records(state.devices.records)
         case .marks: return .records(state.markRecords)
-        case .provisioned: return .records(state.provisionedRecords)
+        case .provisioned: return .records(state.provisionedRecords + state.keyRecords)
         case .reservations: return .records(state.reservationRecords)
         case .allocations: return .records(state.allocationRecords)
         case .edits: return .records(state.editRecords)

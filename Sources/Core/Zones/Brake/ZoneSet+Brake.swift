@@ -111,7 +111,7 @@ extension ZoneSet {
         }
         let reason = settings.brake.objection(
             asked: asked, recent: recent, entries: entries + recent,
-            remaining: brake.removals > 0 && !mayEmpty ? count : 1)
+            remaining: brake.removals > 0 && !mayEmpty ? max(0, count - keyedCount(in: apex)) : 1)
         guard let reason else {
             brake.window.add(asked, atSeconds: seconds)
             return false
@@ -161,7 +161,7 @@ extension ZoneSet {
             return max(min(guestSetCount(apex), index.guestCount), brake.countedByGuest.count)
         }
         let sets = zone.sets.values.lazy.filter {
-            RecordType.ofGuests.contains($0.key.type) && !isOwn($0.key)
+            RecordType.ofGuests.contains($0.key.type) && !isOwn($0.key) && !isKeyed($0)
         }
         return Set(sets.map(\.hostName)).union(brake.countedByGuest.keys).count
     }

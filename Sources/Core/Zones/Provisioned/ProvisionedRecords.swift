@@ -10,6 +10,8 @@ package struct ProvisionedRecords: Sendable {
     private var types: [DomainName: [RecordType]] = [:]
     /// The sets that name each address.
     package private(set) var addresses = AddressIndex<RecordSetKey>()
+    /// The sets that belong to keys, below those of Foreman.
+    package var keyed = KeyedRecords()
 
     /// The types that provisioned sets may have.
     package static let types: [RecordType] = [.a, .cname, .ptr, .aaaa, .srv]
@@ -18,10 +20,11 @@ package struct ProvisionedRecords: Sendable {
 
     package var isEmpty: Bool { data.isEmpty }
 
-    /// How many sets there are.
+    /// How many sets Foreman has.
     package var count: Int { data.count }
 
-    package var owners: some Collection<DomainName> { types.keys }
+    /// The names with sets of Foreman or of keys; one may come twice.
+    package var owners: [DomainName] { Array(types.keys) + keyed.byName.keys }
 
     /// The data of one set; `nil` if there is none.
     package subscript(key: RecordSetKey) -> [[UInt8]]? { data[key] }

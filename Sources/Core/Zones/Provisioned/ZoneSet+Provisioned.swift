@@ -65,7 +65,7 @@ extension ZoneSet {
     func pointer(_ key: RecordSetKey, of address: IPAddress) -> RecordSet? {
         let isFree = obstacle(at: key.owner, to: .ptr) == nil
         guard isFree, let guests = pointerSet(of: address, owner: key.owner) else {
-            return provisionedSet(key)
+            return provisionedSet(key) ?? uncoveredSet(key)?.records
         }
         let isLeft = index.claims(of: guests.guest).first?.presence == .gone
         return isLeft ? provisionedSet(key) ?? guests.set : guests.set

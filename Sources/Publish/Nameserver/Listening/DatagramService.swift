@@ -131,6 +131,7 @@ private struct DatagramWorker: Sendable {
                                     into: room)
                             })
                     {
+                        if case .update(let update) = reply { put(update, batch.returnPath(index)) }
                         return reply.copy(into: room)
                     }
                     return responder.answer(
@@ -145,13 +146,22 @@ private struct DatagramWorker: Sendable {
             batch.send(to: socket.descriptor)
         }
     }
+
+    @inline(never)
+    private func put(_ update: UpdateDesk.Admitted, _ path: ReturnPath) {
+        // An update that waits must not keep the port of a server that has ended.
+        store.updates.put(update) { [weak socket] answer in
+            guard let socket else { return }
+            withExtendedLifetime(socket) { path.send(answer, from: socket.descriptor) }
+        }
+    }
 }
 
 extension TransferHandler.Reply {
     /// Copies a message into the caller's buffer and returns its length; `nil` for no answer.
     fileprivate func copy(into room: UnsafeMutableRawBufferPointer) -> Int? {
         switch self {
-        case .nothing:
+        case .nothing, .update:
             return nil
         case .message(let octets):
             guard octets.count <= room.count else { return nil }

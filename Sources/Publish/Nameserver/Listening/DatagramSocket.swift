@@ -93,6 +93,20 @@ struct DatagramBatch: ~Copyable {
         return size
     }
 
+    /// Where a later answer to a message has to go.
+    func returnPath(_ index: UInt32) -> ReturnPath {
+        var (peer, local): (UnsafePointer<UInt8>?, UnsafePointer<UInt8>?) = (nil, nil)
+        let peerOctets = pipam_datagrams_peer_address(batch, index, &peer)
+        let localOctets = pipam_datagrams_local_address(batch, index, &local)
+        // In a `sockaddr_in6`, the scope follows the address.
+        let scope = peerOctets == 16 ? peer.map { UnsafeRawPointer($0 + 16) } : nil
+        return ReturnPath(
+            peer: Array(UnsafeBufferPointer(start: peer, count: peerOctets)),
+            port: pipam_datagrams_peer_port(batch, index),
+            scope: scope?.loadUnaligned(as: UInt32.self) ?? 0,
+            local: Array(UnsafeBufferPointer(start: local, count: localOctets)))
+    }
+
     /// Passes a message and its answer, `answerOctets` long, to dnstap.
     func show(
         _ index: UInt32, _ answerOctets: Int?, to tap: DnstapRecorder, reaching endpoint: Endpoint,

@@ -31,6 +31,9 @@ final class StreamHandler: ChannelInboundHandler {
     private let onHandshake: ((Bool) -> Void)?
     /// The transfer that is being sent; later queries wait.
     private var transfer: Transfer?
+    /// An update waits for its answer; later queries wait too, and nothing is read.
+    private var isUpdating = false
+    private var link: UpdateLink?
 
     /// `responder` belongs to the connection's event loop.
     ///
@@ -60,6 +63,8 @@ final class StreamHandler: ChannelInboundHandler {
     func channelInactive(context: ChannelHandlerContext) {
         clock?.cancel()
         transfer = nil
+        link?.cut()
+        link = nil
         if client.shown == nil { onHandshake?(false) }
         context.fireChannelInactive()
     }
@@ -116,7 +121,7 @@ final class StreamHandler: ChannelInboundHandler {
         isAnswering = true
         defer { isAnswering = false }
         var messages = 0
-        while context.channel.isWritable, messages < Self.messagesPerTurn {
+        while context.channel.isWritable, !isUpdating, messages < Self.messagesPerTurn {
             if let transfer {
                 messages += 1
                 send(transfer, context)
@@ -129,7 +134,7 @@ final class StreamHandler: ChannelInboundHandler {
             if !context.channel.isWritable { context.flush() }
         }
         context.flush()
-        guard context.channel.isWritable else { return }
+        guard context.channel.isWritable, !isUpdating else { return }
         // Queries behind a transfer may have come with its request, and nothing more comes then.
         guard transfer == nil, messages < Self.messagesPerTurn else { return goOn(context) }
         if isEnding {
@@ -151,6 +156,7 @@ final class StreamHandler: ChannelInboundHandler {
     private func answer(_ query: ByteBuffer, _ context: ChannelHandlerContext) {
         switch responder.answer(query, from: client, allocator: context.channel.allocator) {
         case .nothing: break
+        case .update(let update): wait(for: update, context)
         case .message(let answer): context.write(wrapOutboundOut(answer), promise: nil)
         case .transfer(let transfer):
             self.transfer = transfer
@@ -158,6 +164,18 @@ final class StreamHandler: ChannelInboundHandler {
             clock?.cancel()
             wind(context, for: min(timeout, transfer.deadline - .now()))
         }
+    }
+
+    private func wait(for update: UpdateDesk.Admitted, _ context: ChannelHandlerContext) {
+        isUpdating = true
+        let link = UpdateLink(context.eventLoop) { [self] answer in
+            (isUpdating, lastQuery) = (false, .now())
+            let framed = StreamResponder.framed(answer, context.channel.allocator)
+            context.write(wrapOutboundOut(framed), promise: nil)
+            answerPending(context)
+        }
+        self.link = link
+        responder.updates.put(update) { link.deliver($0) }
     }
 
     /// The next message of a transfer. Data that the client has taken restarts the time-out, as a
@@ -186,7 +204,7 @@ final class StreamHandler: ChannelInboundHandler {
     /// The next complete query. One that is too long ends the connection, since the next one can be
     /// found only by reading it.
     private func nextQuery() -> ByteBuffer? {
-        let limit = settings.queryOctets
+        let limit = longestMessage
         switch StreamFraming.head(of: pending.readableBytesUInt8Span, limit: limit) {
         case .message(let octets):
             pending.moveReaderIndex(forwardBy: StreamFraming.lengthOctets)
@@ -199,8 +217,20 @@ final class StreamHandler: ChannelInboundHandler {
         }
     }
 
+    /// Updates can be much longer than queries.
+    private var longestMessage: Int {
+        let length = pending.getInteger(at: pending.readerIndex, as: UInt16.self) ?? 0
+        guard Int(length) > settings.queryOctets, responder.updates.hasKeys else {
+            return settings.queryOctets
+        }
+        let flags = pending.getInteger(at: pending.readerIndex + 4, as: UInt16.self)
+        let mayBeUpdate = flags.map { Flags(rawValue: $0).opcode == UpdateMessage.opcode } ?? true
+        return mayBeUpdate ? Responder.maximumOctets : settings.queryOctets
+    }
+
     private func wind(_ context: ChannelHandlerContext, for wait: TimeAmount) {
         clock = context.eventLoop.assumeIsolated().scheduleTask(in: wait) { [self] in
+            if isUpdating { lastQuery = .now() }
             let end = min(lastQuery + timeout, transfer?.deadline ?? .distantFuture)
             let rest = end - .now()
             if rest <= .nanoseconds(0) {

@@ -11,6 +11,7 @@ final class StreamResponder {
         /// An answer with its length in front.
         case message(ByteBuffer)
         case transfer(Transfer)
+        case update(UpdateDesk.Admitted)
     }
 
     /// The client of a connection.
@@ -24,6 +25,7 @@ final class StreamResponder {
         var shown: SecurePeer?
     }
 
+    let updates: UpdateDesk
     private let transport: Transport
     private let transfers: TransferHandler
     private let tap: DnstapRecorder?
@@ -37,6 +39,7 @@ final class StreamResponder {
     ) {
         self.transport = transport
         self.tap = tap
+        updates = store.updates
         transfers = TransferHandler(
             admission: admission, store: store, payloadOctets: settings.payloadOctets)
         responder = Responder(
@@ -101,10 +104,11 @@ final class StreamResponder {
         case .nothing: return .nothing
         case .message(let octets): return .message(Self.framed(octets, allocator))
         case .transfer(let transfer): return .transfer(transfer)
+        case .update(let update): return .update(update)
         }
     }
 
-    private static func framed(
+    static func framed(
         _ octets: some Collection<UInt8>, _ allocator: ByteBufferAllocator
     ) -> ByteBuffer {
         var message = allocator.buffer(capacity: 2 + octets.count)
@@ -126,7 +130,7 @@ extension DnstapRecorder {
             serverPort: client.serverPort, transport: transport)
         query.withUnsafeReadableBytes { query in
             switch reply {
-            case .nothing, .transfer:
+            case .nothing, .transfer, .update:
                 take(query, nil, of: peer, arrivedAt: arrivedAt, in: snapshot)
             case .message(let framed):
                 framed.withUnsafeReadableBytes {

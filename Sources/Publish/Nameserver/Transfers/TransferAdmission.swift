@@ -45,10 +45,14 @@ final class TransferAdmission: Sendable {
     /// every client without a key that comes from its address.
     ///
     /// - `shown`: what TLS shows about the client; `nil` without TLS.
-    func mayTransfer(from client: IPAddress?, key: TSIGKey?, shown: SecurePeer? = nil) -> Bool {
+    /// - `isGranted`: its key may update the zone.
+    func mayTransfer(
+        from client: IPAddress?, key: TSIGKey?, shown: SecurePeer? = nil, isGranted: Bool = false
+    ) -> Bool {
         if settings.isOverTLSOnly, shown == nil { return false }
         // Over TLS, a client has to name DNS as its protocol (RFC 9103 section 7.1).
         if let shown, !shown.speaksDNS { return false }
+        if isGranted { return true }
         if let key, allowedKeys.contains(key.name) {
             return (demandsOnKeys[key.name] ?? .none).isMet(by: shown)
         }

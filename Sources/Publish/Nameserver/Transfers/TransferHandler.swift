@@ -17,6 +17,8 @@ final class TransferHandler {
         case message([UInt8])
         /// Several messages, one after the other.
         case transfer(Transfer)
+        /// The answer comes when the update was carried out.
+        case update(UpdateDesk.Admitted)
     }
 
     /// Answers a question without its signature. The last number is how many octets will follow.
@@ -48,15 +50,21 @@ final class TransferHandler {
         shown: SecurePeer? = nil, of snapshot: TableSnapshot, answering: Answering
     ) -> Reply? {
         var canonical = question.mutableSpan
-        guard case .query(let query) = QueryReader.read(message, name: &canonical) else {
-            return nil
+        let inbound = QueryReader.read(message, name: &canonical)
+        if case .reject(let update, .refused) = inbound, let offset = update.signatureOffset,
+            update.questionOctets > 0
+        {
+            let frame = ReplyFrame(update, message, over: transport, payloadOctets: payloadOctets)
+            return store.updates.reply(
+                to: message, signatureOffset: offset, frame, from: client, admission)
         }
+        guard case .query(let query) = inbound else { return nil }
         let frame = ReplyFrame(query, message, over: transport, payloadOctets: payloadOctets)
         var session: TSIGSession?
         if let offset = query.signatureOffset {
             let verdict = TSIGVerifier.verify(
                 message, signatureOffset: offset, atSeconds: WallClock.nowSeconds(),
-                key: admission.key)
+                key: { admission.key($0) ?? store.updates.grant($0)?.key })
             switch verdict {
             case .verified(let verified): session = verified
             case .malformed: return .message(frame.empty(.formatError))
@@ -143,7 +151,8 @@ extension TransferHandler {
     private func reply(to request: Request, of snapshot: TableSnapshot) -> Reply {
         guard
             admission.mayTransfer(
-                from: request.client, key: request.session?.key, shown: request.shown)
+                from: request.client, key: request.session?.key, shown: request.shown,
+                isGranted: isGranted(request))
         else { return refuse(request, .refused) }
         // There is no AXFR over UDP (RFC 5936 section 4.2).
         guard request.isIncremental || request.transport.isStream else {
@@ -160,6 +169,14 @@ extension TransferHandler {
         }
         guard let serial = request.serial else { return refuse(request, .formatError) }
         return changes(since: serial, request, apex, zone, snapshot)
+    }
+
+    /// The request has a key for updates of its zone.
+    private func isGranted(_ request: Request) -> Bool {
+        guard let key = request.session?.key, let grant = store.updates.grant(key.name),
+            let name = DomainName(wire: question.prefix(request.query.nameOctets))
+        else { return false }
+        return grant.key == key && grant.zones.contains(name)
     }
 
     private func refuse(_ request: Request, _ code: ResponseCode) -> Reply {

@@ -212,8 +212,12 @@ package struct SearchAnswer: Codable, Hashable, Sendable {
         package let type: String
         /// In presentation form.
         package let data: [String]
-        /// Foreman made it.
+        /// Foreman or a key made it.
         package var isProvisioned = false
+        /// The key whose dynamic update made it; missing for all others.
+        package var key: String?
+        /// Whose records keep a key's from being published, such as "guest 101".
+        package var coveredBy: String?
         /// What a change of the operator's records may be conditional on.
         package var version: UInt64?
         /// The operator's comment; missing if there is none.

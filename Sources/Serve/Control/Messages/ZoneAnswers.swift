@@ -103,6 +103,10 @@ package struct RecordItem: Codable, Hashable, Sendable {
     package let requester: String?
     /// For a provisioned host's record, the host's hardware address, if it is known.
     package let mac: String?
+    /// The key whose dynamic update made it; missing for all others.
+    package var key: String?
+    /// Whose records keep a key's from being published, such as "guest 101".
+    package var coveredBy: String?
     /// The record's state at the providers; empty if none of them gets it.
     package let providers: [EntryState]
 
@@ -132,7 +136,7 @@ extension RecordItem {
     /// What a record was made for.
     package enum Origin: String, Codable, Hashable, Sendable, CaseIterable {
         case guest
-        /// A host that is provisioned, for example by Foreman.
+        /// A host that is provisioned, for example by Foreman, or the client of a key.
         case provisioned
         /// Given by the operator.
         case `static`

@@ -8,7 +8,7 @@ extension Route {
     /// The whole API.
     static let all: [Route] =
         questions + guestRoutes + zoneRoutes + planRoutes + actions + clusterRoutes + configRoutes
-        + addressRoutes + staticRoutes + signingRoutes + historyRoutes + editRoutes
+        + addressRoutes + staticRoutes + signingRoutes + historyRoutes + editRoutes + keyRoutes
 
     private static let questions = [
         Route(.status) { arguments, service throws(ControlError) in

@@ -3,6 +3,12 @@ extension ForwardingPlan {
         """
         # Write this to /etc/dnsmasq.d/pipam.conf, then:
         #   dnsmasq --test && systemctl restart dnsmasq
+        # If your router cannot forward, dnsmasq can run on a host, at an address that pipam does
+        # not listen on. Add these lines, and let the router's DHCP hand that address out:
+        #   listen-address=THAT-ADDRESS
+        #   bind-dynamic
+        #   no-resolv
+        #   server=THE-ROUTER
 
         """ + Self.lines(dnsmasqLines(withRemarks: true))
     }

@@ -36,6 +36,7 @@ extension AddressTable {
             gatewayEvidence(of: address, declared).map { [AddressUse(kind, .gateway($0))] } ?? []
         case .sdnEntry: state.sdn.entries(of: address).map { AddressUse(kind, .sdnEntry($0)) }
         case .record: records(naming: address)
+        case .keyRecord: keyRecords(naming: address)
         case .nameServer: isNameServer(address, declared) ? [AddressUse(kind, .nameServer)] : []
         case .device:
             state.devices.at(address).map {
@@ -81,6 +82,17 @@ extension AddressTable {
         return (all.filter { $0.0.type != .ptr } + all.filter { $0.0.type == .ptr }).map {
             AddressUse(.record, .record($0, isProvisioned: $1), sinceSeconds: $2)
         }
+    }
+
+    /// Covered ones too: a laptop that calls itself like a guest still has its lease.
+    private func keyRecords(naming address: ScopedAddress) -> [AddressUse] {
+        let keyed = state.zones.provisioned.keyed
+        return keyed.addresses[address].flatMap { keyed[$0] }
+            .filter { $0.records.data.contains(address.address.octets) }.map {
+                AddressUse(
+                    .keyRecord, .keyRecord($0.records.key, keyName: $0.keyName),
+                    sinceSeconds: $0.sinceSeconds)
+            }
     }
 
     private func gatewayEvidence(

@@ -15,6 +15,8 @@ package struct AddressUse: Hashable, Sendable {
         case sdnEntry(SDNEntry)
         /// A record of the operator's, or one that Foreman made.
         case record(RecordSetKey, isProvisioned: Bool)
+        /// An A or AAAA record from a dynamic update with the key of this name.
+        case keyRecord(RecordSetKey, keyName: String)
         /// One that the settings name.
         case nameServer
         case device(Device)
@@ -114,6 +116,7 @@ extension AddressUse: CustomStringConvertible {
         case .sdnEntry(let entry):
             "the entry\(entry.owner.map { " for \($0)" } ?? "") in Proxmox's IPAM"
         case .record(let key, _): "the record \(key)"
+        case .keyRecord(let key, let name): "the record \(key) of key \(name)"
         case .nameServer: "a name server"
         case .device(let device): "the device \(device.mac)"
         case .range(let range, .dhcp): "in the DHCP range \(range)"

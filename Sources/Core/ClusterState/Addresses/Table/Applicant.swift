@@ -106,6 +106,9 @@ extension AddressTable {
         case .reservation: return true
         case .guest(let id, _, _, _):
             return has(id, request.key.mac, at: address) || isForGuest(at: address, request)
+        // A key's record takes nothing from whoever has the address.
+        case .keyRecord:
+            return hasGuest || uses.contains { $0.useKind == .claim || $0.useKind == .missingGuest }
         case .sdnEntry(let entry):
             return hasGuest || entry.mac != nil && entry.mac == request.key.mac
         case .record(let key, _):
@@ -161,6 +164,7 @@ extension AddressTable {
         case .sdnEntry(let entry): return isHosts(entry.mac)
         case .entry(let entry): return isHosts(entry.mac)
         case .record(_, let isProvisioned): return isProvisioned || !macs.isEmpty
+        case .keyRecord: return !state.guests(using: address).isEmpty || !macs.isEmpty
         case .host, .gateway, .nameServer, .device, .range: return false
         }
     }
@@ -180,7 +184,7 @@ extension AddressTable {
         case .sdnEntry(let entry): return entry.fits(guest.id, mac: interface.mac)
         // Every guest may answer for its gateway, but only the gateway asks from its address.
         case .gateway: return heard.evidence == .request
-        case .host, .entry, .record, .nameServer, .device, .range: return false
+        case .host, .entry, .record, .keyRecord, .nameServer, .device, .range: return false
         }
     }
 

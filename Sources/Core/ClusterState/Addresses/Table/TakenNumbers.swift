@@ -56,6 +56,7 @@ struct TakenNumbers {
         case .record:
             indexes.append(state.zones.statics.addresses.numbers(in: space))
             indexes.append(state.zones.provisioned.addresses.numbers(in: space))
+        case .keyRecord: indexes.append(state.zones.provisioned.keyed.addresses.numbers(in: space))
         case .host: add(state.hostAddresses.keys, in: pool)
         case .gateway:
             add(declared.flatMap { $0.scoped($0.gateways) }, in: pool)

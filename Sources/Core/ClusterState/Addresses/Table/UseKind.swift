@@ -5,7 +5,7 @@
 /// `TakenNumbers.swift`, and a line in docs/NETWORKS.md.
 enum UseKind: CaseIterable, Sendable {
     case host, guest, reservation, claim, entry, gateway, sdnEntry, record, nameServer
-    case missingGuest, device, destroyedGuest, range, endedClaim
+    case missingGuest, keyRecord, device, destroyedGuest, range, endedClaim
 
     /// Whether an applicant may have an address that has such a use.
     enum Verdict: String {
@@ -53,6 +53,7 @@ enum UseKind: CaseIterable, Sendable {
         case .nameServer: Row("a name server", .own, .own, .no, .yes, .own)
         case .missingGuest:
             Row("a guest that is not back after a restore", .own, .own, .own, .yes, .own)
+        case .keyRecord: Row("a record that a key has written", .own, .own, .own, .yes, .yes)
         case .device: Row("a device that was seen", .last, .yes, .yes, .yes, .yes)
         case .destroyedGuest: Row("a destroyed guest", .yes, .yes, .yes, .yes, .yes)
         case .range:

@@ -1,0 +1,37 @@
+package import ClusterState
+import DNSWire
+import Inventory
+import OpenSSL
+package import StateStorage
+
+extension UpdateKey {
+    /// The only algorithm of these keys.
+    package static var algorithm: String { TSIGAlgorithm.sha256.rawValue }
+
+    private var purpose: String { "the key \(name) for dynamic updates" }
+
+    /// Gives it a new secret.
+    package mutating func makeSecret(sealedWith secrets: SecretStore) throws(SecretError) {
+        sealedSecret = try secrets.seal(RandomOctets.make(32), for: purpose)
+    }
+
+    /// The secret, decrypted.
+    package func secret(from secrets: SecretStore) throws(SecretError) -> [UInt8] {
+        try secrets.open(sealedSecret, for: purpose)
+    }
+
+    /// The secret, encrypted with the latest one of a cluster that may be another one.
+    package func secret(
+        from secrets: SecretStore, sealedWith others: SecretStore
+    ) throws(SecretError) -> [UInt8] {
+        try others.seal(try secret(from: secrets), for: purpose)
+    }
+
+    /// `nil` while this host cannot decrypt it.
+    func opened(with secrets: SecretStore) -> TSIGKey? {
+        guard let wire = DomainName(name)?.wire, let secret = try? self.secret(from: secrets) else {
+            return nil
+        }
+        return TSIGKey(name: wire, algorithm: .sha256, secret: secret)
+    }
+}

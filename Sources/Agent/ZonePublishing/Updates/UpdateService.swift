@@ -1,0 +1,124 @@
+package import AgentStatus
+import ClusterState
+import DNSWire
+import Inventory
+package import Nameserver
+import Records
+package import ServiceLifecycle
+package import StateStorage
+import Threads
+import Zones
+
+/// Gives the name server the keys for dynamic updates, and carries out the updates that it takes.
+///
+///     UpdateDesk ──> one command ──> applied here ──> signed, if the zone is ──> the answer
+package struct UpdateService: Service {
+    /// How long an update waits for the leader's signatures.
+    private static let signingPatience = Duration.seconds(15)
+
+    private let desk: UpdateDesk
+    private let stateStore: StateStore
+    private let secrets: SecretStore
+    private let notices: UpdateNotices
+
+    package init(desk: UpdateDesk, stateStore: StateStore, secrets: SecretStore, parts: PartStatus)
+    {
+        (self.desk, self.stateStore, self.secrets) = (desk, stateStore, secrets)
+        notices = UpdateNotices(parts: parts)
+    }
+
+    package func run() async throws {
+        await cancelWhenGracefulShutdown {
+            await withDiscardingTaskGroup { group in
+                group.addTask { await followKeys() }
+                for await job in desk.jobs {
+                    group.addTask { job.finish(await result(of: job)) }
+                }
+            }
+        }
+    }
+
+    // MARK: Updates
+
+    private func result(of job: UpdateDesk.Job) async -> UpdateResult {
+        let update: ZoneUpdate
+        do throws(UpdateResult) {
+            let octets = job.octets
+            update = try ZoneUpdate(try UpdateMessage(octets.span), keyName: job.keyName)
+        } catch {
+            notices.note("it breaks the format", of: job, in: nil)
+            return error
+        }
+        let receipt = try? await stateStore.submit(
+            [.keyed(.update(update))], atSeconds: WallClock.nowSeconds())
+        guard let outcome = receipt?.outcomes.first else { return .serverFailure }
+        guard let refusal = outcome.refusal else {
+            return await isServed(update) ? .noError : .serverFailure
+        }
+        let result = UpdateResult(refusal.reason)
+        if [.refused, .notAuthoritative, .outsideZone, .formatError].contains(result) {
+            notices.note("\(refusal)", of: job, in: update.zone)
+        }
+        return result
+    }
+
+    private func isServed(_ update: ZoneUpdate) async -> Bool {
+        let (apex, names) = (update.zone, Set(update.steps.map(\.key.owner)))
+        let isSigned = await stateStore.wait(within: Self.signingPatience) { state in
+            guard let zone = state.zones.signed[apex], zone.isServed else { return true }
+            return !zone.open.contains { names.contains($0.owner) }
+        }
+        let problem = await stateStore.publishingProblem
+        return isSigned && problem == nil
+    }
+
+    // MARK: Keys
+
+    /// The keys with the zones of each, and the cluster's latest secret.
+    private struct View: Equatable, Sendable {
+        let keys: [String: UpdateKey]
+        let apexes: [String: Set<DomainName>]
+        let secretID: UInt64?
+
+        init(_ state: borrowing ReplicatedState) {
+            let (keys, zones, secrets) = (state.updateKeys, state.zones, state.secrets)
+            self.keys = keys
+            apexes = keys.mapValues { $0.apexes(in: zones) }
+            secretID = secrets.last?.id
+        }
+    }
+
+    private func followKeys() async {
+        while !Task.isCancelled {
+            let view = await stateStore.read { View($0) }
+            let grants = view.keys.values.compactMap { key in
+                key.opened(with: secrets).map {
+                    UpdateDesk.Grant(name: key.name, key: $0, zones: view.apexes[key.name] ?? [])
+                }
+            }
+            desk.use(grants)
+            notices.keep(for: view.keys)
+            let old = view.keys.values.filter {
+                SealedForm.secretID(of: $0.sealedSecret) != view.secretID
+            }
+            if await stateStore.lead.isOurs { await reseal(old) }
+            // This host may not have opened its copy of the cluster's secret yet.
+            let patience: Duration =
+                grants.count < view.keys.count ? .milliseconds(200) : .seconds(60)
+            let hasChanged = await stateStore.wait(within: patience) { View($0) != view }
+            if !hasChanged { await Task.pause(for: .milliseconds(10)) }
+        }
+    }
+
+    /// Encrypts secrets with the cluster's latest one, so that earlier ones can go. What fails is
+    /// tried again in a minute.
+    private func reseal(_ keys: [UpdateKey]) async {
+        let commands = keys.compactMap { key -> Command.Body? in
+            guard let sealed = try? key.secret(from: secrets, sealedWith: secrets),
+                SealedForm.secretID(of: sealed) != SealedForm.secretID(of: key.sealedSecret)
+            else { return nil }
+            return .keyed(.reseal(key.name, former: key.sealedSecret, sealed: sealed))
+        }
+        _ = try? await stateStore.submit(commands, atSeconds: WallClock.nowSeconds())
+    }
+}

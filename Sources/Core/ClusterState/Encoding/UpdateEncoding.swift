@@ -1,0 +1,140 @@
+import ClusterMessages
+import Inventory
+import Records
+import Zones
+
+extension UpdateKey {
+    init(_ message: MessageUpdateKey) throws(ClusterStateError) {
+        self.init(name: message.name)
+        (client, sealedSecret) = (message.client, Array(message.sealedSecret))
+        (isForChallenges, apexPrefixes) = (message.isForChallenges, message.apexPrefixes)
+        for text in message.subtrees {
+            subtrees.append(try FieldReading.name(text, "update_key.subtrees"))
+        }
+        for text in message.networks {
+            networks.append(try FieldReading.network(text, "update_key.networks"))
+        }
+        for number in message.types {
+            guard let type = Self.possibleTypes.first(where: { UInt64($0.rawValue) == number })
+            else { throw .meaningless(field: "update_key.types") }
+            types.append(type)
+        }
+    }
+
+    var message: MessageUpdateKey {
+        var message = MessageUpdateKey()
+        (message.name, message.client) = (name, client)
+        message.sealedSecret = FieldReading.bytes(sealedSecret)
+        message.subtrees = subtrees.map(\.description)
+        message.networks = networks.map(\.description)
+        message.types = types.map { UInt64($0.rawValue) }
+        (message.isForChallenges, message.apexPrefixes) = (isForChallenges, apexPrefixes)
+        return message
+    }
+}
+
+extension ZoneUpdate {
+    init(_ message: MessageKeyedChange.Update) throws(ClusterStateError) {
+        var steps: [Step] = []
+        for step in message.steps {
+            guard let kind = Kind(rawValue: step.kind), step.ttlSeconds < 1 << 31,
+                step.data.count <= RecordSet.dataLimitOctets
+            else { throw .meaningless(field: "update.steps") }
+            steps.append(
+                Step(
+                    kind, try FieldReading.key(step.key, "update.steps.key"),
+                    ttlSeconds: step.ttlSeconds, data: Array(step.data)))
+        }
+        self.init(
+            keyName: message.keyName, zone: try FieldReading.name(message.zone, "update.zone"),
+            steps: steps)
+    }
+
+    var message: MessageKeyedChange.Update {
+        var message = MessageKeyedChange.Update()
+        (message.keyName, message.zone) = (keyName, zone.description)
+        message.steps = steps.map { step in
+            var message = MessageKeyedChange.Step()
+            (message.kind, message.key) = (step.kind.rawValue, step.key.message)
+            message.ttlSeconds = step.ttlSeconds
+            message.data = FieldReading.bytes(step.data)
+            return message
+        }
+        return message
+    }
+}
+
+extension KeyedChange {
+    init(_ message: MessageKeyedChange) throws(ClusterStateError) {
+        switch message.change {
+        case .add(let key): self = .add(try UpdateKey(key))
+        case .setRights(let key): self = .setRights(try UpdateKey(key))
+        case .remove(let name): self = .remove(name)
+        case .reseal(let change):
+            self = .reseal(
+                change.keyName, former: Array(change.former), sealed: Array(change.sealedSecret))
+        case .update(let update): self = .update(try ZoneUpdate(update))
+        case nil: throw .unknownCommand
+        }
+    }
+
+    var message: MessageKeyedChange {
+        var message = MessageKeyedChange()
+        switch self {
+        case .add(let key): message.add = key.message
+        case .setRights(let key): message.setRights = key.message
+        case .remove(let name): message.remove = name
+        case .reseal(let name, let former, let sealed):
+            message.reseal.keyName = name
+            message.reseal.former = FieldReading.bytes(former)
+            message.reseal.sealedSecret = FieldReading.bytes(sealed)
+        case .update(let update): message.update = update.message
+        }
+        return message
+    }
+}
+
+// MARK: - Snapshots
+
+extension ReplicatedState {
+    /// The keys, their sets and the recent updates, for a snapshot.
+    var keyRecords: [MessageSnapshotRecord] {
+        var records: [MessageSnapshotRecord] = []
+        for (_, key) in updateKeys.sorted(by: { $0.key < $1.key }) {
+            var record = MessageSnapshotRecord()
+            record.updateKey = key.message
+            records.append(record)
+        }
+        for set in zones.provisioned.keyed.all {
+            var record = MessageSnapshotRecord()
+            record.keyedSet.keyName = set.keyName
+            record.keyedSet.set = set.records.message
+            record.keyedSet.sinceSeconds = set.sinceSeconds
+            records.append(record)
+        }
+        for update in recentUpdates {
+            var record = MessageSnapshotRecord()
+            record.recentUpdate.digest = FieldReading.bytes(update.digest)
+            record.recentUpdate.seconds = update.seconds
+            record.recentUpdate.names = update.names.map(\.description)
+            records.append(record)
+        }
+        return records
+    }
+
+    mutating func restore(_ message: MessageRecentUpdate) throws(ClusterStateError) {
+        var names: [DomainName] = []
+        for text in message.names { names.append(try FieldReading.name(text, "recent_update")) }
+        recentUpdates.append(
+            RecentUpdate(digest: Array(message.digest), seconds: message.seconds, names: names))
+    }
+}
+
+extension KeyedRecords {
+    mutating func restore(_ message: MessageKeyedSet) throws(ClusterStateError) {
+        let set = KeyedSet(
+            keyName: message.keyName, records: try RecordSet(message.set, "keyed_set.set"),
+            sinceSeconds: message.sinceSeconds)
+        replace(set.records.key, of: set.keyName, with: set)
+    }
+}

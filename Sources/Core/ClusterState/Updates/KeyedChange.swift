@@ -1,0 +1,76 @@
+package import Inventory
+package import Records
+
+/// A change of a key for dynamic updates, or of its records.
+package enum KeyedChange: Hashable, Sendable {
+    case add(UpdateKey)
+    /// Replace everything of a key but its secret.
+    case setRights(UpdateKey)
+    /// Remove a key with its records.
+    case remove(String)
+    /// Keep the same secret, encrypted with a later one of the cluster's.
+    case reseal(String, former: [UInt8], sealed: [UInt8])
+    case update(ZoneUpdate)
+
+    /// The key that it is about.
+    package var keyName: String {
+        switch self {
+        case .add(let key), .setRights(let key): key.name
+        case .remove(let name), .reseal(let name, _, _): name
+        case .update(let update): update.keyName
+        }
+    }
+}
+
+/// A dynamic update (RFC 2136) whose signature was verified.
+package struct ZoneUpdate: Hashable, Sendable {
+    /// The numbers are in the log: none may ever change its meaning.
+    package enum Kind: UInt32, Hashable, Sendable {
+        // Prerequisites, RFC 2136 section 2.4.
+        case nameInUse = 1
+        case nameNotInUse, setExists, setMissing, setHas
+        // Changes, section 2.5.
+        case add, deleteName, deleteSet, deleteRecord
+    }
+
+    /// One prerequisite or change.
+    package struct Step: Hashable, Sendable {
+        package let kind: Kind
+        package let key: RecordSetKey
+        package let ttlSeconds: UInt32
+        package let data: [UInt8]
+
+        package init(_ kind: Kind, _ key: RecordSetKey, ttlSeconds: UInt32 = 0, data: [UInt8] = []) {
+            (self.kind, self.key, self.ttlSeconds, self.data) = (kind, key, ttlSeconds, data)
+        }
+
+        package var isChange: Bool { kind.rawValue >= Kind.add.rawValue }
+
+        /// Its record as a set.
+        package var record: RecordSet {
+            RecordSet(owner: key.owner, type: key.type, ttlSeconds: ttlSeconds, data: [data])
+        }
+    }
+
+    package let keyName: String
+    package let zone: DomainName
+    package let steps: [Step]
+
+    package init(keyName: String, zone: DomainName, steps: [Step]) {
+        (self.keyName, self.zone, self.steps) = (keyName, zone, steps)
+    }
+}
+
+/// An update with prerequisites that succeeded a moment ago. Its client may repeat it before the
+/// answer arrives, and must not be told that its own records are in the way.
+struct RecentUpdate: Hashable, Sendable {
+    let digest: [UInt8]
+    let seconds: UInt64
+    /// Sorted.
+    let names: [DomainName]
+
+    static let keptSeconds: UInt64 = 5
+    static let limit = 256
+    /// An update with more names is not remembered.
+    static let nameLimit = 64
+}

@@ -1,0 +1,162 @@
+import ClusterMessages
+import Inventory
+import Records
+import Zones
+
+// Dynamic updates (RFC 2136 section 3). A key changes its own sets alone, all or none of them.
+
+extension ReplicatedState {
+    /// The sets of one key at some names, by type.
+    private typealias OwnSets = [DomainName: [RecordType: RecordSet]]
+
+    /// Carries an update out; returns why not.
+    mutating func take(_ update: ZoneUpdate, with key: UpdateKey) -> Refusal? {
+        if let refusal = objection(to: update, with: key) { return refusal }
+        let now = clockSeconds
+        recentUpdates.removeAll { $0.seconds > now || now - $0.seconds > RecentUpdate.keptSeconds }
+        let digest = Digest128(hashing: Wire.encode(update.message)).octets
+        guard !recentUpdates.contains(where: { $0.digest == digest }) else { return nil }
+        let names = Set(update.steps.map(\.key.owner)).sorted()
+        var former = OwnSets()
+        for name in names {
+            for set in zones.provisioned.keyed.byName[name] ?? [] where set.keyName == key.name {
+                former[name, default: [:]][set.records.key.type] = set.records
+            }
+        }
+        if let refusal = unmetPrerequisite(of: update, former) { return refusal }
+        var wanted = former
+        for step in update.steps { Self.carryOut(step, in: &wanted[step.key.owner, default: [:]]) }
+        let changes = names.flatMap { name in
+            let (old, new) = (former[name] ?? [:], wanted[name] ?? [:])
+            return Set(old.keys).union(new.keys).sorted().filter { old[$0] != new[$0] }.map {
+                SetChange(key: RecordSetKey(owner: name, type: $0), old: old[$0], new: new[$0])
+            }
+        }
+        if let refusal = excess(of: changes, for: key) { return refusal }
+        guard !changes.isEmpty else { return nil }
+        store(changes, for: key)
+        if names.count <= RecentUpdate.nameLimit, update.steps.contains(where: { !$0.isChange }) {
+            recentUpdates.append(RecentUpdate(digest: digest, seconds: now, names: names))
+            recentUpdates.removeFirst(max(0, recentUpdates.count - RecentUpdate.limit))
+        }
+        return nil
+    }
+
+    private struct SetChange {
+        let key: RecordSetKey
+        let old: RecordSet?
+        let new: RecordSet?
+    }
+
+    private mutating func store(_ changes: [SetChange], for key: UpdateKey) {
+        for change in changes {
+            let former = zones.provisioned.keyed[change.key].first { $0.keyName == key.name }
+            let since = former?.sinceSeconds ?? clockSeconds
+            let set = change.new.map {
+                KeyedSet(keyName: key.name, records: $0, sinceSeconds: since)
+            }
+            zones.setKeyed(set, at: change.key, of: key.name)
+        }
+        let changed = Set(changes.map(\.key.owner))
+        recentUpdates.removeAll { !changed.isDisjoint(with: $0.names) }
+    }
+
+    /// What is outside the zone or the key's rights, or is no record.
+    private func objection(to update: ZoneUpdate, with key: UpdateKey) -> Refusal? {
+        guard zones.apex(of: update.zone) == update.zone else {
+            return Refusal(.noSuchZone, "\(update.zone)")
+        }
+        guard key.apexes(in: zones).contains(update.zone) else {
+            return Refusal(.beyondRights, "the key has no rights in \(update.zone)")
+        }
+        for step in update.steps {
+            let name = step.key.owner
+            guard zones.apex(of: name) == update.zone else {
+                return Refusal(.outsideZone, "\(name) is not in the zone \(update.zone)")
+            }
+            guard step.isChange else { continue }
+            let type = step.kind == .deleteName ? nil : step.key.type
+            guard key.mayWrite(type, at: name, in: update.zone) else {
+                let what = type.map { "\($0) records at " } ?? ""
+                return Refusal(.beyondRights, "the key may not write \(what)\(name)")
+            }
+            guard step.kind == .add else { continue }
+            let isProxys = name.labels.first?.elementsEqual("wpad".utf8) ?? false
+            if isProxys || settings.naming.reservedNames.contains(name) {
+                return Refusal(.beyondRights, "the name \(name) is reserved")
+            }
+            // Only what does not fit its type is written in the generic form.
+            if step.record.presentations.contains(where: { $0.hasPrefix("\\#") }) {
+                return Refusal(.unusableRecord, "the data of \(step.key) does not fit its type")
+            }
+        }
+        return nil
+    }
+
+    /// Prerequisites see what is published, and the key's own sets even if they are covered.
+    private func unmetPrerequisite(of update: ZoneUpdate, _ own: OwnSets) -> Refusal? {
+        let seen = { (key: RecordSetKey) in
+            [zones.set(key), own[key.owner]?[key.type]].compactMap(\.self)
+        }
+        let isInUse = { (name: DomainName) in own[name] != nil || zones.hasRecords(at: name) }
+        var values: [RecordSetKey: Set<[UInt8]>] = [:]
+        for step in update.steps {
+            let key = step.key
+            switch step.kind {
+            case .nameInUse where !isInUse(key.owner): return Refusal(.nameMissing, "\(key.owner)")
+            case .nameNotInUse where isInUse(key.owner): return Refusal(.nameInUse, "\(key.owner)")
+            case .setExists where seen(key).isEmpty: return Refusal(.noRecord, "\(key)")
+            case .setMissing where !seen(key).isEmpty: return Refusal(.recordsExist, "\(key)")
+            case .setHas: values[key, default: []].insert(step.data)
+            default: break
+            }
+        }
+        let unmet = values.filter { key, data in !seen(key).contains { Set($0.data) == data } }
+        return unmet.keys.min().map { Refusal(.noRecord, "\($0)") }
+    }
+
+    /// RFC 2136 section 3.4.2: a CNAME beside other records is ignored, and they beside it. The
+    /// latest time to live is that of the whole set.
+    private static func carryOut(_ step: ZoneUpdate.Step, in sets: inout [RecordType: RecordSet]) {
+        let (owner, type) = (step.key.owner, step.key.type)
+        switch step.kind {
+        case .add:
+            guard !sets.keys.contains(where: { $0 != type && $0.clashes(with: type) }) else {
+                return
+            }
+            let kept = type == .cname ? [] : sets[type]?.data ?? []
+            sets[type] = RecordSet(
+                owner: owner, type: type, ttlSeconds: step.ttlSeconds, data: kept + [step.data])
+        case .deleteName: sets = [:]
+        case .deleteSet: sets[type] = nil
+        case .deleteRecord:
+            guard let set = sets[type] else { return }
+            let rest = set.data.filter { $0 != step.data }
+            sets[type] =
+                rest.isEmpty
+                ? nil : RecordSet(owner: owner, type: type, ttlSeconds: set.ttlSeconds, data: rest)
+        case .nameInUse, .nameNotInUse, .setExists, .setMissing, .setHas: break
+        }
+    }
+
+    /// The bound that the changes would exceed.
+    private func excess(of changes: [SetChange], for key: UpdateKey) -> Refusal? {
+        let before = zones.provisioned.keyed.usage[key.name] ?? KeyedRecords.Usage()
+        var usage = before
+        for change in changes {
+            // In an answer, twelve octets stand before each record's data.
+            let octets = change.new?.data.reduce(0) { $0 + 12 + $1.count } ?? 0
+            guard octets <= UpdateKey.setLimitOctets else {
+                return Refusal(
+                    .beyondRights, "\(change.key) would exceed \(UpdateKey.setLimitOctets) octets")
+            }
+            usage.count(change.old, sign: -1)
+            usage.count(change.new, sign: 1)
+        }
+        if usage.sets > max(before.sets, UpdateKey.setLimit) {
+            return Refusal(.beyondRights, "a key can have \(UpdateKey.setLimit) record sets")
+        }
+        guard usage.octets > max(before.octets, UpdateKey.dataLimitOctets) else { return nil }
+        return Refusal(.beyondRights, "a key can have \(UpdateKey.dataLimitOctets) octets of data")
+    }
+}

@@ -1,0 +1,82 @@
+package import Inventory
+package import Records
+package import Zones
+
+/// A TSIG key with which a client may write records by dynamic updates (RFC 2136).
+package struct UpdateKey: Hashable, Sendable {
+    /// One label, which is also the key's name in signatures.
+    package let name: String
+    /// The kind of client that it was made for, such as "kea".
+    package var client = ""
+    /// The secret, encrypted with one of the cluster's.
+    package var sealedSecret: [UInt8] = []
+    /// It may write at and below these names.
+    package var subtrees: [DomainName] = []
+    /// It may write at and below the reverse names of these addresses.
+    package var networks: [CIDR] = []
+    package var types: [RecordType] = []
+    /// It may write TXT records only at the names of ACME's challenges.
+    package var isForChallenges = false
+    /// It may also write TXT records directly below the apex of its zones, at labels that begin so.
+    package var apexPrefixes: [String] = []
+
+    /// How many keys there can be.
+    package static let limit = 64
+    /// How many subtrees, and how many networks, a key can have.
+    package static let rightsLimit = 256
+    package static let setLimit = 10_000
+    /// The most data in all sets of a key.
+    package static let dataLimitOctets = 4 << 20
+    /// The most that one set may take in an answer.
+    package static let setLimitOctets = 16 << 10
+    /// The types that a key can be given: A, CNAME, PTR, MX, TXT, AAAA, SRV, SSHFP, DHCID, TLSA,
+    /// SVCB, HTTPS and CAA.
+    package static let possibleTypes = [1, 5, 12, 15, 16, 28, 33, 44, 49, 52, 64, 65, 257].map {
+        RecordType(rawValue: $0)
+    }
+
+    package init(name: String) { self.name = name }
+
+    /// The zones that it may write to, and so may transfer.
+    package func apexes(in zones: ZoneSet) -> Set<DomainName> {
+        let inner = zones.zones.keys.filter {
+            $0 != zones.catalog && subtrees.contains(where: $0.isAtOrBelow)
+        }
+        let reverse = zones.reverseNetworks.filter { zone in
+            networks.contains { $0.contains(zone.network) || zone.network.contains($0) }
+        }
+        return Set(subtrees.compactMap { zones.apex(of: $0) } + inner + reverse.map(\.apex))
+    }
+
+    /// Whether it may change a set in a zone.
+    ///
+    /// - `type`: `nil` for all its own sets at the name.
+    func mayWrite(_ type: RecordType?, at name: DomainName, in apex: DomainName) -> Bool {
+        if let type, !types.contains(type) { return false }
+        if type == .txt, isForChallenges, !name.isOfChallenge { return false }
+        if name.isAtOrBelow(.inAddrArpa) || name.isAtOrBelow(.ip6Arpa) {
+            // It would stand beside a guest's PTR record.
+            guard type != .cname else { return false }
+            let addresses = name.selfAndAncestors.compactMap { IPAddress(reverseName: $0) }
+            if let address = addresses.first, networks.contains(where: { $0.contains(address) }) {
+                return true
+            }
+        }
+        if subtrees.contains(where: name.isAtOrBelow) { return true }
+        guard type ?? .txt == .txt, name.parent == apex, let label = name.labels.first else {
+            return false
+        }
+        return subtrees.contains { $0.isAtOrBelow(apex) }
+            && apexPrefixes.contains { label.starts(with: $0.utf8) }
+    }
+}
+
+extension DomainName {
+    /// ACME's DNS-01 challenge is at such a name (RFC 8555 section 8.4).
+    package var isOfChallenge: Bool { labels.first?.elementsEqual("_acme-challenge".utf8) ?? false }
+}
+
+extension DerivationRules {
+    /// There can be keys, which write records by dynamic updates.
+    package var takesUpdates: Bool { level >= 4 }
+}

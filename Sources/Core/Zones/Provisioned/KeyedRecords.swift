@@ -1,0 +1,66 @@
+package import Inventory
+package import Records
+
+/// A record set that a dynamic update (RFC 2136) made, and the key that it belongs to.
+package struct KeyedSet: Hashable, Sendable {
+    package let keyName: String
+    package let records: RecordSet
+    /// When it was made, in seconds since 1970.
+    package let sinceSeconds: UInt64
+
+    package init(keyName: String, records: RecordSet, sinceSeconds: UInt64) {
+        self.keyName = keyName
+        self.records = records
+        self.sinceSeconds = sinceSeconds
+    }
+}
+
+/// The provisioned sets that belong to keys. Several keys may have a set of one name and type.
+package struct KeyedRecords: Sendable {
+    /// How much one key has.
+    package struct Usage: Hashable, Sendable {
+        package var sets = 0
+        package var octets = 0
+
+        package init() {}
+
+        /// Counts a set in, or with a negative sign out.
+        package mutating func count(_ set: RecordSet?, sign: Int) {
+            guard let set else { return }
+            sets += sign
+            octets += sign * set.data.reduce(0) { $0 + $1.count }
+        }
+    }
+
+    /// The sets at each name, in the order in which they came; no list is empty.
+    package private(set) var byName: [DomainName: [KeyedSet]] = [:]
+    package private(set) var usage: [String: Usage] = [:]
+    /// The A and AAAA sets that have each address.
+    package private(set) var addresses = AddressIndex<RecordSetKey>()
+
+    package init() {}
+
+    /// All sets, by name and then in the order in which they came.
+    package var all: [KeyedSet] { byName.sorted { $0.key < $1.key }.flatMap(\.value) }
+
+    /// The sets of one name and type, of whichever key.
+    package subscript(key: RecordSetKey) -> [KeyedSet] {
+        byName[key.owner]?.filter { $0.records.key == key } ?? []
+    }
+
+    /// Adds or replaces a key's set; `nil` removes it.
+    package mutating func replace(_ key: RecordSetKey, of keyName: String, with set: KeyedSet?) {
+        let former = self[key].flatMap(\.records.data)
+        var sets = byName[key.owner] ?? []
+        let place = sets.firstIndex { $0.keyName == keyName && $0.records.key == key }
+        var used = usage[keyName] ?? Usage()
+        used.count(place.map { sets.remove(at: $0).records }, sign: -1)
+        used.count(set?.records, sign: 1)
+        usage[keyName] = used.sets == 0 ? nil : used
+        if let set { sets.insert(set, at: place ?? sets.endIndex) }
+        byName[key.owner] = sets.isEmpty ? nil : sets
+        guard key.type == .a || key.type == .aaaa else { return }
+        let present = self[key].flatMap(\.records.data)
+        addresses.replace(key, former, with: present)
+    }
+}

@@ -1,0 +1,109 @@
+package import Inventory
+package import Records
+
+// The sets of keys lie below all others. One that has no room is kept, and is published when what
+// covers it has gone.
+
+/// Whose records keep a key's set from being published.
+package enum Cover: Hashable, Sendable, CustomStringConvertible {
+    case own, host, foreman
+    case guest(GuestID)
+    case key(String)
+
+    package var description: String {
+        switch self {
+        case .own: "the operator"
+        case .host: "a host"
+        case .foreman: "Foreman"
+        case .guest(let id): "guest \(id.vmid)"
+        case .key(let name): "key \(name)"
+        }
+    }
+}
+
+extension ZoneSet {
+    /// Adds or replaces a key's set; `nil` removes it. Takes effect at `commit`, where the brake
+    /// lets it through.
+    package mutating func setKeyed(_ set: KeyedSet?, at key: RecordSetKey, of keyName: String) {
+        noteOwn(key)
+        provisioned.keyed.replace(key, of: keyName, with: set)
+        touched.names.insert(key.owner)
+        if let address = address(ofPointer: key.owner) { touched.addresses.insert(address) }
+    }
+
+    /// The sets of keys at a name, each with what covers it; `nil` for one that is published.
+    package func keyedSets(at name: DomainName) -> [(set: KeyedSet, cover: Cover?)] {
+        var found: [(set: KeyedSet, cover: Cover?)] = []
+        for set in provisioned.keyed.byName[name] ?? [] {
+            let key = set.records.key
+            let earlier = found.first {
+                $0.cover == nil && key.type.clashes(with: $0.set.records.key.type)
+            }
+            found.append((set, cover(above: key) ?? earlier.map { Cover.key($0.set.keyName) }))
+        }
+        return found
+    }
+
+    /// The key's set that is published with this name and type.
+    package func uncoveredSet(_ key: RecordSetKey) -> KeyedSet? {
+        keyedSets(at: key.owner).first { $0.cover == nil && $0.set.records.key == key }?.set
+    }
+
+    /// A record set is published at this very name.
+    package func hasRecords(at name: DomainName) -> Bool {
+        let keyed = (provisioned.keyed.byName[name] ?? []).map(\.records.key.type)
+        return (ProvisionedRecords.types + [.soa] + statics.types(at: name) + keyed).contains {
+            set(RecordSetKey(owner: name, type: $0)) != nil
+        }
+    }
+
+    /// The reverse zones of the settings.
+    package var reverseNetworks: [(apex: DomainName, network: CIDR)] {
+        settings.reverse.map { ($0.apex, $0.network) }
+    }
+
+    /// How many sets of keys are published in a zone.
+    func keyedCount(in apex: DomainName) -> Int {
+        guard let zone = zones[apex] else { return 0 }
+        return provisioned.keyed.byName.values.joined().count {
+            zone.sets[$0.records.key] == $0.records
+        }
+    }
+
+    /// A published set is a key's.
+    func isKeyed(_ set: RecordSet) -> Bool {
+        provisioned.keyed[set.key].contains { $0.records == set }
+    }
+
+    private func cover(above key: RecordSetKey) -> Cover? {
+        let name = key.owner
+        // A name's addresses have one owner, whatever their family.
+        let outranks = { (other: RecordType) in
+            key.type.clashes(with: other) || key.type.isAddress && other.isAddress
+        }
+        let isApex = zones[name] != nil
+        let own = statics.types(at: name) + (statics.services.names.contains(name) ? [.ptr] : [])
+        let endsHere = isApex ? key.type == .cname : own.contains(.ns)
+        if endsHere || own.contains(where: outranks) || division(above: name) != nil { return .own }
+        if !isApex, fixed.names.contains(name), RecordType.published.contains(key.type) {
+            return .host
+        }
+        // A guest's alias leaves no room for any type.
+        for type in key.type.isAddress ? [RecordType.a, .aaaa] : [key.type] {
+            if let guest = occupants(of: name, losingTo: type).min() { return .guest(guest) }
+        }
+        let isForemans = provisioned.types(at: name).contains {
+            outranks($0) && provisionedSet(RecordSetKey(owner: name, type: $0)) != nil
+        }
+        return isForemans ? .foreman : nil
+    }
+}
+
+extension RecordType {
+    fileprivate var isAddress: Bool { self == .a || self == .aaaa }
+
+    /// Sets of the two types cannot both be at a name.
+    package func clashes(with other: RecordType) -> Bool {
+        self == other || self == .cname || other == .cname
+    }
+}

@@ -1,0 +1,118 @@
+import ArgumentParser
+import Control
+import ControlText
+import TerminalText
+
+/// `pipamctl key`
+struct Keys: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "key",
+        abstract: "Let a router, a proxy or Kubernetes write names by dynamic updates.",
+        subcommands: [List.self, Add.self, Change.self, Remove.self], defaultSubcommand: List.self)
+
+    /// `pipamctl key list`
+    struct List: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            abstract: "List the keys with their rights.")
+
+        @OptionGroup var common: CommonOptions
+        @OptionGroup var table: TableOptions
+
+        func validate() throws { try table.check(UpdateKeyListAnswer.self, common) }
+
+        func run() async throws { try await common.show(.updateKeys, text: \.text, in: table) }
+    }
+
+    /// `pipamctl key add`
+    struct Add: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            abstract: "Make a key, and print its client's settings with the secret.")
+
+        @OptionGroup var common: CommonOptions
+        @OptionGroup var rights: Rights
+
+        func validate() throws {
+            guard rights.client == nil else { return }
+            let clients = Client.allValueStrings.joined(separator: ", ")
+            throw ValidationError("Say with --for whom the key is for: \(clients).")
+        }
+
+        func run() async throws {
+            try await common.show(try .addUpdateKey(rights.request), text: \.text)
+        }
+    }
+
+    /// `pipamctl key set`
+    struct Change: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            commandName: "set",
+            abstract: "Change a key's rights, and print its client's settings again.",
+            discussion: "Records that it may no longer write are removed. The secret stays.")
+
+        @OptionGroup var common: CommonOptions
+        @OptionGroup var rights: Rights
+
+        func run() async throws {
+            try await common.show(try .setUpdateKey(rights.request), text: \.text)
+        }
+    }
+
+    /// `pipamctl key remove`
+    struct Remove: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(abstract: "Remove a key with its records.")
+
+        @OptionGroup var common: CommonOptions
+
+        @Argument(help: "The key's name.")
+        var name: String
+
+        func run() async throws { try await common.show(try .removeUpdateKey(name), text: \.text) }
+    }
+
+    /// A value of `--for`.
+    struct Client: ExpressibleByArgument {
+        let kind: UpdateClient
+
+        static var allValueStrings: [String] { UpdateClient.allCases.map(\.rawValue) }
+
+        init?(argument: String) {
+            guard let kind = UpdateClient(rawValue: argument) else { return nil }
+            self.kind = kind
+        }
+    }
+
+    /// A key's name and rights.
+    struct Rights: ParsableArguments {
+        @Argument(help: "The key's name: small letters, digits and hyphens.")
+        var name: String
+
+        @Option(name: .customLong("for"), help: "Give it the rights that this client needs.")
+        var client: Client?
+
+        @Option(
+            parsing: .singleValue,
+            help: ArgumentHelp(
+                "Let it write only at and below this name; can be given several times (default: "
+                    + "all forward zones).", valueName: "name"))
+        var zone: [String] = []
+
+        @Option(
+            parsing: .singleValue,
+            help: ArgumentHelp(
+                "Let it write the reverse names of this network; can be given several times "
+                    + "(default: all for kea and pipam, else none).", valueName: "prefix"))
+        var network: [String] = []
+
+        @Option(
+            parsing: .singleValue,
+            help: "Let it write only this type of record; can be given several times.")
+        var type: [String] = []
+
+        var request: UpdateKeyRequest {
+            var request = UpdateKeyRequest(name: name)
+            request.client = client?.kind
+            (request.zones, request.networks, request.types) = (zone, network, type)
+            return request
+        }
+    }
+}

@@ -1,0 +1,36 @@
+import DNSWire
+import Inventory
+import Threads
+
+extension UpdateDesk {
+    /// The reply to a signed update. One with a wrong signature is only counted.
+    func reply(
+        to message: Span<UInt8>, signatureOffset: Int, _ frame: ReplyFrame, from client: IPAddress?,
+        _ admission: TransferAdmission
+    ) -> TransferHandler.Reply {
+        let verdict = TSIGVerifier.verify(
+            message, signatureOffset: signatureOffset, atSeconds: WallClock.nowSeconds()
+        ) { grant($0)?.key ?? admission.key($0) }
+        switch verdict {
+        case .malformed: return .message(frame.empty(.formatError))
+        case .refused(let refusal):
+            admission.count(.badSignature)
+            var answer = frame.empty(.notAuthorized)
+            refusal.sign(&answer, atSeconds: WallClock.nowSeconds())
+            return .message(answer)
+        case .verified(let session):
+            let bare = frame.empty(.refused, reservedOctets: session.key.answerRecordOctets)
+            let answer: @Sendable (UpdateResult) -> [UInt8] = { result in
+                var (octets, signer) = (bare, session)
+                octets[3] = octets[3] & 0xF0 | result.rawValue
+                signer.sign(&octets, atSeconds: WallClock.nowSeconds())
+                return octets
+            }
+            // The keys of the settings are for transfers.
+            guard let name = grant(session.key.name)?.name else { return .message(answer(.refused)) }
+            guard admit(name) else { return .message(answer(.serverFailure)) }
+            let octets = (0..<message.count).map { message[$0] }
+            return .update(Admitted(keyName: name, octets: octets, client: client, answer: answer))
+        }
+    }
+}

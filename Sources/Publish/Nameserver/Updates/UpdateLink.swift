@@ -1,0 +1,35 @@
+import NIOCore
+import Synchronization
+
+/// Takes the answer of an update from any thread to its connection, as long as that is open. Once
+/// it has closed, its event loop may be gone too.
+final class UpdateLink: Sendable {
+    private typealias Receiver = NIOLoopBoundBox<(([UInt8]) -> Void)?>
+
+    private let loop: any EventLoop
+    private let receiver: Receiver
+    private let isOpen = Mutex(true)
+
+    /// To be called on the event loop.
+    init(_ loop: any EventLoop, receive: @escaping ([UInt8]) -> Void) {
+        self.loop = loop
+        receiver = Receiver(receive, eventLoop: loop)
+    }
+
+    func deliver(_ answer: [UInt8]) {
+        isOpen.withLock { isOpen in
+            guard isOpen else { return }
+            loop.execute { [receiver] in
+                let receive = receiver.value
+                receiver.value = nil
+                receive?(answer)
+            }
+        }
+    }
+
+    /// To be called on the event loop, when the connection has closed.
+    func cut() {
+        isOpen.withLock { $0 = false }
+        receiver.value = nil
+    }
+}

@@ -1,0 +1,27 @@
+package import Control
+import TerminalText
+
+extension UpdateKeyListAnswer: TabularAnswer {
+    package static let headings = ["NAME", "FOR", "ZONES", "NETWORKS", "TYPES", "SETS"]
+
+    package var text: String {
+        guard !keys.isEmpty else { return "There are no keys; pipamctl key add makes one.\n" }
+        let list = { (texts: [String]) in
+            texts.isEmpty ? Wording.nothing : texts.joined(separator: ", ")
+        }
+        var table = TextTable(Self.headings, whole: ["NAME", "ZONES", "NETWORKS", "TYPES"])
+        for key in keys {
+            table.append(
+                key.name, key.client, list(key.zones), list(key.networks), list(key.types),
+                "\(key.sets)")
+        }
+        return table.text
+    }
+}
+
+extension UpdateKeyAnswer {
+    /// The client's settings alone, so that they can go into a file.
+    package var text: String {
+        settings ?? "Removed the key \(key.name) with \(Wording.count(key.sets, "record set")).\n"
+    }
+}

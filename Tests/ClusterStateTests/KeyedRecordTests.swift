@@ -1,0 +1,116 @@
+import ClusterState
+import Inventory
+import Records
+import Testing
+import Zones
+
+/// The records that keys write by dynamic updates, beside those of guests.
+@Suite struct KeyedRecordTests {
+    private var lab: StateUnderTest
+
+    init() throws {
+        lab = try StateUnderTest()
+        for name in ["kea", "other"] {
+            var key = UpdateKey(name: name)
+            key.subtrees = [try StateUnderTest.name("example.com")]
+            key.networks = [try #require(CIDR("10.0.0.0/8"))]
+            key.types = [.a, .cname, .ptr, .txt]
+            try lab.apply(.keyed(.add(key)))
+        }
+    }
+
+    private func step(
+        _ kind: ZoneUpdate.Kind, _ name: String, _ type: RecordType = .a, _ data: [UInt8] = []
+    ) throws -> ZoneUpdate.Step {
+        ZoneUpdate.Step(kind, try StateUnderTest.key(name, type), data: data)
+    }
+
+    /// Why the update was refused.
+    @discardableResult
+    private mutating func send(
+        _ steps: ZoneUpdate.Step..., by key: String = "kea"
+    ) throws -> Refusal.Reason? {
+        let zone = try #require(lab.state.zones.apex(of: steps[0].key.owner))
+        do {
+            try lab.apply(.keyed(.update(ZoneUpdate(keyName: key, zone: zone, steps: steps))))
+            return nil
+        } catch ClusterStateError.refused(let refusal) {
+            return refusal.reason
+        }
+    }
+
+    private func covers(_ name: String) throws -> [String] {
+        lab.state.zones.keyedSets(at: try StateUnderTest.name(name)).map {
+            $0.cover?.description ?? "nothing"
+        }
+    }
+
+    @Test mutating func aGuestThatComesLaterWinsUntilItGoes() throws {
+        let (name, pointer) = ("web7.example.com", "8.0.0.10.in-addr.arpa")
+        try lab.add(1..<7)
+        try send(step(.add, name, .a, [10, 9, 9, 9]))
+        try send(step(.add, pointer, .ptr, StateUnderTest.name("ubuntu.example.com").wire))
+        #expect(try lab.lookUp(name) == ["10.9.9.9"])
+        try lab.add(7..<8)
+        for _ in 0..<2 {
+            #expect(try lab.lookUp(name) == ["10.0.0.8"])
+            #expect(try lab.lookUp(pointer, .ptr) == ["web7.example.com."])
+            #expect(try covers(name) + covers(pointer) == ["guest 7", "guest 7"])
+            try lab.restart()
+        }
+        try lab.destroy(7..<8)
+        #expect(try lab.lookUp(name) == ["10.9.9.9"])
+        #expect(try lab.lookUp(pointer, .ptr) == ["ubuntu.example.com."])
+    }
+
+    @Test mutating func aKeyDeletesOnlyItsOwn() throws {
+        try lab.add(1..<2)
+        try send(step(.add, "app.example.com", .a, [10, 9, 9, 1]), by: "other")
+        try send(step(.add, "app.example.com", .a, [10, 9, 9, 2]))
+        #expect(try covers("app.example.com") == ["nothing", "key other"])
+        try send(step(.deleteName, "web1.example.com"), by: "other")
+        #expect(try lab.lookUp("web1.example.com") == ["10.0.0.2"])
+        try lab.apply(.keyed(.remove("other")))
+        #expect(try lab.lookUp("app.example.com") == ["10.9.9.2"])
+    }
+
+    @Test mutating func aRepeatGetsTheFirstAnswerForAMoment() throws {
+        let name = "laptop.example.com"
+        let (free, add) = (try step(.nameNotInUse, name), try step(.add, name, .a, [10, 9, 9, 1]))
+        #expect(try send(free, add) == nil)
+        try lab.restart()
+        #expect(try send(free, add) == nil)
+        #expect(try send(free, add, by: "other") == .nameInUse)
+        try send(step(.deleteName, name))
+        #expect(try send(free, add) == nil)
+        #expect(try lab.lookUp(name) == ["10.9.9.1"])
+        try lab.apply(.advance, after: 6)
+        #expect(try send(free, add) == .nameInUse)
+    }
+
+    @Test mutating func oneBadRecordRefusesAll() throws {
+        let good = try step(.add, "good.example.com", .a, [10, 9, 9, 1])
+        #expect(try send(good, step(.add, "wpad.example.com", .a, [10, 9, 9, 2])) == .beyondRights)
+        #expect(try send(good, step(.deleteSet, "example.com", .ns)) == .beyondRights)
+        #expect(try send(good, step(.add, "x.example.com", .a, [10])) == .unusableRecord)
+        #expect(try send(good, step(.deleteName, "x.example.net")) == .outsideZone)
+        #expect(try lab.lookUp("good.example.com").isEmpty)
+    }
+
+    @Test mutating func theBrakeLetsUpdatesPass() throws {
+        let names = (1...200).map { "lease\($0).example.com" }
+        for name in names { try send(step(.add, name, .a, [10, 9, 9, 1])) }
+        for name in names { try send(step(.deleteName, name)) }
+        #expect(lab.addressSets == 0 && lab.state.zones.held.isEmpty)
+    }
+
+    @Test mutating func itsAddressesAreUses() throws {
+        let address = ScopedAddress(try #require(IPAddress("10.9.9.1")))
+        try send(step(.add, "laptop.example.com", .a, [10, 9, 9, 1]))
+        let holder = lab.state.addressTable.entry(of: address).holder
+        #expect(holder?.description.hasSuffix("of key kea") == true)
+        try lab.apply(.reportGuests([try lab.report(5, "web5", "10.9.9.1")]))
+        let entry = lab.state.addressTable.entry(of: address)
+        #expect(entry.holder?.guest?.vmid == 5 && !entry.isConflict)
+    }
+}
