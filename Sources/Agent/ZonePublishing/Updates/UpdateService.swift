@@ -4,7 +4,7 @@ import DNSWire
 import Inventory
 package import Nameserver
 import Records
-package import ServiceLifecycle
+import ServiceLifecycle
 package import StateStorage
 import Threads
 import Zones
