@@ -86,6 +86,7 @@ package struct EventFeed: Sendable {
         case .configure: [("settings changed", nil)]
         case .changeNetwork(let change): [("network \(change.name) changed", nil)]
         case .edit(let edit): sentences(edit)
+        case .keyed(let change): [(sentence(change), nil)]
         case .reportHosts(let hosts): [("\(Wording.count(hosts.count, "host")) reported", nil)]
         case .reportGuests(let reports):
             each(reports.map(\.guest.id.vmid), "guest reported", "guests reported")
@@ -154,6 +155,11 @@ package struct EventFeed: Sendable {
         case .undo: [("a change undone", nil)]
         case .forget(let ids): each(ids.map(\.vmid), "guest forgotten", "guests forgotten")
         }
+    }
+
+    private static func sentence(_ change: KeyedChange) -> String {
+        if case .update = change { return "update with key \(change.keyName)" }
+        return "key \(change.keyName) changed"
     }
 
     private static func sets(_ count: Int) -> String { Wording.count(count, "record set") }
