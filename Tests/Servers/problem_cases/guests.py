@@ -93,12 +93,12 @@ def one_of_two_guests_gets_another_address(lab):
 
 
 @case('address_contested')
-def a_guest_leaves_an_address_that_is_claimed_for_another(lab):
+def a_claim_for_another_guest_is_released(lab):
     lab.leader.run('pipamctl address claim 10.0.5.0/24 --key shop --name shop --address 10.0.5.226')
     lab.proxmox.add_container(lab.follower, 226, 'squatter', '10.0.5.226')
     problem = lab.see('address_contested')
-    problem.says('give the guest another address')
-    lab.proxmox.set_address(226, '10.0.5.227')
+    assert 'shop' in problem.type('pipamctl address list', lab.follower)
+    problem.type('pipamctl address release 10.0.5.0/24 --key KEY', lab.follower, KEY='shop')
     problem.ends()
 
 

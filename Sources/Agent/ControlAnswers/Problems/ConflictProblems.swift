@@ -48,10 +48,12 @@ extension ReplicatedState {
         let running = running(in: conflict)
         let first = conflict.answering.first?.guest ?? running[0]
         let start = "guest \(label(of: [first])) has \(conflict.address)"
+        let address = conflict.address.address
         if let other = conflict.other {
-            let release =
-                other.canBeReleased ? ", or end the claim with pipamctl address release" : ""
-            let move = other.entry == nil ? "" : ", or change the entry with pipamctl address set"
+            let release = other.claim.map { ", or end the claim with \($0.releaseAdvice)" } ?? ""
+            let move =
+                other.entry == nil
+                ? "" : ", or move the entry with pipamctl address set \(address) --address ADDRESS"
             return Problem(
                 .addressContested, .guest(first.vmid), "\(start), and so has \(other)",
                 remedy: "give the guest another address\(release)\(move)")
@@ -61,5 +63,16 @@ extension ReplicatedState {
         return Problem(
             .addressContested, .guest(first.vmid),
             "\(start), and so has guest \(label(of: rest)), \(state)")
+    }
+}
+
+extension Claim {
+    /// The command that ends it. The key is left out, since not every reader may know it.
+    fileprivate var releaseAdvice: String {
+        var words = ["pipamctl address release \(pool.subnet)"]
+        if case .id = key { words.append("--id KEY") } else { words.append("--key KEY") }
+        if let user = key.user { words.append("--user \(user)") }
+        if pool.routingDomain != .global { words.append("--routing-domain \(pool.routingDomain)") }
+        return words.joined(separator: " ") + "; pipamctl address list shows the key"
     }
 }
