@@ -8,6 +8,7 @@ Prints a line for each check, and ends with 1 if one fails.
 
 import csv
 import pathlib
+import subprocess
 import sys
 
 sys.dont_write_bytecode = True
@@ -146,6 +147,19 @@ def records(visit: Visit, page: Page) -> None:
         sorted(one["data"].replace('" "', "") for one in found if one["ttl"] == 77),
         [f'"p={"Ab" * 300}"', "20 web.lab.example."],
     )
+
+
+def updates(visit: Visit, page: Page) -> None:
+    key = visit.node.directory / "router.key"
+    key.write_text(visit.node.ctl("key", "add", "router", "--for", "nsupdate"))
+    lines = [f"server 127.0.0.1 {visit.node.dns_port}", "zone lab.example"]
+    lines += [f"update add {name}.lab.example 60 A 10.0.5.240" for name in ("phone", "db")]
+    text = "\n".join([*lines, "send", ""]).encode()
+    wait_for(lambda: not subprocess.run(["nsupdate", "-k", key], input=text).returncode, "the key")
+    visit.go(page, "records", "phone.lab.example")
+    rows = page.locator("main tr", has_text="Key router")
+    expect(rows).to_contain_text(["covered by guest", "phone.lab.example"])
+    check("a key's records are not edited", rows.get_by_role("button", name="Edit").count(), 0)
 
 
 def answers(visit: Visit, name: str) -> list[str]:
@@ -304,7 +318,7 @@ def main() -> None:
         page = visit.open(ticket)
         for job in (guest_list, finding, networks, records, staying_true):
             job(visit, page)
-        for job in (guests, devices, importing):
+        for job in (guests, devices, importing, updates):
             job(visit, page)
         page.context.close()
         tabs(visit, ticket)

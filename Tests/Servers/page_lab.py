@@ -114,7 +114,7 @@ class Node:
 
     def __init__(self, name: str, directory: pathlib.Path, proxmox: Server, settings: str):
         self.name, self.directory, self.port = name, directory / name, free_port()
-        self.url = f"https://127.0.0.1:{self.port}"
+        self.url, self.dns_port = f"https://127.0.0.1:{self.port}", free_port()
         self.authority = self.directory / "web/ca.crt"
         self.configuration = self.directory / "config.toml"
         self.agent = self.server = None
@@ -126,7 +126,7 @@ class Node:
                 common=directory / "common",
                 name=name,
                 port=self.port,
-                dns_port=free_port(),
+                dns_port=self.dns_port,
                 peer_port=free_port(),
                 **proxmox.facts,
             )

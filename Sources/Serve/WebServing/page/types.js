@@ -71,7 +71,7 @@
  *   records: FoundRecord[], hosts?: HostSummary[], order?: string[], guest_count: number,
  *   is_cut: boolean}} SearchAnswer
  * @typedef {{name: string, type: string, data: string[], is_provisioned: boolean,
- *   version?: number, comment?: string}} FoundRecord
+ *   key?: string, covered_by?: string, version?: number, comment?: string}} FoundRecord
  * @typedef {{records: RecordItem[]}} RecordListAnswer
  * @typedef {{ttl: number}} RecordItem
  * @typedef {{index: number, outcome: string, differences: RecordDifference[],

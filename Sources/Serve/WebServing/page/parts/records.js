@@ -1,4 +1,4 @@
-// The operator's own records as rows.
+// The records of the operator, Foreman and keys as rows.
 
 import { aside, badge, button, buttons, copyable, folded, muted, table } from '../dom.js';
 import { askToEditRecord, askToRemoveRecord } from '../forms/record.js';
@@ -14,6 +14,7 @@ export function recordTable(sets, mayChange) {
     ['Name|name', 'Type|whole', 'Data|wide', '|end'],
     records.map(({ set, data }) => {
       const what = `${undotted(set.name)} ${set.type}${set.data.length > 1 ? ` ${data}` : ''}`;
+      const remark = set.covered_by ? `Not published: covered by ${set.covered_by}` : set.comment;
       const actions = buttons(
         button('Edit', () => askToEditRecord(set, data), 'small', `Edit ${what}`),
         button('Remove', () => askToRemoveRecord(set, data), 'small', `Remove ${what}`),
@@ -21,8 +22,8 @@ export function recordTable(sets, mayChange) {
       return [
         copyable(undotted(set.name)),
         badge(set.type),
-        [folded(data), set.comment && aside(set.comment)],
-        set.is_provisioned ? muted('Foreman’s') : mayChange && actions,
+        [folded(data), remark && aside(remark)],
+        set.is_provisioned ? muted(set.key ? `Key ${set.key}` : 'Foreman’s') : mayChange && actions,
       ];
     }),
     records.map(({ set, data }) => `${set.name} ${set.type} ${data}`),
