@@ -69,7 +69,8 @@ extension WireRecord {
         guard ttlSeconds == 0 else { return nil }
         switch recordClass {
         case Self.every where data.isEmpty: return type == Self.every ? .nameInUse : .setExists
-        case Self.noClass where data.isEmpty: return type == Self.every ? .nameNotInUse : .setMissing
+        case Self.noClass where data.isEmpty:
+            return type == Self.every ? .nameNotInUse : .setMissing
         case 1 where isOfDataType: return .setHas
         default: return nil
         }

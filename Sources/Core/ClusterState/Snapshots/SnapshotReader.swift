@@ -126,13 +126,7 @@ extension SnapshotReader {
             staticZones[apex] = try StaticZone(message)
         case .statics(let message):
             for entry in message.entries { try take(entry) }
-        case .stage(let message):
-            var stage =
-                state.staticIndex.stages[message.stage]
-                ?? RecordStage(sinceSeconds: message.sinceSeconds)
-            stage.sets += try RecordSet.sets(message.sets, "record_stage.sets")
-            stage.octets = Int(clamping: message.octets)
-            state.staticIndex.stages[message.stage] = stage
+        case .stage(let message): try take(message)
         case .signedZone(let message):
             let apex = try FieldReading.name(message.apex, "signed_zone.apex")
             signed[apex] = try SignedZone(message)
@@ -160,6 +154,15 @@ extension SnapshotReader {
             if state.guests.isEmpty { state.zones = ZoneSet(serials: serials) }
             hasEnded = true
         }
+    }
+
+    private mutating func take(_ message: MessageRecordStage) throws(ClusterStateError) {
+        var stage =
+            state.staticIndex.stages[message.stage]
+            ?? RecordStage(sinceSeconds: message.sinceSeconds)
+        stage.sets += try RecordSet.sets(message.sets, "record_stage.sets")
+        stage.octets = Int(clamping: message.octets)
+        state.staticIndex.stages[message.stage] = stage
     }
 
     private mutating func take(_ message: MessageOwedSets) throws(ClusterStateError) {

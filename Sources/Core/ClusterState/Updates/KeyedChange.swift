@@ -40,7 +40,8 @@ package struct ZoneUpdate: Hashable, Sendable {
         package let ttlSeconds: UInt32
         package let data: [UInt8]
 
-        package init(_ kind: Kind, _ key: RecordSetKey, ttlSeconds: UInt32 = 0, data: [UInt8] = []) {
+        package init(_ kind: Kind, _ key: RecordSetKey, ttlSeconds: UInt32 = 0, data: [UInt8] = [])
+        {
             (self.kind, self.key, self.ttlSeconds, self.data) = (kind, key, ttlSeconds, data)
         }
 

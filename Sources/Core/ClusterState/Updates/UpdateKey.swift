@@ -22,8 +22,6 @@ package struct UpdateKey: Hashable, Sendable {
 
     /// How many keys there can be.
     package static let limit = 64
-    /// How many subtrees, and how many networks, a key can have.
-    package static let rightsLimit = 256
     package static let setLimit = 10_000
     /// The most data in all sets of a key.
     package static let dataLimitOctets = 4 << 20

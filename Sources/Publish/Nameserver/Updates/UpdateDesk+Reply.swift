@@ -27,7 +27,9 @@ extension UpdateDesk {
                 return octets
             }
             // The keys of the settings are for transfers.
-            guard let name = grant(session.key.name)?.name else { return .message(answer(.refused)) }
+            guard let name = grant(session.key.name)?.name else {
+                return .message(answer(.refused))
+            }
             guard admit(name) else { return .message(answer(.serverFailure)) }
             let octets = (0..<message.count).map { message[$0] }
             return .update(Admitted(keyName: name, octets: octets, client: client, answer: answer))

@@ -65,14 +65,17 @@ extension ControlCall<UpdateKeyListAnswer> {
 }
 
 extension ControlCall<UpdateKeyAnswer> {
+    /// Makes a key.
     package static func addUpdateKey(_ request: UpdateKeyRequest) throws(ControlError) -> Self {
         try Self(.addUpdateKey, sending: request)
     }
 
+    /// Changes a key's rights.
     package static func setUpdateKey(_ request: UpdateKeyRequest) throws(ControlError) -> Self {
         try Self(.setUpdateKey, sending: request)
     }
 
+    /// Removes a key with its records.
     package static func removeUpdateKey(_ name: String) throws(ControlError) -> Self {
         try Self(.removeUpdateKey, sending: UpdateKeyRequest(name: name))
     }
