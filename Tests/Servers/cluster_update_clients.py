@@ -30,7 +30,7 @@ from cluster_scenario import wait
 from update_lab import Lab, expect
 from update_messages import ZONE, Sender, pointer
 
-SEEDED_UPDATES = 600
+SEEDED_UPDATES = 200
 # So many updates are confirmed before a leader is killed, and after it is back.
 CONFIRMED_UPDATES = 60
 

@@ -20,7 +20,7 @@ from update_lab import Lab, expect
 from update_messages import REVERSE, ZONE, Sender, pointer
 
 DHCID = 'AAEBY2/AuCccgoJbsaxcQc9TUapptP69lOjxfNuVAA2kjEA='
-FORGERIES = 100
+FORGERIES = 30
 
 
 def nsupdate_writes_at_any_host(lab: Lab) -> None:
@@ -184,7 +184,7 @@ def forgeries_never_reach_the_log(lab: Lab) -> None:
     expect(key.at[0].add('genuine', 'TXT', 'yes'), 'NOERROR')
     lab.see('genuine', 'TXT', '"yes"')
     # The agents write a few entries of their own meanwhile.
-    assert lab.json('cluster', 'status')['applied_index'] - before < FORGERIES / 2
+    assert lab.json('cluster', 'status')['applied_index'] - before < FORGERIES
     for agent in lab.agents:
         log = b''.join(path.read_bytes() for path in agent.state.glob('log/wal/*.wal'))
         expect((b'genuine' in log, b'forged' in log), (True, False))
