@@ -3,7 +3,7 @@ package import Control
 /// The keys for dynamic updates.
 extension FakeService {
     package func updateKeys() async throws(ControlError) -> UpdateKeyListAnswer {
-        UpdateKeyListAnswer(keys: [updateKey("router")])
+        UpdateKeyListAnswer(index: 42, keys: [updateKey("router")])
     }
 
     package func addUpdateKey(

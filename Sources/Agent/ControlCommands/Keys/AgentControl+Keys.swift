@@ -1,5 +1,6 @@
 import ClusterMembership
 import ClusterState
+import ConfigurationFiles
 package import Control
 package import ControlAnswers
 import Inventory
@@ -13,12 +14,20 @@ extension AgentControl {
     package func updateKeys() async throws(ControlError) -> UpdateKeyListAnswer {
         let state = await stateStore.state
         let keys = state.updateKeys.values.sorted { $0.name < $1.name }
-        return UpdateKeyListAnswer(keys: keys.map { UpdateKeyItem($0, in: state) })
+        return UpdateKeyListAnswer(
+            index: state.index, keys: keys.map { UpdateKeyItem($0, in: state) })
     }
 
     package func addUpdateKey(
         _ request: UpdateKeyRequest
     ) async throws(ControlError) -> UpdateKeyAnswer {
+        // A signature names its key, so two of one name could not be told apart.
+        let configured = files?.loaded.configuration.nameserver.transfer.keys ?? []
+        guard !configured.contains(where: { $0.name == DomainName(request.name) }) else {
+            throw .conflict(
+                "the settings have a key of this name: [nameserver.keys.\(request.name)]",
+                remedy: "choose another name")
+        }
         var key = try UpdateKey(name: request.name).changed(
             by: request, in: try await latestState())
         do throws(SecretError) {

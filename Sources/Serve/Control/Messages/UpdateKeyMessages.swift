@@ -41,10 +41,12 @@ package struct UpdateKeyItem: Codable, Hashable, Sendable {
 
 /// The answer of `GET /v1/keys`.
 package struct UpdateKeyListAnswer: Codable, Hashable, Sendable {
+    /// The log index of the state that this answer describes.
+    package let index: UInt64
     /// Sorted by name.
     package let keys: [UpdateKeyItem]
 
-    package init(keys: [UpdateKeyItem]) { self.keys = keys }
+    package init(index: UInt64, keys: [UpdateKeyItem]) { (self.index, self.keys) = (index, keys) }
 }
 
 /// The answer of `POST /v1/keys/add`, `set` and `remove`.
