@@ -23,6 +23,14 @@ DHCID = 'AAEBY2/AuCccgoJbsaxcQc9TUapptP69lOjxfNuVAA2kjEA='
 FORGERIES = 30
 
 
+def start(lab: Lab) -> None:
+    """With a key for transfers."""
+    secret = lab.directory / 'secondary.key'
+    secret.write_bytes(base64.b64encode(bytes(range(32))))
+    secret.chmod(0o600)
+    lab.start(f'[nameserver.keys.secondary]\nsecret_file = "{secret}"\n')
+
+
 def nsupdate_writes_at_any_host(lab: Lab) -> None:
     """Over UDP and TCP; the host that answers serves the change already."""
     key, name = lab.key('script', 'nsupdate'), 'nas.' + ZONE
@@ -141,6 +149,15 @@ def rights_are_kept(lab: Lab) -> None:
     expect(rejection(host), 'PeerBadKey')
 
 
+def a_name_of_the_settings_is_refused(lab: Lab) -> None:
+    """The key for transfers keeps its name."""
+    try:
+        answer = lab.control('key', 'add', 'secondary', '--for', 'nsupdate')
+    except RuntimeError as error:
+        answer = str(error)
+    assert '[nameserver.keys.secondary]' in answer, answer
+
+
 def a_batch_is_written_and_transferred(lab: Lab) -> None:
     """As external-dns does: 50 names with TTL 0 over TCP, one of them a guest's."""
     host = lab.key('kubernetes', 'external-dns').at[2]
@@ -197,7 +214,8 @@ def forgeries_never_reach_the_log(lab: Lab) -> None:
 CHECKS = [
     nsupdate_writes_at_any_host, one_of_three_hosts_succeeds, a_repeat_gets_the_first_answer,
     guests_keep_their_names, later_owners_win, addresses_are_in_use, rights_are_kept,
-    a_batch_is_written_and_transferred, a_long_text_is_read_back, forgeries_never_reach_the_log]
+    a_name_of_the_settings_is_refused, a_batch_is_written_and_transferred,
+    a_long_text_is_read_back, forgeries_never_reach_the_log]
 
 if __name__ == '__main__':
-    update_lab.main(__doc__, CHECKS)
+    update_lab.main(__doc__, CHECKS, start)
