@@ -227,6 +227,7 @@ def keys_outlast_restart_and_restore(lab: Lab) -> None:
         lab.see('camera', 'A', '10.0.62.1')
         expect(lab.covers('app300', 'A', 'kept'), ['guest 300'])
         for host in key.at:
+            wait(f'{host.address} knows the key', lambda host=host: host.data(ZONE, 'SOA'))
             expect(host.add('camera', 'TXT', host.address), 'NOERROR')
             expect(host.delete('camera', 'TXT', host.address), 'NOERROR')
     lab.control('backup', backup)
