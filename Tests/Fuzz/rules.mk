@@ -45,7 +45,7 @@ fuzz-query: fuzz-hmac
 # answers.
 FUZZ_ANSWER := $(wildcard $(addprefix Sources/Publish/Nameserver/,Answering/*.swift Answering/*/*.swift \
     Table/*.swift Transfers/Announcer.swift Transfers/TransferSettings.swift ZoneStore.swift NameserverError.swift \
-    NameserverSettings.swift PrivateZones.swift Dnstap/DnstapSettings.swift Updates/UpdateDesk.swift))
+    NameserverSettings.swift PrivateZones.swift Dnstap/DnstapSettings.swift Updates/UpdateQueue.swift))
 
 .PHONY: fuzz-wire
 fuzz-wire: fuzz-hmac

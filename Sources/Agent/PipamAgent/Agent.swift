@@ -225,7 +225,7 @@ package struct Agent: Sendable {
             CookieService(
                 secretStore: cluster.secrets, changed: cluster.secretsChanged, store: store),
             UpdateService(
-                desk: store.updates, stateStore: stateStore, secrets: cluster.secrets,
+                queue: store.updates, stateStore: stateStore, secrets: cluster.secrets,
                 parts: parts),
         ]
     }

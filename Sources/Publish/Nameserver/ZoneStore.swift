@@ -20,7 +20,7 @@ package final class ZoneStore: Sendable {
     private let announcer = Mutex(Announcer())
     private let withheld = Mutex<Set<DomainName>>([])
     /// The dynamic updates of these zones, and the keys that may send them.
-    package let updates = UpdateDesk()
+    package let updates = UpdateQueue()
 
     /// Begins without zones. The key under which names are hashed is drawn here, so that nobody can
     /// choose names that collide; so are the secrets of cookies, until `use` brings the cluster's.

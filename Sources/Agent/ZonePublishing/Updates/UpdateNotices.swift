@@ -19,7 +19,7 @@ final class UpdateNotices: Sendable {
 
     init(parts: PartStatus) { self.parts = parts }
 
-    func note(_ reason: String, of job: UpdateDesk.Job, in zone: DomainName?) {
+    func note(_ reason: String, of job: UpdateQueue.Job, in zone: DomainName?) {
         let (name, sender) = (job.keyName, job.client.map { " from \($0)" } ?? "")
         let problem = Problem(
             .updateRefused, zone.map { Problem.Subject.zone("\($0)") } ?? .agent,

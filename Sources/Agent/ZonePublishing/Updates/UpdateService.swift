@@ -11,19 +11,20 @@ import Zones
 
 /// Gives the name server the keys for dynamic updates, and carries out the updates that it takes.
 ///
-///     UpdateDesk ──> one command ──> applied here ──> signed, if the zone is ──> the answer
+///     UpdateQueue ──> one command ──> applied here ──> signed, if the zone is ──> the answer
 package struct UpdateService: Service {
     /// How long an update waits for the leader's signatures.
     private static let signingPatience = Duration.seconds(15)
 
-    private let desk: UpdateDesk
+    private let queue: UpdateQueue
     private let stateStore: StateStore
     private let secrets: SecretStore
     private let notices: UpdateNotices
 
-    package init(desk: UpdateDesk, stateStore: StateStore, secrets: SecretStore, parts: PartStatus)
-    {
-        (self.desk, self.stateStore, self.secrets) = (desk, stateStore, secrets)
+    package init(
+        queue: UpdateQueue, stateStore: StateStore, secrets: SecretStore, parts: PartStatus
+    ) {
+        (self.queue, self.stateStore, self.secrets) = (queue, stateStore, secrets)
         notices = UpdateNotices(parts: parts)
     }
 
@@ -31,7 +32,7 @@ package struct UpdateService: Service {
         await cancelWhenGracefulShutdown {
             await withDiscardingTaskGroup { group in
                 group.addTask { await followKeys() }
-                for await job in desk.jobs {
+                for await job in queue.jobs {
                     group.addTask { job.finish(await result(of: job)) }
                 }
             }
@@ -40,7 +41,7 @@ package struct UpdateService: Service {
 
     // MARK: Updates
 
-    private func result(of job: UpdateDesk.Job) async -> UpdateResult {
+    private func result(of job: UpdateQueue.Job) async -> UpdateResult {
         let update: ZoneUpdate
         do throws(UpdateResult) {
             let octets = job.octets
@@ -93,10 +94,10 @@ package struct UpdateService: Service {
             let view = await stateStore.read { View($0) }
             let grants = view.keys.values.compactMap { key in
                 key.opened(with: secrets).map {
-                    UpdateDesk.Grant(name: key.name, key: $0, zones: view.apexes[key.name] ?? [])
+                    UpdateQueue.Grant(name: key.name, key: $0, zones: view.apexes[key.name] ?? [])
                 }
             }
-            desk.use(grants)
+            queue.use(grants)
             notices.keep(for: view.keys)
             let old = view.keys.values.filter {
                 SealedForm.secretID(of: $0.sealedSecret) != view.secretID

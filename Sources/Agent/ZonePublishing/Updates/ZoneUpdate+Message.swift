@@ -19,7 +19,7 @@ extension ZoneUpdate {
             if step.kind == .add, owner.isAtOrBelow(zone),
                 UpdateKey.possibleTypes.contains(key.type),
                 record.data.count <= UpdateKey.setLimitOctets,
-                !UpdateDesk.canServe(step.record, in: zone)
+                !UpdateQueue.canServe(step.record, in: zone)
             {
                 throw .formatError
             }

@@ -148,7 +148,7 @@ private struct DatagramWorker: Sendable {
     }
 
     @inline(never)
-    private func put(_ update: UpdateDesk.Admitted, _ path: ReturnPath) {
+    private func put(_ update: UpdateQueue.Admitted, _ path: ReturnPath) {
         // An update that waits must not keep the port of a server that has ended.
         store.updates.put(update) { [weak socket] answer in
             guard let socket else { return }

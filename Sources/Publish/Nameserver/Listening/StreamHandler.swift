@@ -166,7 +166,7 @@ final class StreamHandler: ChannelInboundHandler {
         }
     }
 
-    private func wait(for update: UpdateDesk.Admitted, _ context: ChannelHandlerContext) {
+    private func wait(for update: UpdateQueue.Admitted, _ context: ChannelHandlerContext) {
         isUpdating = true
         let link = UpdateLink(context.eventLoop) { [self] answer in
             (isUpdating, lastQuery) = (false, .now())

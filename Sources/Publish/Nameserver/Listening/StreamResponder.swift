@@ -11,7 +11,7 @@ final class StreamResponder {
         /// An answer with its length in front.
         case message(ByteBuffer)
         case transfer(Transfer)
-        case update(UpdateDesk.Admitted)
+        case update(UpdateQueue.Admitted)
     }
 
     /// The client of a connection.
@@ -25,7 +25,7 @@ final class StreamResponder {
         var shown: SecurePeer?
     }
 
-    let updates: UpdateDesk
+    let updates: UpdateQueue
     private let transport: Transport
     private let transfers: TransferHandler
     private let tap: DnstapRecorder?

@@ -18,7 +18,7 @@ final class TransferHandler {
         /// Several messages, one after the other.
         case transfer(Transfer)
         /// The answer comes when the update was carried out.
-        case update(UpdateDesk.Admitted)
+        case update(UpdateQueue.Admitted)
     }
 
     /// Answers a question without its signature. The last number is how many octets will follow.

@@ -5,7 +5,7 @@ import Synchronization
 
 /// Where workers leave dynamic updates whose signatures hold, so that they never wait. Whoever
 /// carries them out also says which keys there are.
-package final class UpdateDesk: Sendable {
+package final class UpdateQueue: Sendable {
     /// A key that may send updates.
     package struct Grant: Sendable {
         let name: String
@@ -27,7 +27,7 @@ package final class UpdateDesk: Sendable {
         package let finish: @Sendable (UpdateResult) -> Void
     }
 
-    /// An update that has its place at the desk, and needs a way back to its client.
+    /// An update that has its place in the queue, and needs a way back to its client.
     struct Admitted {
         let keyName: String
         let octets: [UInt8]
@@ -53,11 +53,11 @@ package final class UpdateDesk: Sendable {
 
     /// The updates in the order in which they came. For one reader.
     package let jobs: AsyncStream<Job>
-    private let queue: AsyncStream<Job>.Continuation
+    private let continuation: AsyncStream<Job>.Continuation
     private let grants = Mutex<[[UInt8]: Grant]>([:])
     private let accounts = Mutex<[String: Account]>([:])
 
-    init() { (jobs, queue) = AsyncStream.makeStream(of: Job.self) }
+    init() { (jobs, continuation) = AsyncStream.makeStream(of: Job.self) }
 
     /// Replaces the keys.
     package func use(_ list: [Grant]) {
@@ -96,7 +96,7 @@ package final class UpdateDesk: Sendable {
     /// Queues an update. Its answer is passed to `send` later, on any thread.
     func put(_ update: Admitted, send: @escaping @Sendable ([UInt8]) -> Void) {
         let (name, answer) = (update.keyName, update.answer)
-        queue.yield(
+        continuation.yield(
             Job(keyName: name, octets: update.octets, client: update.client) { [self] result in
                 accounts.withLock { $0[name]?.waiting -= 1 }
                 send(answer(result))

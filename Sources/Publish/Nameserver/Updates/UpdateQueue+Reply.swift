@@ -2,7 +2,7 @@ import DNSWire
 import Inventory
 import Threads
 
-extension UpdateDesk {
+extension UpdateQueue {
     /// The reply to a signed update. One with a wrong signature is only counted.
     func reply(
         to message: Span<UInt8>, signatureOffset: Int, _ frame: ReplyFrame, from client: IPAddress?,
