@@ -78,7 +78,8 @@ class Site:
     def follower(self) -> Node:
         def find() -> list[Node]:
             roles = [node.ask("cluster", "status").get("role") for node in self.lab.nodes]
-            return [node for node, role in zip(self.lab.nodes, roles) if role == "follower"]
+            pairs = zip(self.lab.nodes, roles, strict=True)
+            return [node for node, role in pairs if role == "follower"]
 
         return wait_for(find, "a follower")[0] if len(self.lab.nodes) > 1 else self.lab.nodes[0]
 
@@ -96,7 +97,17 @@ class Site:
 
 
 def name_a_guest(site: Site, node: Node) -> None:
-    words = ("guest", "set", "101", "--name", "series", "--alias", "*.apps", "--address", "10.0.5.7")
+    words = (
+        "guest",
+        "set",
+        "101",
+        "--name",
+        "series",
+        "--alias",
+        "*.apps",
+        "--address",
+        "10.0.5.7",
+    )
     says(run(node, *words, "--dry-run"), "would change", "series.lab.example. A: - -> 10.0.5.7")
     site.answers("sonarr", "10.0.5.11")
     says(run(node, *words), "sonarr.lab.example. A: 10.0.5.11 -> -")
@@ -132,7 +143,11 @@ def keep_a_printer(site: Site, node: Node) -> None:
     run(node, "address", "claim", "lan", "--key", "new", "--address", "10.0.5.30")
     says(run(node, "undo", str(moved), status=1), "10.0.5.30 belongs to the claim of new")
 
-    check("the next address", node.ask("address", "add", "lan", "--name", "nas")["address"], "10.0.5.50")
+    check(
+        "the next address",
+        node.ask("address", "add", "lan", "--name", "nas")["address"],
+        "10.0.5.50",
+    )
     says(run(node, "address", "remove", "nas"), "nas.lab.example. A: 10.0.5.50 -> -")
     run(node, "undo")
     site.answers("nas", "10.0.5.50")
@@ -191,7 +206,9 @@ def main() -> None:
             body = json.dumps({"name": zone, "kind": "Native"}).encode()
             url = powerdns.facts["direct"] + "/api/v1/servers/localhost/zones"
             headers = {"X-API-Key": powerdns.facts["key"]}
-            urllib.request.urlopen(urllib.request.Request(url, body, headers), None, DEADLINE).close()
+            urllib.request.urlopen(
+                urllib.request.Request(url, body, headers), None, DEADLINE
+            ).close()
         backup = edit(powerdns)
         restore(powerdns, backup)
     finally:
@@ -231,7 +248,9 @@ def restore(powerdns: Server, backup: str) -> None:
         site.answers("x.apps")
         # What was set ends with the guest.
         lab.proxmox.do("destroy", vmid=101)
-        wait_for(lambda: node.ctl("collect") and "destroyed" in node.ctl("guest", "list"), "its end")
+        wait_for(
+            lambda: node.ctl("collect") and "destroyed" in node.ctl("guest", "list"), "its end"
+        )
         lab.proxmox.do("add", guest=container(101, "radarr", "10.0.5.11/24"))
         node.ctl("collect")
         site.answers("radarr", "10.0.5.11")
