@@ -25,7 +25,7 @@ import time
 
 import mixed_cluster
 from cluster_dns import question
-from mixed_cluster import Agent, Lab, fail
+from mixed_cluster import Agent, Lab, Refused, fail
 
 OLD, NEW = 'the older', 'the newer'
 NAMES = ('pve1', 'pve2', 'pve3')
@@ -112,8 +112,11 @@ def upgrade(lab, name, first_levels, last):
         if levels(lab) != first_levels:
             fail('the level rose before {0} hosts could follow'.format(len(NAMES)), lab)
         lab.lead(name)
-        status, answer = agent.ask('POST', '/v1/addresses/add', {'address': '10.0.9.30'})
-        if status != 503 or 'wait for the upgrade' not in answer['error']:
+        try:
+            answer = agent.ask('POST', '/v1/addresses/add', {'address': '10.0.9.30'})
+        except Refused as refusal:
+            answer = refusal
+        if 'wait for the upgrade' not in str(answer):
             fail('an entry did not wait for the upgrade: {0}'.format(answer), lab)
         lab.compare()
         lab.lead(NAMES[-1])
