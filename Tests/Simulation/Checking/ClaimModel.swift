@@ -24,6 +24,8 @@ package enum ClaimModel: SequentialModel {
     package struct State: Hashable, Sendable {
         var places: [Holding?] = Array(repeating: nil, count: ClaimModel.size)
         var lastFence: UInt64 = 0
+        /// The places that have been granted at some time.
+        var used: Set<Int> = []
 
         func place(of key: Int) -> Int? {
             places.firstIndex { $0?.key == key }
@@ -32,7 +34,8 @@ package enum ClaimModel: SequentialModel {
 
     /// How an address is chosen.
     package enum Strategy: Hashable, Sendable {
-        /// The lowest free address.
+        /// The lowest address that nobody has had, or one whose claim has ended. Which of these
+        /// depends on the cluster's level, and is left to the tests of `ClusterState`.
         case sequential
         /// Any free address.
         case random
@@ -127,7 +130,8 @@ package enum ClaimModel: SequentialModel {
         let refusal: Output
         switch strategy {
         case .sequential:
-            choices = Array(free.prefix(1))
+            let fresh = free.first { !state.used.contains($0) }
+            choices = free.filter { $0 == fresh || state.used.contains($0) }
             refusal = .full
         case .random:
             choices = free
@@ -158,6 +162,7 @@ package enum ClaimModel: SequentialModel {
         if let old { next.places[old] = nil }
         next.places[place] = Holding(key: key, fence: fence, isConfirmed: false)
         next.lastFence = fence ?? state.lastFence
+        next.used.insert(place)
         return next
     }
 
