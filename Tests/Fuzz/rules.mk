@@ -146,7 +146,8 @@ FUZZ_HOST := $(addprefix Sources/Observe/HostNetwork/,HostNetworkError.swift Net
     Guests/HostGuest.swift Stream/HostFrame.swift Stream/FrameCoding.swift \
     Stream/LinkCoding.swift Stream/HeardCoding.swift Listening/PortFrame.swift \
     Listening/PortMemory.swift Listening/HeardList.swift Listening/HeardPort.swift Asking/*.swift \
-    Bridges/ARPFrame.swift Bridges/BridgeSighting.swift Stream/BridgeCoding.swift)
+    Bridges/ARPFrame.swift Bridges/BridgeSighting.swift Stream/BridgeCoding.swift \
+    Stream/SDNCoding.swift)
 
 .PHONY: fuzz-host
 fuzz-host: fuzz-core
