@@ -24,7 +24,7 @@ LISTS = [VM, INTERFACE, MAC, ADDRESS, 'ipam/prefixes/', 'ipam/vlans/', 'ipam/ser
          'extras/tags/', 'tenancy/tenants/']
 # What NetBox counts or derives, and nobody wrote.
 DERIVED = ('_count', 'tagged_items', 'children', '_depth')
-# The least that docs/NETBOX.md asks for.
+# What docs/NETBOX.md asks for.
 EVERYTHING = ['view', 'add', 'change', 'delete']
 PERMISSIONS = {
     'virtualization.virtualmachine': EVERYTHING, 'virtualization.vminterface': EVERYTHING,
@@ -32,7 +32,10 @@ PERMISSIONS = {
     'virtualization.cluster': ['view', 'add', 'change'],
     'virtualization.clustertype': ['view', 'add'], 'extras.tag': ['view', 'add'],
     'ipam.prefix': ['view'], 'ipam.iprange': ['view'], 'ipam.vrf': ['view'], 'ipam.vlan': ['view'],
-    'ipam.vlangroup': ['view'], 'ipam.service': ['view'], 'extras.customfield': ['view']}
+    'ipam.vlangroup': ['view'], 'ipam.service': ['view'], 'extras.customfield': ['view'],
+    'dcim.device': ['view'], 'extras.journalentry': ['view'], 'extras.imageattachment': ['view'],
+    'tenancy.contactassignment': ['view'], 'vpn.tunneltermination': ['view'],
+    'core.objectchange': ['view']}
 HOUR = 3600
 
 
