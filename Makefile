@@ -6,7 +6,7 @@ SHELL := /bin/bash
 BUILD_PACKAGES := libldns-dev libidn2-dev libssl-dev libcurl4-openssl-dev libjansson-dev libyaml-dev pkg-config \
     golang-go golang-etcd-server-dev
 # Libraries that an `import Foundation` in a dependency would link: half of the program, ICU above
-# all. Nothing of ours needs them; if that changes, the link fails (docs/decisions/0006).
+# all. Nothing of ours needs them; if that changes, the link fails (decision 6).
 UNLINKED := Foundation FoundationInternationalization CoreFoundation _FoundationICU
 # No flag of the link may change what a program does: TOMLKit, for one, needs the tables for unwinding.
 # Debian wants all symbols bound at the start; equal sources make equal programs in any folder.

@@ -1,4 +1,4 @@
-/// Which target may import which: the table of docs/ARCHITECTURE.md as data.
+/// Which target may import which: the table of docs/development/ARCHITECTURE.md as data.
 enum ImportRules {
     /// The rows of Sources, inner ones first.
     enum Row: String {
@@ -30,7 +30,7 @@ enum ImportRules {
 
     private static let nio: Set<String> = ["NIOCore", "NIOPosix"]
 
-    /// Every target there is. A new one needs a line here and in docs/ARCHITECTURE.md.
+    /// Every target there is. A new one needs a line here and in docs/development/ARCHITECTURE.md.
     static let targets = [
         Target(.core, "Problems"),
         Target(.core, "Inventory"),

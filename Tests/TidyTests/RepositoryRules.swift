@@ -79,7 +79,7 @@ enum RepositoryRules {
             + known.subtracting(found).sorted().map { "\($0) does not exist" }
     }
 
-    /// What is in one of Package.resolved, Package.swift and docs/DEPENDENCIES.md and differs in
+    /// What is in one of Package.resolved, Package.swift and DEPENDENCIES.md and differs in
     /// another. Of Package.swift only what it pins is compared: the direct dependencies.
     static func dependencyDifferences(
         resolved: [String: String], pinned: [String: String], documented: [String: String]

@@ -120,7 +120,7 @@ import Testing
     @Test func dependenciesAreTheDocumentedOnes() throws {
         let package = try #require(SourceTree.read("Package.swift")).lines.joined(separator: "\n")
         let resolved = try #require(SourceTree.read("Package.resolved"))
-        let document = try #require(SourceTree.read("docs/DEPENDENCIES.md"))
+        let document = try #require(SourceTree.read("docs/development/DEPENDENCIES.md"))
         expectNone(
             RepositoryRules.dependencyDifferences(
                 resolved: try RepositoryRules.resolvedVersions(

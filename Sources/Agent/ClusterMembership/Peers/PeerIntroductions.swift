@@ -9,7 +9,7 @@ import NodeEnrolment
 ///
 /// Therefore members introduce themselves to nodes that they cannot reach. A node that has a leader
 /// ignores this, so that a removed or never admitted node cannot mislead it. The reasons and
-/// remaining gaps are in docs/decisions/0019.
+/// remaining gaps are in docs/development/decisions/0019.
 struct PeerIntroductions: Sendable {
     /// A list with more members is refused; no cluster has so many.
     static let maximumCount = 256

@@ -12,7 +12,7 @@ enum Wire {
     }
 
     /// Reads a message. Whatever this version would not write itself is refused: a field that it
-    /// does not know means a state that it cannot follow (docs/decisions/0014).
+    /// does not know means a state that it cannot follow (docs/development/decisions/0014).
     static func decode<Content: Message>(
         _ bytes: [UInt8], _ what: String
     ) throws(ClusterStateError) -> Content {
