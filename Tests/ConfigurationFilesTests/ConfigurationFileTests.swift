@@ -143,7 +143,7 @@ import Testing
         let message = error?.description ?? ""
         #expect(
             message == "\(path):4: proxmox.token_uuid_file: the secret in \(token) is empty, or "
-                + "has blanks, several lines or characters other than printable ASCII")
+                + "has spaces, several lines or characters other than printable ASCII")
     }
 
     @Test func aMissingSecretFileIsNamedWithItsReason() throws {

@@ -199,7 +199,7 @@ import Testing
         ("stopped = \"drop\"", "stopped: found the text \"drop\", wanted \"keep\" or \"withdraw\""),
         ("proxmox.fingerprint = \"AB\"", "proxmox.fingerprint: wanted the SHA-256"),
         ("proxmox.routing_domains.a = \"\"", "proxmox.routing_domains.a: found \"\", wanted"),
-        ("proxmox.user = \"other\"", "proxmox.token_id: is of another user"),
+        ("proxmox.user = \"other\"", "proxmox.token_id: names another user"),
         (
             "mapping.\"x_y\".networks = [\"10.0.0.0/9\"]",
             "mapping.x_y: found \"x_y\", wanted a domain"
@@ -225,7 +225,7 @@ import Testing
         ("dns.zones = [\"..\"]", "dns.zones: found \"..\", wanted a domain name"),
         (
             "dns.zones = [\"example.org.\"]",
-            "mapping.\"example.com\": lies in none of the zones of dns.zones"
+            "mapping.\"example.com\": is in none of the zones of dns.zones"
         ),
         ("dns.reverse_zones = [\"0.0.0.0/0\"]", "dns.reverse_zones: 0.0.0.0/0 would replace"),
         ("dns.contact = \"a@b@c\"", "dns.contact: found \"a@b@c\", wanted a name"),
@@ -246,7 +246,7 @@ import Testing
         ("control.socket = \"c.sock\"", "control.socket: found \"c.sock\", wanted an absolute"),
         (
             "control.socket = \"/\(String(repeating: "s", count: 107))\"",
-            "control.socket: /\(String(repeating: "s", count: 107)) is longer than the 107 octets"
+            "control.socket: /\(String(repeating: "s", count: 107)) is longer than the 107 bytes"
         ),
         ("control.group = 0", "control.group: found the number 0, wanted a string"),
         ("metrics.enabled = \"maybe\"", "metrics.enabled: found the text \"maybe\", wanted"),
@@ -326,7 +326,8 @@ import Testing
 
     @Test func aDomainGivenTwiceIsToldOnce() {
         let found = sample.problems("mapping.\"EXAMPLE.com\".networks = [\"10.0.0.0/9\"]")
-        #expect(found == ["mapping.\"EXAMPLE.com\": the domain is listed twice; join the two"])
+        let wanted = "mapping.\"EXAMPLE.com\": the domain is listed twice; merge the two sections"
+        #expect(found == [wanted])
     }
 
     /// A key that is misspelt or has another kind of value is not missing as well.

@@ -88,14 +88,14 @@ import Testing
 
     @Test(arguments: [
         ("a = ", "1: a value is missing"), ("a = 1\nb", "2: '=' is missing"),
-        ("a = \"x\ny\"", "1: a string does not end"), ("a = [1\n", "2: ',' is missing"),
+        ("a = \"x\ny\"", "1: a string has no closing quote"), ("a = [1\n", "2: ',' is missing"),
         ("[a\n", "1: ']' is missing"), ("= 1", "1: a key is missing"),
-        ("a = 1 b = 2", "1: something follows"),
-        ("a = \"x\" b", "1: something follows"),
-        ("a = \"\\u0000\"", "1: a \\u without a character to use"),
-        ("\n\"\\U00000000\" = 1", "2: a \\U without a character to use"),
-        ("a = \"\\uD800\"", "1: a \\u without a character to use"),
-        ("a = 1\nb = \"\u{0}\"", "2: a NUL octet"),
+        ("a = 1 b = 2", "1: unexpected text follows"),
+        ("a = \"x\" b", "1: unexpected text follows"),
+        ("a = \"\\u0000\"", "1: a \\u escape is invalid"),
+        ("\n\"\\U00000000\" = 1", "2: a \\U escape is invalid"),
+        ("a = \"\\uD800\"", "1: a \\u escape is invalid"),
+        ("a = 1\nb = \"\u{0}\"", "2: the file contains a NUL byte"),
         ("a = 1\na = 2", "2: a: given twice; remove one"),
         ("a = 99999999999999999999", "1: a: found neither true nor false nor a"),
         (
@@ -103,7 +103,7 @@ import Testing
             "2: a.b.\"c d\": found neither true nor false nor a whole number"
         ),
         ("a = 1979-05-27", "1: a: found neither"), ("a = _1", "1: a: found neither"),
-        ("a = \"\"\"x", "1: a string does not end"),
+        ("a = \"\"\"x", "1: a string has no closing quote"),
         ("a.\"b.c\" = 1\na = 3", "2: a: given twice"),
         ("a = 3\na.\"b.c\" = 1", "2: a: given twice"),
         ("a = 3\n[a.b]", "2: a: given twice"), ("[a.b]\n[a]\nb = 1", "3: a.b: given twice"),
@@ -165,7 +165,7 @@ import Testing
         #expect(reason(text, .yaml) == "3: more than 16 aliases (*name)")
         let wide = "a: &a [\(String(repeating: "1,", count: 40_000))1]\nb: *a\n"
         #expect(reason(wide, .yaml) == "1: more than 65536 values")
-        let alias = "an alias (*name), and no &name before it; put a string with * in quotes"
+        let alias = "an alias (*name) has no &name before it; put a string with * in quotes"
         #expect(reason("a: *b\n", .yaml) == "1: " + alias)
         #expect(reason("\na: &a [*a]\n", .yaml) == "2: " + alias)
     }
@@ -181,10 +181,10 @@ import Testing
     }
 
     @Test(arguments: [
-        ("a: 1\n---\nb: 2\n", "2: a second document; one is wanted"),
-        ("a: !!str 1\n", "1: a tag (!name), which cannot be used here"),
-        ("a:\n  - !vault x\n", "2: a tag (!name), which"), ("? [a]\n: b\n", "1: a key that is"),
-        ("a: &a b\n*a : c\n", "2: a key that is"), ("a: \"\\0\"\n", "1: \\0 is not a character"),
+        ("a: 1\n---\nb: 2\n", "2: a second YAML document begins here"),
+        ("a: !!str 1\n", "1: a tag (!name) is not supported"),
+        ("a:\n  - !vault x\n", "2: a tag (!name) is not"), ("? [a]\n: b\n", "1: a key must be"),
+        ("a: &a b\n*a : c\n", "2: a key must be"), ("a: \"\\0\"\n", "1: a string contains \\0"),
         ("a: \"\\ud83d\"\n", "1: found invalid Unicode"), ("a: 1\nb: 1\nb: 2\n", "1: key given"),
         ("a: 1\n\tb: 2\n", "2: "), ("a: 1\nb: \u{7}\n", "2: control characters are not allowed"),
         ("a: 'x\n", "2: "),

@@ -70,8 +70,8 @@ import Testing
         #expect(loaded.configuration.dynamicUpdate?.key == nil)
         #expect(
             loaded.warnings.map(\.description) == [
-                "c:6: dns.rfc2136.key: missing, so anybody on the way can change updates and their "
-                    + "answers; give the name of a key of [nameserver.keys]"
+                "c:6: dns.rfc2136.key: missing, so anybody on the network path can forge updates "
+                    + "and their answers; name a TSIG key from [nameserver.keys]"
             ])
     }
 

@@ -50,8 +50,8 @@ import Testing
     private static let wrongValues: [(text: String, start: String)] = [
         ("", "ipam.phpipam.token: missing"),
         ("user = \"a\"", "ipam.phpipam.password: missing"),
-        ("user = \"a\"\ntoken = \"b\"", "ipam.phpipam.user: an app takes"),
-        ("token = \"b\"\napp = \"a/b\"", "ipam.phpipam.app: \"a/b\" is no id"),
+        ("user = \"a\"\ntoken = \"b\"", "ipam.phpipam.user: cannot be combined"),
+        ("token = \"b\"\napp = \"a/b\"", "ipam.phpipam.app: found \"a/b\""),
         ("token = \"b\"\nfields = [\"note\"]", "ipam.phpipam.fields: \"note\" is"),
     ]
 

@@ -82,12 +82,12 @@ import Testing
         (local + "dns.powerdns.api_key = \"a b\"", "dns.powerdns.api_key: the secret here is"),
         (
             local + key + "dns.powerdns.fingerprint = \"AB\"",
-            "dns.powerdns.fingerprint: wanted the SHA-256 of a certificate, 32 octets such as "
+            "dns.powerdns.fingerprint: wanted the SHA-256 of a certificate, 32 bytes such as "
                 + "AB:CD:...; openssl x509 -noout -fingerprint -sha256 -in CERTIFICATE shows it"
         ),
         (
             local + key + "dns.powerdns.fingerprint = \"\(digits)\"\ndns.powerdns.insecure = true",
-            "dns.powerdns.fingerprint: means nothing with insecure = true; remove one"
+            "dns.powerdns.fingerprint: has no effect with insecure = true; remove one"
         ),
         (local + key + "dns.powerdns.insecure = 1", "dns.powerdns.insecure: found the number 1"),
         (local + key + "dns.powerdns.auto_approve = \"ok\"", "dns.powerdns.auto_approve: found"),
@@ -107,8 +107,9 @@ import Testing
     @Test(arguments: [
         (
             "dns.powerdns.url = \"http://pdns:8081\"",
-            "c:5: dns.powerdns.url: http://pdns:8081 carries the key in the clear; put TLS before "
-                + "it and write https://, or set insecure = true if the network is yours alone"
+            "c:5: dns.powerdns.url: http://pdns:8081 carries the key in the clear; put a TLS "
+                + "proxy in front of it and write https://, or set insecure = true if the "
+                + "network is yours alone"
         ),
         (
             "dns.powerdns.url = \"http://127.example.com:8081\"",
@@ -117,7 +118,7 @@ import Testing
         (
             "dns.powerdns = { url = \"https://pdns\", api_key = \"very-secret\", insecure = true }",
             "c:5: dns.powerdns.insecure: the server's certificate is not checked, so anybody on "
-                + "the way can read the key; give fingerprint or ca_file instead"
+                + "the network path can read the key; give fingerprint or ca_file instead"
         ),
     ])
     func whatWorksButShouldBeKnownGivesOneWarning(text: String, start: String) throws {

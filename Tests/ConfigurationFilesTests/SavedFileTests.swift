@@ -223,7 +223,7 @@ import Testing
 
     @Test(arguments: [
         ("key \"other\" { algorithm hmac-sha256; secret \"\(key)\"; };", "", "another name"),
-        ("key \"xfr\" { algorithm hmac-md5; secret \"\(key)\"; };", "", "not used here"),
+        ("key \"xfr\" { algorithm hmac-md5; secret \"\(key)\"; };", "", "does not support"),
         (
             "key \"xfr\" { algorithm hmac-sha256; secret \"\(key)\"; };",
             "algorithm = \"hmac-sha512\"", "remove this line"

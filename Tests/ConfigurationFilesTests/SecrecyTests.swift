@@ -17,8 +17,8 @@ import Testing
     @Test(arguments: [
         ("proxmox.token_uuid=SECRETabc-12#x", "proxmox.token_uuid: found neither true nor false"),
         ("proxmox.token_uuid=12SECRET#x", "proxmox.token_uuid: found neither true nor false"),
-        ("proxmox.token_uuid=\"\\uSECRET\"", "a \\u without a character"),
-        ("proxmox.token_uuid=\"SECRET", "a string does not end"),
+        ("proxmox.token_uuid=\"\\uSECRET\"", "a \\u escape is invalid"),
+        ("proxmox.token_uuid=\"SECRET", "a string has no closing quote"),
         ("proxmox.token_uuid=[\"SECRET\"]", "proxmox.token_uuid: found another kind of value"),
         ("proxmox.token_uuid={SECRET=1}", "proxmox.token_uuid: found another kind of value"),
         ("proxmox=\"SECRET\"", "proxmox: found a string, wanted a table"),
@@ -30,7 +30,7 @@ import Testing
         ("dns.powerdns.api_kye=\"SECRET\"", "dns.powerdns.api_kye: unknown key"),
         ("dns.powerdns.url=\"http://pdns?key=SECRET\"", "dns.powerdns.url: found a URL with a"),
         ("proxmox.token_uuid_file=\"SECRET\"", "to give the secret itself, use token_uuid"),
-        ("proxmox.token_id=\"a@pve!t=SECRET\"", "stands behind the '=', the secret, as token_uuid"),
+        ("proxmox.token_id=\"a@pve!t=SECRET\"", "the secret after the '=' as token_uuid"),
         ("proxmox.token_id=\"PVEAPIToken=a@pve!t=SECRET\"", "proxmox.token_id: has a '=' in it"),
         ("proxmox.token_id=\"a@pve!t:SECRET\"", "proxmox.token_id: is not a token"),
         (
@@ -39,7 +39,7 @@ import Testing
         ),
         (
             "proxmox={token_id=\"a@pve!SECRET\", user=\"b\"}",
-            "proxmox.token_id: is of another user"
+            "proxmox.token_id: names another user"
         ),
         ("proxmox.url=\"https://root:SECRET@pve:8006\"", "proxmox.url: found a URL with a user"),
         ("proxmox.url=[\"https://pve?token=SECRET\"]", "proxmox.url: found a URL with a user"),

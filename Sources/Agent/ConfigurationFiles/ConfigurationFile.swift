@@ -49,7 +49,7 @@ package enum ConfigurationFile {
             }
             return ConfigurationProblem(
                 path: path, line: nil, key: "proxmox.ca_file",
-                message: "\(file): \(reason); name a file of certificate authorities")
+                message: "\(file): \(reason); name a PEM file of CA certificates")
         }
     }
 

@@ -24,7 +24,8 @@ package enum DataDirectory {
         }
         guard geteuid() == 0 || ownership.owner.user == geteuid() else {
             throw .refused(
-                reason: "\(path) is another user's", remedy: "run this as its owner or as root")
+                reason: "\(path) belongs to another user",
+                remedy: "run this as its owner or as root")
         }
         manner.owner = geteuid() == 0 ? ownership.owner : nil
         return try GuardedDirectory.make(path: path, manner: manner)

@@ -65,8 +65,8 @@ package enum FileCopies {
 
     /// Why such a file cannot be read, with the remedy.
     package static let absence =
-        "this user may not read it, and there is no up-to-date copy of it; look at systemctl "
-        + "status pipam-files"
+        "this user may not read it, and there is no up-to-date copy of it; check systemctl status "
+        + "pipam-files"
 
     /// Size and time of change, which everybody can see who may enter the directories above a file.
     private struct Stamp: Equatable {

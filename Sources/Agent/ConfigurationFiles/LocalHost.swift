@@ -7,8 +7,8 @@ package struct ManagementAddressError: Error, CustomStringConvertible {
     package let hostName: String
 
     package var description: String {
-        "the name of this host, \"\(hostName)\", has no address outside loopback; set "
-            + "nameserver.listen"
+        "the name of this host, \"\(hostName)\", resolves to no address outside loopback; correct "
+            + "/etc/hosts, or set nameserver.listen"
     }
 }
 

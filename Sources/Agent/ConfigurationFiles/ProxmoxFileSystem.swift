@@ -55,7 +55,7 @@ package struct ProxmoxFileSystem {
         } catch {
             throw .unwritable(
                 path: root,
-                reason: "Proxmox's file system is not mounted (.members: \(error.reason)); look at "
+                reason: "Proxmox's file system is not mounted (.members: \(error.reason)); check "
                     + "systemctl status pve-cluster")
         }
         struct Document: Decodable {

@@ -63,7 +63,8 @@ enum SharedSettings {
             let meant = EditDistance.nearest(to: key, among: keys)
             return "unknown key" + (meant.map { "; did you mean \($0)?" } ?? "")
         }
-        return "belongs to each host's own file, not to the one they share"
+        return "belongs to each host's own file, not to the shared one; move it to "
+            + "/etc/pipam/config.toml"
     }
 
     /// Warnings about values of the host's own file that have no effect, since the shared one has

@@ -49,7 +49,7 @@ package struct SharedSettingsFile: Equatable, Sendable {
         } catch {
             guard wasMounted, isMounted else {
                 return .hidden(
-                    reason: "Proxmox's file system is not mounted; look at systemctl status "
+                    reason: "Proxmox's file system is not mounted; check systemctl status "
                         + "pve-cluster")
             }
             if error.isMissing { return .absent }

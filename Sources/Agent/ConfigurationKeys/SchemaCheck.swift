@@ -138,7 +138,7 @@ package struct SchemaCheck {
         if let nearest = EditDistance.nearest(
             to: entry.key, among: ConfigurationKey.all.compactMap(\.path.last))
         {
-            return "did you mean \(nearest), which belongs elsewhere?"
+            return "did you mean \(nearest), which belongs in another section?"
         }
         return "known here: \(names.joined(separator: ", "))"
     }

@@ -114,7 +114,8 @@ enum DocumentText {
     package static func text(of bytes: [UInt8]) throws(DocumentError) -> String {
         if let end = bytes.firstIndex(of: 0) {
             throw DocumentError(
-                line: line(of: end, in: bytes), reason: "a NUL octet, which text must not have")
+                line: line(of: end, in: bytes),
+                reason: "the file contains a NUL byte; save it as UTF-8 text")
         }
         guard let text = String(validating: bytes, as: UTF8.self) else {
             throw DocumentError(

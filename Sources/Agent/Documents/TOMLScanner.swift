@@ -114,7 +114,8 @@ struct TOMLScanner {
         if peek == UInt8(ascii: "\r") { advance() }
         guard let byte = peek else { return }
         guard byte == UInt8(ascii: "\n") else {
-            throw failure("something follows the end of the value")
+            throw failure(
+                "unexpected text follows the value; remove it, or put the whole value in quotes")
         }
     }
 
@@ -248,7 +249,7 @@ struct TOMLScanner {
                 content.append(byte)
             }
         }
-        throw DocumentError(line: startLine, reason: "a string does not end")
+        throw DocumentError(line: startLine, reason: "a string has no closing quote")
     }
 
     /// At a quote: skips the closing quotes and returns `true` if the string ends here. Of four or
@@ -268,7 +269,7 @@ struct TOMLScanner {
     /// Reads the rest of an escape. Only escapes that can be part of a key or stand for NUL are
     /// decoded; TOMLKit checks the others.
     private mutating func escape() throws(DocumentError) -> [UInt8] {
-        guard let byte = peek else { throw failure("a string does not end") }
+        guard let byte = peek else { throw failure("a string has no closing quote") }
         advance()
         let digitCount: Int
         switch byte {
@@ -281,7 +282,9 @@ struct TOMLScanner {
             let scalar = Unicode.Scalar(number), number != 0
         else {
             // The digits are left out: they may be part of a secret with a backslash in it.
-            throw failure("a \\\(Character(Unicode.Scalar(byte))) without a character to use")
+            throw failure(
+                "a \\\(Character(Unicode.Scalar(byte))) escape is invalid; for a "
+                    + "backslash, write two")
         }
         advance(by: digitCount)
         return Array(String(scalar).utf8)

@@ -83,7 +83,9 @@ private struct TreeBuilder: ~Copyable {
             let start = try parser.next()
             guard case .documentStart = start.kind else { return documents }
             guard documents.isEmpty || !isSingle else {
-                throw DocumentError(line: start.line, reason: "a second document; one is wanted")
+                throw DocumentError(
+                    line: start.line,
+                    reason: "a second YAML document begins here; remove it")
             }
             documents.append(try subtree(try parser.next(), depth: 0).node)
             // An anchor holds in its own document alone (YAML 1.2 section 3.2.2.2).
@@ -171,7 +173,7 @@ private struct TreeBuilder: ~Copyable {
         guard let subtree = anchors[anchor] else {
             throw DocumentError(
                 line: line,
-                reason: "an alias (*name), and no &name before it; put a string with * in quotes")
+                reason: "an alias (*name) has no &name before it; put a string with * in quotes")
         }
         try enter(
             subtree.count, line: subtree.node.line, depth: depth + subtree.height)
@@ -197,7 +199,7 @@ private struct TreeBuilder: ~Copyable {
 extension TreeBuilder {
     private static func key(_ event: YAMLParser.Event) throws(DocumentError) -> String {
         guard case .scalar(let scalar, _) = event.kind else {
-            throw DocumentError(line: event.line, reason: "a key that is not a string")
+            throw DocumentError(line: event.line, reason: "a key must be a string")
         }
         return try text(of: scalar, line: event.line)
     }
@@ -207,7 +209,9 @@ extension TreeBuilder {
         of scalar: YAMLParser.Scalar, line: Int
     ) throws(DocumentError) -> String {
         guard !scalar.text.utf8.contains(0) else {
-            throw DocumentError(line: line, reason: "\\0 is not a character to use")
+            throw DocumentError(
+                line: line,
+                reason: "a string contains \\0, which is not allowed; remove it")
         }
         return scalar.text
     }

@@ -103,8 +103,7 @@ struct YAMLParser: ~Copyable {
         guard tag != nil else { return }
         throw DocumentError(
             line: line,
-            reason: "a tag (!name), which cannot be used here; remove it. Put a string with ! in "
-                + "quotes")
+            reason: "a tag (!name) is not supported; remove it, or put a string with ! in quotes")
     }
 
     private static func scalar(_ scalar: yaml_event_t.__Unnamed_union_data.__Unnamed_struct_scalar)

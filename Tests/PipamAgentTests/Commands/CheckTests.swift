@@ -48,7 +48,7 @@ import Testing
         let directory = try TemporaryDirectory()
         try directory.write(Array("no certificate".utf8), to: "ca.pem")
         let place = "\(directory.path)/config.toml: proxmox.ca_file: \(directory.path)"
-        let ending = "; name a file of certificate authorities"
+        let ending = "; name a PEM file of CA certificates"
         #expect(
             try refusal(of: "proxmox.ca_file = \"none\"", in: directory)
                 == "\(place)/none: No such file or directory" + ending)

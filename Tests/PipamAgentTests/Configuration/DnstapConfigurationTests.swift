@@ -62,7 +62,7 @@ import Testing
         ("socket = \"/s\"\nmessages = []", "nameserver.dnstap.messages: found an empty list"),
         (
             "socket = \"/\(String(repeating: "s", count: 107))\"",
-            "nameserver.dnstap.socket: found 108 octets, wanted at most 107"
+            "nameserver.dnstap.socket: found 108 bytes, wanted at most 107"
         ),
     ])
     func mistakesAreTold(lines: String, problem: String) throws {

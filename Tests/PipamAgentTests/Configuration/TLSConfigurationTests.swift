@@ -99,7 +99,7 @@ import Testing
         (
             files + "[nameserver.secondaries.a]\naddress = \"192.0.2.5\"\ntls = false\n"
                 + "tls_keys = [\"\(base64)\"]",
-            "of no use without TLS"
+            "tls_keys needs TLS"
         ),
         (
             files + """
@@ -124,7 +124,7 @@ import Testing
                 address = "192.0.2.5"
                 key = "k"
                 tls = true
-                """, "take it out here"
+                """, "remove it from this list"
         ),
     ]) func mistakesAreTold(text: String, message: String) {
         let found = sample.problems(text)

@@ -79,7 +79,7 @@ import Testing
             "missing; give secret_file, the environment variable PIPAM_TSIG_A"
         ),
         ("[nameserver.keys.a]\nsecret = \"AAAA\"\nalgorithm = \"hmac-md5\"", "algorithm"),
-        ("[nameserver.keys.\".\"]\nsecret = \"AAAA\"", "the name of a key is that of a domain"),
+        ("[nameserver.keys.\".\"]\nsecret = \"AAAA\"", "a key must be a domain name"),
         (
             "[nameserver.keys.a]\nsecret = \"AAAA\"\n"
                 + "[nameserver.keys.\"a.\"]\nsecret = \"AAAA\"",
@@ -101,6 +101,6 @@ import Testing
         let short = try sample.load("[nameserver.keys.a]\nsecret = \"QUJD\"")
         #expect(short.warnings.map { "\($0)" }.contains { $0.contains("24 bits can be guessed") })
         let open = try sample.load("[nameserver.transfer]\nallow = [\"0.0.0.0/0\"]")
-        #expect(open.warnings.map { "\($0)" }.contains { $0.contains("anybody may copy") })
+        #expect(open.warnings.map { "\($0)" }.contains { $0.contains("anybody may transfer") })
     }
 }

@@ -30,14 +30,15 @@ extension ConfigurationDecoder {
         if cluster.electionTimeout < cluster.heartbeatInterval * 4 {
             report(
                 section, "election_timeout",
-                "is less than four times heartbeat_interval, so that one lost message could cost "
-                    + "a leader; make it longer")
+                "is less than four times heartbeat_interval, so one lost message could start an "
+                    + "election; make it longer")
         }
         cluster.voters = section.integer("voters")
         if let voters = cluster.voters, voters.isMultiple(of: 2) {
             report(
                 section, "voters",
-                "found \(voters), wanted an odd number: one more vote protects from no more losses")
+                "found \(voters), wanted an odd number, since an even one tolerates no more failed "
+                    + "hosts")
         }
         return cluster
     }

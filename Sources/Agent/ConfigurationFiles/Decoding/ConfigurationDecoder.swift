@@ -138,7 +138,8 @@ struct ConfigurationDecoder {
             else {
                 report(
                     section, "ip_map", line: pair.line,
-                    "\(seen) and \(published) are not of the same family and size")
+                    "\(seen) and \(published) are not of the same family and size; give both the "
+                        + "same prefix length")
                 continue
             }
             guard !translations.contains(where: { $0.seen == seen }) else {

@@ -15,7 +15,7 @@ extension ConfigurationDecoder {
         guard path.utf8.count <= limit else {
             report(
                 section, "socket",
-                "found \(path.utf8.count) octets, wanted at most \(limit), as for any socket")
+                "found \(path.utf8.count) bytes, wanted at most \(limit); choose a shorter path")
             return nil
         }
         var dnstap = Configuration.Dnstap(socket: path)
@@ -41,7 +41,9 @@ extension ConfigurationDecoder {
             messages.insert(message)
         }
         if elements.isEmpty {
-            report(section, "messages", "found an empty list; remove it, or all of the section")
+            report(
+                section, "messages",
+                "found an empty list; remove it, or remove the whole section")
         }
         return messages
     }

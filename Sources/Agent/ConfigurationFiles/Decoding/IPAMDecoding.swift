@@ -13,7 +13,7 @@ extension ConfigurationDecoder {
             if !section.has("url") {
                 warn(
                     root, "ipam",
-                    "guests are not shown at NetBox: give ipam.netbox.url and its token")
+                    "guests are not written to NetBox: give ipam.netbox.url and its token")
             }
             return nil
         }
@@ -25,8 +25,9 @@ extension ConfigurationDecoder {
             if !section.has("token"), !section.has("token_file") {
                 warn(
                     section, "token",
-                    "missing, so guests are not shown at NetBox; give token_file, the environment "
-                        + "variable \(SecretKey.netBoxToken.variable) or the systemd credential "
+                    "missing, so guests are not written to NetBox; give token_file, the "
+                        + "environment variable \(SecretKey.netBoxToken.variable) or the systemd "
+                        + "credential "
                         + SecretKey.netBoxToken.credential)
             }
             return nil
@@ -54,7 +55,7 @@ extension ConfigurationDecoder {
         for field in fields where !known.contains(field) {
             report(
                 section, "fields",
-                "\"\(field)\" is none of \(known.joined(separator: ", "))")
+                "found \"\(field)\", wanted one of \(known.joined(separator: ", "))")
         }
         return fields
     }
@@ -67,10 +68,14 @@ extension ConfigurationDecoder {
                 String(part.drop { $0 == " " }.reversed().drop { $0 == " " }.reversed())
             }
             guard parts.count == 2, !parts.contains("") else {
-                return report(section, "defaults", "\"\(text)\" is not like \"tenant=sales\"")
+                return report(
+                    section, "defaults",
+                    "found \"\(text)\", wanted FIELD=VALUE, such as \"tenant=sales\"")
             }
             guard !Configuration.NetBox.allFields.contains(parts[0]) else {
-                return report(section, "defaults", "pipam writes \(parts[0]) itself")
+                return report(
+                    section, "defaults",
+                    "pipam writes \(parts[0]) itself; remove it from this list")
             }
             defaults[parts[0]] = parts[1]
         }
@@ -87,8 +92,8 @@ extension ConfigurationDecoder {
         if url.isEncrypted, isInsecure {
             warn(
                 section, "insecure",
-                "the server's certificate is not checked, so anybody on the way can read the "
-                    + "token; give fingerprint or ca_file instead")
+                "the server's certificate is not checked, so anybody on the network path can read "
+                    + "the token; give fingerprint or ca_file instead")
         }
     }
 

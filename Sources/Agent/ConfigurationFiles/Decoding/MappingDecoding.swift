@@ -16,7 +16,9 @@ extension ConfigurationDecoder {
                 continue
             }
             guard !mappings.contains(where: { $0.domain == domain }) else {
-                report(part, "", line: entry.line, "the domain is listed twice; join the two")
+                report(
+                    part, "", line: entry.line,
+                    "the domain is listed twice; merge the two sections")
                 continue
             }
             mappings.append(mapping(domain, part, line: entry.line))
@@ -52,7 +54,7 @@ extension ConfigurationDecoder {
         if section.elements("networks")?.isEmpty ?? !hasTable, !trustsGuests {
             reportMissing(
                 section, "networks", line: line,
-                "list at least one network, or trust guests to ask for names here")
+                "list at least one network, or set trust, trusted_pools or trusted_tags")
         }
         mapping.serviceRecords = serviceRecords(section, in: domain)
         if let text = section.text("routing_domain") {
@@ -129,7 +131,8 @@ extension ConfigurationDecoder {
         for network in mapping.networks.filter(isPrivate) {
             report(
                 section, "networks",
-                "\(network) is private and \(mapping.domain) is public; remove one of the two")
+                "\(network) is private and \(mapping.domain) is public; remove the network, or set "
+                    + "public = false")
         }
     }
 
@@ -145,8 +148,8 @@ extension ConfigurationDecoder {
                     let part = section.entries.first { zoneName($0.key) == mapping.domain }
                     report(
                         section, part?.key ?? "",
-                        "\(network) is mapped to \(other) already; give it to one of the two, or "
-                            + "to two routing domains")
+                        "\(network) is mapped to \(other) already; keep it in one mapping, or give "
+                            + "each mapping its own routing_domain")
                 }
                 owners[domain, default: [:]][network] = mapping.domain
             }

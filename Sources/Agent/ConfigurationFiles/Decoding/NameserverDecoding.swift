@@ -43,7 +43,7 @@ extension ConfigurationDecoder {
         guard text.utf8.count <= Configuration.Nameserver.maximumTextOctets else {
             report(
                 section, key,
-                "found \(text.utf8.count) octets, wanted at most "
+                "found \(text.utf8.count) bytes, wanted at most "
                     + "\(Configuration.Nameserver.maximumTextOctets)")
             return ""
         }
@@ -79,7 +79,7 @@ extension ConfigurationDecoder {
             report(
                 section, "listen",
                 "found an empty list; remove it, or "
-                    + (defaultPort == 53 ? "set enabled = false" : "all of the section"))
+                    + (defaultPort == 53 ? "set enabled = false" : "remove the whole section"))
         }
         return addresses
     }

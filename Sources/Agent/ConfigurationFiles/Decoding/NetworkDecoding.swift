@@ -27,7 +27,9 @@ extension ConfigurationDecoder {
             }
             if let same {
                 let other = same.name ?? "\(same.prefix)"
-                report(part, "", line: entry.line, "is declared as \(other) already; join the two")
+                report(
+                    part, "", line: entry.line,
+                    "is declared as \(other) already; merge the two sections")
             } else {
                 networks.append(network)
                 if part.boolean("probe") == false { unprobed.append(network) }
@@ -68,8 +70,8 @@ extension ConfigurationDecoder {
             warn(
                 section, "ranges",
                 isInside
-                    ? "\(range) lies inside dhcp (\(shown)), so none of it is given out; move one "
-                        + "of the two"
+                    ? "\(range) is inside dhcp (\(shown)), so none of it is given out; move one of "
+                        + "the two"
                     : "\(range) overlaps dhcp (\(shown)), and only the rest is given out; shorten "
                         + "one of the two")
         }
@@ -91,7 +93,9 @@ extension ConfigurationDecoder {
             network.name = name.asciiLowercased
             if RoutingDomain(name) == nil || name.utf8.first?.isDigit ?? true {
                 let wanted = "a letter and up to 63 letters, digits, '-', '_' and '.'"
-                report(section, "", line: line, "is no name of a network; wanted \(wanted)")
+                report(
+                    section, "", line: line,
+                    "is an invalid name for a network; wanted \(wanted)")
             }
         }
         if let text = section.text("routing_domain") {
@@ -102,7 +106,7 @@ extension ConfigurationDecoder {
         // A gateway may be outside: link-local, or as routed hosting has it.
         network.gateways = hostAddresses(section, "gateway", in: nil)
         if network.gateways.contains(where: { $0.bitWidth != prefix.network.bitWidth }) {
-            report(section, "gateway", "is of another family than \(prefix)")
+            report(section, "gateway", "must be of the same IP version as \(prefix)")
         }
         network.nameServers = hostAddresses(section, "name_servers", in: nil)
         network.ranges = ranges(section, "ranges", in: prefix)
@@ -120,7 +124,7 @@ extension ConfigurationDecoder {
     private mutating func shortText(_ section: ConfigurationSection, _ key: String) -> String? {
         guard let text = section.text(key) else { return nil }
         if text.utf8.count > Self.networkTextOctets {
-            report(section, key, "is longer than \(Self.networkTextOctets) octets; shorten it")
+            report(section, key, "is longer than \(Self.networkTextOctets) bytes; shorten it")
         }
         return text
     }
@@ -129,7 +133,7 @@ extension ConfigurationDecoder {
     private mutating func words(_ section: ConfigurationSection, _ key: String) -> [String] {
         let words = section.elements(key)?.compactMap(\.text) ?? []
         for word in words where RoutingDomain(word) == nil {
-            report(section, key, "found \"\(word)\", wanted a name as Proxmox has it")
+            report(section, key, "found \"\(word)\", wanted a name as Proxmox shows it")
         }
         return Array(words.prefix(Network.rangeLimit))
     }
@@ -151,7 +155,7 @@ extension ConfigurationDecoder {
             ranges.append(range)
         }
         if ranges.count > Network.rangeLimit {
-            report(section, key, "has more than \(Network.rangeLimit) ranges; join some")
+            report(section, key, "has more than \(Network.rangeLimit) ranges; merge some")
         }
         if key != "reserved", ranges.count == 2, ranges.allSatisfy({ $0.first == $0.last }) {
             warn(

@@ -41,7 +41,7 @@ extension ConfigurationDecoder {
                 || "-_".contains(character)
         }
         guard isPlain else {
-            report(section, "app", "\"\(app)\" is no id of an app: letters, digits, - and _")
+            report(section, "app", "found \"\(app)\", wanted an app ID of letters, digits, - and _")
             return nil
         }
         return app
@@ -58,11 +58,13 @@ extension ConfigurationDecoder {
             return nil
         }
         guard !section.has("token"), !section.has("token_file") else {
-            report(section, "user", "an app takes its code or a user: give one of token and user")
+            report(
+                section, "user",
+                "cannot be combined with token; give either the app code or a user")
             return nil
         }
         guard !user.contains(":") else {
-            report(section, "user", "a name with a colon cannot be sent")
+            report(section, "user", "the name must not contain a colon; use another phpIPAM user")
             return nil
         }
         guard let password = secret(.phpIPAMPassword, in: section) else {

@@ -38,8 +38,8 @@ extension ConfigurationDecoder {
         if proxmox.isInsecure {
             warn(
                 section, "insecure",
-                "the server's certificate is not checked, so anybody on the way can read the "
-                    + "token; give fingerprint or ca_file instead")
+                "the server's certificate is not checked, so anybody on the network path can read "
+                    + "the token; give fingerprint or ca_file instead")
         }
         return proxmox
     }
@@ -96,8 +96,8 @@ extension ConfigurationDecoder {
         guard !given.contains("=") else {
             report(
                 section, "token_id",
-                "has a '=' in it; give user@realm!name here, and what stands behind the '=', the "
-                    + "secret, as token_uuid")
+                "has a '=' in it; give user@realm!name here, and the secret after the '=' as "
+                    + "token_uuid")
             return nil
         }
         let user = [section.text("user"), section.text("realm")].compactMap(\.self)
@@ -108,7 +108,7 @@ extension ConfigurationDecoder {
         } else if !user.isEmpty, !given.hasPrefix("\(user)!"), !given.hasPrefix("\(user)@") {
             report(
                 section, "token_id",
-                "is of another user than user and realm say; remove these two")
+                "names another user than the keys user and realm do; remove those two keys")
             return nil
         }
         guard Self.isTokenID(whole) else {
@@ -145,12 +145,12 @@ extension ConfigurationDecoder {
         guard digits.count == 64, octets.count == 32 else {
             report(
                 section, "fingerprint",
-                "wanted the SHA-256 of a certificate, 32 octets such as AB:CD:...; \(command) "
-                    + "shows it")
+                "wanted the SHA-256 of a certificate, 32 bytes such as AB:CD:...; \(command) shows "
+                    + "it")
             return nil
         }
         if section.boolean("insecure") == true {
-            report(section, "fingerprint", "means nothing with insecure = true; remove one")
+            report(section, "fingerprint", "has no effect with insecure = true; remove one")
         }
         return octets
     }

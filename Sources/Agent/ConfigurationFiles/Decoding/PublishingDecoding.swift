@@ -50,14 +50,14 @@ extension ConfigurationDecoder {
         if !url.isEncrypted, !url.isLoopback, section.boolean("insecure") != true {
             warn(
                 section, "url",
-                "\(url.text) carries the key in the clear; put TLS before it and write https://, "
-                    + "or set insecure = true if the network is yours alone")
+                "\(url.text) carries the key in the clear; put a TLS proxy in front of it and "
+                    + "write https://, or set insecure = true if the network is yours alone")
         }
         if url.isEncrypted, section.boolean("insecure") == true {
             warn(
                 section, "insecure",
-                "the server's certificate is not checked, so anybody on the way can read the "
-                    + "key; give fingerprint or ca_file instead")
+                "the server's certificate is not checked, so anybody on the network path can read "
+                    + "the key; give fingerprint or ca_file instead")
         }
         return url.text
     }
@@ -87,8 +87,8 @@ extension ConfigurationDecoder {
         } else if !section.has("key") {
             warn(
                 section, "key",
-                "missing, so anybody on the way can change updates and their answers; give the "
-                    + "name of a key of [nameserver.keys]")
+                "missing, so anybody on the network path can forge updates and their answers; name "
+                    + "a TSIG key from [nameserver.keys]")
         }
         server.view = zoneView(section)
         server.isAutomaticallyApproved = section.boolean("auto_approve") ?? false
@@ -132,7 +132,9 @@ extension ConfigurationDecoder {
             // A unix socket's path has at most 107 octets (unix(7)).
             if path.utf8.count > 107 {
                 report(
-                    section, "socket", "\(path) is longer than the 107 octets of a socket's path")
+                    section, "socket",
+                    "\(path) is longer than the 107 bytes that a socket allows; "
+                        + "choose a shorter path")
             }
             control.socket = path
         }

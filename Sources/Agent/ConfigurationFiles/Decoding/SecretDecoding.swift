@@ -104,8 +104,7 @@ extension ConfigurationDecoder {
             if file.mode & 0o027 != 0 {
                 warn(
                     section, place,
-                    "users other than its owner can read \(path); chmod o=,g-w "
-                        + "\(path)"
+                    "users other than its owner can read \(path); chmod o=,g-w \(path)"
                 )
             }
             let text = String(validating: SavedText.utf8(file.octets), as: UTF8.self)
@@ -124,15 +123,15 @@ extension ConfigurationDecoder {
         guard let secret = Secret(written.text) else {
             report(
                 section, name,
-                "the secret \(place) is empty, or has blanks, several lines or characters other "
+                "the secret \(place) is empty, or has spaces, several lines or characters other "
                     + "than printable ASCII")
             return nil
         }
         if written.text.hasPrefix("${"), written.text.hasSuffix("}") {
             warn(
                 section, name,
-                "the secret \(place) is the name of a variable, which nobody replaces; "
-                    + "\(key.variable) in the agent's environment gives the secret")
+                "the secret \(place) is the name of a variable, which pipam does not expand; set "
+                    + "\(key.variable) in the agent's environment instead")
         }
         return FoundSecret(secret: secret, owner: written.owner, algorithm: written.algorithm)
     }

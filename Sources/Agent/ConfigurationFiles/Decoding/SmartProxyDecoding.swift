@@ -74,7 +74,7 @@ extension ConfigurationDecoder {
         let paths = names.compactMap { section.text($0) }.map(absolutePath)
         guard paths.count == names.count else {
             for name in names where !section.has(name) && areNeeded {
-                reportMissing(section, name, "name the PEM file, as docs/FOREMAN.md tells")
+                reportMissing(section, name, "name the PEM file, see docs/FOREMAN.md")
             }
             return nil
         }

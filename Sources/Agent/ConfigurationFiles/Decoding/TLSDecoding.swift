@@ -62,13 +62,14 @@ extension ConfigurationDecoder {
             if transfer.isOverTLSOnly {
                 report(
                     section.section("transfer"), "tls",
-                    "there is no [nameserver.tls], so that nobody could copy a zone")
+                    "there is no [nameserver.tls], so nobody could transfer a zone; add that "
+                        + "section, or remove this line")
             }
             if !demanding.isEmpty {
                 report(
                     secondaries, "",
-                    "tls is asked for, and there is no [nameserver.tls], so that nobody could come "
-                        + "over it")
+                    "a secondary must use TLS, but there is no [nameserver.tls]; add that section, "
+                        + "or remove tls and tls_keys")
             }
         }
         for key in Set(demanding.compactMap(\.key)).sorted() {
@@ -78,14 +79,14 @@ extension ConfigurationDecoder {
             {
                 report(
                     secondaries, "",
-                    "of those with the key \(key) some are asked for tls or tls_keys and some not; "
-                        + "they are told apart by their keys alone: give each its own")
+                    "the secondaries with the key \(key) differ in tls or tls_keys, and only the "
+                        + "key identifies a secondary; give each its own key")
             }
             if transfer.allowedKeys.contains(key) {
                 report(
                     section.section("transfer"), "keys",
-                    "\(key) is the key of a secondary that is asked for tls; take it out here, or "
-                        + "its zones may be copied without")
+                    "\(key) is the key of a secondary that must use TLS; remove it from this list, "
+                        + "which allows transfers without TLS")
             }
         }
     }

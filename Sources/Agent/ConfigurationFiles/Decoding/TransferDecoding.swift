@@ -39,7 +39,8 @@ extension ConfigurationDecoder {
             if network.prefixLength == 0 {
                 warn(
                     section, "allow", line: element.line,
-                    "anybody may copy every name and address; give keys instead")
+                    "anybody may transfer the zones, with every name and address; use "
+                        + "nameserver.transfer.keys instead")
             }
             networks.insert(network)
         }
@@ -53,7 +54,9 @@ extension ConfigurationDecoder {
         for entry in section.entries {
             let own = section.section(entry.key)
             guard let name = DomainName(entry.key), name != .root else {
-                report(section, entry.key, "the name of a key is that of a domain")
+                report(
+                    section, entry.key,
+                    "the name of a key must be a domain name, such as xfr.example.com")
                 continue
             }
             guard !keys.contains(where: { $0.name == name }) else {
@@ -95,7 +98,7 @@ extension ConfigurationDecoder {
         guard let algorithm = TSIGAlgorithm(rawValue: written.asciiLowercased) else {
             report(
                 section, "secret",
-                "it is a key for an algorithm that is not used here; make one for hmac-sha256 with "
+                "pipam does not support this key's algorithm; make a key for hmac-sha256 with "
                     + "tsig-keygen")
             return given
         }
@@ -117,7 +120,10 @@ extension ConfigurationDecoder {
                 "the secret is not base64; make one with: openssl rand -base64 32")
         }
         if octets.count < 16 {
-            warn(section, "secret", "\(octets.count * 8) bits can be guessed; 256 are usual")
+            warn(
+                section, "secret",
+                "a key of \(octets.count * 8) bits can be guessed; make one "
+                    + "with: openssl rand -base64 32")
         }
     }
 
@@ -137,8 +143,7 @@ extension ConfigurationDecoder {
             else {
                 report(
                     own, "address",
-                    "found \"\(text)\", wanted an address such as 192.0.2.53 or "
-                        + "[2001:db8::53]:53")
+                    "found \"\(text)\", wanted an address such as 192.0.2.53 or [2001:db8::53]:53")
                 continue
             }
             var secondary = Configuration.Transfer.Secondary(address: address)
@@ -149,13 +154,13 @@ extension ConfigurationDecoder {
             secondary.isOverTLSOnly =
                 own.boolean("tls") ?? false || own.has("tls_keys")
             if own.boolean("tls") == false, own.has("tls_keys") {
-                report(own, "tls", "tls_keys are of no use without TLS; remove one of the two")
+                report(own, "tls", "is false, but tls_keys needs TLS; remove one of the two")
             }
             secondary.zones = secondaryZones(own)
             secondaries.append(secondary)
         }
         if secondaries.count > Self.maximumSecondaries {
-            report(section, "", "more than \(Self.maximumSecondaries) secondaries")
+            report(section, "", "has more than \(Self.maximumSecondaries) secondaries; remove some")
         }
         return secondaries
     }
@@ -182,7 +187,9 @@ extension ConfigurationDecoder {
         let written = document.section("nameserver").section("keys").entries.map(\.key)
         guard let name = DomainName(text), written.contains(where: { DomainName($0) == name })
         else {
-            report(section, key, "there is no [nameserver.keys.\"\(text)\"]")
+            report(
+                section, key,
+                "there is no [nameserver.keys.\"\(text)\"]; add that section, or name another key")
             return nil
         }
         return keys.contains { $0.name == name } ? name : nil

@@ -43,7 +43,8 @@ extension ConfigurationDecoder {
             warn(
                 document, "mapping",
                 "\(mapping.domain) is for the routing domain \(mapping.routingDomain), which "
-                    + "proxmox.routing_domains gives to no bridge, vnet or zone")
+                    + "proxmox.routing_domains gives to no bridge, vnet or zone; add it there, or "
+                    + "correct routing_domain")
         }
     }
 }

@@ -30,7 +30,7 @@ extension ConfigurationDecoder {
         if (web.certificateFile == nil) != (web.keyFile == nil) {
             reportMissing(
                 section, web.keyFile == nil ? "key_file" : "certificate_file",
-                "a certificate and its key go together")
+                "set both certificate_file and key_file, or neither")
         }
         web.showsProxmoxCertificate = section.boolean("proxmox_certificate") ?? false
         if web.showsProxmoxCertificate, web.certificateFile != nil {

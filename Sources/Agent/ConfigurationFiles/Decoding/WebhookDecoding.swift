@@ -23,7 +23,7 @@ extension ConfigurationDecoder {
             webhooks.append(webhook(name, part))
         }
         if webhooks.count > Self.maximumWebhooks {
-            report(section, "", "more than \(Self.maximumWebhooks) providers; join some")
+            report(section, "", "has more than \(Self.maximumWebhooks) providers; merge some")
         }
         return webhooks.sorted { $0.name < $1.name }
     }
@@ -61,7 +61,8 @@ extension ConfigurationDecoder {
             warn(
                 section, "url",
                 "\(url.text) is another host, and the protocol has no password: let the provider "
-                    + "listen at 127.0.0.1 on each Proxmox host, or keep others from its port")
+                    + "listen at 127.0.0.1 on each Proxmox host, or protect its port with a "
+                    + "firewall")
         }
         return url.text
     }

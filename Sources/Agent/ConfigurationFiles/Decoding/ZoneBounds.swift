@@ -21,8 +21,8 @@ extension ConfigurationDecoder {
     private static func objection(to apex: DomainName) -> String? {
         let remedy = "use a domain of your own, or one such as internal or lan"
         if apex.isAskedByMulticast {
-            return "\(apex) lies in .local, whose names most machines ask each other by multicast "
-                + "(RFC 6762) and no name server; \(remedy)"
+            return "\(apex) is in .local, which most computers resolve by multicast (RFC 6762) and "
+                + "not through a name server; \(remedy)"
         }
         guard apex.isPublicTopLevel else { return nil }
         return "\(apex) is a whole top-level domain, and clients of this server would lose all "

@@ -40,9 +40,9 @@ extension ConfigurationDecoder {
         guard !networks.isEmpty, networks.allSatisfy(isPrivate) else { return }
         warn(
             section, "private_addresses",
-            "all networks are private, so no guest's name goes there; give ip_map the addresses "
-                + "that lead to them from outside, or set private_addresses = true for a server "
-                + "at home")
+            "all networks are private, so no guest's name is written to this provider; map them to "
+                + "public addresses with ip_map, or set private_addresses = true for an internal "
+                + "server")
     }
 
     /// The zones of the key `zones`; `nil` without it.
@@ -61,12 +61,14 @@ extension ConfigurationDecoder {
             if !isReverse, !ours.contains(where: { $0.isAtOrBelow(zone) || zone.isAtOrBelow($0) }) {
                 warn(
                     section, "zones", line: element.line,
-                    "none of our zones has names in \(zone), so nothing goes there; add it to "
-                        + "dns.zones with a mapping")
+                    "none of pipam's zones has names in \(zone), so nothing is written to it; add "
+                        + "it to dns.zones with a mapping")
             }
         }
         if zones.isEmpty, elements.isEmpty {
-            report(section, "zones", "empty; list a zone, or leave the key out for all of ours")
+            report(
+                section, "zones",
+                "found an empty list; list a zone, or remove the key to write all zones")
         }
         return zones.sorted()
     }
@@ -83,7 +85,7 @@ extension ConfigurationDecoder {
                 let known = configuration.mappings.map { "\($0.domain.description.dropLast())" }
                 report(
                     section, "mappings", line: element.line,
-                    "\"\(text)\" is the domain of no mapping; there are: "
+                    "\"\(text)\" is not the domain of a mapping; use one of: "
                         + known.joined(separator: ", "))
             }
         }

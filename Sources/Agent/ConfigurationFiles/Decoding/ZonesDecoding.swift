@@ -26,7 +26,7 @@ extension ConfigurationDecoder {
             report(
                 section, "soa_expire",
                 "must be longer than soa_refresh and soa_retry together, or secondaries stop "
-                    + "answering between two questions (RFC 1912 section 2.2)")
+                    + "answering between two refreshes (RFC 1912 section 2.2)")
         }
         return zones
     }
@@ -48,7 +48,7 @@ extension ConfigurationDecoder {
                 let entry = mappings.entries.first { zoneName($0.key) == domain }
                 report(
                     mappings, entry?.key ?? "",
-                    "lies in none of the zones of dns.zones; add \"\(domain)\" there")
+                    "is in none of the zones of dns.zones; add \"\(domain)\" there")
             }
             return apexes.sorted()
         }
@@ -82,7 +82,7 @@ extension ConfigurationDecoder {
         if let other = others.first(where: { $0.isAtOrBelow(name) || name.isAtOrBelow($0) }) {
             report(
                 section, "catalog",
-                "\(name) lies in \(other) or around it; take a name beside all zones, such as "
+                "\(name) overlaps the zone \(other); choose a name outside all zones, such as "
                     + "catalog.invalid")
             return nil
         }
@@ -132,8 +132,9 @@ extension ConfigurationDecoder {
             if apexes.count > 1, case .inEachZone(let label) = name {
                 warn(
                     section, entry.key, line: entry.line,
-                    "stands in \(apexes[0]) alone, the first zone in alphabetical order; write the "
-                        + "whole name, such as \"\(label).\(apexes[0].description.dropLast())\"")
+                    "gets a name only in \(apexes[0]), the first zone in alphabetical order; write "
+                        + "the whole name, such as "
+                        + "\"\(label).\(apexes[0].description.dropLast())\"")
             }
             servers.append(.init(name: name, addresses: addresses))
         }
