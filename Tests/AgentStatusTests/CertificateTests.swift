@@ -182,7 +182,7 @@ import Testing
         let former = served.current
         let other = try MadeCertificate()
         let steps: [(String, () throws -> Void)] = [
-            ("is open to others", { try place.install(other, mode: 0o644) }),
+            ("accessible to other", { try place.install(other, mode: 0o644) }),
             (
                 "holds no certificate",
                 {
@@ -198,7 +198,7 @@ import Testing
                 }
             ),
             (
-                "do not go together",
+                "do not match",
                 {
                     try place.install(other)
                     let key = try MadeCertificate().texts.key
@@ -239,7 +239,7 @@ import Testing
         let former = served.current
         try place.install(try MadeCertificate(days: 5))
         _ = reloader.check(atSeconds: soon)
-        #expect(reason(reloader.check(atSeconds: soon)).contains("ended on"))
+        #expect(reason(reloader.check(atSeconds: soon)).contains("expired on"))
         #expect(served.current == former)
         // An expired certificate is served if there is no other: some clients ignore its dates.
         let other = ServedIdentity()
@@ -286,7 +286,7 @@ extension CertificateReloaderTests {
         arguments: [
             // Days of validity, days left, warning.
             (365, 22, nil), (365, 20, "in 20 days"), (365, 1, "in 1 day"), (90, 19, nil),
-            (90, 17, "in 17 days"), (6, 2, nil), (6, 1, "in 1 day"), (90, -1, "ended on"),
+            (90, 17, "in 17 days"), (6, 2, nil), (6, 1, "in 1 day"), (90, -1, "expired on"),
             (90, 91, "is not valid before"),
         ] as [(Int64, Int64, String?)])
     func theEndIsToldInTime(days: Int64, left: Int64, text: String?) {

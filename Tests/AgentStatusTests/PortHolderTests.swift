@@ -58,7 +58,7 @@ import Testing
         }
         #expect(
             problem(.endpointInUse(endpoint, transport: .udp))
-                == "192.0.2.1:53 UDP is taken by dnsmasq (process 7); stop that program, or name "
+                == "192.0.2.1:53 UDP is taken by dnsmasq (process 7); stop that program, or set "
                 + "another address in nameserver.listen")
         #expect(problem(.addressNotHere(endpoint, transport: .udp)).contains("no interface"))
         let unknown = NameserverListening(.endpointInUse(endpoint, transport: .tcp)) {
@@ -82,7 +82,7 @@ import Testing
         let named = PeerListening.problem(error) { "nginx (process \($0))" }.description
         #expect(
             named == "members cannot reach this host at 192.0.2.1:8553: Address already in use, by "
-                + "nginx (process 8553); stop that program, or name another port in cluster.listen")
+                + "nginx (process 8553); stop that program, or set another port in cluster.listen")
         #expect(PeerListening.problem(error) { _ in nil }.remedy.contains("ss -ltnp"))
     }
 }

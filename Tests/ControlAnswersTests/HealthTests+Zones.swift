@@ -45,7 +45,7 @@ extension HealthTests {
         #expect(secondary.problem == nil)
         secondary.refusals[zone]?.count = 2
         let problem = try #require(secondary.problem)
-        #expect(problem.message.contains("answers \(answer) to notices"))
+        #expect(problem.message.contains("answers \(answer) to NOTIFY"))
         #expect(problem.message.contains("example.com") && problem.remedy.contains(remedy))
     }
 

@@ -100,7 +100,7 @@ import Testing
 
     @Test func aSourceThatWasNeverReadIsNotWell() async throws {
         agent.parts.updateSource { $0.lastSuccessSeconds = nil }
-        #expect(try await onlyError(failing: "proxmox").message == "not read yet")
+        #expect(try await onlyError(failing: "proxmox").message.hasSuffix("not read yet"))
     }
 
     @Test func whatTheSourceCannotSeeIsTold() async throws {
@@ -214,7 +214,8 @@ import Testing
         }
         #expect(
             try await onlyError(failing: "powerdns").message
-                == "changed there by somebody else: a.example.com. A and 1 more")
+                == "pipam's entries were changed there by somebody else: a.example.com. A and 1 more"
+        )
     }
 
     @Test func warningsAreTold() async throws {
@@ -226,7 +227,7 @@ import Testing
     @Test func aPauseIsTold() async throws {
         try await agent.apply(.pausePublishing(true))
         try report { _ in }
-        #expect(try await onlyError(failing: "publishing").remedy == "pipamctl publish resume")
+        #expect(try await onlyError(failing: "publishing").remedy == "run pipamctl publish resume")
         #expect(try await agent.check("powerdns")?.message == "answers, paused")
     }
 }

@@ -69,6 +69,6 @@ import Testing
         let state = try Self.state([Self.guest(100, address: "10.0.0.5/24"), Self.guest(101)])
         #expect(state.networkProblems(hasAPI: true, settledSeconds: 1).problems == [])
         let problems = state.networkProblems(hasAPI: false, settledSeconds: 1).problems
-        #expect(problems.map { $0.message.contains("machine 101,") } == [true])
+        #expect(problems.map { $0.message.contains("VM 101,") } == [true])
     }
 }

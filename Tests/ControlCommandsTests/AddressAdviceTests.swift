@@ -42,6 +42,6 @@ import Testing
     @Test func aNetworkThatNobodyNamesIsTold() async throws {
         let answer = try await claim("192.168.77.0/24", routers: ["192.168.77.1"])
         #expect(answer.claim.address == "192.168.77.2")
-        #expect(answer.warning?.hasPrefix("no mapping names 192.168.77.0/24") == true)
+        #expect(answer.warning?.hasPrefix("192.168.77.0/24 is in no [mapping]") == true)
     }
 }

@@ -269,10 +269,10 @@ import Zones
         let day: UInt64 = 86_400
         #expect(await lab.problems(after: 8 * day).isEmpty)
         let late = await lab.problems(after: 11 * day)
-        #expect(late.count == 1 && late[0].message.contains("nobody renews them"))
+        #expect(late.count == 1 && late[0].message.contains("no host renews them"))
         #expect(late[0].code == .signaturesEnding)
         let over = await lab.problems(after: 15 * day)
-        #expect(over.count == 1 && over[0].message.contains("have ended"))
+        #expect(over.count == 1 && over[0].message.contains("have expired"))
         // The metrics show the same time as the agent that signs.
         let name = "pipam_zone_signature_expiry_timestamp_seconds"
         _ = try await sees("it says until when", lab) { _ in

@@ -141,11 +141,11 @@ import Testing
         try FileManager.default.copyItem(
             atPath: "\(lab.files)/other.key", toPath: "\(lab.files)/ns.key")
         try await eventually("the wrong key is told of") {
-            try lab.problems().contains("do not go together")
+            try lab.problems().contains("do not match")
         }
         #expect(try lab.ask("example.com", "SOA", authority: "rsa.pem").output.contains("SOA"))
         let check = try lab.agent.outcome(["check-config"])
-        #expect(check.status != 0 && check.errors.contains("do not go together"), "\(check)")
+        #expect(check.status != 0 && check.errors.contains("do not match"), "\(check)")
         #expect(lab.agent.stop() == 0)
     }
 

@@ -191,7 +191,7 @@ extension PublishingTests {
                     name: "the DNS port is taken",
                     parts: [
                         "name server: 127.0.0.1:\(dns.port) TCP is taken by ",
-                        "; stop that program, or name another address in nameserver.listen",
+                        "; stop that program, or set another address in nameserver.listen",
                     ], adjust: { $0.port = dns.port }),
                 Fault(
                     name: "the metrics' port is taken",

@@ -169,7 +169,7 @@ import Testing
             #expect(answer.contains("fully validated"), "\(answer)")
         }
         try await eventually("somebody has to see to the parent") {
-            try agent.control("status").output.contains("a new key waits for the parent zone")
+            try agent.control("status").output.contains("a new key waits for its DS record")
         }
         #expect(try agent.control("zone", "dnssec", "ds-seen", "example.com").status == 0)
         try await eventually("the old key is gone, and what it signed") {

@@ -173,7 +173,7 @@ def falsify(path):
 
 def let_certificates_age(hosts):
     """The certificates end in five days, and are renewed."""
-    said = fires('PipamCertificateEnding', hosts[1], 'member certificate ends')
+    said = fires('PipamCertificateEnding', hosts[1], 'member certificate expires')
     entry = Entry('PipamCertificateEnding')
     for host in hosts:
         entry.type('pipam enroll', host)

@@ -19,7 +19,7 @@ from cluster_scenario import have_votes, wait
 
 NODES = [1, 2, 3]
 ZONE = 'example.com.'
-TASK = 'a new key waits for the parent zone'
+TASK = 'a new key waits for its DS record in the parent zone'
 
 
 def done(agent, path, body):

@@ -66,7 +66,7 @@ package enum NameServerCheck {
 
     private static func remedy(_ example: IPAddress?) -> String {
         let address = example.map { "\($0)" } ?? "192.0.2.1"
-        return "name the servers with the addresses where they answer, in dns.name_servers, such "
+        return "list the servers with the addresses where they answer, in dns.name_servers, such "
             + "as ns1 = [\"\(address)\"]"
     }
 

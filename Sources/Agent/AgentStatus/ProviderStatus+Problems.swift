@@ -18,8 +18,9 @@ extension ProviderStatus {
         guard !missingPermissions.isEmpty else { return nil }
         return Problem(
             .providerLacksPermission, .provider(name),
-            "the token lacks \(missingPermissions.joined(separator: ", ")), so pipam releases what "
-                + "it cannot check and skips what it cannot see")
+            "the token lacks \(missingPermissions.joined(separator: ", ")), so pipam cannot read "
+                + "those objects: it may leave fields empty and skip deletions"
+        )
     }
 
     private func problems(of zone: Zone, _ subject: Problem.Subject, held: [OpenEntry]) -> [Problem]
@@ -55,6 +56,7 @@ extension ProviderStatus {
         guard let first = drifted.first?.description else { return nil }
         let others = drifted.count > 1 ? " and \(drifted.count - 1) more" : ""
         return Problem(
-            .providerDrift, .provider(name), "changed there by somebody else: \(first)\(others)")
+            .providerDrift, .provider(name),
+            "pipam's entries were changed there by somebody else: \(first)\(others)")
     }
 }

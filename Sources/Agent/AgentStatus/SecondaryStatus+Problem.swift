@@ -14,13 +14,13 @@ extension SecondaryStatus {
         }
         if isSilent {
             return problem(
-                "does not answer notices of changes in \(Wording.count(unheard.count, "zone"))",
+                "does not answer NOTIFY for \(Wording.count(unheard.count, "zone"))",
                 remedy: "check that it runs, has this host as its primary, and has the same key")
         }
         guard let (zone, refusal) = lastingRefusal else { return lateness }
         let others = refusals.count(where: \.value.isLasting) - 1
-        let rest = others > 0 ? " and of \(Wording.count(others, "other zone"))" : ""
-        return problem("answers \(refusal) to notices of \(zone)\(rest)", remedy: refusal.remedy)
+        let rest = others > 0 ? " and \(Wording.count(others, "other zone"))" : ""
+        return problem("answers \(refusal) to NOTIFY for \(zone)\(rest)", remedy: refusal.remedy)
     }
 
     /// The secondary has a later serial, which another server gave it.

@@ -35,7 +35,8 @@ extension AgentControl {
         let isEqual = Set(digests).count <= 1
         // A member that was not compared may be the one that differs.
         if !isEqual || digests.count == nodes.count {
-            let problem = Problem(.statesDiffer, .agent, "the members' states differ")
+            let problem = Problem(
+                .statesDiffer, .agent, "the members' copies of the cluster's data differ")
             parts.set(isEqual ? [] : [problem], of: .digests)
         }
         return ClusterStatusAnswer.DigestComparison(

@@ -32,7 +32,7 @@ extension AgentControl {
         else {
             throw .notFound(
                 "no guest \(vmid) is known",
-                remedy: "pipamctl guest list shows those that are; pipamctl collect reads them "
+                remedy: "pipamctl guest list shows the known guests; pipamctl collect reads them "
                     + "again")
         }
         let view = GuestView(
@@ -165,7 +165,7 @@ private struct GuestView {
             value: name.description,
             origin: note == nil ? "Foreman's CNAME record" : "your own CNAME record",
             since: note?.seconds, ageSeconds: note.map { nowSeconds - min($0.seconds, nowSeconds) },
-            isPublished: set != nil, reason: set == nil ? "it lies in no zone" : nil,
+            isPublished: set != nil, reason: set == nil ? "it is in none of pipam's zones" : nil,
             zone: state.zones.apex(of: name)?.description, records: records ?? [],
             providers: providers.states(of: key))
     }
@@ -192,7 +192,7 @@ private struct GuestView {
                 ageSeconds: since.map { nowSeconds - min($0, nowSeconds) },
                 isPublished: !sets.isEmpty,
                 reason: "the brake keeps it as it was: \(brake.reason?.description ?? ""); "
-                    + "pipamctl plan show",
+                    + "see pipamctl plan show",
                 zone: apex.description,
                 records: sets.flatMap { set in
                     set.presentations.map {
@@ -238,7 +238,7 @@ private struct GuestView {
         switch subject {
         case "guest": "the guest as a whole"
         case "notes": "the notes in Proxmox"
-        default: "a name asked for"
+        default: "a requested name"
         }
     }
 
@@ -298,7 +298,7 @@ private struct GuestView {
     /// Why nothing of the guest is published.
     private var guestReason: String {
         status.findings.first { $0.subject == "guest" }?.reason.description
-            ?? "no name leads to it"
+            ?? "no name points to it"
     }
 }
 
@@ -321,7 +321,7 @@ extension GuestAddress.Origin {
         case .agent: "the guest agent"
         case .host: "the host that runs it"
         case .neighbour: "the neighbour table of its host"
-        case .heard: "what its host heard on its port"
+        case .heard: "the traffic on its port"
         case .assigned: "pipamctl guest set"
         }
     }

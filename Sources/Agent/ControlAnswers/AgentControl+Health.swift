@@ -51,13 +51,13 @@ extension AgentControl {
         case .dnsOverTLS:
             parts.certificate.map { certificate in
                 certificate.dates.map {
-                    "its certificate ends on \(UTCText.minute($0.notAfterSeconds))"
+                    "its certificate expires on \(UTCText.minute($0.notAfterSeconds))"
                 }
                     ?? "has no certificate yet"
             }
         case .metrics: parts.metrics.map(answers)
         case .smartProxy: parts.smartProxy.map(answers)
-        case .secondaries: transfers()?.secondaries.isEmpty ?? true ? nil : "hear of changes"
+        case .secondaries: transfers()?.secondaries.isEmpty ?? true ? nil : "answer NOTIFY"
         case .signing: overview.signing.zones.isEmpty ? nil : "in step"
         case .brake: "holds nothing back"
         case .clock: "plausible"

@@ -24,7 +24,7 @@ extension AgentControl {
                 kind: .gauge, samples: problems),
             MetricFamily(
                 "pipam_check_healthy",
-                help: "1 if a part is well, by the names that pipam health has for them.",
+                help: "1 if this check of pipam health passes.",
                 kind: .gauge,
                 samples: checks(overview).map {
                     .init($0.isHealthy ? 1 : 0, labels: [.init("check", $0.name)])
@@ -52,7 +52,7 @@ extension AgentControl {
             families.append(
                 .gauge(
                     "pipam_cluster_certificate_expiry_timestamp_seconds",
-                    "Until when the other members accept this host, in seconds since 1970.",
+                    "When this host's member certificate expires, in seconds since 1970.",
                     Double(expiry)))
         }
         return families

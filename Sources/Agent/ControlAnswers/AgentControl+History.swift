@@ -18,7 +18,7 @@ extension AgentControl {
     package func history(_ query: HistoryQuery) async throws(ControlError) -> HistoryAnswer {
         guard let log = cluster?.history, log.segments != nil else {
             throw .unavailable(
-                "this host has no history yet", remedy: "pipamctl cluster status")
+                "this host has no history yet", remedy: "see pipamctl cluster status")
         }
         let ends = ContinuousClock.now + Self.patience
         while true {

@@ -42,7 +42,8 @@ extension AgentControl {
                 within: patience ?? (call.isLong ? Self.longPatience : Self.patience))
         } catch {
             throw .unknownOutcome(
-                "the leader did not answer: \(error)", remedy: "check the state, then try again")
+                "the leader did not answer: \(error)",
+                remedy: "see pipamctl cluster status, then try again")
         }
         return try call.answer(from: try ForwardedAnswer(octets: octets))
     }
@@ -63,7 +64,7 @@ extension AgentControl {
         } catch {
             throw .unavailable(
                 "cannot read the cluster's current state: \(error)",
-                remedy: "pipamctl cluster status; --stale shows what this host has")
+                remedy: "see pipamctl cluster status; add --stale to read this host's copy")
         }
     }
 

@@ -37,7 +37,9 @@ extension AgentControl {
             .gauge(
                 "pipam_time_seconds", "What this host's clock says, in seconds since 1970.",
                 Double(WallClock.nowSeconds())),
-            .gauge("pipam_state_index", "The last command applied.", Double(view.index)),
+            .gauge(
+                "pipam_state_index",
+                "The index of the last log entry applied.", Double(view.index)),
             .gauge("pipam_guests", "Guests that are known.", Double(view.guests)),
             .gauge("pipam_zones", "Zones that are served.", Double(view.zones)),
             .gauge(
@@ -57,7 +59,7 @@ extension AgentControl {
         let source = parts.source
         return [
             MetricFamily(
-                "pipam_collections_total", help: "Collections from Proxmox, by outcome.",
+                "pipam_collections_total", help: "Polls of Proxmox, by outcome.",
                 kind: .counter,
                 samples: [
                     .init(Double(source.collections), labels: [.init("outcome", "success")]),
@@ -65,10 +67,10 @@ extension AgentControl {
                 ]),
             .gauge(
                 "pipam_collection_last_success_timestamp_seconds",
-                "When a collection last came to its end; 0 if never.",
+                "When the last poll of Proxmox finished; 0 if never.",
                 Double(source.lastSuccessSeconds ?? 0)),
             .gauge(
-                "pipam_collection_problems", "What the last full collection could not see.",
+                "pipam_collection_problems", "Problems in the last full poll of Proxmox.",
                 Double(source.problems.count + source.gaps.count)),
         ]
     }
@@ -88,7 +90,7 @@ extension AgentControl {
                 samples: providers.map { .init(value($0), labels: [.init("provider", $0.name)]) })
         }
         return [
-            family("pipam_provider_up", "1 if the provider answered last.", .gauge) {
+            family("pipam_provider_up", "1 if the provider answered the last request.", .gauge) {
                 $0.failure == nil && $0.lastSuccessSeconds != nil ? 1 : 0
             },
             family(
@@ -98,7 +100,7 @@ extension AgentControl {
             ) {
                 Double(view.owed[$0.name] ?? 0)
             },
-            family("pipam_provider_conflicts", "Record sets that need a person.", .gauge) {
+            family("pipam_provider_conflicts", "Record sets in conflict with others'.", .gauge) {
                 Double($0.count(.conflict))
             },
             family("pipam_provider_held_sets", "Record sets that the brake holds back.", .gauge) {
@@ -148,7 +150,7 @@ extension AgentControl {
                 "pipam_dns_slipped_total", "DNS answers that the rate limit sent without records.",
                 Double(statistics.slipped)),
             .counter(
-                "pipam_dns_known_clients_total", "DNS queries with a good cookie.",
+                "pipam_dns_known_clients_total", "DNS queries with a valid cookie.",
                 Double(statistics.knownClients)),
         ]
     }
@@ -185,7 +187,7 @@ extension AgentControl {
             ) { $0.connections.map { Double($0.accepted) } },
             family(
                 "pipam_dns_connections_refused_total",
-                "Connections closed at once: there were enough, or no certificate.", .counter
+                "Connections refused at the limit, or for lack of a certificate.", .counter
             ) { $0.connections.map { Double($0.refused) } },
             .counter(
                 "pipam_dns_tls_handshakes_failed_total",
@@ -214,7 +216,7 @@ extension AgentControl {
         return [
             .gauge(
                 "pipam_dns_tls_certificate_expiry_timestamp_seconds",
-                "Until when the certificate of DNS over TLS holds, in seconds since 1970.",
+                "When the certificate for DNS over TLS expires, in seconds since 1970.",
                 Double(dates.notAfterSeconds))
         ]
     }
@@ -246,10 +248,10 @@ extension AgentControl {
                         (.refused, "refused"), (.badSignature, "bad_signature"),
                     ])),
             .gauge(
-                "pipam_dns_transfers_running", "Transfers that go on now.",
+                "pipam_dns_transfers_running", "Zone transfers in progress.",
                 Double(transfers.underWay)),
             MetricFamily(
-                "pipam_dns_notices_total", help: "Notices to secondaries by outcome.",
+                "pipam_dns_notices_total", help: "NOTIFY messages by outcome.",
                 kind: .counter,
                 samples: samples(
                     "outcome",
@@ -259,11 +261,11 @@ extension AgentControl {
                     ])),
             MetricFamily(
                 "pipam_dns_secondary_serial",
-                help: "The last serial of a zone that a secondary said it had heard of.",
+                help: "The last serial of a zone whose NOTIFY a secondary answered.",
                 kind: .gauge, samples: serials),
             MetricFamily(
                 "pipam_dns_secondary_unheard_zones",
-                help: "Zones whose changes a secondary did not answer for yet.", kind: .gauge,
+                help: "Zones whose NOTIFY a secondary has not answered yet.", kind: .gauge,
                 samples: transfers.secondaries.map {
                     .init(
                         Double($0.unheardZones), labels: [.init("secondary", "\($0.endpoint)")])

@@ -49,7 +49,7 @@ extension AgentControl {
                 "pipam_provisioned_record_sets", "Record sets that Foreman's hosts were given.",
                 Double(records)),
             .gauge(
-                "pipam_reserved_addresses", "Addresses that Foreman's hosts have for good.",
+                "pipam_reserved_addresses", "Addresses reserved for Foreman's hosts.",
                 Double(reservations)),
             MetricFamily(
                 "pipam_smart_proxy_requests_total",

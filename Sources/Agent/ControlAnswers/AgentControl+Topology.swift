@@ -11,7 +11,7 @@ extension AgentControl {
         if let node, !names.contains(node) {
             throw .notFound(
                 "no host \(node) is known",
-                remedy: "pipamctl topology without a name shows all that are")
+                remedy: "pipamctl topology without a name lists all hosts")
         }
         let guests = Dictionary(
             grouping: state.guests.values.filter { $0.goneAtSeconds == nil }.map(\.guest),

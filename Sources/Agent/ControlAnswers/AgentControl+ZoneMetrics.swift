@@ -21,7 +21,7 @@ extension AgentControl {
             ) { Double($0.waiting) },
             Self.family(
                 "pipam_zone_signature_expiry_timestamp_seconds",
-                "When the first signature of a zone ends, to the hour, in seconds since 1970.",
+                "When a zone's first signature expires, to the hour, in seconds since 1970.",
                 signingHealth.zones
             ) { $0.expiresSeconds.map { Double($0) } },
             Self.family(
@@ -46,7 +46,7 @@ extension AgentControl {
         return [
             .gauge(
                 "pipam_zones_confirmed",
-                "Zones that most voters had as this host has them when they were asked last.",
+                "Zones that matched those of most voters at the last comparison.",
                 Double(comparison.confirmed)),
             .gauge(
                 "pipam_zones_withheld",

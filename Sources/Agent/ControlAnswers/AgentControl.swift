@@ -108,7 +108,7 @@ package struct AgentControl: Sendable {
         let named = all.filter { $0.name == name }
         guard !named.isEmpty else {
             let known = ([Self.ownName] + all.map(\.name)).joined(separator: ", ")
-            throw .notFound("there is no provider \(name)", remedy: "there are \(known)")
+            throw .notFound("there is no provider \(name)", remedy: "use one of \(known)")
         }
         return named
     }

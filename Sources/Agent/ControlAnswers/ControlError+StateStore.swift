@@ -17,7 +17,7 @@ extension ControlError {
             self = .unavailable(
                 "\(error)", remedy: "pipamctl cluster members --stale lists the voters")
         case .refused, .left, .unreachable:
-            self = .unavailable("\(error)", remedy: "pipamctl cluster status")
+            self = .unavailable("\(error)", remedy: "see pipamctl cluster status")
         // These errors name a remedy themselves, or have none.
         case .busy, .tooLarge, .stopped, .notWritable:
             self = .unavailable("\(error)", remedy: "")

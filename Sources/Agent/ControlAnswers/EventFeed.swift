@@ -95,7 +95,7 @@ package struct EventFeed: Sendable {
         case .advance: [("expired entries were handled", nil)]
         case .recordWrites(let report):
             [("up to date at \(report.provider): \(sets(report.done.count))", nil)]
-        case .owe(let provider, let keys): [("owed to \(provider): \(sets(keys.count))", nil)]
+        case .owe(let provider, let keys): [("pending at \(provider): \(sets(keys.count))", nil)]
         case .approve(let provider, let zone): [("\(zone) at \(provider) approved", nil)]
         case .releaseBrake(.zones): [("the brake in our own zones released", nil)]
         case .releaseBrake(.provider(let name, let zone)):
@@ -115,7 +115,7 @@ package struct EventFeed: Sendable {
         case .shareSecret(let offer):
             [("secret \(offer.id) shared with \(Wording.count(offer.copies.count, "member"))", nil)]
         case .oweGuests(let server, let ids):
-            [("owed to \(server): \(Wording.count(ids.count, "guest"))", nil)]
+            [("pending at \(server): \(Wording.count(ids.count, "guest"))", nil)]
         case .recordGuests(let report):
             [("up to date at \(report.server): \(Wording.count(report.done.count, "guest"))", nil)]
         case .reportLinks(let links):
@@ -251,14 +251,14 @@ extension Command.Body {
         case .editRecords(let edit):
             "static records: \(Wording.count(edit.changes.count, "set")) changed"
         case .stageRecords(_, let sets):
-            "\(Wording.count(sets.count, "record set")) of an import came"
+            "\(Wording.count(sets.count, "record set")) of an import received"
         case .importZone(let zoneImport): "\(zoneImport.apex) imported"
         case .removeZone(let removal): "static records of \(removal.apex) removed"
         case .reverseZone(let reversal): "the last change of \(reversal.apex) undone"
         case .signZone(let order): "keys and policy of \(order.apex) set"
         case .publishZone(let publication):
             "\(publication.apex) signed at serial \(publication.serial)"
-        case .unsignZone(let apex, _): "\(apex) is signed no more"
+        case .unsignZone(let apex, _): "\(apex) is no longer signed"
         default: ""
         }
     }
@@ -276,9 +276,9 @@ extension Command.Body {
         case .allocate(.keep(_, let made, let request)):
             "\(made.address) made for \(request.key)"
         case .allocate(.end(let numbers)):
-            "claims over: \(Wording.count(numbers.count, "address")) to remove at IPAM servers"
+            "claims ended: \(Wording.count(numbers.count, "address")) to remove at IPAM servers"
         case .allocate(.forget(let numbers)):
-            "claims over: \(Wording.count(numbers.count, "address")) gone from IPAM servers"
+            "claims ended: \(Wording.count(numbers.count, "address")) gone from IPAM servers"
         default: ""
         }
     }

@@ -21,7 +21,8 @@ extension GuestAnswer.Heard {
         let counts = family.contains { $0.address.address == heard.address }
         self.init(
             address: "\(heard.address)", evidence: evidence, since: heard.sinceSeconds,
-            reason: counts ? nil : objection?.description ?? other ?? "another address goes first")
+            reason: counts ? nil : objection?.description ?? other ?? "another address is preferred"
+        )
         vlan = heard.tag.map { Int($0.number) }
     }
 }
@@ -35,7 +36,7 @@ extension GuestAnswer.Question {
             case .old: "only \(old ?? "the old address") answered"
             case .both: "both answered"
             case .unclear: "no address answered every time"
-            case .any: "it answers for addresses of others too, which proves nothing"
+            case .any: "it also answers for others' addresses, so its answer proves nothing"
             }
         self.init(
             addresses: [old, "\(question.new)"].compactMap(\.self), answer: answer,

@@ -23,7 +23,7 @@ extension SigningPolicy {
     /// Why this policy cannot be used for a zone; `nil` if it can.
     package func objection(in apex: DomainName) -> String? {
         denial == .nsec3 && denial(of: apex) == .nsec
-            ? "names below ip6.arpa are denied by NSEC: NSEC3 would need a record for each of up "
+            ? "zones under ip6.arpa use NSEC: NSEC3 would need a record for each of up "
                 + "to 32 names above an address" : nil
     }
 }

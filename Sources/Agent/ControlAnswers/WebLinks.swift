@@ -49,7 +49,8 @@ extension AgentControl {
     /// A link to the page for the user who asks on the socket.
     package func makeLink() async throws(ControlError) -> LinkAnswer {
         guard let webLinks else {
-            throw .conflict("this host serves no page", remedy: "run pipamctl setup --web")
+            throw .conflict(
+                "the web page is not enabled on this host", remedy: "run pipamctl setup --web")
         }
         let user = ControlAuthor.current.map { $0.login ?? $0.user }
         return webLinks.make(for: user.map { $0.name.isEmpty ? "\($0.number)" : $0.name } ?? "root")

@@ -21,13 +21,13 @@ extension SigningHealth {
         if let spread = unsafe.min(by: { $0.holders < $1.holders }) {
             return Problem(
                 .keysOnTooFewHosts, .zone("\(zone.apex)"),
-                "its keys can be opened on \(spread.holders) of \(spread.members) hosts: if those "
-                    + "are lost, so are the keys")
+                "its keys can be decrypted on \(spread.holders) of \(spread.members) hosts: if "
+                    + "those are lost, so are the keys")
         }
         guard !zone.secrets.allSatisfy(knows) else { return nil }
         return Problem(
             .keysNotReadable, .zone("\(zone.apex)"),
-            "this host cannot open its keys, so it could not sign the zone as leader")
+            "this host cannot decrypt its keys, so it could not sign the zone as leader")
     }
 }
 
@@ -35,7 +35,8 @@ extension SigningHealth.Zone {
     fileprivate var parentTask: Problem? {
         parentTag.map { tag in
             Problem(
-                .keyWaitsForParent, .zone("\(apex)"), "a new key waits for the parent zone",
+                .keyWaitsForParent, .zone("\(apex)"),
+                "a new key waits for its DS record in the parent zone",
                 remedy: KeyPlan.parentTask(of: tag, in: apex))
         }
     }
@@ -48,8 +49,8 @@ extension SigningHealth.Zone {
         return Problem(
             .signaturesEnding, .zone("\(apex)"),
             expires <= nowSeconds
-                ? "signatures have ended: resolvers that check them get no answer"
-                : "signatures end on \(UTCText.minute(expires)), and nobody renews them",
+                ? "signatures have expired: validating resolvers get no answer"
+                : "signatures expire on \(UTCText.minute(expires)), and no host renews them",
             remedy: "see pipamctl cluster status: without a majority nothing is signed; then "
                 + "pipamctl zone dnssec status \(apex)")
     }

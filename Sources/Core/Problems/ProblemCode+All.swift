@@ -33,17 +33,17 @@ extension ProblemCode {
 extension ProblemCode {
     package static let agentStopped = Self(
         "agent_stopped", .error, .agent, "No agent runs on this host.",
-        remedy: "run systemctl start pipam; journalctl -u pipam says why it ended",
+        remedy: "run systemctl start pipam; journalctl -u pipam says why it stopped",
         see: "The agent is dead")
     package static let nameServerDown = Self(
         "name_server_down", .error, .nameServer, "The name server cannot listen.",
-        remedy: "check nameserver.listen", see: "The port is taken")
+        remedy: "free the port, or correct nameserver.listen", see: "The port is taken")
     package static let firewallBlocks = Self(
         "firewall_blocks", .error, .network, "Proxmox's firewall blocks a port of this host.",
         remedy: "run the pvesh commands that pipamctl status prints")
     package static let clockOff = Self(
         "clock_off", .error, .clock,
-        "This host's clock differs from the cluster's or from Proxmox's.",
+        "The clock differs from the cluster's or Proxmox's.",
         remedy: "set the clocks by NTP; chronyc tracking or timedatectl shows their state",
         see: "The clock is off")
 }
@@ -53,10 +53,10 @@ extension ProblemCode {
 extension ProblemCode {
     package static let memberCertificateEnded = Self(
         "member_certificate_ended", .error, .cluster,
-        "The other members refuse this host's certificate, which has ended.",
+        "This host's member certificate has expired.",
         remedy: "run pipam enroll as root", see: "A member certificate ends")
     package static let zonesNotServed = Self(
-        "zones_not_served", .error, .cluster, "The name server did not take a change of the zones.",
+        "zones_not_served", .error, .cluster, "The name server serves outdated zones.",
         remedy: "run systemctl restart pipam")
     package static let noCluster = Self(
         "no_cluster", .error, .cluster, "This host belongs to no cluster yet.",
@@ -68,11 +68,14 @@ extension ProblemCode {
         remedy: "to let it join again, run systemctl stop pipam && find DATA_DIR -mindepth 1 "
             + "-delete && systemctl start pipam", see: "A host cannot join")
     package static let logNotWritable = Self(
-        "log_not_writable", .error, .cluster, "The log cannot be written to the disk.",
-        remedy: "check the disk of data_dir with df and dmesg", see: "The disk is full")
+        "log_not_writable", .error, .cluster, "The replicated log cannot be written.",
+        remedy:
+            "free space on the disk that holds data_dir; if it has room, check dmesg for disk "
+            + "errors",
+        see: "The disk is full")
     package static let memberPortClosed = Self(
         "member_port_closed", .error, .cluster, "This host cannot listen for the other members.",
-        remedy: "check cluster.listen")
+        remedy: "free the port, or correct cluster.listen")
     package static let joinRefused = Self(
         "join_refused", .error, .cluster, "The members do not let this host in.",
         remedy: "check the clocks, then run pipam enroll as root", see: "A host cannot join")
@@ -85,27 +88,30 @@ extension ProblemCode {
         see: "No majority")
     package static let removedHostBack = Self(
         "removed_host_back", .error, .cluster,
-        "A host that was removed from the cluster runs with its old state.",
+        "A removed host still runs with its old data.",
         remedy: "run systemctl stop pipam on NAME; to let it join again, empty its data_dir and "
             + "start it")
     package static let statesDiffer = Self(
         "states_differ", .error, .cluster,
-        "Members have different states at the same place in the log.",
-        remedy: "pipamctl cluster status shows which; report this with the logs of all hosts",
+        "Members have different data at the same log index.",
+        remedy:
+            "pipamctl cluster status shows which hosts; report this bug with the logs of all hosts",
         see: "A zone is withheld")
     package static let sharedSettingsUnusable = Self(
         "shared_settings_unusable", .error, .settings,
-        "The settings that hosts share cannot be read, or have a mistake.",
-        remedy: "run pipam check-config; if /etc/pve is away, systemctl status pve-cluster",
+        "The shared settings are unreadable or invalid.",
+        remedy:
+            "run pipam check-config; if /etc/pve is not mounted, see systemctl status pve-cluster",
         see: "The shared settings cannot be seen")
     package static let providersDiffer = Self(
         "providers_differ", .error, .settings,
-        "A host has other settings of providers than the leader, and would use them if it led.",
-        remedy: "write them once into /etc/pve/pipam/cluster.toml, or the same into each host's "
-            + "file")
+        "A host's provider settings differ from the leader's, and would apply if it became leader.",
+        remedy:
+            "move these settings to /etc/pve/pipam/cluster.toml, or make them equal on all hosts")
     package static let memberCertificateEnding = Self(
         "member_certificate_ending", .error, .cluster,
-        "This host's member certificate ends within 14 days.", remedy: "run pipam enroll as root",
+        "This host's member certificate expires within 14 days.",
+        remedy: "run pipam enroll as root",
         see: "A member certificate ends")
     package static let settingsWaiting = Self(
         "settings_waiting", .error, .cluster,
@@ -114,49 +120,49 @@ extension ProblemCode {
             + "pipamctl config withdraw",
         see: "Settings wait")
     package static let joinWaiting = Self(
-        "join_waiting", .error, .cluster, "A host wants to join under the name of a member.",
+        "join_waiting", .error, .cluster, "A host wants to join under a member's name.",
         remedy: "if it was reinstalled, run pipamctl cluster replace NAME",
         see: "A host cannot join")
     package static let zoneWithheld = Self(
-        "zone_withheld", .error, .zones, "This host has other content in a zone than most voters.",
+        "zone_withheld", .error, .zones, "This host's copy of a zone differs from the majority's.",
         remedy: "run systemctl restart pipam; if it stays, run pipamctl cluster leave, and "
             + "pipamctl status says how to join again", see: "A zone is withheld")
     package static let zoneDisputed = Self(
-        "zone_disputed", .error, .zones, "Hosts have different content in a zone, and no majority.",
+        "zone_disputed", .error, .zones, "Copies of a zone differ, and none has a majority.",
         remedy: "compare pipamctl zone show --zonefile ZONE on the hosts; on the one that is "
             + "wrong, run systemctl restart pipam; if it stays, run pipamctl cluster leave there, "
             + "and pipamctl status says how to join again", see: "A zone is withheld")
     package static let zoneDiffersElsewhere = Self(
         "zone_differs_elsewhere", .error, .zones,
-        "Another host has other content in a zone than most voters.",
-        remedy: "run pipamctl status there", see: "A zone is withheld")
+        "Another host's copy of a zone differs from the majority's.",
+        remedy: "run pipamctl status on that host", see: "A zone is withheld")
 }
 
 // MARK: - Configuration and sources
 
 extension ProblemCode {
     package static let configurationUnusable = Self(
-        "configuration_unusable", .error, .configuration, "The configuration file is not in force.",
-        remedy: "correct it, then run systemctl reload pipam")
+        "configuration_unusable", .error, .configuration, "The configuration file is invalid.",
+        remedy: "correct the file, then run systemctl reload pipam")
     package static let apiNotConfigured = Self(
         "api_not_configured", .error, .configuration,
-        "No guests are read, since no Proxmox API is configured.",
+        "No Proxmox API is configured.",
         remedy: "run pipamctl setup, or write [proxmox] and [mapping], see pipam.toml(5)")
     package static let apiFailing = Self(
         "api_failing", .error, .proxmox, "Proxmox's API does not answer, or refuses.",
         remedy: "check systemctl status pveproxy; pipam tries again by itself",
         see: "Guests are not read")
     package static let apiNotReadYet = Self(
-        "api_not_read_yet", .error, .proxmox, "The first reading of the guests has not ended.",
-        remedy: "wait for the first collection")
+        "api_not_read_yet", .error, .proxmox, "The first poll of Proxmox has not finished.",
+        remedy: "wait until the first poll has finished")
     package static let tokenLacksPrivilege = Self(
         "token_lacks_privilege", .error, .proxmox,
-        "The token may not see everything that pipam needs.",
+        "The API token lacks a privilege.",
         remedy: "run pipamctl setup, or grant the privilege", see: "Guests are not read")
     package static let apiCallFailed = Self(
         "api_call_failed", .error, .proxmox,
-        "One request to Proxmox failed, or was not answered in time.",
-        remedy: "pipam asks again by itself; if it stays, see journalctl -u pveproxy",
+        "A request to Proxmox failed or timed out.",
+        remedy: "pipam tries again by itself; if it stays, see journalctl -u pveproxy",
         see: "Guests are not read")
     package static let proxmoxNoQuorum = Self(
         "proxmox_no_quorum", .error, .proxmox,
@@ -167,7 +173,7 @@ extension ProblemCode {
         remedy: "start the host")
     package static let guestNotListed = Self(
         "guest_not_listed", .error, .proxmox,
-        "Proxmox does not list a guest, and nothing proves that it is gone.",
+        "Proxmox does not list a guest that may still exist.",
         remedy: "check that the token has VM.Audit on it")
     package static let guestTooLarge = Self(
         "guest_too_large", .error, .proxmox,
@@ -178,11 +184,13 @@ extension ProblemCode {
         remedy: "run pipamctl setup")
     package static let observerDown = Self(
         "observer_down", .error, .host, "pipam-observer does not report this host's guests.",
-        remedy: "run systemctl restart pipam-observer; journalctl -u pipam-observer says why it "
-            + "ended", see: "Guests are not read")
+        remedy:
+            "run systemctl restart pipam-observer; journalctl -u pipam-observer says why it "
+            + "stopped",
+        see: "Guests are not read")
     package static let unitDown = Self(
-        "unit_down", .error, .agent, "One of pipam's units should run and does not, or has failed.",
-        remedy: "run systemctl restart UNIT; journalctl -u UNIT says why it ended")
+        "unit_down", .error, .agent, "One of pipam's systemd units has stopped or failed.",
+        remedy: "run systemctl restart UNIT; journalctl -u UNIT says why it stopped")
 }
 
 // MARK: - Servers of the agent
@@ -190,44 +198,44 @@ extension ProblemCode {
 extension ProblemCode {
     package static let nameServersUnreachable = Self(
         "name_servers_unreachable", .error, .nameServers,
-        "The NS records of the zones lead to an address where nothing answers.",
-        remedy: "name the servers and their addresses in dns.name_servers")
+        "The NS records point to an address where nothing answers.",
+        remedy: "list the servers and their addresses in dns.name_servers")
     package static let sdnGatewayTaken = Self(
         "sdn_gateway_taken", .error, .nameServers,
-        "The name server listens where SDN's dnsmasq has to, which then gives out no addresses.",
+        "The name server blocks SDN's dnsmasq, so DHCP fails.",
         remedy: "take that address out of nameserver.listen, restart pipam, and apply the SDN "
             + "configuration again")
     package static let tlsCertificateUnusable = Self(
         "tls_certificate_unusable", .error, .dnsOverTLS,
-        "The files of the certificate for DNS over TLS cannot be used.",
-        remedy: "correct the files, which the agent then reads by itself",
+        "The certificate or key for DNS over TLS is unusable.",
+        remedy: "correct the files; the agent reloads them",
         see: "The certificate for DNS over TLS")
     package static let tlsCertificateDates = Self(
         "tls_certificate_dates", .error, .dnsOverTLS,
-        "The certificate for DNS over TLS ends soon, has ended, or is not valid yet.",
-        remedy: "renew its files, which the agent then reads by itself",
+        "The certificate expires soon, has expired, or is not valid yet.",
+        remedy: "renew its files; the agent reloads them",
         see: "The certificate for DNS over TLS")
     package static let metricsDown = Self(
         "metrics_down", .error, .metrics, "The metrics cannot be served.",
-        remedy: "check metrics.listen")
+        remedy: "free the port, or correct metrics.listen")
     package static let smartProxyDown = Self(
         "smart_proxy_down", .error, .smartProxy, "The Smart Proxy cannot listen.",
-        remedy: "check smart_proxy.listen")
+        remedy: "free the port, or correct smart_proxy.listen")
     package static let smartProxyFiles = Self(
         "smart_proxy_files", .error, .smartProxy,
-        "The Smart Proxy cannot use its certificates, or cannot write the files of the "
-            + "DHCP server.", remedy: "correct the file; the agent tries again by itself")
+        "The Smart Proxy cannot use its certificates or write the DHCP server's files.",
+        remedy: "correct the file; the agent tries again by itself")
     package static let secondaryBehind = Self(
         "secondary_behind", .error, .secondaries,
-        "A secondary name server does not learn of changes.",
+        "A secondary name server misses changes.",
         remedy: "start it, and let it accept NOTIFY from this host")
     package static let updateRefused = Self(
         "update_refused", .notice, .zones,
         "This host refused a signed dynamic update within the last hour.",
-        remedy: "correct the client, or give its key the rights with pipamctl key set")
+        remedy: "correct the client, or extend its key's rights with pipamctl key set NAME")
     package static let controlSocketDown = Self(
         "control_socket_down", .error, .controlSocket, "The control socket cannot be opened.",
-        remedy: "check control.socket")
+        remedy: "check the path in control.socket")
 }
 
 // MARK: - Providers and zones
@@ -238,7 +246,7 @@ extension ProblemCode {
         remedy: "check that it runs; pipam tries again by itself", see: "A provider refuses")
     package static let providerZoneBlocked = Self(
         "provider_zone_blocked", .error, .provider,
-        "Nothing can be written to a zone at a provider.", remedy: "pipamctl plan show says why",
+        "A zone at a provider cannot be written.", remedy: "pipamctl plan show says why",
         see: "A provider refuses")
     package static let providerZoneUnapproved = Self(
         "provider_zone_unapproved", .error, .provider,
@@ -250,31 +258,31 @@ extension ProblemCode {
         see: "The brake holds")
     package static let providerZoneWarning = Self(
         "provider_zone_warning", .error, .provider,
-        "A zone at a provider is written to, and something there needs attention.",
+        "A zone at a provider has a warning.",
         remedy: "see pipamctl plan show")
     package static let providerConflict = Self(
         "provider_conflict", .error, .provider,
-        "Somebody else's entry at a provider is in the way.",
+        "Somebody else's entry conflicts with pipam's.",
         remedy: "pipamctl conflicts lists them", see: "Conflicts")
     package static let providerDrift = Self(
-        "provider_drift", .error, .provider, "Somebody else changed pipam's entries at a provider.",
+        "provider_drift", .error, .provider, "Somebody else changed pipam's entries.",
         remedy: "see pipamctl plan show; pipam reconcile corrects it")
     package static let providerZoneLeft = Self(
         "provider_zone_left", .error, .provider,
-        "A zone left dns.zones, and pipam's records are still at the provider.",
+        "A zone removed from dns.zones still has pipam's records.",
         remedy: "add it to dns.zones again; or run pipam clean --provider NAME, take the provider "
             + "out of the settings, run pipam clean --provider NAME --forget, put it back, and run "
             + "pipamctl publish resume and pipamctl plan apply")
     package static let providerAbandoned = Self(
         "provider_abandoned", .error, .provider,
-        "A provider left the configuration, and pipam's records are still there.",
+        "A provider that is no longer configured still has pipam's records.",
         remedy: "run pipam clean --provider NAME, or add --forget to leave them")
     package static let leaderProblem = Self(
         "leader_problem", .error, .cluster,
-        "The leader runs another version, and has a problem that this host has no code for.",
+        "The leader has a problem that this host's version does not know.",
         remedy: "run pipamctl status on the leader")
     package static let zoneBrake = Self(
-        "zone_brake", .error, .brake, "The brake holds back changes in one of pipam's own zones.",
+        "zone_brake", .error, .brake, "The brake holds back changes in pipam's own zones.",
         remedy: "see pipamctl plan show; if it is right, run pipamctl plan apply --force",
         see: "The brake holds")
     package static let zoneNotSigned = Self(
@@ -282,20 +290,22 @@ extension ProblemCode {
         remedy: "see pipamctl zone dnssec status ZONE", see: "Signatures end")
     package static let keyWaitsForParent = Self(
         "key_waits_for_parent", .error, .signing,
-        "A new key of a zone waits for its DS record in the parent zone.",
+        "A new key waits for its DS record in the parent zone.",
         remedy: "give the DS record to the parent zone, then run pipamctl zone dnssec ds-seen "
             + "ZONE TAG")
     package static let signaturesEnding = Self(
-        "signatures_ending", .error, .signing, "The signatures of a zone were not renewed in time.",
+        "signatures_ending", .error, .signing, "A zone's signatures were not renewed in time.",
         remedy: "see pipamctl cluster status, then pipamctl zone dnssec status ZONE",
         see: "Signatures end")
     package static let keysOnTooFewHosts = Self(
-        "keys_on_too_few_hosts", .error, .signing, "Too few hosts can open the keys of a zone.",
+        "keys_on_too_few_hosts", .error, .signing, "Too few hosts can decrypt a zone's keys.",
         remedy: "start the other hosts; pipamctl cluster members shows which are down")
     package static let keysNotReadable = Self(
-        "keys_not_readable", .error, .signing, "This host cannot open the keys of a zone.",
-        remedy: "wait some seconds for another host to hand over the secret; if it stays, "
-            + "restart the agent")
+        "keys_not_readable", .error, .signing, "This host cannot decrypt a zone's keys.",
+        remedy:
+            "wait a few seconds for another host to send the secret; if it stays, run systemctl "
+            + "restart pipam"
+    )
 }
 
 // MARK: - Networks
@@ -303,31 +313,33 @@ extension ProblemCode {
 extension ProblemCode {
     package static let networkNotApplied = Self(
         "network_not_applied", .error, .network,
-        "A host's network was changed in Proxmox, and the change is not applied.",
-        remedy: "open Network in Proxmox, then choose Apply Configuration or Revert")
+        "A host has pending network changes in Proxmox.",
+        remedy:
+            "open the host's System > Network in Proxmox, and click Apply Configuration or Revert")
     package static let networkDrift = Self(
         "network_drift", .error, .network,
-        "A guest's interface is not connected as it is configured.",
-        remedy: "pipamctl topology lists what is not as configured")
+        "A guest's NIC is not connected as configured.",
+        remedy: "pipamctl topology lists the differences")
     package static let addressInUseTwice = Self(
         "address_in_use_twice", .error, .network,
-        "A running guest has the address of another one, or of a host.",
-        remedy: "give one of them another, or see pipamctl topology")
+        "A running guest has another guest's or a host's address.",
+        remedy: "give one of them another address; pipamctl topology shows both")
     package static let tokenMissing = Self(
         "token_missing", .error, .network,
-        "Guest agents are asked through Proxmox's API, and there is no token for it.",
+        "pipam has no API token to query guest agents.",
         remedy: "run pipamctl setup")
     package static let listeningFailed = Self(
         "listening_failed", .error, .network,
-        "This host cannot listen on the port of a virtual machine, or on a bridge.",
-        remedy: "pipam-observer needs CAP_NET_RAW, AF_PACKET and a descriptor for each port; see "
+        "This host cannot listen on a VM's port or a bridge.",
+        remedy:
+            "pipam-observer needs CAP_NET_RAW, AF_PACKET and a file descriptor for each port; see "
             + "systemctl cat pipam-observer")
     package static let publishingPaused = Self(
         "publishing_paused", .error, .publishing, "Somebody paused writing to providers.",
-        remedy: "pipamctl publish resume")
+        remedy: "run pipamctl publish resume")
     package static let guestsNotRecorded = Self(
         "guests_not_recorded", .error, .state,
-        "The cluster did not accept what this host read of guests.",
+        "The cluster did not accept this host's report of guests.",
         remedy: "see pipamctl cluster status", see: "No majority")
 }
 
@@ -336,34 +348,33 @@ extension ProblemCode {
 extension ProblemCode {
     package static let addressContested = Self(
         "address_contested", .notice, .guests,
-        "The address of a running guest is also that of a stopped one, or is kept for somebody "
-            + "else.",
+        "A running guest's address is reserved, or is also a stopped guest's.",
         remedy: "give one of them another address before both use it")
     package static let guestsNotBack = Self(
         "guests_not_back", .notice, .guests,
-        "Proxmox does not have guests of the restored backup yet.",
+        "Guests in the restored backup are missing in Proxmox.",
         remedy: "restore them in Proxmox; for those that will not come back, run pipamctl guest "
             + "forget")
     package static let addressUsedByDevice = Self(
         "address_used_by_device", .notice, .network,
-        "A device that is no guest uses the address of a running guest, a host or a claim.",
+        "Another device uses the address of a running guest, a host or a claim.",
         remedy: "give one of the two another address")
     package static let tooManyDevices = Self(
         "too_many_devices", .notice, .network,
-        "A network has a flood of ARP or a router with proxy ARP, so not every device is recorded.",
+        "An ARP flood or proxy ARP keeps devices from being recorded.",
         remedy: "stop the sender, or turn off proxy ARP at the router")
     package static let guestAddressContradicted = Self(
         "guest_address_contradicted", .notice, .guests,
-        "A running guest is found with another address than the one that was set for it.",
+        "A running guest's address differs from the one you set.",
         remedy: "run pipamctl guest unset VMID --address, or correct the address in the guest")
     package static let guestAddressDoubted = Self(
         "guest_address_doubted", .notice, .guests,
-        "A VM has been heard for a minute with another address, and not with its published one.",
+        "For a minute, a VM has used only an address other than its published one.",
         remedy: "if it still has the published address, ping that; if not, install the QEMU guest "
             + "agent in it", see: "A name is not answered")
     package static let guestAddressRefused = Self(
         "guest_address_refused", .notice, .guests,
-        "A VM was heard with an address that does not count, such as another guest's.",
+        "A VM uses an address that pipam rejects, such as another guest's.",
         remedy: "pipamctl guest show VMID says why, and what to do", see: "A name is not answered")
     package static let networkUnmapped = Self(
         "network_unmapped", .notice, .guests,
@@ -372,12 +383,12 @@ extension ProblemCode {
         see: "A name is not answered")
     package static let guestNoAgent = Self(
         "guest_no_agent", .notice, .guests,
-        "A running machine has no name, since it has no guest agent.",
+        "A running VM has no guest agent, and so no name.",
         remedy: "install the QEMU guest agent in it, run qm set VMID --agent 1, and stop and "
             + "start it", see: "A name is not answered")
     package static let guestAgentNotRunning = Self(
         "guest_agent_not_running", .notice, .guests,
-        "A running machine has no name, since its guest agent does not answer.",
+        "A running VM has no name, since its guest agent does not answer.",
         remedy: "install and start qemu-guest-agent in it", see: "A name is not answered")
     package static let guestLocked = Self(
         "guest_locked", .notice, .guests,
@@ -386,7 +397,7 @@ extension ProblemCode {
         see: "A name is not answered")
     package static let guestNoAddress = Self(
         "guest_no_address", .notice, .guests,
-        "A running guest has no name, since no address of it is known.",
+        "A running guest has no name, since its address is unknown.",
         remedy: "wait if it is starting; else check its network", see: "A name is not answered")
     package static let guestNoUsableName = Self(
         "guest_no_usable_name", .notice, .guests, "A running guest's name cannot be used in DNS.",
@@ -394,7 +405,7 @@ extension ProblemCode {
         see: "A name is not answered")
     package static let guestNameTaken = Self(
         "guest_name_taken", .notice, .guests,
-        "Another guest or a record of your own has a running guest's name or address.",
+        "Another guest or your own record has this guest's name or address.",
         remedy: "rename one of the two, or give it another address", see: "A name is not answered")
     package static let guestNameWithheld = Self(
         "guest_name_withheld", .notice, .guests, "A running guest has no name for another reason.",
@@ -404,25 +415,27 @@ extension ProblemCode {
         remedy: "start it; if it is gone for good, run pipamctl cluster remove NAME")
     package static let leaderSilent = Self(
         "leader_silent", .notice, .cluster,
-        "The leader did not tell its problems in time, so some may be missing.",
+        "The leader did not report its problems in time.",
         remedy: "run pipamctl status on the leader")
     package static let versionsDiffer = Self(
-        "versions_differ", .notice, .cluster, "The members run versions of different levels.",
-        remedy: "upgrade the rest of them")
+        "versions_differ", .notice, .cluster,
+        "The members run different versions, so newer features wait.",
+        remedy: "upgrade the rest of the hosts")
     package static let twoHosts = Self(
         "two_hosts", .notice, .cluster,
-        "The cluster has two members, so nothing can be changed while one has crashed.",
-        remedy: "add a witness on any third machine, see docs/CLUSTER.md; a QDevice is none")
+        "With two members, nothing can be changed if one crashes.",
+        remedy: "add a witness on any third computer, see docs/CLUSTER.md; a QDevice does not count"
+    )
     package static let recordsLeftBehind = Self(
         "records_left_behind", .notice, .cluster,
         "This host had records of your own before it joined its Proxmox cluster.",
-        remedy: "add those that you need again, then remove the list of them")
+        remedy: "import those that you need, then delete the file that lists them")
     package static let apiCaution = Self(
         "api_caution", .notice, .proxmox,
-        "Something about Proxmox's API works, and may not be what you want.",
+        "A Proxmox setting works, but may not be what you want.",
         remedy: "see docs/CONFIGURATION.md")
     package static let providerLacksPermission = Self(
         "provider_lacks_permission", .notice, .provider,
-        "An IPAM server does not let pipam see all that it looks at.",
-        remedy: "give the token's user these permissions")
+        "The token for an IPAM server lacks view permissions.",
+        remedy: "grant these permissions to the token's user")
 }

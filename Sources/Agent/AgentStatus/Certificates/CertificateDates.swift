@@ -48,7 +48,7 @@ package struct CertificateDates: Equatable, Sendable {
         return Problem(
             .tlsCertificateDates, .agent,
             left < 0
-                ? "\(name) ended on \(end), so clients refuse it"
-                : "\(name) ends on \(end), in \(Wording.count(Int(left / 86_400), "day"))")
+                ? "\(name) expired on \(end), so clients refuse it"
+                : "\(name) expires on \(end), in \(Wording.count(Int(left / 86_400), "day"))")
     }
 }

@@ -57,8 +57,7 @@ package struct ServerCertificateFiles: Equatable, Sendable {
         // The agent reads a file of root's through its group, so that may read the key: 0640.
         guard key.mode & 0o027 == 0 else {
             throw Failure(
-                "\(self.key) is open to others than its owner, who could pretend to be "
-                    + "this server",
+                "\(self.key) is accessible to other users, who could impersonate this server",
                 remedy: "chmod o=,g-w \(self.key), and have a new key made if others use this "
                     + "host")
         }
@@ -83,7 +82,7 @@ package struct ServerCertificateFiles: Equatable, Sendable {
             identity = try ServerIdentity(chain: chain, key: secret)
         } catch {
             throw Failure(
-                "\(key) and \(certificate) do not go together: \(error.reason)",
+                "\(key) and \(certificate) do not match: \(error.reason)",
                 remedy: "name the file with the server's own certificate, which is "
                     + "fullchain.pem beside the privkey.pem of Let's Encrypt")
         }
@@ -129,10 +128,10 @@ package struct ServerCertificateFiles: Equatable, Sendable {
         let isKey = path == key
         return switch form {
         case .key where isKey, .certificate where !isKey: nil
-        case .lockedKey where !isKey, .key: "it is a private key; name that of the certificate"
+        case .lockedKey where !isKey, .key: "it is a private key; name the certificate's file"
         case .certificate: "it is a certificate; name the file with its private key"
         case .publicKey: "it is the public half of a key; name the file with the private one"
-        case .request: "it is a request; name the certificate that the authority made of it"
+        case .request: "it is a signing request; name the certificate that the CA issued for it"
         case .lockedKey, .bundle, .envelope: form.conversion(of: path)
         }
     }

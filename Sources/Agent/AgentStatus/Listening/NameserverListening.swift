@@ -26,6 +26,6 @@ package struct NameserverListening {
         let key = transport == .tls ? "nameserver.tls.listen" : "nameserver.listen"
         problem = Problem(
             .nameServerDown, .agent, "\(endpoint) \(transport) is taken by \(holder)",
-            remedy: "stop that program, or name another address in \(key)")
+            remedy: "stop that program, or set another address in \(key)")
     }
 }

@@ -21,7 +21,7 @@ package enum PeerListening {
         if let port, let holder = holder(port) {
             return Problem(
                 .memberPortClosed, .agent, "\(place), by \(holder)",
-                remedy: "stop that program, or name another port in cluster.listen")
+                remedy: "stop that program, or set another port in cluster.listen")
         }
         return Problem(
             .memberPortClosed, .agent, place,

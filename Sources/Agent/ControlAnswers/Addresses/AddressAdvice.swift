@@ -60,14 +60,18 @@ package struct AddressAdvice: Sendable {
         let (network, pool) = (known.network, claim.pool)
         var parts: [String] = []
         if !known.isMapped, !known.isDeclared, network.zone == nil {
-            parts.append("no mapping names \(pool), so check that it is the network you mean")
+            parts.append(
+                "\(pool) is in no [mapping] of the settings, so check that it is the network you "
+                    + "mean"
+            )
         }
         let hasRoom = pool.subnet.network.bitWidth - pool.subnet.prefixLength >= Self.leastHostBits
         if gateway == nil, hasRoom, pool.ends.contains(claim.address) {
             parts.append(
                 "many networks have their router at \(claim.address), and this host knows none "
-                    + "in \(pool): if it is there, free the address with pipamctl address "
-                    + "release, and claim another one with --range")
+                    + "in \(pool): if it is there, free the address with pipamctl address release "
+                    + "\(pool.subnet) --key KEY, and claim another one with --range"
+            )
         }
         if !hasRange, network.ranges.isEmpty, network.dhcpRanges.isEmpty {
             parts.append(

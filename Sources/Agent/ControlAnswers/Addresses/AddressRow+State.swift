@@ -108,7 +108,7 @@ extension Claim {
         let state =
             switch (expiresAtSeconds, followsGuest) {
             case (nil, true): "claimed for as long as its guest"
-            case (nil, false): "claimed for good"
+            case (nil, false): "claimed permanently"
             case (let end?, _): "\(isOffer ? "offered" : "claimed") until \(UTCText.minute(end))"
             }
         return state + (user.map { " by \($0)" } ?? "")

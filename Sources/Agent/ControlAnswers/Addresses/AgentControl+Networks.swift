@@ -17,7 +17,9 @@ extension AgentControl {
         let pool = try await pool(query.network, query.routingDomain)
         let from = query.from.flatMap { IPAddress($0) }
         guard from.map(pool.subnet.contains) ?? true else {
-            throw .invalid("from does not lie in \(pool.subnet)", remedy: "correct it")
+            throw .invalid(
+                "the start address (from) is not in \(pool.subnet)",
+                remedy: "give an address in that network")
         }
         return await stateStore.read { [ownNetworks] state in
             let state = copy state
@@ -56,7 +58,9 @@ extension AgentControl {
     /// Throws for a text that names none.
     package static func routingDomain(_ text: String) throws(ControlError) -> RoutingDomain {
         guard let domain = RoutingDomain(spelled: text) else {
-            throw .invalid("routing_domain: \"\(text)\" is none", remedy: "correct it")
+            throw .invalid(
+                "routing_domain: \"\(text)\" is not a valid name",
+                remedy: "give a name of 1 to 64 characters")
         }
         return domain
     }

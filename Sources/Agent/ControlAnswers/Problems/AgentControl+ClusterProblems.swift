@@ -43,11 +43,11 @@ extension AgentControl {
             var problem = Problem(
                 member.isVoter ? .voterDead : .memberSilent, .host(name),
                 "\(name), a \(member.isVoter ? "voter" : "member"), does not answer"
-                    + (isDeleted ? ", and is no host of Proxmox's cluster" : ""),
+                    + (isDeleted ? ", and is not in Proxmox's cluster" : ""),
                 remedy: (online.contains(name)
                     ? "\(networkRemedy(for: [member])); if pipam was removed there"
                     : "bring \(name) back; if it is gone for good")
-                    + ", pipamctl cluster remove \(name)")
+                    + ", run pipamctl cluster remove \(name)")
             problem.sinceSeconds = nowSeconds - min(nowSeconds, UInt64(silence.components.seconds))
             return problem
         }
@@ -56,7 +56,8 @@ extension AgentControl {
     /// The first reason why the cluster cannot make changes, or this host cannot publish zones.
     private func obstacle(_ facts: ClusterFacts) async -> Problem? {
         if let reason = await stateStore.publishingProblem {
-            return Problem(.zonesNotServed, .agent, "the name server answers old zones: \(reason)")
+            return Problem(
+                .zonesNotServed, .agent, "the name server serves outdated zones: \(reason)")
         }
         guard let cluster else { return nil }
         guard cluster.current != nil else {
@@ -108,8 +109,8 @@ extension AgentControl {
         return Problem(
             hasEnded ? .memberCertificateEnded : .memberCertificateEnding, .agent,
             hasEnded
-                ? "this host's member certificate ended on \(end), and the other members refuse it"
-                : "this host's member certificate ends on \(end), and was not renewed",
+                ? "this host's member certificate expired on \(end), so the other members refuse it"
+                : "this host's member certificate expires on \(end), and was not renewed",
             remedy: CertificateIssuer(cluster.configuration).remedy(hasEnded: hasEnded))
     }
 
@@ -163,7 +164,9 @@ extension ClusterFacts {
             problems.append(
                 Problem(
                     .versionsDiffer, .agent,
-                    "members of several versions: the level stays at \(level)"))
+                    "the hosts run different versions of pipam, so newer features wait: the level "
+                        + "stays at \(level)"
+                ))
         }
         return problems
     }

@@ -133,7 +133,7 @@ extension AgentControl {
         problems.append(SDNGatewayCheck.problem(listeningAt: parts.nameserver?.endpoints ?? []))
         let source = parts.source
         if !source.isOff, source.lastSuccessSeconds == nil, source.failure == nil {
-            problems.append(Problem(.apiNotReadYet, .agent, "not read yet"))
+            problems.append(Problem(.apiNotReadYet, .agent, "the guests were not read yet"))
         }
         if let cluster {
             let (configuration, node) = (cluster.configuration, cluster.nodeName)

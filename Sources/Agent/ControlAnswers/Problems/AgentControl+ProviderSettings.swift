@@ -41,7 +41,7 @@ extension AgentControl {
                     guard let keys, !keys.isEmpty else { return nil }
                     return Problem(
                         .providersDiffer, .host(member.name),
-                        "\(member.name) and the leader \(cluster.nodeName) differ in "
+                        "\(member.name) and the leader \(cluster.nodeName) differ in the settings "
                             + keys.prefix(3).joined(separator: ", "))
                 }
             }

@@ -20,7 +20,8 @@ extension ReplicatedState {
         let told = conflicts.prefix(Self.toldConflicts).map(problem)
         guard conflicts.count > told.count else { return told }
         let rest = Problem(
-            code, .guests, "so it is at \(conflicts.count - told.count) more addresses",
+            code, .guests,
+            "the same problem affects \(conflicts.count - told.count) more addresses",
             remedy: "pipamctl network show NETWORK lists them")
         return told + [rest]
     }
@@ -50,7 +51,8 @@ extension ReplicatedState {
         let start = "guest \(label(of: [first])) has \(conflict.address)"
         let address = conflict.address.address
         if let other = conflict.other {
-            let release = other.claim.map { ", or end the claim with \($0.releaseAdvice)" } ?? ""
+            let release =
+                other.claim.map { ", or release the claim with \($0.releaseAdvice)" } ?? ""
             let move =
                 other.entry == nil
                 ? "" : ", or move the entry with pipamctl address set \(address) --address ADDRESS"

@@ -23,8 +23,8 @@ struct DeviceProblems {
         guard items.count > shown, let code = some.first?.code else { return some }
         return some + [
             Problem(
-                code, .agent, "there are \(items.count - shown) more of these",
-                remedy: "mend these first, and pipamctl status lists the next")
+                code, .agent, "there are \(items.count - shown) more problems of this kind",
+                remedy: "fix the listed ones first; pipamctl status then lists the next")
         ]
     }
 
@@ -48,8 +48,8 @@ struct DeviceProblems {
     private func notice(_ overflow: DeviceTable.Overflow) -> Problem {
         let proxies = overflow.proxies.prefix(3).map(\.description).joined(separator: ", ")
         let causes = [
-            overflow.isFlooded ? "too many new ones are heard, as in a flood" : nil,
-            proxies.isEmpty ? nil : "\(proxies) is at too many addresses, as with proxy ARP",
+            overflow.isFlooded ? "too many new MAC addresses appear, as in an ARP flood" : nil,
+            proxies.isEmpty ? nil : "\(proxies) answers for too many addresses, as with proxy ARP",
         ]
         return Problem(
             .tooManyDevices, .agent,

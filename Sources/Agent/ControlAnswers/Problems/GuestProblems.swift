@@ -42,7 +42,7 @@ struct NamelessGuests: Sendable {
                     code, .guests,
                     "\(ids.count) without a name, \(cause.words): \(state.label(of: ids))",
                     remedy: listening.advice(for: cause, count: ids.count) + code.remedy
-                        + "; if it needs no name, pipamctl guest hide VMID"))
+                        + "; if it needs no name, run pipamctl guest hide VMID"))
         }
     }
 }
@@ -57,10 +57,10 @@ enum ListeningChoice: Sendable {
         switch self {
         case .declined: return ""
         case .chosen:
-            return "no usable address was heard on its port: ping it from its network, and see "
+            return "no usable address was seen on its port: ping it from its network, and see "
                 + "pipamctl guest show VMID; or "
         case .undecided:
-            let machines = count == 1 ? "1 machine" : "\(count) machines"
+            let machines = count == 1 ? "1 VM" : "\(count) VMs"
             return "listening on their ports would name \(machines): "
                 + "run pipamctl setup --listen-to-guests; or "
         }
@@ -113,7 +113,7 @@ extension Namelessness {
         return Problem(
             code, .guest(guest.id.vmid), "\(reason)",
             remedy: listening.advice(for: cause, count: 1)
-                + "\(remedy); if it needs no name, pipamctl guest hide VMID"
+                + "\(remedy); if it needs no name, run pipamctl guest hide VMID"
                 .replacing("VMID", with: "\(guest.id)"))
     }
 

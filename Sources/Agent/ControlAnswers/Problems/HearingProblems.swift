@@ -29,8 +29,8 @@ struct HearingProblems {
             let rest = Wording.count(some.count - Self.shownGuests, "more guest")
             return some.prefix(Self.shownGuests) + [
                 Problem(
-                    code, .guests, "the same is so for \(rest)",
-                    remedy: "mend these first, and pipamctl status lists the next")
+                    code, .guests, "the same problem affects \(rest)",
+                    remedy: "fix the listed ones first; pipamctl status then lists the next")
             ]
         }
     }
@@ -61,7 +61,7 @@ struct HearingProblems {
         return Problem(
             .guestAddressDoubted, .guest(guest.id.vmid),
             "\(state.label(of: [guest.id])) is published with \(doubt.old), but since "
-                + "\(UTCText.minute(doubt.sinceSeconds)) its \(interface.key) has been heard with "
+                + "\(UTCText.minute(doubt.sinceSeconds)) its \(interface.key) has been seen with "
                 + "\(doubt.new) and not with that address",
             remedy: "if it still has \(doubt.old), ping that address from its network; if not, "
                 + ending)
@@ -71,8 +71,8 @@ struct HearingProblems {
     private var askingAdvice: String {
         switch asks {
         case true?: ""
-        case false?: "set ask = true in [listening] so that its host asks it, or "
-        case nil: "run pipamctl setup --listen-to-guests so that its host asks it, or "
+        case false?: "set ask = true in [listening] so that its host probes it, or "
+        case nil: "run pipamctl setup --listen-to-guests so that its host probes it, or "
         }
     }
 
@@ -101,17 +101,18 @@ struct HearingProblems {
                     + "up, start it or ping its new address"
             }
             return use.canBeReleased
-                ? "give the guest another address, or free this one with pipamctl address "
-                    + "release; pipamctl search \(address) shows whose it is"
+                ? "give the guest another address, or free this one with pipamctl address release "
+                    + "NETWORK --key KEY; pipamctl search \(address) shows who holds it"
                 : "give the guest another address, and keep \(address) out of the DHCP pool"
         case .vlanNotCarried(let tag):
-            return "take the tag off in the guest, or let \(key) carry VLAN \(tag): remove its "
+            return "remove the VLAN tag in the guest, or let \(key) carry VLAN \(tag): remove its "
                 + "own tag in Proxmox, and list \(tag) in trunks if it has that option"
         case .otherNetwork:
             let tag = refused.heard.tag ?? refused.interface.vlan
             let place = (refused.interface.bridge ?? "") + (tag.map { " --vlan \($0)" } ?? "")
             return "correct the guest's address, bridge or VLAN; if that network is on this port "
-                + "too, give it --bridge \(place) with pipamctl network add or network set"
+                + "too, run pipamctl network set NETWORK --bridge \(place) (network add for a new "
+                + "one)"
         case .gateway:
             return "if the VM is the gateway, ping another device from it; if not, give it "
                 + "another address"

@@ -37,8 +37,9 @@ extension ReplicatedState {
         guard let first = silent.map(\.guest.id).min() else { return nil }
         return Problem(
             .tokenMissing, .guests,
-            "no address is known of machine \(first)\(Self.others(silent.count - 1)), since guest "
-                + "agents are asked through Proxmox's API, and there is no token for it")
+            "no address is known for VM \(first)\(Self.others(silent.count - 1)), since pipam has "
+                + "no Proxmox API token to query guest agents"
+        )
     }
 
     private var pendingProblem: Problem? {
@@ -46,7 +47,7 @@ extension ReplicatedState {
         guard let first = names.first else { return nil }
         return Problem(
             .networkNotApplied, .host(first),
-            "changed in Proxmox and not applied on \(names.joined(separator: ", "))")
+            "network changes made in Proxmox are not applied on \(names.joined(separator: ", "))")
     }
 
     private static func problem(

@@ -13,7 +13,8 @@ extension StateView {
         }
         // A Proxmox host has no access to the API and no domain until somebody sets it up.
         if parts.source.isOff, parts.host != nil, !hasDomain {
-            problems.append(Problem(.noDomain, .agent, "none has a name, since no domain is set"))
+            problems.append(
+                Problem(.noDomain, .agent, "no guest has a name, since no domain is set"))
         }
         if isPaused {
             problems.append(

@@ -28,7 +28,8 @@ package final class CollectionRequests: Sendable {
             if isTaken {
                 signal.send()
             } else {
-                continuation.resume(returning: "\(Self.maximumWaiting) requests wait already")
+                continuation.resume(
+                    returning: "\(Self.maximumWaiting) requests are already waiting")
             }
         }
     }

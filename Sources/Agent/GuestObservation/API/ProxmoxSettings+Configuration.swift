@@ -80,7 +80,8 @@ extension Configuration.Proxmox {
         throw .unavailable(
             path: proxmoxRoot,
             reason:
-                "Proxmox's file system is not mounted, and its certificate authority is needed; "
-                + "look at systemctl status pve-cluster")
+                "Proxmox's file system is not mounted, so pipam cannot read Proxmox's CA "
+                + "certificate; see systemctl status pve-cluster"
+        )
     }
 }

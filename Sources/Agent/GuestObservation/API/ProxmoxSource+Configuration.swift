@@ -12,7 +12,8 @@ extension ConfigurationFile.Loaded {
         guard !isHostAlone else {
             throw ConfigurationError.unreadable(
                 path: path,
-                reason: "it gives no access to Proxmox; run pipamctl setup, or write [proxmox]")
+                reason: "no access to Proxmox is configured; run pipamctl setup, or write [proxmox]"
+            )
         }
         let settings = try ProxmoxSettings(configuration)
         do {

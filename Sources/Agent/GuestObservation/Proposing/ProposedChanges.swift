@@ -90,14 +90,15 @@ private struct SizedPiece {
         guard let guest else {
             return Problem(
                 .guestTooLarge, .api,
-                "the list of hosts or of Proxmox's own zones takes \(size), more than the "
-                    + "\(most) that the cluster agrees on at once; it stays as it was",
+                "the list of hosts or of Proxmox's own zones takes \(size), more than the limit of "
+                    + "\(most) for one change; it stays as it was",
                 remedy: "see which host has so many addresses")
         }
         return Problem(
             .guestTooLarge, .guest(guest.vmid),
-            "what is known of guest \(guest.vmid) takes \(size), more than the \(most) that "
-                + "the cluster agrees on at once; its records stay as they were")
+            "the data of guest \(guest.vmid) takes \(size), more than the limit of \(most) for one "
+                + "change; its records stay as they were"
+        )
     }
 }
 

@@ -87,12 +87,12 @@ struct LocalAgent: Sendable {
         let isInForce = await runtime.stateStore.read { $0.fileSettings == settings }
         let path = loaded.sharedPath ?? loaded.path
         let difference = "\(path) differs from the settings that the cluster agreed on: \(keys); "
-        guard applies else { return difference + "the agent takes the file's when it starts" }
+        guard applies else { return difference + "the agent applies the file when it starts" }
         return difference
             + (isInForce
-                ? "the file's are in force now"
-                : "the cluster's stay in force, since published names would disappear: start the "
-                    + "agent, then see pipamctl plan show")
+                ? "the file's settings are in force now"
+                : "the cluster's settings stay in force, since published names would disappear: "
+                    + "start the agent, then see pipamctl plan show")
     }
 
     private init(

@@ -49,7 +49,7 @@ package struct NetBoxVerb: Sendable {
     private func printPermissions(_ say: (String) throws -> Void) async throws -> Bool {
         let lacking = try await NetBoxSetup(settings).missingPermissions()
         guard !lacking.isEmpty else {
-            try say("the agent's token: may do all that it has to")
+            try say("the agent's token: has all permissions")
             return true
         }
         let writes = NetBoxSetup.permissions.flatMap { $0.actions }.count { $0 != "view" }
@@ -60,7 +60,7 @@ package struct NetBoxVerb: Sendable {
         } else {
             for permission in lacking { try say("the agent's token lacks \(permission)") }
         }
-        try say("the least that its user needs:")
+        try say("its user needs at least:")
         for (model, actions) in NetBoxSetup.permissions {
             try say("  \(model.rawValue): \(actions.joined(separator: ", "))")
         }

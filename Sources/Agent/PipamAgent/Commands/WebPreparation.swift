@@ -112,7 +112,7 @@ package enum WebPreparation {
         }
         guard let authority = try Enrolment.authority(configuration) else {
             throw OperationError.refused(
-                reason: "this host does not have the key of the cluster's authority",
+                reason: "this host does not have the key of the cluster's CA",
                 remedy: "start the agent first, or set web.certificate_file and web.key_file")
         }
         try directory.replace("ca.crt", with: Array(authority.certificate.pem.utf8), mode: 0o644)

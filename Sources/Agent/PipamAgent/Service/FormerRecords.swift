@@ -83,7 +83,7 @@ struct FormerRecords: Service {
             .recordsLeftBehind, .file(path),
             "before it joined this cluster, this host had \(Wording.count(lines.count, "record")) "
                 + "of your own, such as \(names.joined(separator: ", "))",
-            remedy: "bring those along that you need, with pipamctl zone import \(path) --zone "
+            remedy: "import those that you need, with pipamctl zone import \(path) --zone "
                 + "ZONE for each zone; then run rm \(path)")
         return (path, problem)
     }

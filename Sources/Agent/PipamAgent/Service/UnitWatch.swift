@@ -16,7 +16,7 @@ struct UnitWatch: Service {
         "pipam-files.service": "changes in /etc/pve do not reach the agent",
         "pipam-web.service": "the page is not served",
         "pipam-web-renew.service": "the page's certificates are not renewed",
-        "pipam-shutdown.service": "DNS may end before the guests at the next shutdown",
+        "pipam-shutdown.service": "DNS may stop before the guests do at the next shutdown",
         "pipam-enroll.timer": "this host's member certificate is not renewed",
         "pipam-enroll.service": "this host's member certificate is not renewed",
         "pipam-backup.timer": "no backups are made",
@@ -62,7 +62,7 @@ struct UnitWatch: Service {
                 problems[name] = Problem(
                     .unitDown, .file(name), "\(name) does not run, so \(purpose)",
                     remedy: "run " + (isMasked ? "systemctl unmask \(name) && " : "")
-                        + "systemctl \(verb) \(name); journalctl -u \(name) says why it ended")
+                        + "systemctl \(verb) \(name); journalctl -u \(name) says why it stopped")
             }
         }
         return problems

@@ -150,7 +150,7 @@ extension GuestReconciler {
             plan.conflicts.append(
                 IPAMConflict(
                     object, of: nil,
-                    reason: "it was made for a claim that nobody knows any more; delete it there "
+                    reason: "pipam created it for a claim that no longer exists; delete it there "
                         + "once nobody uses it"))
         }
     }

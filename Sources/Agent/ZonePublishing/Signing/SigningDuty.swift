@@ -253,7 +253,7 @@ extension KeyPlan {
 
     /// Explains how to make a new key known to the parent zone.
     static func parentTask(of tag: UInt16, in apex: DomainName) -> String {
-        "give the DS record of key \(tag) to the parent zone, then: "
+        "give the DS record of key \(tag) to the parent zone, then run "
             + "pipamctl zone dnssec ds-seen \(apex) \(tag)"
     }
 }

@@ -47,7 +47,7 @@ package struct UpdateService: Service {
             let octets = job.octets
             update = try ZoneUpdate(try UpdateMessage(octets.span), keyName: job.keyName)
         } catch {
-            notices.note("it breaks the format", of: job, in: nil)
+            notices.note("the message is malformed", of: job, in: nil)
             return error
         }
         let receipt = try? await stateStore.submit(
