@@ -214,7 +214,8 @@ import Testing
         }
         #expect(
             try await onlyError(failing: "powerdns").message
-                == "pipam's entries were changed there by somebody else: a.example.com. A and 1 more"
+                == "pipam's entries were changed there by somebody else: "
+                + "a.example.com. A and 1 more"
         )
     }
 

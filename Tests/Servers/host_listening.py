@@ -154,7 +154,7 @@ def begin(lab: Lab) -> None:
     host.start_observer()
     host.start_agent()
     wait_for(lambda: ask("ct.lab.example"), "the container's name", pause=0.05)
-    wish = f"listening on their ports would name {len(GUESTS) - 1} machines"
+    wish = f"listening on their ports would name {len(GUESTS) - 1} VMs"
     wait_for(lambda: wish in " ".join(host.ctl("status").split()), "the proposal", pause=0.2)
     check("nobody listens unasked", sockets(), 0)
     host_lab.end(host.agent)

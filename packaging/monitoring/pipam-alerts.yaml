@@ -1,5 +1,5 @@
-# Alerts on pipam, for Prometheus. Have every agent scraped (metrics.listen) under a job named pipam.
-# Each alert leads to its entry in docs/TROUBLESHOOTING.md, which the package installs below
+# Alerts on pipam, for Prometheus. Scrape every agent (metrics.listen) in a job named pipam.
+# Each alert links to its section in docs/TROUBLESHOOTING.md, which the package installs in
 # /usr/share/doc/pipam.
 groups:
   - name: pipam
@@ -14,7 +14,7 @@ groups:
           summary: >-
             pipam on {{ $labels.instance }} does not run
           description: >-
-            Its name server gives no answer; the other hosts go on.
+            This host does not answer DNS; the others do. See systemctl status pipam.
           runbook_url: /usr/share/doc/pipam/TROUBLESHOOTING.md#the-agent-is-dead
       - alert: PipamNoMajority
         expr: >-
@@ -24,9 +24,9 @@ groups:
           severity: critical
         annotations:
           summary: >-
-            {{ $labels.instance }} hears no majority of the cluster
+            {{ $labels.instance }} cannot reach a majority of the cluster
           description: >-
-            DNS goes on from what is known, and nothing can be changed.
+            DNS is still answered, but nothing can be changed. Start the hosts that are down.
           runbook_url: /usr/share/doc/pipam/TROUBLESHOOTING.md#no-majority
       - alert: PipamLogNotWritable
         expr: >-
@@ -36,9 +36,9 @@ groups:
           severity: critical
         annotations:
           summary: >-
-            The log on {{ $labels.instance }} cannot be written
+            The replicated log on {{ $labels.instance }} cannot be written
           description: >-
-            As a rule the disk is full. DNS goes on.
+            Usually the disk is full; see df -h /var/lib/pipam. DNS is still answered.
           runbook_url: /usr/share/doc/pipam/TROUBLESHOOTING.md#the-disk-is-full
       - alert: PipamCertificateEnding
         expr: >-
@@ -48,9 +48,9 @@ groups:
           severity: warning
         annotations:
           summary: >-
-            The member certificate of {{ $labels.instance }} ends within {{ $value | humanizeDuration }}
+            The member certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}
           description: >-
-            It should have been renewed long before. When it ends, the other members refuse the host.
+            Automatic renewal failed. Run pipam enroll, or the other members will refuse this host.
           runbook_url: /usr/share/doc/pipam/TROUBLESHOOTING.md#a-member-certificate-ends
       - alert: PipamTLSCertificateEnding
         expr: >-
@@ -60,9 +60,9 @@ groups:
           severity: warning
         annotations:
           summary: >-
-            The certificate for DNS over TLS on {{ $labels.instance }} ends within {{ $value | humanizeDuration }}
+            The certificate for DNS over TLS on {{ $labels.instance }} expires in {{ $value | humanizeDuration }}
           description: >-
-            Clients of DNS over TLS will refuse it.
+            Renew it, or clients of DNS over TLS will refuse it.
           runbook_url: /usr/share/doc/pipam/TROUBLESHOOTING.md#the-certificate-for-dns-over-tls
       - alert: PipamProviderDown
         expr: >-
@@ -72,9 +72,9 @@ groups:
           severity: warning
         annotations:
           summary: >-
-            {{ $labels.provider }} does not take what {{ $labels.instance }} writes
+            {{ $labels.provider }} does not accept changes from {{ $labels.instance }}
           description: >-
-            What changed is kept and written when it answers.
+            pipam writes the pending changes when it answers again. pipamctl status shows the error.
           runbook_url: /usr/share/doc/pipam/TROUBLESHOOTING.md#a-provider-refuses
       - alert: PipamConflicts
         expr: >-
@@ -84,9 +84,9 @@ groups:
           severity: warning
         annotations:
           summary: >-
-            {{ $value }} record sets at {{ $labels.provider }} need a person
+            {{ $value }} record sets at {{ $labels.provider }} are in conflict
           description: >-
-            Something else stands there, and is left alone.
+            pipam does not overwrite somebody else's records. pipamctl conflicts lists them.
           runbook_url: /usr/share/doc/pipam/TROUBLESHOOTING.md#conflicts
       - alert: PipamBrake
         expr: >-
@@ -98,7 +98,7 @@ groups:
           summary: >-
             The brake on {{ $labels.instance }} holds {{ $value }} record sets
           description: >-
-            Too much was to go or change within an hour.
+            Too many names would disappear or change within an hour. See pipamctl plan show.
           runbook_url: /usr/share/doc/pipam/TROUBLESHOOTING.md#the-brake-holds
       - alert: PipamClockOff
         expr: >-
@@ -111,7 +111,7 @@ groups:
           summary: >-
             The clock of {{ $labels.instance }} is off
           description: >-
-            Certificates and signatures depend on it.
+            Certificates and DNSSEC signatures need the right time. Check NTP with timedatectl.
           runbook_url: /usr/share/doc/pipam/TROUBLESHOOTING.md#the-clock-is-off
       - alert: PipamNameServerSilent
         expr: >-
@@ -123,7 +123,7 @@ groups:
           summary: >-
             The name server on {{ $labels.instance }} does not listen
           description: >-
-            As a rule another program has the port.
+            Usually another program uses the port. pipamctl status names it.
           runbook_url: /usr/share/doc/pipam/TROUBLESHOOTING.md#the-port-is-taken
       - alert: PipamZoneWithheld
         expr: >-
@@ -133,9 +133,9 @@ groups:
           severity: critical
         annotations:
           summary: >-
-            {{ $value }} zones on {{ $labels.instance }} are not what the other hosts have
+            {{ $value }} zones on {{ $labels.instance }} differ from the other hosts' copies
           description: >-
-            Secondaries get nothing of them from this host.
+            This host may answer with wrong records. See pipamctl status.
           runbook_url: /usr/share/doc/pipam/TROUBLESHOOTING.md#a-zone-is-withheld
       - alert: PipamSettingsHidden
         expr: >-
@@ -145,9 +145,9 @@ groups:
           severity: warning
         annotations:
           summary: >-
-            {{ $labels.instance }} cannot use the settings that hosts share
+            {{ $labels.instance }} cannot use the shared settings
           description: >-
-            As a rule /etc/pve is away. The settings stay as they are.
+            Usually /etc/pve is not mounted. The last valid settings stay in force.
           runbook_url: /usr/share/doc/pipam/TROUBLESHOOTING.md#the-shared-settings-cannot-be-seen
       - alert: PipamSourceFailing
         expr: >-
@@ -159,7 +159,7 @@ groups:
           summary: >-
             {{ $labels.instance }} cannot read guests from Proxmox
           description: >-
-            What is known stays published; changes are not seen.
+            Published names stay, but new guests get none. pipamctl status shows the error.
           runbook_url: /usr/share/doc/pipam/TROUBLESHOOTING.md#guests-are-not-read
       - alert: PipamSignaturesEnding
         expr: >-
@@ -169,9 +169,9 @@ groups:
           severity: critical
         annotations:
           summary: >-
-            Signatures of {{ $labels.zone }} end within {{ $value | humanizeDuration }}
+            Signatures of {{ $labels.zone }} expire in {{ $value | humanizeDuration }}
           description: >-
-            Resolvers that check them will get no answer.
+            Validating resolvers will then fail for this zone. See pipamctl status.
           runbook_url: /usr/share/doc/pipam/TROUBLESHOOTING.md#signatures-end
       - alert: PipamUnwell
         expr: >-
@@ -181,7 +181,7 @@ groups:
           severity: warning
         annotations:
           summary: >-
-            pipam health on {{ $labels.instance }} finds fault with {{ $labels.check }}
+            The check {{ $labels.check }} of pipam health fails on {{ $labels.instance }}
           description: >-
-            The entry tells what each check means.
+            pipamctl status on that host shows the problem and its remedy.
           runbook_url: /usr/share/doc/pipam/TROUBLESHOOTING.md#errors
