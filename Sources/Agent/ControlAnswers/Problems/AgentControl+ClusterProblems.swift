@@ -164,8 +164,8 @@ extension ClusterFacts {
             problems.append(
                 Problem(
                     .versionsDiffer, .agent,
-                    "the hosts run different versions of pipam, so newer features wait: the level "
-                        + "stays at \(level)"
+                    "the cluster has members of several versions, so newer features wait: the "
+                        + "level stays at \(level)"
                 ))
         }
         return problems
