@@ -3,93 +3,82 @@ extension ConfigurationKey {
     static let ipam = [
         ConfigurationKey(
             "ipam.provider", .choice(["netbox", "phpipam"]), default: "(none)",
-            "The IPAM server that guests are shown at; implied by its section."),
+            "Optional; the provider's section is enough."),
         ConfigurationKey(
-            "ipam.netbox.url", .text, default: "(none)",
-            "Base URL of NetBox, such as https://netbox.example.com."),
-        ConfigurationKey(
-            "ipam.netbox.token", .secret, default: "(none)",
-            "Its token; PIPAM_NETBOX_TOKEN and token_file take precedence."),
+            "ipam.netbox.url", .text, default: "(none)", "Such as https://netbox.example.com."),
+        ConfigurationKey("ipam.netbox.token", .secret, default: "(none)", "The API token."),
         ConfigurationKey(
             "ipam.netbox.token_file", .text, default: "(credential netbox-token)",
-            "A file that holds the token."),
+            "A file with that token."),
         ConfigurationKey(
             "ipam.netbox.cluster", .text, default: "\"Proxmox VE\"",
-            "The NetBox cluster that guests are assigned to; made if there is none."),
+            "The guests' cluster in NetBox; created if missing."),
         ConfigurationKey(
             "ipam.netbox.fields", .texts, default: "(all)",
-            "The fields that pipam writes; all others are left to people."),
+            "Fields to write: name, status, device, vcpus, memory, disk, tags, comments, "
+                + "primary_ip, enabled, vlan, dns_name."),
         ConfigurationKey(
             "ipam.netbox.defaults", .texts, default: "[]",
-            "Further fields of new objects, such as \"tenant=sales\"; people may change them."),
+            "Initial values for new objects, such as \"tenant=sales\"."),
         ConfigurationKey(
             "ipam.netbox.ca_file", .text, default: "(the system's)",
-            "PEM file of the certificate authorities to trust."),
+            "Trusted CA certificates (PEM)."),
         ConfigurationKey(
             "ipam.netbox.fingerprint", .text, default: "(none)",
-            "SHA-256 of the server's certificate, the only one to accept then."),
+            "Accept only the certificate with this SHA-256."),
         ConfigurationKey(
             "ipam.netbox.insecure", .boolean, default: "false",
-            "Take any certificate, and plain HTTP without a warning."),
+            "Skip certificate verification; do not warn about http://."),
         ConfigurationKey(
             "ipam.netbox.auto_approve", .boolean, default: "false",
-            "Write without having the first plan approved."),
+            "Write without waiting for the first pipamctl plan apply."),
         ConfigurationKey(
             "ipam.netbox.timeout", .seconds(5...600), default: "60",
-            "Time limit for one request. A new leader waits this long before it writes."),
+            "Timeout per request, and a new leader's wait before it writes."),
         ConfigurationKey(
-            "ipam.netbox.delay", .seconds(0...300), default: "5",
-            "How long to collect changes before writing them."),
+            "ipam.netbox.delay", .seconds(0...300), default: "5", "How long changes are batched."),
         ConfigurationKey(
             "ipam.netbox.claim_networks", .networks, default: "[]",
-            "Networks in which NetBox gives out the addresses that are claimed."),
+            "Networks in which NetBox allocates claimed addresses. Set the same on every host."),
         ConfigurationKey(
-            "ipam.phpipam.url", .text, default: "(none)",
-            "Base URL of phpIPAM, such as https://ipam.example.com."),
-        ConfigurationKey(
-            "ipam.phpipam.app", .text, default: "\"pipam\"",
-            "The id of the app that was made for pipam in phpIPAM."),
-        ConfigurationKey(
-            "ipam.phpipam.token", .secret, default: "(none)",
-            "The app's code; PIPAM_PHPIPAM_TOKEN and token_file take precedence."),
+            "ipam.phpipam.url", .text, default: "(none)", "Such as https://ipam.example.com."),
+        ConfigurationKey("ipam.phpipam.app", .text, default: "\"pipam\"", "The app ID."),
+        ConfigurationKey("ipam.phpipam.token", .secret, default: "(none)", "The app code."),
         ConfigurationKey(
             "ipam.phpipam.token_file", .text, default: "(credential phpipam-token)",
-            "A file that holds the app's code."),
+            "A file with that code."),
         ConfigurationKey(
-            "ipam.phpipam.user", .text, default: "(none)",
-            "A user of phpIPAM's, for an app that wants one instead of its code."),
+            "ipam.phpipam.user", .text, default: "(none)", "The user, for an app without a code."),
         ConfigurationKey(
-            "ipam.phpipam.password", .secret, default: "(none)",
-            "The user's password; PIPAM_PHPIPAM_PASSWORD and password_file take precedence."),
+            "ipam.phpipam.password", .secret, default: "(none)", "That user's password."),
         ConfigurationKey(
             "ipam.phpipam.password_file", .text, default: "(credential phpipam-password)",
-            "A file that holds the password."),
+            "A file with that password."),
         ConfigurationKey(
             "ipam.phpipam.sections", .texts, default: "(all)",
-            "The sections whose subnets count."),
+            "The sections whose subnets pipam uses."),
         ConfigurationKey(
             "ipam.phpipam.fields", .texts, default: "(all)",
-            "The fields that pipam writes; all others are left to people."),
+            "Fields to write: hostname, mac, owner, tag."),
         ConfigurationKey(
             "ipam.phpipam.ca_file", .text, default: "(the system's)",
-            "PEM file of the certificate authorities to trust."),
+            "Trusted CA certificates (PEM)."),
         ConfigurationKey(
             "ipam.phpipam.fingerprint", .text, default: "(none)",
-            "SHA-256 of the server's certificate, the only one to accept then."),
+            "Accept only the certificate with this SHA-256."),
         ConfigurationKey(
             "ipam.phpipam.insecure", .boolean, default: "false",
-            "Take any certificate, and plain HTTP without a warning."),
+            "Skip certificate verification; do not warn about http://."),
         ConfigurationKey(
             "ipam.phpipam.auto_approve", .boolean, default: "false",
-            "Write without having the first plan approved."),
+            "Write without waiting for the first pipamctl plan apply."),
         ConfigurationKey(
             "ipam.phpipam.timeout", .seconds(5...600), default: "60",
-            "Time limit for one request. A new leader waits this long before it writes."),
+            "Timeout per request, and a new leader's wait before it writes."),
         ConfigurationKey(
-            "ipam.phpipam.delay", .seconds(0...300), default: "5",
-            "How long to collect changes before writing them."),
+            "ipam.phpipam.delay", .seconds(0...300), default: "5", "How long changes are batched."),
         ConfigurationKey(
             "ipam.phpipam.claim_networks", .networks, default: "[]",
-            "Networks in which phpIPAM gives out the addresses that are claimed."),
+            "Networks in which phpIPAM allocates claimed addresses."),
     ]
 }

@@ -2,59 +2,55 @@ extension ConfigurationKey {
     static let listening = [
         ConfigurationKey(
             "listening.enabled", .boolean, default: "(off; status says what it would bring)",
-            "Learn the addresses of virtual machines without a guest agent from what they send "
-                + "through their ports on the host."),
+            "Learn addresses from the traffic of VMs without a guest agent."),
         ConfigurationKey(
             "listening.ask", .boolean, default: "(off; setup proposes it)",
-            "When such a VM is heard with a second address, ask it by ARP, on its own port, "
-                + "which of the two it has."),
+            "If such a VM shows a second address, check by ARP which one it has."),
         ConfigurationKey(
             "listening.devices", .boolean, default: "(off; setup proposes it)",
-            "Hear ARP on the hosts' bridges, to know the addresses of printers and other devices "
-                + "and to find duplicate addresses. Off while listening.enabled is false."),
+            "Find devices and duplicate addresses by ARP on the bridges. Off if listening.enabled "
+                + "is false."),
     ]
 
     static let network = [
         ConfigurationKey(
             "network.<name>.prefix", .text, default: "(the name, if it is a network)",
-            "The network's addresses: \"10.0.5.0/24\"."),
+            "The subnet, such as \"10.0.5.0/24\"."),
         ConfigurationKey(
-            "network.<name>.gateway", .texts, default: "(the one that its guests have)",
-            "The router that new guests get. No claim gets its address."),
+            "network.<name>.gateway", .texts, default: "(that of its guests)",
+            "The router for new guests; its address is reserved."),
         ConfigurationKey(
-            "network.<name>.name_servers", .texts, default: "[]",
-            "The resolvers that new guests get."),
+            "network.<name>.name_servers", .texts, default: "[]", "The resolvers for new guests."),
         ConfigurationKey(
             "network.<name>.domain", .text, default: "(that of its mapping)",
-            "The domain in which new guests look up short names."),
+            "The search domain for new guests."),
         ConfigurationKey(
             "network.<name>.ranges", .texts, default: "(the whole network)",
-            "The addresses to give out, in this order: \"10.0.5.50-10.0.5.99\"."),
+            "Addresses to give out, in order: \"10.0.5.50-10.0.5.99\"."),
         ConfigurationKey(
             "network.<name>.dhcp", .texts, default: "[]",
-            "The pools of DHCP servers, which no claim gets an address of."),
+            "DHCP pools, which pipam never gives out."),
         ConfigurationKey(
             "network.<name>.reserved", .texts, default: "[]",
-            "Further addresses, ranges and networks that no claim gets."),
+            "Other addresses, ranges and networks to keep free."),
         ConfigurationKey(
             "network.<name>.probe", .boolean, default: "true",
-            "Ask whether a device has an address before a claim gets it."),
+            "Check that an address is unused before giving it out."),
         ConfigurationKey(
-            "network.<name>.bridge", .texts, default: "(those that its guests are on)",
-            "Its bridge or vnet. Users of Proxmox who may use that one may claim addresses."),
+            "network.<name>.bridge", .texts, default: "(those of its guests)",
+            "Its bridge or vnet. Proxmox users who may use that may claim addresses."),
         ConfigurationKey(
             "network.<name>.vlan", .integer(1...4_094), default: "(none)",
-            "The tag that guests need on that bridge."),
+            "Its VLAN tag on that bridge."),
         ConfigurationKey(
-            "network.<name>.sdn_zone", .text, default: "(as the host's files have it)",
-            "The SDN zone of that vnet, for agents that do not run on a Proxmox host."),
+            "network.<name>.sdn_zone", .text, default: "(from the host's files)",
+            "The vnet's SDN zone, for agents outside Proxmox."),
         ConfigurationKey(
             "network.<name>.routing_domain", .text, default: "(that of its bridge and VLAN)",
-            "Where several networks use the same addresses: the one that is meant."),
-        ConfigurationKey(
-            "network.<name>.description", .text, default: "(none)", "A description for people."),
+            "Separates networks with the same addresses."),
+        ConfigurationKey("network.<name>.description", .text, default: "(none)", "Free text."),
         ConfigurationKey(
             "network.<name>.group", .text, default: "(none)",
-            "The group of Foreman's External IPAM that the network is in."),
+            "Its group in Foreman's External IPAM."),
     ]
 }

@@ -1,23 +1,22 @@
 extension ConfigurationKey {
     static let web = [
         ConfigurationKey(
-            "web.enabled", .boolean, default: "false",
-            "Serve the page on this host, and the API for Proxmox's tokens."),
+            "web.enabled", .boolean, default: "false", "Serve the page and its API on this host."),
         ConfigurationKey(
             "web.listen", .text, default: "(all addresses, port 8053)",
-            "Where to listen with TLS: \"192.0.2.1:8053\"."),
+            "The HTTPS address, such as \"192.0.2.1:8053\"."),
         ConfigurationKey(
             "web.names", .texts, default: "[]",
-            "Further names and addresses for its certificate. Links have the first one."),
+            "More names and addresses for its certificate. Links use the first."),
         ConfigurationKey(
             "web.proxmox_certificate", .boolean, default: "false",
-            "Show the certificate that Proxmox shows, and follow its changes."),
+            "Use Proxmox's certificate, and follow its renewals."),
         ConfigurationKey(
-            "web.certificate_file", .text, default: "(one of the cluster's authority)",
-            "PEM file of a certificate of your own; a renewed one is used within seconds."),
-        ConfigurationKey("web.key_file", .text, default: "(none)", "PEM file of its key."),
+            "web.certificate_file", .text, default: "(issued by the cluster's CA)",
+            "Your own certificate (PEM); reloaded when it changes."),
+        ConfigurationKey("web.key_file", .text, default: "(none)", "Its private key (PEM)."),
         ConfigurationKey(
             "web.socket", .text, default: "\"/run/pipam-web/agent.sock\"",
-            "Where the agent takes the requests that pipam-web passes on."),
+            "The socket between pipam-web and the agent."),
     ]
 }

@@ -4,19 +4,19 @@ extension ConfigurationKey {
         [
             ConfigurationKey(
                 "dns.webhook.<name>.url", .text, default: "\"http://127.0.0.1:8888\"",
-                "Where the provider for external-dns answers.")
+                "The external-dns webhook provider.")
         ]
         + view(of: "dns.webhook.<name>", zones: "(dns.zones)", hasPrivateAddresses: false)
         + [
             ConfigurationKey(
                 "dns.webhook.<name>.auto_approve", .boolean, default: "false",
-                "Write to zones that nobody has approved with pipamctl plan apply."),
+                "Write without waiting for the first pipamctl plan apply."),
             ConfigurationKey(
                 "dns.webhook.<name>.timeout", .seconds(1...60), default: "10",
-                "Time limit for one batch of changes."),
+                "Timeout per batch."),
             ConfigurationKey(
                 "dns.webhook.<name>.delay", .seconds(0...300), default: "5",
-                "How long to collect changes before writing them."),
+                "How long changes are batched."),
         ]
 
     /// Keys that choose the part of our zones that a provider gets.
@@ -27,30 +27,26 @@ extension ConfigurationKey {
         of section: String, zones: String, hasPrivateAddresses: Bool
     ) -> [ConfigurationKey] {
         [
-            ConfigurationKey(
-                "\(section).zones", .texts, default: zones,
-                "The zones to write there."),
+            ConfigurationKey("\(section).zones", .texts, default: zones, "The zones to write."),
             ConfigurationKey(
                 "\(section).mappings", .texts, default: "[]",
-                "Write only names of these mappings, given by their domains; empty: all."),
+                "Write only these mappings' domains; []: all."),
             ConfigurationKey(
-                "\(section).only_tags", .texts, default: "[]",
-                "Write only names of guests with one of these tags."),
+                "\(section).only_tags", .texts, default: "[]", "As only_tags, for this provider."),
             ConfigurationKey(
                 "\(section).only_pools", .texts, default: "[]",
-                "Write only names of guests in one of these pools."),
+                "As only_pools, for this provider."),
             ConfigurationKey(
-                "\(section).skip_tags", .texts, default: "[]",
-                "Do not write names of guests with one of these tags."),
+                "\(section).skip_tags", .texts, default: "[]", "As skip_tags, for this provider."),
             ConfigurationKey(
                 "\(section).skip_pools", .texts, default: "[]",
-                "Do not write names of guests in one of these pools."),
+                "As skip_pools, for this provider."),
             ConfigurationKey(
                 "\(section).ip_map", .translations, default: "{}",
-                "Addresses or networks to write there in place of pipam's own."),
+                "As ip_map, and applied after it."),
             ConfigurationKey(
                 "\(section).private_addresses", .boolean, default: "\(hasPrivateAddresses)",
-                "Write RFC 1918 and unique local addresses too."),
+                "Also write private addresses (RFC 1918, ULA)."),
         ]
     }
 }
