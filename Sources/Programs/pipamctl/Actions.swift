@@ -6,7 +6,7 @@ import TerminalText
 /// `pipamctl plan`
 struct Plan: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        abstract: "Show and approve changes at providers.",
+        abstract: "Show and approve changes at providers, such as PowerDNS or NetBox.",
         subcommands: [Show.self, Apply.self])
 
     /// Options that select plans.
@@ -21,7 +21,11 @@ struct Plan: AsyncParsableCommand {
     /// `pipamctl plan show`
     struct Show: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Show what would change at the providers, and conflicts.")
+            abstract: "Show what would change at the providers, and conflicts.",
+            discussion: """
+                The plan includes what the brake holds back. pipam's own name server is listed as \
+                the provider pipam, and settings that wait for approval as the provider settings.
+                """)
 
         @OptionGroup var common: CommonOptions
         @OptionGroup var attention: AttentionOptions
@@ -39,12 +43,21 @@ struct Plan: AsyncParsableCommand {
     struct Apply: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             abstract: "Approve the plans and carry them out.",
-            discussion: "Exit with status 2 if something could not be done.")
+            discussion: """
+                Nothing is written to a zone before its first plan is approved. If a provider does \
+                not answer, the plans of the others are still carried out. Exits with 2 if \
+                something is left to do, conflicts included.
+                """)
 
         @OptionGroup var common: CommonOptions
         @OptionGroup var selection: Selection
 
-        @Flag(help: "Also carry out the steps that the brake holds back now.")
+        @Flag(
+            help: """
+                Also carry out, once, the steps that the brake holds back. pipam's own zones are \
+                released together, so with --zone this works only if no other zone holds anything \
+                back.
+                """)
         var force = false
 
         func run() async throws {
@@ -59,20 +72,23 @@ struct Plan: AsyncParsableCommand {
 /// `pipamctl adopt`
 struct Adopt: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        abstract: "Take over records made by hand that equal pipam's.",
+        abstract: "Take over records at a provider that were made by hand and match pipam's.",
         discussion: """
-            Exit with status 2 if some differ and were left alone, or if a provider did not answer.
+            Records that differ are left alone and listed. Exits with 2 if there are any, or if a \
+            provider did not answer.
             """)
 
     @OptionGroup var common: CommonOptions
 
-    @Argument(help: "The zone.", completion: AgentCompletion.zones)
+    @Argument(help: "The zone's name, such as example.com.", completion: AgentCompletion.zones)
     var zone: String
 
     @Flag(help: "Only show what would be taken over.")
     var dryRun = false
 
-    @Flag(help: "At an IPAM server: release what was taken over. Nothing is deleted.")
+    @Flag(
+        help: "At an IPAM server, release what was taken over: it stays there without pipam's mark."
+    )
     var undo = false
 
     func run() async throws {
@@ -85,8 +101,8 @@ struct Adopt: AsyncParsableCommand {
 /// `pipamctl collect`
 struct Collect: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        abstract: "Read all guests from the cluster now.",
-        discussion: "Exit with status 2 if something could not be read.")
+        abstract: "Poll Proxmox for all guests now, and wait for the result.",
+        discussion: "Exits with 2 if something could not be read.")
 
     @OptionGroup var common: CommonOptions
 
@@ -103,7 +119,8 @@ struct Publish: AsyncParsableCommand {
     /// `pipamctl publish pause`
     struct Pause: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Stop writing to providers until publish resume.")
+            abstract: "Stop writing to providers until publish resume.",
+            discussion: "The agent keeps reading guests and answering DNS queries.")
 
         @OptionGroup var common: CommonOptions
 
@@ -128,11 +145,17 @@ struct Publish: AsyncParsableCommand {
 struct Events: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         abstract: "Show what happened in the agent, oldest first.",
-        discussion: "With --json one JSON object a line.")
+        discussion: """
+            Events are commands that changed the state, plans, writes and problems. The agent \
+            keeps the last 10,000, and reports which ones a slow reader missed. With --json each \
+            line is one JSON object.
+            """)
 
     @OptionGroup var common: CommonOptions
 
-    @Option(help: ArgumentHelp("Start with this event.", valueName: "index"))
+    @Option(
+        help: ArgumentHelp(
+            "Start with the event of this index; 0 is the oldest one kept.", valueName: "index"))
     var from: UInt64 = 0
 
     @Flag(help: "Wait for new events until interrupted.")

@@ -6,16 +6,18 @@ import TerminalText
 extension Address {
     /// The fields of an entry.
     struct EntryFields: ParsableArguments {
-        @Option(help: "Its name in DNS, with or without domain.")
+        @Option(help: "The entry's DNS name, with or without the domain.")
         var name: String?
 
-        @Option(help: "Its MAC address.")
+        @Option(help: "The MAC address of the device.")
         var mac: String?
 
-        @Option(help: "A note, which search finds.")
+        @Option(help: "A note, which pipamctl search finds.")
         var note: String?
 
-        @Option(help: "The routing domain, where several networks use the same addresses.")
+        @Option(
+            help:
+                "The routing domain, if several networks use the same addresses (default: global).")
         var routingDomain: String?
 
         @Flag(help: "Take the name from a guest or another address that has it.")
@@ -37,7 +39,7 @@ extension Address {
     /// `pipamctl address add`
     struct AddEntry: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            commandName: "add", abstract: "Keep an address for something that is no guest.",
+            commandName: "add", abstract: "Reserve an address for a device that is not a guest.",
             discussion: """
                 The entry lasts until it is removed, and no claim gets its address. With a name, \
                 it has an A or AAAA record, and a PTR record if the reverse zone is pipam's.
@@ -45,7 +47,7 @@ extension Address {
 
         @OptionGroup var common: CommonOptions
 
-        @Argument(help: "The address; or a network's name or prefix, for its next free one.")
+        @Argument(help: "The address, or a network's name or prefix to use its next free address.")
         var address: String
 
         @OptionGroup var fields: EntryFields
@@ -58,14 +60,15 @@ extension Address {
     /// `pipamctl address set`
     struct SetEntry: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            commandName: "set", abstract: "Change an entry; the value none takes a field away.")
+            commandName: "set", abstract: "Change an address entry.",
+            discussion: "The value none clears a field.")
 
         @OptionGroup var common: CommonOptions
 
         @Argument(help: "The entry's address or name.")
         var entry: String
 
-        @Option(help: "Move it to this address, with its records.")
+        @Option(help: "Move the entry to this address, with its records.")
         var address: String?
 
         @OptionGroup var fields: EntryFields
@@ -87,7 +90,7 @@ extension Address {
     /// `pipamctl address remove`
     struct RemoveEntry: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            commandName: "remove", abstract: "Remove an entry with its records.")
+            commandName: "remove", abstract: "Remove an address entry and its records.")
 
         @OptionGroup var common: CommonOptions
         @OptionGroup var dialog: EditDialog
@@ -95,7 +98,9 @@ extension Address {
         @Argument(help: "The entry's address or name.")
         var entry: String
 
-        @Option(help: "The routing domain, where several networks use the same addresses.")
+        @Option(
+            help:
+                "The routing domain, if several networks use the same addresses (default: global).")
         var routingDomain: String?
 
         func run() async throws {
@@ -110,7 +115,8 @@ extension Address {
     /// `pipamctl address import`
     struct ImportEntries: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            commandName: "import", abstract: "Add and update entries from a spreadsheet.",
+            commandName: "import",
+            abstract: "Add and update address entries from a spreadsheet or hosts file.",
             discussion: """
                 It reads CSV, also as phpIPAM and NetBox export it, and hosts files. Nothing is \
                 removed, and empty rows are free addresses. On a terminal it shows what would \
@@ -134,7 +140,8 @@ extension Address {
     /// `pipamctl address export`
     struct ExportEntries: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            commandName: "export", abstract: "Print the entries as CSV, which address import reads."
+            commandName: "export",
+            abstract: "Print the address entries as CSV, which address import reads."
         )
 
         @OptionGroup var common: CommonOptions

@@ -6,7 +6,7 @@ import TerminalText
 /// `pipamctl address`
 struct Address: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        abstract: "Keep, claim and import addresses, and show who holds which.",
+        abstract: "Reserve, claim and import addresses, and show who holds which.",
         discussion: """
             Exits with 3 if the cluster did not answer in time. It is safe to try again: the same \
             key gets the same address.
@@ -25,10 +25,12 @@ struct Address: AsyncParsableCommand {
             help: "The key that holds the address: the guest's name, a MAC address, or any text.")
         var key: String?
 
-        @Option(help: "In place of a key: the id of a claim that OpenTofu made.")
+        @Option(help: "Instead of --key: the ID of a claim that OpenTofu made.")
         var id: String?
 
-        @Option(help: "The routing domain, where several networks use the same addresses.")
+        @Option(
+            help:
+                "The routing domain, if several networks use the same addresses (default: global).")
         var routingDomain: String?
 
         func validate() throws {
@@ -43,12 +45,29 @@ struct Address: AsyncParsableCommand {
     /// `pipamctl address claim`
     struct Claim: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Claim an address, or show the one that the key holds.")
+            abstract: "Claim an address, or show the one that the key holds.",
+            discussion: """
+                A key holds one address per network, so claiming again with the same key returns \
+                the same address. After its claim has expired, a key gets its address back if it \
+                is still free. A guest that exists keeps its address if you give its --vmid or \
+                --address.
+
+                pipam never assigns an address that it knows to be in use or held in NetBox or \
+                phpIPAM, and never chooses a router that this host knows. If this host has an \
+                address in the network, it first probes for a device at the address. It warns if \
+                the network has no mapping or range, or if the address may be a router's. To let \
+                NetBox or phpIPAM choose addresses, see claim_networks in pipam.toml(5).
+                """)
 
         @OptionGroup var common: CommonOptions
         @OptionGroup var holder: Holder
 
-        @Option(help: "How the address is chosen.")
+        @Option(
+            help: """
+                How to choose: sequential (the lowest free address; the default), random, eui64 \
+                (from the MAC address, in an IPv6 /64), exact (that of --address) or none (only \
+                what the key already holds).
+                """)
         var strategy: AddressStrategy?
 
         @Option(help: "Claim this address; the same as --strategy exact.")
@@ -57,19 +76,38 @@ struct Address: AsyncParsableCommand {
         @Option(help: ArgumentHelp("Choose from this range only.", valueName: "first-last"))
         var range: AddressBounds?
 
-        @Option(help: "Free the address after this long (1800, 30m, 2h) unless it is confirmed.")
+        @Option(
+            help: """
+                Free the address after this long unless it is confirmed, such as 1800, 30m or 2h; \
+                at most 30d.
+                """)
         var ttl = TimeSpan(seconds: AddressClaimRequest.defaultLifeSeconds)
 
-        @Flag(help: "Keep the address while a guest shows it, and free it ten minutes after.")
+        @Flag(
+            help: """
+                Keep the address while a guest uses it, and free it ten minutes after that guest \
+                is gone.
+                """)
         var followGuest = false
 
-        @Option(help: "The name of the guest that it is for; another guest there is a conflict.")
+        @Option(
+            help: """
+                The name of the guest that the address is for. Another guest using it is a \
+                conflict.
+                """)
         var name: String?
 
-        @Option(help: "The guest that it is for. If that has an address there, the claim gets it.")
+        @Option(
+            help: """
+                The VMID of the guest that the address is for. If that guest already has an \
+                address in the network, the claim gets that one.
+                """)
         var vmid: UInt32?
 
-        @Option(name: .customLong("print"), help: "Print this alone, for qm and pct.")
+        @Option(
+            name: .customLong("print"),
+            help:
+                "Print only the address, or only the value for --ipconfig0 of qm or --net0 of pct.")
         var part: ClaimPart?
 
         func validate() throws {
@@ -102,10 +140,13 @@ struct Address: AsyncParsableCommand {
 
         @Option(
             help: ArgumentHelp(
-                "Refuse unless the address was granted at this index.", valueName: "index"))
+                """
+                Refuse unless the address was granted at this index, which address claim printed.
+                """, valueName: "index"))
         var fence: UInt64?
 
-        @Option(help: "The user of Proxmox whose key it is, such as terraform@pve.")
+        @Option(
+            help: "The Proxmox user who made the claim with an API token, such as terraform@pve.")
         var user: String?
 
         var request: AddressSettleRequest {
@@ -119,7 +160,8 @@ struct Address: AsyncParsableCommand {
 
     /// `pipamctl address confirm`
     struct Confirm: AsyncParsableCommand {
-        static let configuration = CommandConfiguration(abstract: "Keep an address for good.")
+        static let configuration = CommandConfiguration(
+            abstract: "Confirm a claim, so that it does not expire.")
 
         @OptionGroup var common: CommonOptions
         @OptionGroup var grant: Grant
@@ -131,7 +173,8 @@ struct Address: AsyncParsableCommand {
 
     /// `pipamctl address release`
     struct Release: AsyncParsableCommand {
-        static let configuration = CommandConfiguration(abstract: "Free an address.")
+        static let configuration = CommandConfiguration(
+            abstract: "Release a claim, and free its address.")
 
         @OptionGroup var common: CommonOptions
         @OptionGroup var grant: Grant
@@ -175,7 +218,9 @@ extension AddressBounds: ExpressibleByArgument {
 /// `pipamctl provisioned`
 struct Provisioned: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        abstract: "List the records and addresses that Foreman's hosts were given.")
+        abstract: "List the records and addresses that Foreman's hosts were given.",
+        discussion:
+            "With --json it also reports the requests that this host's Smart Proxy received.")
 
     @OptionGroup var common: CommonOptions
     @OptionGroup var reading: ReadingOptions

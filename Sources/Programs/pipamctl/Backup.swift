@@ -9,11 +9,12 @@ struct Backup: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         abstract: "Write the state of the cluster to one file, from any host.",
         discussion: """
-            Everything that the cluster agreed on; not the files below /etc/pipam. Without a \
-            majority it writes what this host has, and says how old that is. It needs root.
+            The backup holds everything that the cluster agreed on, but not the files under \
+            /etc/pipam. Without a quorum it holds this host's state, and says how old that is. The \
+            command needs root.
 
-            Without --to the file is not encrypted: it holds the private keys of signed zones, and \
-            says so. With a directory in place of a file each backup gets a name of its own there.
+            Without --to the file is not encrypted, and whoever reads it can sign your zones. To \
+            encrypt it:
 
             openssl genpkey -algorithm X25519 -out backup.key
             openssl pkey -in backup.key -pubout -out backup.pub
@@ -22,12 +23,16 @@ struct Backup: AsyncParsableCommand {
 
     @OptionGroup var common: CommonOptions
 
-    @Argument(help: "The file, a directory, or - for standard output.", completion: .file())
+    @Argument(
+        help: """
+            The file to write, a directory in which each backup gets a dated name, or - for \
+            standard output.
+            """, completion: .file())
     var file: String
 
     @Option(
         help: ArgumentHelp(
-            "Encrypt the backup with this public key.", valueName: "public-key"),
+            "Encrypt the backup with the X25519 public key in this file.", valueName: "public-key"),
         completion: .file())
     var to: String?
 
@@ -37,7 +42,9 @@ struct Backup: AsyncParsableCommand {
     var keep: Int?
 
     func validate() throws {
-        guard keep.map({ $0 >= 1 }) ?? true else { throw ValidationError("--keep is 1 or more.") }
+        guard keep.map({ $0 >= 1 }) ?? true else {
+            throw ValidationError("--keep must be 1 or more.")
+        }
     }
 
     func run() async throws {
@@ -72,10 +79,13 @@ struct Restore: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         abstract: "Restore a backup into this empty cluster.",
         discussion: """
-            Everything comes back as it was, except the members. Serials rise, so that \
-            secondaries follow. This cluster takes over the lost one's entries at providers: never \
-            restore while the lost one still runs. It needs root. Exits with 2 if something is \
-            left to do.
+            Everything is restored except the list of members. The backup may be from an earlier \
+            version. Serials rise, so that secondaries follow. If this cluster's settings file \
+            differs from the backup, the backup's settings are printed.
+
+            This cluster takes over the lost cluster's entries at providers: never restore while \
+            the lost one still runs. The command needs root, and can be repeated if it was \
+            interrupted. Exits with 2 if something is left to do.
             """)
 
     @OptionGroup var common: CommonOptions
@@ -84,7 +94,9 @@ struct Restore: AsyncParsableCommand {
     var file: String
 
     @Option(
-        help: ArgumentHelp("The private key that decrypts the backup.", valueName: "private-key"),
+        help: ArgumentHelp(
+            "The file with the private key of an encrypted backup; --dry-run needs it too.",
+            valueName: "private-key"),
         completion: .file())
     var key: String?
 

@@ -133,7 +133,8 @@ enum BackupFiles {
         let code = errno
         let remedy =
             [ENOSPC, EDQUOT].contains(code)
-            ? "make room: df -h shows where; earlier backups are still there" : "correct it"
+            ? "free some disk space (see df -h); earlier backups are still there"
+            : "check the path and its permissions"
         return .invalid("\(step) \(path): \(String(cString: strerror(code)))", remedy: remedy)
     }
 }

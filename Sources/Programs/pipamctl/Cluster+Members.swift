@@ -6,7 +6,11 @@ extension Cluster {
     /// `pipamctl cluster leave`
     struct Leave: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Hand leadership over and have this host leave the cluster.")
+            abstract: "Remove this host from the cluster, after handing over leadership.",
+            discussion: """
+                To join again, the host's /var/lib/pipam must be emptied first. The last member \
+                cannot leave: stop its agent and empty that directory instead.
+                """)
 
         @OptionGroup var common: CommonOptions
 
@@ -21,7 +25,8 @@ extension Cluster {
     /// `pipamctl cluster remove`
     struct Remove: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Remove a member that will not come back.")
+            abstract: "Remove a member that will not come back.",
+            discussion: "The host cannot join again as the same node.")
 
         @OptionGroup var common: CommonOptions
 
@@ -39,7 +44,11 @@ extension Cluster {
     /// `pipamctl cluster replace`
     struct Replace: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Let a reinstalled host take the place of the member whose name it has.")
+            abstract: "Let a reinstalled host take the place of the member whose name it has.",
+            discussion: """
+                If the host does not ask to join within 20 seconds, the command fails, but the \
+                host still takes the place when it asks.
+                """)
 
         @OptionGroup var common: CommonOptions
 
@@ -74,7 +83,12 @@ extension Cluster {
     struct Recover: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             abstract: "Continue with this node alone after the majority is lost for good.",
-            discussion: ClusterRecoverAnswer.explanation.replacing("\n", with: " "))
+            discussion: ClusterRecoverAnswer.explanation.replacing("\n", with: " ")
+                + """
+                \n\nThe command is refused while this node knows a leader, or while a host that \
+                has removed this one answers. On success the agent exits, and runs alone when \
+                it is started again. The old log stays in /var/lib/pipam under another name.
+                """)
 
         @OptionGroup var common: CommonOptions
 
@@ -87,7 +101,7 @@ extension Cluster {
             guard isMajorityLost else {
                 throw ValidationError(
                     "\(ClusterRecoverAnswer.explanation)\n\n"
-                        + "If that is so, say --yes-i-lost-the-majority.")
+                        + "If that is so, add --yes-i-lost-the-majority.")
             }
         }
 

@@ -14,7 +14,13 @@ struct Cluster: AsyncParsableCommand {
     /// `pipamctl cluster status`
     struct Status: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Show the cluster's status as this node sees it.")
+            abstract: "Show the cluster's status as this node sees it.",
+            discussion: """
+                It shows the leader, the log's size and how far it is committed and applied, \
+                whether all nodes have the same zones, and what waits for your decision. On the \
+                leader it also shows how many voters answer, and how many more may fail. Without a \
+                quorum nothing can be changed, but DNS still works.
+                """)
 
         @OptionGroup var common: CommonOptions
         @OptionGroup var attention: AttentionOptions
@@ -30,7 +36,11 @@ struct Cluster: AsyncParsableCommand {
     /// `pipamctl cluster members`
     struct Members: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "List the members and the hosts that are joining.")
+            abstract: "List the members and the hosts that are joining.",
+            discussion: """
+                Only the leader knows how far each member lags. Without a leader, --stale shows \
+                the members that this node knows.
+                """)
 
         @OptionGroup var common: CommonOptions
         @OptionGroup var reading: ReadingOptions
@@ -47,20 +57,32 @@ struct Cluster: AsyncParsableCommand {
     struct Token: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             abstract: "Make a token that lets one host join, once.",
-            discussion: "It is a secret, on the first line of the output, and not shown again.")
+            discussion: """
+                The token is on the first line of the output. It is a secret, and cannot be shown \
+                again. It becomes invalid when this agent restarts.
+                """)
 
         @OptionGroup var common: CommonOptions
 
-        @Option(help: ArgumentHelp("How long the token can be used.", valueName: "span"))
+        @Option(
+            help: ArgumentHelp(
+                """
+                How long the token is valid, from 1m to 24h: seconds, or a number with s, m, h or \
+                d.
+                """, valueName: "span"))
         var expires = TimeSpan(seconds: ClusterTokenRequest.defaultExpirySeconds)
 
-        @Flag(help: "The host joins as a witness: it votes and serves nothing.")
+        @Flag(
+            help: """
+                The host joins as a witness: it votes and keeps the log, but serves nothing. Its \
+                configuration needs cluster.role = \"witness\".
+                """)
         var witness = false
 
         func validate() throws {
             let bounds = ClusterTokenRequest.expirySecondsBounds
             guard bounds.contains(expires.seconds) else {
-                throw ValidationError("--expires takes 1m to 24h.")
+                throw ValidationError("--expires must be from 1m to 24h.")
             }
         }
 
@@ -76,17 +98,26 @@ struct Cluster: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             abstract: "Join this host to a cluster, with a token from one of its members.",
             discussion: """
-                With - the token is read from standard input, with --token-file from a file, both \
-                times from the first line that is not empty. A token on the command line can be \
-                read by every user of this host while the program runs.
+                Proxmox VE hosts join by themselves, and need no token.
+
+                The command returns when the host is a member, or ten seconds after the token was \
+                accepted; cluster status then shows the progress. The host becomes a voter when \
+                the cluster needs one. If a member already has its name, it waits for cluster \
+                replace, and the command exits with 2.
                 """)
 
         @OptionGroup var common: CommonOptions
 
-        @Argument(help: "The token, or - for standard input.")
+        @Argument(
+            help: """
+                The token, or - to read it from standard input. Every user of this host can read a \
+                token on the command line while the command runs.
+                """)
         var token: String?
 
-        @Option(help: ArgumentHelp("A file that holds the token.", valueName: "path"))
+        @Option(
+            help: ArgumentHelp(
+                "Read the token from the first non-empty line of this file.", valueName: "path"))
         var tokenFile: String?
 
         @Option(help: "Ask this member (host or host:port) instead of those in the token.")
@@ -94,7 +125,10 @@ struct Cluster: AsyncParsableCommand {
 
         func validate() throws {
             guard (token == nil) != (tokenFile == nil) else {
-                throw ValidationError("Give the token, - or --token-file, and only one of them.")
+                throw ValidationError(
+                    """
+                    Give exactly one of these: the token, - for standard input, or --token-file.
+                    """)
             }
         }
 

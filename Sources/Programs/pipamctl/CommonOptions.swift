@@ -17,7 +17,7 @@ struct CommonOptions: ParsableArguments {
             valueName: "path"), completion: .file())
     var socket: String?
 
-    @Flag(help: "Print what the agent answers, errors too, as JSON.")
+    @Flag(help: "Print the agent's response, or the error, as JSON.")
     var json = false
 
     /// The command was carried out, and something needs the operator's attention.

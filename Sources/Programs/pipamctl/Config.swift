@@ -5,13 +5,15 @@ import ControlText
 /// `pipamctl config`
 struct Config: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        abstract: "Compare this host's file with the cluster's settings, and apply it.",
+        abstract:
+            "Compare this host's configuration file with the cluster's settings, and apply it.",
         subcommands: [Diff.self, Apply.self, Withdraw.self])
 
     /// `pipamctl config diff`
     struct Diff: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Show where this host's file and the cluster's settings differ.")
+            abstract: "Show where this host's file and the cluster's settings differ.",
+            discussion: "Only settings that the cluster shares are compared; secrets never are.")
 
         @OptionGroup var common: CommonOptions
         @OptionGroup var attention: AttentionOptions
@@ -29,8 +31,10 @@ struct Config: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             abstract: "Apply this host's file to the cluster's settings.",
             discussion: """
-                Exits with 2 if the change waits for plan apply, since it would remove or rename \
-                published names; with 1 if it was refused.
+                If the hosts share a settings file, or there is only one host, the leader does \
+                this automatically. A change that would remove or rename published names waits for \
+                plan apply, and the command exits with 2. It exits with 1 if the change was \
+                refused.
                 """)
 
         @OptionGroup var common: CommonOptions
@@ -48,7 +52,7 @@ struct Config: AsyncParsableCommand {
     /// `pipamctl config withdraw`
     struct Withdraw: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Drop settings that wait for approval.")
+            abstract: "Discard a change of settings that waits for plan apply.")
 
         @OptionGroup var common: CommonOptions
 

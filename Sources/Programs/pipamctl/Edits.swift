@@ -47,17 +47,18 @@ extension EditAnswer {
 /// `pipamctl undo`
 struct Undo: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        abstract: "Take back your last change, or one that pipamctl history names.",
+        abstract: "Undo your last change, or one that pipamctl history lists.",
         discussion: """
-            It takes back changes of guests, entries, records, zones and networks. It refuses if \
-            the thing has changed since, or has another holder. Repeating it changes nothing. On a \
-            terminal it shows what would change, and asks.
+            It undoes changes to guests, address entries, records, zones and networks. It refuses \
+            if the item has changed since, or now has another holder. Repeating it changes \
+            nothing. On a terminal it shows what would change, and asks.
             """)
 
     @OptionGroup var common: CommonOptions
     @OptionGroup var dialog: EditDialog
 
-    @Argument(help: "The number of the change, as pipamctl history shows it.")
+    @Argument(
+        help: "The number of the change, as pipamctl history shows it (default: your last change).")
     var change: UInt64?
 
     func run() async throws {

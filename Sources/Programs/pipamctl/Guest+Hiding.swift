@@ -7,14 +7,19 @@ extension Guest {
     struct Hide: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             abstract: "Stop publishing a guest: remove its names and addresses from all zones.",
-            discussion: "The guest stays hidden when it stops or moves, until guest unhide.")
+            discussion: """
+                They are removed at providers too. The guest stays hidden when it stops or \
+                migrates, until guest unhide.
+                """)
 
         @OptionGroup var common: CommonOptions
 
-        @Argument(help: "The guest's number, name or address.", completion: AgentCompletion.guests)
+        @Argument(
+            help: "The guest's VMID, its name in Proxmox, or a published name or address.",
+            completion: AgentCompletion.guests)
         var guest: String
 
-        @Option(help: "The reason, which guest show and history repeat.")
+        @Option(help: "The reason, which guest show and history display.")
         var comment: String?
 
         func run() async throws {
@@ -34,7 +39,9 @@ extension Guest {
 
         @OptionGroup var common: CommonOptions
 
-        @Argument(help: "The guest's number, name or address.", completion: AgentCompletion.guests)
+        @Argument(
+            help: "The guest's VMID, its name in Proxmox, or a published name or address.",
+            completion: AgentCompletion.guests)
         var guest: String
 
         func run() async throws {

@@ -8,26 +8,32 @@ extension Guest {
         static let configuration = CommandConfiguration(
             commandName: "set", abstract: "Give a guest a name, aliases or an address in DNS.",
             discussion: """
-                What you set goes before the guest's notes and all that pipam finds out, until \
-                guest unset or the end of the guest. Nothing is changed in Proxmox.
+                What you set overrides the guest's notes and everything that pipam discovers, \
+                until you run guest unset or the guest is destroyed. Nothing is changed in Proxmox.
                 """)
 
         @OptionGroup var common: CommonOptions
         @OptionGroup var trial: DryRunOption
 
-        @Argument(help: "The guest's number, name or address.", completion: AgentCompletion.guests)
+        @Argument(
+            help: "The guest's VMID, its name in Proxmox, or a published name or address.",
+            completion: AgentCompletion.guests)
         var guest: String
 
-        @Option(help: "Its name, with or without domain.")
+        @Option(help: "The guest's DNS name, with or without the domain.")
         var name: String?
 
-        @Option(help: "Add this name for it, such as www or '*.apps'. May be repeated.")
+        @Option(help: "Add this alias, such as www or '*.apps'. Can be repeated.")
         var alias: [String] = []
 
-        @Option(help: "Its address, in place of those that were found. May be repeated.")
+        @Option(help: "Publish this address instead of the discovered ones. Can be repeated.")
         var address: [String] = []
 
-        @Option(help: "The interface that has the address (default: the one in its network).")
+        @Option(
+            help: """
+                The NIC that has the address, such as net0 (default: the one in the address's \
+                network).
+                """)
         var interface: String?
 
         @Flag(help: "Take the name or address from whoever has it.")
@@ -56,24 +62,26 @@ extension Guest {
     struct UnsetOverrides: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             commandName: "unset",
-            abstract: "Take away what guest set has set; without options, all of it.")
+            abstract: "Remove what guest set has set; without options, all of it.")
 
         @OptionGroup var common: CommonOptions
         @OptionGroup var trial: DryRunOption
 
-        @Argument(help: "The guest's number, name or address.", completion: AgentCompletion.guests)
+        @Argument(
+            help: "The guest's VMID, its name in Proxmox, or a published name or address.",
+            completion: AgentCompletion.guests)
         var guest: String
 
         @Argument(help: "With --alias: only these aliases.")
         var aliases: [String] = []
 
-        @Flag(help: "Take away the name.")
+        @Flag(help: "Remove the name.")
         var name = false
 
-        @Flag(help: "Take away the aliases.")
+        @Flag(help: "Remove the aliases.")
         var alias = false
 
-        @Flag(help: "Take away the addresses.")
+        @Flag(help: "Remove the addresses.")
         var address = false
 
         func validate() throws {
@@ -98,12 +106,14 @@ extension Guest {
     struct Forget: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             abstract:
-                "Give up guests that are not back after a restore, with their names and claims.")
+                """
+                Forget guests that are still missing after a restore, with their names and claims.
+                """)
 
         @OptionGroup var common: CommonOptions
         @OptionGroup var dialog: EditDialog
 
-        @Argument(help: "The guest's number (default: all that are not back).")
+        @Argument(help: "The guest's VMID (default: all missing guests).")
         var vmid: UInt32?
 
         func run() async throws {

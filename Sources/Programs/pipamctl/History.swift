@@ -9,8 +9,11 @@ struct History: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         abstract: "Show who changed what, when, on which host and why, oldest first.",
         discussion: """
-            Any host answers for the cluster. What was written to /var/lib/pipam/history can also \
-            be read while no agent runs: each line is a JSON object.
+            Each change has its old and new value. The user who logged in is named even after \
+            sudo, though root can forge that. Any host answers for the whole cluster, and reports \
+            changes that no host has any more as missing. The history is kept for a year \
+            (history_days in pipam.toml(5)), or up to 256 MiB. The files in /var/lib/pipam/history \
+            can be read without an agent: each line is a JSON object.
 
             pipamctl history www.example.com
             pipamctl history 10.0.5.11 --since 7d
@@ -21,32 +24,47 @@ struct History: AsyncParsableCommand {
     @OptionGroup var table: TableOptions
 
     @Argument(
-        help: "A name, an address, a zone, or a guest's number or name.",
+        help: "Only changes to this name, address, zone or guest (VMID or name).",
         completion: AgentCompletion.zones)
     var about: String?
 
     @Option(
         help: ArgumentHelp(
-            "Show changes since then: an age (90m, 2h, 7d) or a date (2026-12-24).",
+            """
+            Show changes since this time: an age (90m, 2h, 7d) or a date (2026-12-24, from \
+            midnight UTC).
+            """,
             valueName: "time"))
     var since: PointInTime?
 
-    @Option(help: ArgumentHelp("Show about this many changes.", valueName: "number"))
+    @Option(
+        help: ArgumentHelp(
+            """
+            Show about this many of the latest changes, up to 10000. Changes made together stay \
+            together.
+            """, valueName: "number"))
     var limit = HistoryQuery.defaultLimit
 
-    @Flag(help: "Wait for new changes until interrupted; with --json one JSON object a line.")
+    @Flag(
+        help: """
+            Then wait for new changes that this host records, until interrupted; one line reports \
+            any that it missed. With --json each change is one line, and that report goes to \
+            standard error.
+            """)
     var follow = false
 
     @Option(
         help: ArgumentHelp(
-            "With --follow: start after this entry of the log, where a collector stopped.",
+            """
+            With --follow: start after this index, such as the last one that a log collector has.
+            """,
             valueName: "index"))
     var after: UInt64?
 
     func validate() throws {
         try table.check(HistoryAnswer.self, common)
         guard 1...HistoryQuery.maximumLimit ~= limit else {
-            throw ValidationError("--limit is 1 to \(HistoryQuery.maximumLimit).")
+            throw ValidationError("--limit must be from 1 to \(HistoryQuery.maximumLimit).")
         }
         guard follow || after == nil else { throw ValidationError("--after needs --follow.") }
     }

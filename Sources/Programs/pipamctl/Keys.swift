@@ -7,13 +7,15 @@ import TerminalText
 struct Keys: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "key",
-        abstract: "Let a router, a proxy or Kubernetes write names by dynamic updates.",
+        abstract: """
+            Manage TSIG keys, with which a router, a proxy or Kubernetes sends dynamic updates.
+            """,
         subcommands: [List.self, Add.self, Change.self, Remove.self], defaultSubcommand: List.self)
 
     /// `pipamctl key list`
     struct List: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "List the keys with their rights.")
+            abstract: "List the keys with their permissions, without their secrets.")
 
         @OptionGroup var common: CommonOptions
         @OptionGroup var table: TableOptions
@@ -26,7 +28,12 @@ struct Keys: AsyncParsableCommand {
     /// `pipamctl key add`
     struct Add: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Make a key, and print its client's settings with the secret.")
+            abstract: "Create a TSIG key, and print its client's settings with the secret.",
+            discussion: """
+                The key is for dynamic updates (RFC 2136), and --for is required. By default it \
+                may write in all forward zones that exist now. Only root and the agent's own user \
+                may add, change and remove keys.
+                """)
 
         @OptionGroup var common: CommonOptions
         @OptionGroup var rights: Rights
@@ -34,7 +41,7 @@ struct Keys: AsyncParsableCommand {
         func validate() throws {
             guard rights.client == nil else { return }
             let clients = Client.allValueStrings.joined(separator: ", ")
-            throw ValidationError("Say with --for whom the key is for: \(clients).")
+            throw ValidationError("Name the key's client with --for: \(clients).")
         }
 
         func run() async throws {
@@ -46,8 +53,11 @@ struct Keys: AsyncParsableCommand {
     struct Change: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             commandName: "set",
-            abstract: "Change a key's rights, and print its client's settings again.",
-            discussion: "Records that it may no longer write are removed. The secret stays.")
+            abstract: "Change a key's permissions, and print its client's settings again.",
+            discussion: """
+                Only the permissions that you give are replaced. Records that the key may no \
+                longer write are removed. The secret stays.
+                """)
 
         @OptionGroup var common: CommonOptions
         @OptionGroup var rights: Rights
@@ -83,29 +93,34 @@ struct Keys: AsyncParsableCommand {
 
     /// A key's name and rights.
     struct Rights: ParsableArguments {
-        @Argument(help: "The key's name: small letters, digits and hyphens.")
+        @Argument(help: "The key's name: lowercase letters, digits and hyphens.")
         var name: String
 
-        @Option(name: .customLong("for"), help: "Give it the rights that this client needs.")
+        @Option(
+            name: .customLong("for"), help: "Give the key the permissions that this client needs.")
         var client: Client?
 
         @Option(
             parsing: .singleValue,
             help: ArgumentHelp(
-                "Let it write only at and below this name; can be given several times (default: "
-                    + "all forward zones).", valueName: "name"))
+                """
+                Let it write only at and under this name; can be repeated (default: all forward \
+                zones).
+                """, valueName: "name"))
         var zone: [String] = []
 
         @Option(
             parsing: .singleValue,
             help: ArgumentHelp(
-                "Let it write the reverse names of this network; can be given several times "
-                    + "(default: all for kea and pipam, else none).", valueName: "prefix"))
+                """
+                Let it write the reverse names of this network; can be repeated (default: all for \
+                kea and pipam, else none).
+                """, valueName: "prefix"))
         var network: [String] = []
 
         @Option(
             parsing: .singleValue,
-            help: "Let it write only this type of record; can be given several times.")
+            help: "Let it write only this type of record; can be repeated.")
         var type: [String] = []
 
         var request: UpdateKeyRequest {

@@ -14,24 +14,33 @@ struct ListOptions: ParsableArguments {
     @Option(help: "Only this VLAN.")
     var vlan: Int?
 
-    @Option(help: "Only guests with this tag.")
+    @Option(help: "Only guests with this tag, or their addresses or records.")
     var tag: String?
 
-    @Option(help: "Only guests in this pool.")
+    @Option(help: "Only guests in this pool, or their addresses or records.")
     var pool: String?
 
     @Option(
         name: [.long, .customLong("status")],
-        help: "Only guests, or addresses, in this state.")
+        help: """
+            Only guests in this state (running, stopped, paused, unknown, destroyed, hidden, \
+            missing), or addresses in this state (held, confirmed, conflict).
+            """)
     var state: ListFilter.State?
 
-    @Option(help: ArgumentHelp("Sort by this column of the CSV.", valueName: "column"))
+    @Option(
+        help: ArgumentHelp(
+            "Sort by these columns of the CSV, separated by commas.", valueName: "column"))
     var sort: ColumnChoice?
 
     @Flag(help: "Reverse the order.")
     var reverse = false
 
-    @Flag(help: "Print CSV, with more columns than the table has.")
+    @Flag(
+        help: """
+            Print CSV, with more columns than the table has. A field that a spreadsheet would read \
+            as a formula gets a leading apostrophe.
+            """)
     var csv = false
 
     @OptionGroup var table: TableOptions

@@ -6,7 +6,8 @@ extension Guest {
     /// `pipamctl guest list`
     struct List: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "List the guests with what is published of them.")
+            abstract: "List the guests with their published names and addresses.",
+            discussion: "If something is not published, the list says why.")
 
         @OptionGroup var common: CommonOptions
         @OptionGroup var reading: ReadingOptions
@@ -49,7 +50,13 @@ extension Record {
     /// `pipamctl record list`
     struct List: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "List records with their state at the providers.")
+            abstract: "List records with their state at the providers.",
+            discussion: """
+                The owner of a record is a guest's VMID, static for your own records, provisioned \
+                for Foreman's, key and its name for dynamic updates, or zone for those of the zone \
+                and the hosts. If a key's record is stored but not published, the list says which \
+                record overrides it.
+                """)
 
         @OptionGroup var common: CommonOptions
         @OptionGroup var reading: ReadingOptions

@@ -5,36 +5,45 @@ import ControlText
 extension Networks {
     /// What `add` and `set` say about a network.
     struct Properties: ParsableArguments {
-        @Option(help: ArgumentHelp("The router that new guests get.", valueName: "address"))
+        @Option(help: ArgumentHelp("The default gateway for new guests.", valueName: "address"))
         var gateway: [String] = []
 
         @Option(
             help: ArgumentHelp(
-                "Addresses that pipam gives out, such as 10.0.5.50-10.0.5.99.",
+                """
+                A range from which pipam assigns addresses, such as 10.0.5.50-10.0.5.99. Can be \
+                repeated.
+                """,
                 valueName: "first-last"))
         var range: [String] = []
 
         @Option(
-            help: ArgumentHelp("Addresses that a DHCP server gives out.", valueName: "first-last"))
+            help: ArgumentHelp(
+                "A range from which a DHCP server assigns addresses. Can be repeated.",
+                valueName: "first-last"))
         var dhcp: [String] = []
 
-        @Option(help: "The bridge or vnet that its guests are on.")
+        @Option(help: "The bridge or VNet that the network's guests are on. Can be repeated.")
         var bridge: [String] = []
 
         @Option(
             help: ArgumentHelp("The VLAN tag that guests need on that bridge.", valueName: "tag"))
         var vlan: String?
 
-        @Option(help: ArgumentHelp("A resolver that new guests get.", valueName: "address"))
+        @Option(
+            help: ArgumentHelp(
+                "A DNS resolver for new guests. Can be repeated.", valueName: "address"))
         var nameServer: [String] = []
 
-        @Option(help: "Give its guests their names in this domain.")
+        @Option(help: "Name the network's guests in this domain.")
         var domain: String?
 
-        @Flag(help: "Leave its guests out of DNS, on purpose.")
+        @Flag(help: "Leave the network's guests out of DNS on purpose.")
         var noNames = false
 
-        @Option(help: "The routing domain, where several networks use the same addresses.")
+        @Option(
+            help:
+                "The routing domain, if several networks use the same addresses (default: global).")
         var routingDomain: String?
 
         /// The value that takes a property away.
@@ -68,8 +77,12 @@ extension Networks {
     /// `pipamctl network add`
     struct Add: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Declare a network, and say which names its guests get.",
-            discussion: "Example: pipamctl network add lan 10.0.5.0/24 --domain lab.example")
+            abstract: "Declare a network, and the domain of its guests' names.",
+            discussion: """
+                A network that the settings file declares must be changed in that file.
+
+                pipamctl network add lan 10.0.5.0/24 --domain lab.example
+                """)
 
         @OptionGroup var common: CommonOptions
         @OptionGroup var properties: Properties
@@ -77,7 +90,7 @@ extension Networks {
         @Argument(help: "A name for the network, such as lan.")
         var name: String
 
-        @Argument(help: "Its addresses, such as 10.0.5.0/24.")
+        @Argument(help: "The network's prefix, such as 10.0.5.0/24.")
         var prefix: String
 
         func run() async throws {
@@ -90,8 +103,10 @@ extension Networks {
     /// `pipamctl network set`
     struct Change: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            commandName: "set", abstract: "Change a network that was added by command.",
-            discussion: "What is not given stays as it is. The value none takes a property away.")
+            commandName: "set", abstract: "Change a network that was declared with network add.",
+            discussion: """
+                Properties that you do not give stay as they are. The value none clears a property.
+                """)
 
         @OptionGroup var common: CommonOptions
         @OptionGroup var properties: Properties
@@ -99,7 +114,7 @@ extension Networks {
         @Argument(help: "The network's name or prefix.")
         var network: String
 
-        @Option(help: "Its new addresses, such as 10.0.4.0/23.")
+        @Option(help: "The network's new prefix, such as 10.0.4.0/23.")
         var prefix: String?
 
         func run() async throws {
@@ -112,15 +127,20 @@ extension Networks {
     /// `pipamctl network remove`
     struct Remove: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Remove a network that was added by command.",
-            discussion: "If guests would lose names, it lists them and waits for plan apply.")
+            abstract: "Remove a network that was declared with network add.",
+            discussion: """
+                If guests would lose names, it lists them and exits with 2, and the change waits \
+                for plan apply.
+                """)
 
         @OptionGroup var common: CommonOptions
 
         @Argument(help: "The network's name or prefix.")
         var network: String
 
-        @Option(help: "The routing domain, where several networks use the same addresses.")
+        @Option(
+            help:
+                "The routing domain, if several networks use the same addresses (default: global).")
         var routingDomain: String?
 
         func run() async throws {

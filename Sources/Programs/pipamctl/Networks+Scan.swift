@@ -7,9 +7,11 @@ extension Networks {
     /// `pipamctl network scan`
     struct Scan: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Ask for every address of a network once, and record the devices.",
-            discussion: "A host that has an address there sends about 100 ARP requests a second. "
-                + "The network may be up to a /22 of IPv4.")
+            abstract: "Scan a network with ARP, and record the devices that answer.",
+            discussion: """
+                A host that has an address in the network sends about 100 ARP requests a second. \
+                The network must be IPv4, and a /22 or smaller. Progress goes to standard error.
+                """)
 
         @OptionGroup var common: CommonOptions
 

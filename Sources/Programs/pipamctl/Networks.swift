@@ -12,7 +12,8 @@ struct Networks: AsyncParsableCommand {
     /// `pipamctl network list`
     struct List: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "List the networks, and how full each is.")
+            abstract:
+                "List the networks, declared or discovered, with their used and free addresses.")
 
         @OptionGroup var common: CommonOptions
         @OptionGroup var reading: ReadingOptions
@@ -29,7 +30,10 @@ struct Networks: AsyncParsableCommand {
     struct Show: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             abstract: "Show every address of a network with its holder, and the gaps.",
-            discussion: "A silent device may be in a gap; pipamctl network scan finds it.")
+            discussion: """
+                Conflicts come first, and each gap is one row. A gap may hide a silent device; \
+                pipamctl network scan finds it.
+                """)
 
         @OptionGroup var common: CommonOptions
         @OptionGroup var reading: ReadingOptions
@@ -38,7 +42,9 @@ struct Networks: AsyncParsableCommand {
         @Argument(help: "The network's name, or its prefix such as 10.0.0.0/24.")
         var network: String
 
-        @Option(help: "The routing domain, where several networks use the same addresses.")
+        @Option(
+            help:
+                "The routing domain, if several networks use the same addresses (default: global).")
         var routingDomain: String?
 
         @Option(help: ArgumentHelp("Begin at this address.", valueName: "address"))
@@ -60,13 +66,16 @@ struct Networks: AsyncParsableCommand {
 /// `pipamctl search`
 struct Search: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        abstract: "Find guests, hosts, addresses, networks and records, published or not.")
+        abstract: "Find guests, hosts, addresses, networks and records, published or not.",
+        discussion: "Whatever has the exact name or address comes first.")
 
     @OptionGroup var common: CommonOptions
     @OptionGroup var reading: ReadingOptions
 
     @Argument(
-        help: "Part of a name, address or note, a network, a MAC address, a VMID, a tag or a pool.")
+        help: """
+            Part of a name, alias, address or note; or a network, MAC address, VMID, tag or pool.
+            """)
     var text: String
 
     @Option(help: ArgumentHelp("Show this many of each kind at most.", valueName: "number"))

@@ -69,7 +69,11 @@ struct Pipamctl: AsyncParsableCommand {
 /// `pipamctl status`
 struct Status: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        abstract: "Show the agent's status and what needs attention.")
+        abstract: "Show the agent's status and what needs attention.",
+        discussion: """
+            It shows how many running guests have a name, where guests are read from, the name \
+            server, the providers, and all errors and notices.
+            """)
 
     @OptionGroup var common: CommonOptions
     @OptionGroup var attention: AttentionOptions
@@ -94,13 +98,15 @@ struct Guest: AsyncParsableCommand {
     /// `pipamctl guest show`
     struct Show: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Show one guest: where each name and address came from, how old it is, and "
-                + "why it is published or not.")
+            abstract: "Show one guest's names and addresses, and why each is published or not.",
+            discussion: "Each name and address is shown with its source and age.")
 
         @OptionGroup var common: CommonOptions
         @OptionGroup var reading: ReadingOptions
 
-        @Argument(help: "The guest's number, name or address.", completion: AgentCompletion.guests)
+        @Argument(
+            help: "The guest's VMID, its name in Proxmox, or a published name or address.",
+            completion: AgentCompletion.guests)
         var guest: String
 
         func run() async throws {
@@ -124,7 +130,8 @@ struct Zone: AsyncParsableCommand {
 
     /// `pipamctl zone list`
     struct List: AsyncParsableCommand {
-        static let configuration = CommandConfiguration(abstract: "List the zones.")
+        static let configuration = CommandConfiguration(
+            abstract: "List the zones that pipam serves.")
 
         @OptionGroup var common: CommonOptions
         @OptionGroup var reading: ReadingOptions
@@ -146,7 +153,7 @@ struct Zone: AsyncParsableCommand {
         @OptionGroup var reading: ReadingOptions
         @OptionGroup var table: TableOptions
 
-        @Argument(help: "The zone.", completion: AgentCompletion.zones)
+        @Argument(help: "The zone's name, such as example.com.", completion: AgentCompletion.zones)
         var zone: String
 
         @Flag(help: "Print a zone file (RFC 1035).")
@@ -173,12 +180,13 @@ extension Zone {
     /// `pipamctl zone export`
     struct Export: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Print a zone as a file (RFC 1035), which zone import reads.")
+            abstract: "Print a zone as a file (RFC 1035), which zone import reads.",
+            discussion: "The output is a zone file even with --json.")
 
         @OptionGroup var common: CommonOptions
         @OptionGroup var reading: ReadingOptions
 
-        @Argument(help: "The zone.", completion: AgentCompletion.zones)
+        @Argument(help: "The zone's name, such as example.com.", completion: AgentCompletion.zones)
         var zone: String
 
         func run() async throws {
@@ -197,7 +205,7 @@ struct Record: AsyncParsableCommand {
 /// `pipamctl conflicts`
 struct Conflicts: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        abstract: "List conflicts at the providers.")
+        abstract: "List records at the providers that conflict with pipam's, and what to do.")
 
     @OptionGroup var common: CommonOptions
     @OptionGroup var attention: AttentionOptions

@@ -10,8 +10,12 @@ struct ReadingOptions: ParsableArguments {
 
         static func help(for value: Self) -> ArgumentHelp? {
             switch value {
-            case .stale: "Answer at once from this node, which may lag behind."
-            case .consistent: "Include every change made before; needs a quorum."
+            case .stale:
+                """
+                Answer at once from this node, which may lag behind. This is the default, except \
+                for cluster members, zone dnssec status, address list and provisioned.
+                """
+            case .consistent: "Include every change made so far in the cluster; needs a quorum."
             }
         }
     }

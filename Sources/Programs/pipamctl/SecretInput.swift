@@ -33,11 +33,16 @@ enum SecretInput {
         let lines = octets.split(whereSeparator: { $0 == UInt8(ascii: "\n") })
             .map { $0.filter { $0 > UInt8(ascii: " ") } }
         guard let line = lines.first(where: { !$0.isEmpty }) else {
-            throw .invalid("there is no token in \(place.name)", remedy: "give it there")
+            throw .invalid(
+                "there is no token in \(place.name)", remedy: "put the token on its first line")
         }
         guard line.count <= ClusterTokenAnswer.maximumOctets,
             let text = String(validating: line, as: UTF8.self)
-        else { throw .invalid("\(place.name) does not hold a token", remedy: "check it") }
+        else {
+            throw .invalid(
+                "\(place.name) does not hold a token",
+                remedy: "check that its first line is the token and nothing else")
+        }
         return text
     }
 

@@ -23,7 +23,11 @@ extension Zone.DNSSEC {
     struct Status: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             commandName: "status",
-            abstract: "Show the zones that are signed, with keys and DS records.")
+            abstract: "Show the zones that are signed, with keys and DS records.",
+            discussion: """
+                It shows each key's stage, the DS record for the parent zone, how long the \
+                signatures are valid, and what you have to do next.
+                """)
 
         @OptionGroup var common: CommonOptions
         @OptionGroup var reading: ReadingOptions
@@ -41,35 +45,38 @@ extension Zone.DNSSEC {
         static let configuration = CommandConfiguration(
             commandName: "enable", abstract: "Sign a zone.",
             discussion: """
-                Resolvers validate the zone only when its parent has the DS record that is shown. \
-                Reverse zones below ip6.arpa always use NSEC.
+                The zone is served unsigned until all of it is signed. Resolvers validate it only \
+                when the parent zone has the DS record that is shown; a parent that reads CDS \
+                records gets it from there. Reverse zones under ip6.arpa always use NSEC.
+
+                --parent-ttl, --key-ttl and --propagation decide how long a replaced key is kept.
                 """)
 
         @OptionGroup var common: CommonOptions
 
-        @Argument(help: "The zone.", completion: AgentCompletion.zones)
+        @Argument(help: "The zone's name, such as example.com.", completion: AgentCompletion.zones)
         var zone: String
 
         @Option(help: "The algorithm of the keys.")
         var algorithm = SigningAlgorithm.ecdsap256sha256
 
-        @Option(help: "How to prove that a name does not exist; nsec unless given.")
+        @Option(help: "How to prove that a name does not exist (default: nsec).")
         var denial: SigningDenial?
 
-        @Flag(help: "Use two keys: one signs the keys, the other one the zone.")
+        @Flag(help: "Use a separate KSK and ZSK, instead of one key that signs everything.")
         var separateKeys = false
 
         @Option(
             name: .customLong("zone-key-days"),
             help: ArgumentHelp(
-                "Replace the key that signs the zone after this many days; 0 for never.",
+                "With --separate-keys: replace the ZSK after this many days; 0 for never.",
                 valueName: "days"))
         var zoneKeyDays: UInt32 = 0
 
         @Option(
             name: .customLong("parent-ttl"),
             help: ArgumentHelp(
-                "The time to live of the DS records at the parent.", valueName: "seconds"))
+                "The TTL of the DS records in the parent zone.", valueName: "seconds"))
         var parentTTL = SigningEnableRequest.usualParentTTL
 
         @Option(
@@ -79,7 +86,7 @@ extension Zone.DNSSEC {
 
         @Option(
             name: .customLong("key-ttl"),
-            help: ArgumentHelp("The time to live of the zone's keys.", valueName: "seconds"))
+            help: ArgumentHelp("The TTL of the zone's DNSKEY records.", valueName: "seconds"))
         var keyTTL = SigningEnableRequest.usualKeyTTL
 
         @Option(
@@ -110,11 +117,12 @@ extension Zone.DNSSEC {
     /// `pipamctl zone dnssec ds-seen`
     struct SeenAtParent: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            commandName: "ds-seen", abstract: "Confirm that the parent has the DS record of a key.")
+            commandName: "ds-seen",
+            abstract: "Confirm that the parent zone has the DS record of a key.")
 
         @OptionGroup var common: CommonOptions
 
-        @Argument(help: "The zone.", completion: AgentCompletion.zones)
+        @Argument(help: "The zone's name, such as example.com.", completion: AgentCompletion.zones)
         var zone: String
 
         @Argument(help: "The tag of the key (default: the newest one).")
@@ -129,19 +137,20 @@ extension Zone.DNSSEC {
     /// `pipamctl zone dnssec roll`
     struct Roll: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            commandName: "roll", abstract: "Start replacing a key.",
+            commandName: "roll", abstract: "Start a key rollover.",
             discussion: """
-                The old key is removed when no resolver needs it any more. If the parent knows it, \
-                run ds-seen for the new key first. With --algorithm all keys are replaced: the new \
-                ones sign beside the old ones before they are published.
+                The old key is removed when no resolver needs it any more. If the parent zone has \
+                its DS record, run ds-seen for the new key first. With --algorithm all keys are \
+                replaced: the new ones sign beside the old ones before they are published, and \
+                need ds-seen too.
                 """)
 
         @OptionGroup var common: CommonOptions
 
-        @Argument(help: "The zone.", completion: AgentCompletion.zones)
+        @Argument(help: "The zone's name, such as example.com.", completion: AgentCompletion.zones)
         var zone: String
 
-        @Argument(help: "The tag of the key (default: the one that the parent knows).")
+        @Argument(help: "The tag of the key (default: the one whose DS record the parent has).")
         var tag: UInt16?
 
         @Option(help: "Replace all keys by keys of this algorithm.")
@@ -164,17 +173,17 @@ extension Zone.DNSSEC {
         static let configuration = CommandConfiguration(
             commandName: "disable", abstract: "Stop signing a zone.",
             discussion: """
-                First the parent is told to remove its DS records (RFC 8078); the zone stays \
-                signed. When they are gone and their time to live has passed, --parent-removed \
-                ends the signing.
+                This takes two steps. First the command asks the parent zone to remove its DS \
+                records (RFC 8078), and the zone stays signed. When they are gone and their TTL \
+                has passed, run it again with --parent-removed.
                 """)
 
         @OptionGroup var common: CommonOptions
 
-        @Argument(help: "The zone.", completion: AgentCompletion.zones)
+        @Argument(help: "The zone's name, such as example.com.", completion: AgentCompletion.zones)
         var zone: String
 
-        @Flag(help: "The parent has no DS record any more; end the signing.")
+        @Flag(help: "Confirm that the parent has no DS record any more, and stop signing.")
         var parentRemoved = false
 
         func run() async throws {

@@ -9,10 +9,16 @@ extension Record {
             commandName: "add",
             abstract: "Add a record of your own.",
             discussion: """
-                Write names in full, with or without a dot at the end. With --zone the name may \
-                leave the zone out, and @ is the zone itself. In the data, a name of one label \
-                belongs to the zone. Records of guests with the same name stay, unless they have \
-                the same type or one of the two is a CNAME. A text without quotes is one string.
+                Your other records of the name and type stay. Addresses, CNAME and PTR records are \
+                also written to providers; other types are served by pipam only.
+
+                Write names in full, with or without a final dot. In the data, a name of one label \
+                belongs to the zone. Non-ASCII names are stored in IDNA form (xn--). An address \
+                needs no type, and a line of a zone file can be given as it is. Unquoted words of \
+                a TXT record form one string; each quoted text is its own string.
+
+                An NS record at the zone's apex adds a name server. Below the apex it delegates \
+                the name, so no guest can have a name there. DS records go into the parent zone.
 
                 pipamctl record add example.com MX 10 mail.example.com
                 pipamctl record add _dmarc.example.com TXT "v=DMARC1; p=none"
@@ -20,19 +26,25 @@ extension Record {
 
         @OptionGroup var common: CommonOptions
 
-        @Argument(help: "The name.")
+        @Argument(
+            help: """
+                The record's name, such as www.example.com. For a PTR record it may be the address.
+                """)
         var name: String
 
         @Argument(help: "The type, such as MX.")
         var type: String
 
-        @Argument(parsing: .allUnrecognized, help: "The data, as a zone file has it.")
+        @Argument(parsing: .allUnrecognized, help: "The record's data, written as in a zone file.")
         var data: [String] = []
 
-        @Option(help: "The zone.", completion: AgentCompletion.zones)
+        @Option(
+            help:
+                "The record's zone. The name may then be relative to it, and @ is the zone itself.",
+            completion: AgentCompletion.zones)
         var zone: String?
 
-        @Option(help: "Time to live, such as 3600 or 1h, for all records of the name and type.")
+        @Option(help: "The TTL, such as 3600 or 1h, for all records of the name and type.")
         var ttl: TimeSpan?
 
         @Option(help: "A comment, which record list shows.")
@@ -43,10 +55,17 @@ extension Record {
 
         @Option(
             name: .customLong("if-version"),
-            help: ArgumentHelp("Refuse if the records have another version.", valueName: "version"))
+            help: ArgumentHelp(
+                """
+                Refuse unless the records still have this version, which record list --json shows.
+                """, valueName: "version"))
         var version: UInt64?
 
-        @Flag(help: "Replace a guest's records.")
+        @Flag(
+            help: """
+                Override a guest's records: an address replaces the guest's addresses of that \
+                type; a CNAME or a delegation replaces all its records of the name.
+                """)
         var replace = false
 
         @Flag(help: "Only show what would change.")
@@ -76,10 +95,10 @@ extension Record {
     struct Change: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             commandName: "set",
-            abstract: "Give a name another value, in one step.",
+            abstract: "Replace your records of a name and type, in one step.",
             discussion: """
-                The record takes the place of all your records with this name and type, or with \
-                --old of one of them. Their TTL and comment stay. Write it as for record add.
+                The record replaces all your records of this name and type, or with --old just one \
+                of them. Their TTL and comment stay. Write it as for record add.
 
                 pipamctl record set printer.example.com A 192.0.2.44
                 pipamctl record set example.com MX 10 new.example.com --old "10 mail.example.com"
@@ -87,22 +106,28 @@ extension Record {
 
         @OptionGroup var common: CommonOptions
 
-        @Argument(help: "The name.")
+        @Argument(
+            help: """
+                The record's name, such as www.example.com. For a PTR record it may be the address.
+                """)
         var name: String
 
         @Argument(help: "The type, such as MX.")
         var type: String
 
-        @Argument(parsing: .allUnrecognized, help: "The data, as a zone file has it.")
+        @Argument(parsing: .allUnrecognized, help: "The record's data, written as in a zone file.")
         var data: [String] = []
 
         @Option(help: ArgumentHelp("Replace only the record with these data.", valueName: "data"))
         var old: String?
 
-        @Option(help: "The zone.", completion: AgentCompletion.zones)
+        @Option(
+            help:
+                "The record's zone. The name may then be relative to it, and @ is the zone itself.",
+            completion: AgentCompletion.zones)
         var zone: String?
 
-        @Option(help: "Time to live, such as 3600 or 1h, for all records of the name and type.")
+        @Option(help: "The TTL, such as 3600 or 1h, for all records of the name and type.")
         var ttl: TimeSpan?
 
         @Option(help: "A comment, which record list shows.")
@@ -110,10 +135,13 @@ extension Record {
 
         @Option(
             name: .customLong("if-version"),
-            help: ArgumentHelp("Refuse if the records have another version.", valueName: "version"))
+            help: ArgumentHelp(
+                """
+                Refuse unless the records still have this version, which record list --json shows.
+                """, valueName: "version"))
         var version: UInt64?
 
-        @Flag(help: "Replace a guest's records.")
+        @Flag(help: "Override a guest's records, as for record add.")
         var replace = false
 
         @Flag(help: "Only show what would change.")
@@ -152,21 +180,32 @@ extension Record {
 
         @OptionGroup var common: CommonOptions
 
-        @Argument(help: "The name.")
+        @Argument(
+            help: """
+                The record's name, such as www.example.com. For a PTR record it may be the address.
+                """)
         var name: String
 
-        @Argument(help: "The type.")
+        @Argument(help: "The type, such as MX (default: all types).")
         var type: String?
 
-        @Argument(parsing: .allUnrecognized, help: "The data of one record.")
+        @Argument(
+            parsing: .allUnrecognized,
+            help: "The data of the one record to remove (default: all records of the type).")
         var data: [String] = []
 
-        @Option(help: "The zone.", completion: AgentCompletion.zones)
+        @Option(
+            help:
+                "The record's zone. The name may then be relative to it, and @ is the zone itself.",
+            completion: AgentCompletion.zones)
         var zone: String?
 
         @Option(
             name: .customLong("if-version"),
-            help: ArgumentHelp("Refuse if the records have another version.", valueName: "version"))
+            help: ArgumentHelp(
+                """
+                Refuse unless the records still have this version, which record list --json shows.
+                """, valueName: "version"))
         var version: UInt64?
 
         @Flag(help: "Only show what would change.")

@@ -10,29 +10,47 @@ extension Zone {
             abstract: "Replace your records of a zone with those of a zone file.",
             discussion: """
                 Your records that are not in the file are removed, unless you give --merge. \
-                Records of guests stay, \
-                unless you give --replace. A new zone gets its SOA record from the file. On \
-                a terminal the command shows what would change, and asks. If something is wrong \
-                with the file, nothing is changed, and the exit status is 1.
+                Guests' records stay; if the file gives a guest's name another address, it is \
+                refused without --replace. A new zone takes its SOA values and serial from the \
+                file; a zone from the settings keeps its own.
+
+                The file may be UTF-8 or UTF-16, and may use $ORIGIN, $TTL, $GENERATE, and \
+                $INCLUDE of files in or under its folder. Exports from Windows and DNS hosters \
+                work too. With --zone it may also be a hosts file, the settings of Pi-hole, \
+                dnsmasq, Unbound or RouterOS, a table with a header row, or JSON or YAML with \
+                records.
+
+                Records outside the zone, ALIAS records and a CNAME at the apex are skipped with a \
+                warning. For a child zone that pipam also serves, only the NS, DS and glue records \
+                are read.
+
+                On a terminal the command shows what would change and asks, unless you give --yes \
+                or --json or the file is standard input. If the file has an error, its line is \
+                reported, nothing is changed, and the exit status is 1.
                 """)
 
         @OptionGroup var common: CommonOptions
         @OptionGroup var question: ChangeQuestion
 
         @Argument(
-            help: "A zone file, or another one with records; - for standard input.",
+            help: "A zone file or another file with records; - for standard input.",
             completion: .file())
         var file: String
 
         @Option(
-            help: "The zone (default: that of the file's SOA record).",
+            help: """
+                The zone (default: that of the file's SOA record). Required if the file calls it \
+                only @.
+                """,
             completion: AgentCompletion.zones)
         var zone: String?
 
         @Option(
             name: .customLong("if-version"),
             help: ArgumentHelp(
-                "Refuse if records changed since --dry-run showed this version.",
+                """
+                Refuse if any of your records changed since --dry-run --json showed this version.
+                """,
                 valueName: "version"))
         var version: UInt64?
 
@@ -70,19 +88,22 @@ extension Zone {
 
         @OptionGroup var common: CommonOptions
 
-        @Argument(help: "The zone.")
+        @Argument(help: "The zone's name, such as example.com.")
         var zone: String
 
-        @Option(help: "The first name server of its SOA record.")
+        @Option(help: "The primary name server in the zone's SOA record.")
         var primary: String?
 
-        @Option(help: "The mailbox of its SOA record, as a name.")
+        @Option(
+            help: "The mailbox in the zone's SOA record, written as a name: hostmaster.example.com."
+        )
         var contact: String?
 
-        @Option(help: "Remove the zone and its records after this many days.")
+        @Option(
+            help: "Remove the zone and its records after this many days; zone undo brings it back.")
         var days: UInt32?
 
-        @Flag(help: "Take names from guests that have them.")
+        @Flag(help: "Add the zone even if guests have names in it, which they then lose.")
         var replace = false
 
         @Flag(help: "Only show what would change.")
@@ -102,14 +123,14 @@ extension Zone {
             commandName: "remove",
             abstract: "Remove a zone of your own, or your records of any zone.",
             discussion: """
-                Zones of the settings stay, with the records of guests. On a terminal the command \
-                shows what would be removed, and asks.
+                A zone from the settings stays, with its guests' records. A delegation in a parent \
+                zone stays too. On a terminal the command shows what would be removed, and asks.
                 """)
 
         @OptionGroup var common: CommonOptions
         @OptionGroup var question: ChangeQuestion
 
-        @Argument(help: "The zone.", completion: AgentCompletion.zones)
+        @Argument(help: "The zone's name, such as example.com.", completion: AgentCompletion.zones)
         var zone: String
 
         @Flag(help: "Remove its records too; without this the zone must be empty.")
@@ -138,22 +159,23 @@ extension Zone {
     struct Undo: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             commandName: "undo",
-            abstract: "Take back the last import, addition or removal of a zone.",
+            abstract: "Undo the last zone import, zone add or zone remove of a zone.",
             discussion: """
-                Run it on any host. Later changes stay, and are listed. Running it twice \
-                changes nothing more; --redo brings back what was undone.
+                Run it on any host. Later changes stay, and are listed. Running it twice changes \
+                nothing more. pipam keeps the last change of 16 zones. On a terminal the command \
+                shows what would change, and asks.
                 """)
 
         @OptionGroup var common: CommonOptions
         @OptionGroup var question: ChangeQuestion
 
-        @Argument(help: "The zone.", completion: AgentCompletion.zones)
+        @Argument(help: "The zone's name, such as example.com.", completion: AgentCompletion.zones)
         var zone: String
 
         @Flag(help: "Take names back from guests that use them now.")
         var replace = false
 
-        @Flag(help: "Bring back what the last undo took back.")
+        @Flag(help: "Restore the change that the last zone undo reverted.")
         var redo = false
 
         @Flag(help: "Only show what would change.")

@@ -5,7 +5,11 @@ import TerminalText
 struct TableOptions: ParsableArguments {
     @Option(
         help: ArgumentHelp(
-            "Show these columns in this order, named as in the table's head.",
+            """
+            Show these columns in this order, named as in the table's header, such as \
+            published-name. Without it, less important columns are cut or left out to fit a \
+            terminal; names and addresses never are.
+            """,
             valueName: "a,b,c"))
     var columns: ColumnChoice?
 

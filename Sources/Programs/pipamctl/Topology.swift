@@ -7,14 +7,14 @@ struct Topology: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         abstract: "Show bridges, VLANs and uplinks with the guests on them.",
         discussion: """
-            Shows the network as the hosts have it. Differences from the configuration are listed \
-            below the tree, and so are addresses that several guests have.
+            It shows the network as it is running on the hosts. Differences from the configuration \
+            are listed below the tree, and so are addresses that several guests have.
             """)
 
     @OptionGroup var common: CommonOptions
     @OptionGroup var reading: ReadingOptions
 
-    @Argument(help: "Only this host.", completion: AgentCompletion.hosts)
+    @Argument(help: "Show only this host (default: all).", completion: AgentCompletion.hosts)
     var host: String?
 
     @Flag(help: "Print a graph for Graphviz, as in: pipamctl topology --dot | dot -Tsvg")

@@ -5,10 +5,10 @@ import TerminalText
 /// `pipamctl web`
 struct Web: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        abstract: "Print a link to this host's page that works once, within ten minutes.",
+        abstract: "Print a login link to this host's web page, valid once within ten minutes.",
         discussion: """
-            Whoever is logged in to Proxmox on this host needs no link. Through ssh -L, put \
-            localhost and your port in the place of the link's host.
+            If you are logged in to Proxmox on this host, you need no link. Through ssh -L, \
+            replace the link's host and port with localhost and your local port.
             """)
 
     @OptionGroup var common: CommonOptions

@@ -6,7 +6,7 @@ import TerminalText
 
 /// The option to change a zone without a question.
 struct ChangeQuestion: ParsableArguments {
-    @Flag(help: "Do not ask, even on a terminal.")
+    @Flag(help: "Do not ask for confirmation, even on a terminal.")
     var yes = false
 }
 

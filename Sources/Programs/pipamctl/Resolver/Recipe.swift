@@ -16,7 +16,7 @@ struct Recipe<Kind: RecipeKind>: AsyncParsableCommand {
         CommandConfiguration(
             commandName: Kind.kind.rawValue,
             abstract: "Print the configuration for \(Kind.kind.title), ready to paste.",
-            discussion: "With --json it prints zones and agents.")
+            discussion: "With --json it prints the zones and the agents' addresses instead.")
     }
 
     @OptionGroup var common: CommonOptions
@@ -24,8 +24,10 @@ struct Recipe<Kind: RecipeKind>: AsyncParsableCommand {
     @Option(
         parsing: .singleValue,
         help: ArgumentHelp(
-            "Also forward the reverse names of this network, in which only guests are; can be "
-                + "given several times, or as all.", valueName: "network"))
+            """
+            Also forward the reverse zone of this network, which must hold only guests. Can be \
+            repeated; all means every network.
+            """, valueName: "network"))
     var guestsOnly: [GuestsOnly] = []
 
     func run() async throws {

@@ -8,8 +8,8 @@ struct Resolver: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         abstract: "Print configurations for resolvers, and test them.",
         discussion: """
-            Name a resolver to print its configuration, with the agents' present addresses. Its \
-            comments say where to paste it.
+            Name a resolver to print the configuration with which it forwards pipam's zones to the \
+            agents' current addresses. Its comments say where to paste it and how to apply it.
             """,
         subcommands: [List.self, Check.self] + recipes, defaultSubcommand: List.self)
 
@@ -39,25 +39,35 @@ struct Resolver: AsyncParsableCommand {
     /// `pipamctl resolver check`
     struct Check: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Ask this host's resolvers for a guest, and find the fault.",
-            discussion: "Exits with 2 if a resolver or an agent gives a wrong answer.")
+            abstract: "Test whether this host's resolvers can resolve a guest's name.",
+            discussion: """
+                It queries the resolvers and every agent for a guest's name and reverse name, and \
+                reports what is wrong and what to do. It also finds reverse names that the router \
+                has and a resolver denies. Exits with 2 if a resolver or an agent gives a wrong \
+                answer.
+                """)
 
         @OptionGroup var common: CommonOptions
 
         @Option(
             help: ArgumentHelp(
-                "Ask the resolver at this IP address, such as 10.0.0.1 or 10.0.0.1:5353, instead "
-                    + "of those in /etc/resolv.conf.", valueName: "address"))
+                """
+                Query this resolver, such as 10.0.0.1 or 10.0.0.1:5353, instead of those in \
+                /etc/resolv.conf.
+                """, valueName: "address"))
         var server: NameServerEndpoint?
 
         @Option(
             help: ArgumentHelp(
-                "Who has the reverse names of phones and laptops (default: the default gateway).",
+                """
+                The DNS server that has the reverse names of phones and laptops (default: the \
+                default gateway).
+                """,
                 valueName: "address"))
         var router: NameServerEndpoint?
 
         @Argument(
-            help: "The guest's number, name or address (default: the first published guest).",
+            help: "The guest's VMID, name or address (default: the first published guest).",
             completion: AgentCompletion.guests)
         var guest: String?
 
