@@ -107,7 +107,7 @@ import Testing
             (request("twin"), "pipamctl network set iot"),
             (
                 request("new", "172.16.0.0/24") { $0.ranges = ["10.0.0.5-10.0.0.9"] },
-                "does not lie in"
+                "is not within"
             ),
             (request("new", "172.16.0.0/24") { $0.gateways = ["fe80::1"] }, "another IP version"),
             (request("new", "172.16.0.0/24") { $0.domain = "in-addr.arpa" }, "not a domain"),

@@ -129,7 +129,7 @@ extension RecordListTests {
     func aTimeToLiveIsNeverGuessed(text: String) throws {
         let content = try read("Name;Type;Value;TTL\nwww;A;192.0.2.1;\(text)\n")
         #expect(content.remarks.map(\.line) == [2] && content.isBroken)
-        #expect(content.remarks.first?.message.contains("\"\(text)\" is not clear") == true)
+        #expect(content.remarks.first?.message.contains("\"\(text)\" is ambiguous") == true)
     }
 
     @Test func aCellMayHaveSeveralLines() throws {
@@ -177,7 +177,7 @@ extension RecordListTests {
                 "*.apps 300 CNAME nas.a.test.",
             ], in: text, remarksAt: [10, 11, 12])
         let messages = try read(text).remarks.map(\.message)
-        #expect(messages[1] == "b.test FWD is no record and is left out")
+        #expect(messages[1] == "b.test FWD is not a record and is left out")
     }
 
     @Test func manyWarningsOfAKindAreCounted() throws {

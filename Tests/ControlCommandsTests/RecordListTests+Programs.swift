@@ -58,7 +58,7 @@ extension RecordListTests {
             """
         try expect(["fw 300 A 192.0.2.1"], in: text, remarksAt: [1])
         let message = try read(text).remarks.first?.message
-        #expect(message?.hasPrefix("3 names left out whose address is of no use") == true)
+        #expect(message?.hasPrefix("3 names left out whose address other computers") == true)
     }
 
     @Test func anAnswerOfAdGuardHomeMayBeNoRecord() throws {

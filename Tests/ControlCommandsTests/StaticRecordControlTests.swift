@@ -55,8 +55,8 @@ import Zones
     @Test(arguments: [
         ("CNAME", "https://web1.example.com/", "give web1.example.com alone"),
         ("CNAME", "10.0.0.1", "types A and AAAA"), ("MX", "10 10.0.0.1", "types A and AAAA"),
-        ("TXT", "'v=spf1 -all'", "leave these out"),
-        ("TXT", "\u{201C}v=spf1\u{201D}", "type it anew"),
+        ("TXT", "'v=spf1 -all'", "remove the single quotes"),
+        ("TXT", "\u{201C}v=spf1\u{201D}", "retype it"),
     ])
     func whatNobodyMeansIsRefused(type: String, data: String, remedy: String) async throws {
         let (control, alone) = try await agent()

@@ -38,7 +38,7 @@ import Zones
             _ = try read(file)
             Issue.record("a zone was made of it")
         } catch let error as ControlError {
-            #expect(error.problem.hasPrefix("which zone?"))
+            #expect(error.problem.hasPrefix("the file does not name its zone"))
             #expect(error.remedy.hasPrefix("add --zone example.org,"))
         }
         let content = try read(file, zone: "example.org")
@@ -362,7 +362,7 @@ import Zones
     // MARK: Messages
 
     @Test(arguments: [
-        ("www A 192.0.2.1\nwww A 192.0.2.1", "a.test", "www.a.test. A: the record stands twice"),
+        ("www A 192.0.2.1\nwww A 192.0.2.1", "a.test", "www.a.test. A: the record appears twice"),
         ("www.a.test A 192.0.2.1", "a.test", "dot"), ("@ MX 1 mail.a.test", "a.test", "dot"),
         ("1 PTR www.a.test", "2.0.192.in-addr.arpa", "dot"), ("a 1 A 192.0.2.1", "a.test", "1 s"),
         ("müller A 192.0.2.1", "a.test", "xn--"),

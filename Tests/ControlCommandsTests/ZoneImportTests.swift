@@ -302,7 +302,7 @@ import Zones
     /// Records as people type them who know zone files, or do not.
     @Test(arguments: [
         ("printer", "A", "such as printer.example.com."),
-        ("10.0.0.9", "A", "the name stands first"),
+        ("10.0.0.9", "A", "put the name first"),
         ("a.example.com", "300", "--ttl 300"), ("a.example.com", "IN", "leave it out"),
         ("a.example.com", "AA", "such as MX"),
     ])

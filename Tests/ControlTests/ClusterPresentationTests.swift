@@ -23,7 +23,7 @@ import control_fixture
                 node pve1 (11111111-2222-4333-8444-555555555551): leader
                 leader pve1, term 7, agreed 42, applied 42
                 3 voters, 2 reachable: can lose none
-                level 1, all can follow 2
+                level 1, all members support level 2
                 log 1 to 42, 8 MiB; snapshot at 30 of 120.5 KiB, 1 h ago
                 zones are equal on all nodes that answered, at 40
 
@@ -72,7 +72,7 @@ import control_fixture
                 node pve1 (11111111-2222-4333-8444-555555555551): candidate
                 no leader, term 9, agreed 42, applied 42
                 3 voters: no quorum, changes are not possible, DNS still answers
-                level 1, all can follow 2
+                level 1, all members support level 2
                 log 1 to 42, 8 MiB; no snapshot yet
                 ZONES DIFFER between nodes at 40; report this with the logs of all nodes
                   NODE  DIGEST
@@ -157,7 +157,7 @@ import control_fixture
         let joining = try await service.join(.init(token: FakeService.token))
         #expect(
             joining.text
-                == head + "It is joining; pipamctl cluster status shows how far it is.\n")
+                == head + "It is joining; pipamctl cluster status shows the progress.\n")
         #expect(!joining.needsAttention)
         let waiting = ClusterJoinAnswer(
             id: joining.id, name: joining.name, node: joining.node, standing: .awaitingReplace)
@@ -196,7 +196,7 @@ import control_fixture
                 pve1 (11111111-2222-4333-8444-555555555551) goes on alone as cluster \
                 00112233445566778899aabbccddeeff, from index 42.
 
-                Have to join again:
+                Hosts that must join again:
                   pve2 (21111111-2222-4333-8444-555555555552)
                   pve3 (31111111-2222-4333-8444-555555555553)
 

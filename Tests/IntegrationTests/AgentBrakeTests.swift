@@ -151,7 +151,7 @@ extension PublishingTests {
             #expect(try lab.agent.control("collect").status == 0)
             let applied = try lab.agent.control("plan", "apply")
             #expect(applied.status == 2, "\(applied)")
-            #expect(applied.output.contains("1 conflict; pipamctl conflicts"), "\(applied)")
+            #expect(applied.output.contains("1 conflict; see pipamctl conflicts"), "\(applied)")
             #expect(try counts(lab) == [3, 3])
         }
 

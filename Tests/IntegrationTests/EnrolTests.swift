@@ -60,7 +60,7 @@ import Testing
         #expect(second.output == "nothing to do\n")
         let rotated = try enroll("a", "--rotate-ca")
         #expect(rotated.status == 0)
-        #expect(rotated.output.contains("made a new authority"))
+        #expect(rotated.output.contains("made a new CA"))
         #expect(try enroll("a", "--new-cluster").status == 1)
         #expect(try enroll("a", "--forget", "nobody").status == 1)
     }
@@ -157,7 +157,7 @@ import Testing
         }
         let known = try asUser("a")
         #expect(known.status == 0, "\(known)")
-        #expect(known.errors.contains("trying again later: this node runs with what it has"))
+        #expect(known.errors.contains("trying again later: this node runs with its current"))
         #expect(try asUser("b").status == 75)
         // A key that is not the agent's is replaced.
         try FileManager.default.setAttributes(

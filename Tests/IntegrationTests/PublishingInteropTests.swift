@@ -177,7 +177,8 @@ extension PublishingTests {
             for words in [["reconcile"], ["reconcile", "--approve"]] {
                 let outcome = try lab.agent.outcome(words)
                 #expect(outcome.status == 2)
-                #expect(outcome.errors.contains("publishing is paused; pipamctl publish resume"))
+                #expect(
+                    outcome.errors.contains("publishing is paused; run pipamctl publish resume"))
             }
             #expect(try lab.agent.control("plan", "apply").status == 1)
             #expect(try await lab.powerDNS.writes() == 0)

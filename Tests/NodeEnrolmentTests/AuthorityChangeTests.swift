@@ -38,13 +38,13 @@ import Testing
         #expect(try await lab.enroll("a").done.isEmpty)
         #expect(try fingerprints("b") == [old])
         let second = try await lab.enroll("b")
-        #expect(!second.done.contains { $0.contains("issues from now on") })
+        #expect(!second.done.contains { $0.contains("issues certificates from now on") })
         #expect(try fingerprints("b") == [old, new])
         try expectTrust()
 
         lab.now += 61
         let third = try await lab.enroll("b")
-        #expect(third.done.first == "the new authority issues from now on")
+        #expect(third.done.first == "the new CA issues certificates from now on")
         #expect(try fingerprints("b") == [new, old])
         #expect(third.view?.nodes.map(\.issuer).filter { $0 == new }.count == 1)
         try expectTrust()
@@ -87,7 +87,7 @@ import Testing
         lab.now += 30 * EnrolmentLab.day
         #expect(try await lab.enroll("a").done.isEmpty)
         let report = try await lab.enroll("a") { $0.forgotten = gone }
-        #expect(report.done.contains("the new authority issues from now on"))
+        #expect(report.done.contains("the new CA issues certificates from now on"))
     }
 
     @Test func anOldHostThatWasOffForMonthsComesBack() async throws {

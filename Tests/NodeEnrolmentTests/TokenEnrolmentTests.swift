@@ -161,7 +161,8 @@ import Testing
         let before = try lab.credentials("b")
         let stranger = await enrolment.answer(
             pending.question, from: .stranger, nowSeconds: lab.now)
-        #expect(stranger == .refused(reason: "only a member may ask that", isTransient: false))
+        #expect(
+            stranger == .refused(reason: "only a member may make this request", isTransient: false))
         let founderNode = try #require(founder.identity?.node)
         let wrong = await enrolment.answer(
             pending.question, from: .member(founderNode, .full), nowSeconds: lab.now)
@@ -317,7 +318,7 @@ import Testing
             Issue.record("another host's certificate was signed")
             return
         }
-        #expect(reason.contains("enrols itself"))
+        #expect(reason.contains("from its own pipam enroll"))
     }
 
     @Test func withoutRootTheAnswerIsToAskAgain() async throws {

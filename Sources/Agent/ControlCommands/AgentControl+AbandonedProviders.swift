@@ -60,11 +60,16 @@ extension AgentControl {
     ) throws(ControlError) -> any Reconciler {
         guard name.hasPrefix("webhook.") else {
             throw .conflict(
-                "the key of \(name) left the configuration with it",
+                """
+                pipam cannot reach \(name), since its key was removed from the configuration with \
+                it
+                """,
                 remedy:
-                    "put [dns.\(name)] back, run pipam clean --provider \(name), take it out "
-                    + "again, and run pipamctl publish resume; then, or to leave the records, add "
-                    + "--forget")
+                    """
+                    put [dns.\(name)] back, run pipam clean --provider \(name), remove the section \
+                    again, and run pipamctl publish resume; after that, or to leave the records \
+                    there, run pipam clean --provider \(name) --forget
+                    """)
         }
         var settings = WebhookSettings(
             name: name, baseURL: ledger.address, cluster: cluster,

@@ -21,7 +21,7 @@ extension AgentControl {
 
     private func takeOver(_ request: AdoptRequest) async throws(ControlError) -> AdoptAnswer {
         if !request.dryRun, await stateStore.read(\.isPublishingPaused) {
-            throw .conflict("publishing is paused", remedy: "pipamctl publish resume")
+            throw .conflict("publishing is paused", remedy: "run pipamctl publish resume")
         }
         var adopted: [EntryItem] = []
         var conflicts: [Conflict] = []
@@ -71,7 +71,7 @@ extension AgentControl {
         try checkReading()
         let before = await stateStore.read(\.index)
         if let failure = await collectNow() {
-            throw .unavailable("nothing was collected: \(failure)", remedy: "pipamctl status")
+            throw .unavailable("nothing was collected: \(failure)", remedy: "see pipamctl status")
         }
         let parts = parts.current
         let (guests, after) = await stateStore.read { ($0.guests.count, $0.index) }
@@ -112,7 +112,7 @@ extension AgentControl {
         _ request: ReconcileRequest
     ) async throws(ControlError) -> ReconcileAnswer {
         if !request.dryRun, await stateStore.read(\.isPublishingPaused) {
-            throw .conflict("publishing is paused", remedy: "pipamctl publish resume")
+            throw .conflict("publishing is paused", remedy: "run pipamctl publish resume")
         }
         if request.force, !request.dryRun { try await propose([.releaseBrake(.zones)]) }
         var plans = await ownPlans()

@@ -74,7 +74,10 @@ extension AgentControl {
     func requireAddressTable(for wish: String) async throws(ControlError) {
         guard await !stateStore.read(\.rules.sharesAddressTable) else { return }
         throw .unavailable(
-            "\(wish) needs level 3, and a member runs an earlier version",
+            """
+            \(wish) needs a newer version of pipam on every host (level 3), and a member runs an \
+            earlier version
+            """,
             remedy: "upgrade all hosts; pipamctl cluster members shows their versions")
     }
 
@@ -180,7 +183,7 @@ extension AgentControl {
             let held = await stateStore.read { $0.claim(of: key, in: pool) }
             if let held, held.address != address {
                 throw .addressConflict(
-                    "\(key) holds \(held.address) there", remedy: "pipamctl address list",
+                    "\(key) holds \(held.address) there", remedy: "see pipamctl address list",
                     AddressConflict(.otherGrant))
             }
             fence = fence ?? held?.grantedAtIndex
@@ -191,7 +194,7 @@ extension AgentControl {
     // MARK: Parsing requests
 
     private static func invalid(_ field: String, _ text: String) -> ControlError {
-        .invalid("\(field): \"\(text)\" is none", remedy: "pipamctl address claim --help")
+        .invalid("\(field): \"\(text)\" is not valid", remedy: "see pipamctl address claim --help")
     }
 
     /// - `user`: the user whose key the request names, if any.
@@ -251,23 +254,28 @@ extension AgentControl {
         case .otherGrant: kind = .otherGrant
         case .claimsFull: kind = .claimsFull
         case .unknownSubnet:
-            return .notFound("\(refusal)", remedy: "name the subnet in the settings")
-        default: return .invalid("\(refusal)", remedy: "pipamctl address claim --help")
+            return .notFound(
+                "\(refusal)", remedy: "declare the network first; see pipamctl network add --help")
+        default: return .invalid("\(refusal)", remedy: "see pipamctl address claim --help")
         }
         if RemoteCaller.current?.user.right == .nothing, [.held, .inUse, .excluded].contains(kind) {
             return .addressConflict(
-                "the address is taken, or the key has another one", remedy: "ask for any address",
+                "the address is in use, or the key already has another one",
+                remedy: "ask for any address",
                 AddressConflict(kind))
         }
         if kind == .subnetFull {
             return .addressConflict(
                 "\(refusal)",
-                remedy: "release some, or widen its ranges; see pipamctl network show",
+                remedy: """
+                    release some addresses, or widen the network's ranges; see pipamctl network \
+                    show
+                    """,
                 AddressConflict(kind))
         }
         if kind == .inUse || kind == .held { return await taken(refusal, at: address) }
         return .addressConflict(
-            "\(refusal)", remedy: "pipamctl address list", AddressConflict(kind))
+            "\(refusal)", remedy: "see pipamctl address list", AddressConflict(kind))
     }
 }
 

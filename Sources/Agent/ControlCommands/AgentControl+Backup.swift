@@ -21,20 +21,26 @@ extension AgentControl {
             guard let key = BackupKey.publicKey(text) else {
                 throw .invalid(
                     "the recipient is not a public key for backups",
-                    remedy: "openssl pkey -in KEY -pubout writes it, KEY being one of X25519")
+                    remedy: """
+                        create one with openssl pkey -in KEY -pubout, where KEY is an X25519 \
+                        private key
+                        """)
             }
             return key
         }
         let state = await stateStore.state
         guard state.cluster != nil else {
             throw .unavailable(
-                "this host has nothing of a cluster yet", remedy: "pipamctl cluster status")
+                "this host has no cluster state to back up yet",
+                remedy: "see pipamctl cluster status")
         }
         let needed = state.usedSecrets
         let secrets = signing.keys.secrets.all.filter { needed.contains($0.id) }
         guard secrets.count == needed.count else {
             throw .unavailable(
-                "this host does not know all secrets that keys are sealed with",
+                """
+                this host does not have all the secrets that the cluster's keys are encrypted with
+                """,
                 remedy: "run pipamctl backup on another host, or try again in a minute")
         }
         do {
@@ -43,7 +49,9 @@ extension AgentControl {
                 lines: headLines(state, isCurrent: isCurrent),
                 reader: reader, holdsKeys: !needed.isEmpty)
         } catch {
-            throw .unavailable("the backup cannot be made: \(error)", remedy: "see the agent's log")
+            throw .unavailable(
+                "the backup cannot be made: \(error)",
+                remedy: "see the agent's log: journalctl -u pipam")
         }
     }
 
@@ -139,8 +147,8 @@ extension AgentControl {
         let remedy =
             switch refusal.reason {
             case .ownRecords:
-                "restore into an empty cluster; pipamctl record remove takes records away"
-            case .ownZone: "restore into an empty cluster; pipamctl zone remove takes zones away"
+                "restore into an empty cluster; pipamctl record remove removes records"
+            case .ownZone: "restore into an empty cluster; pipamctl zone remove removes zones"
             case .otherKeys:
                 "run pipamctl zone dnssec disable \(refusal.detail), then the same with "
                     + "--parent-removed, then restore"
@@ -156,7 +164,7 @@ extension AgentControl {
         } catch let error as ClusterStateError where error.isOfLaterVersion {
             throw BackupFile.later(than: text)
         } catch {
-            throw .invalid("the backup cannot be read: \(error)", remedy: "take another one")
+            throw .invalid("the backup cannot be read: \(error)", remedy: "use another backup")
         }
     }
 
@@ -207,16 +215,21 @@ extension RestoreAnswer {
         let problem = otherFile.map { path in
             ReportedProblem(
                 about: "settings",
-                message: "\(path) has other settings than the backup; they count again at once, "
-                    + "or wait for pipamctl plan apply if they would remove names",
+                message: """
+                    \(path) has other settings than the backup; the file's settings apply again at \
+                    once, or wait for pipamctl plan apply if they would remove names
+                    """,
                 remedy: "if the backup is right, put its settings into that file")
         }
         let lost = displaced.first.map { claim in
             ReportedProblem(
                 about: "claims",
                 message:
-                    "\(displaced.count) of the backup's are left out, such as \(claim.address) "
-                    + "for \(claim.key): this cluster has given out the address or the key since",
+                    """
+                    \(displaced.count) of the backup's claims are left out, such as \
+                    \(claim.address) for \(claim.key): this cluster has given out the address or \
+                    the key since
+                    """,
                 remedy: "check that no two hosts use one address")
         }
         self.init(

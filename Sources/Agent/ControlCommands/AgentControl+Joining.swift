@@ -45,7 +45,7 @@ extension AgentControl {
         _ request: ClusterJoinRequest
     ) async throws(ControlError) -> ClusterJoinAnswer {
         guard let cluster else {
-            throw .unavailable("no agent runs here", remedy: "systemctl start pipam")
+            throw .unavailable("no agent runs here", remedy: "run systemctl start pipam")
         }
         guard cluster.current == nil else {
             let isAlone = await stateStore.read { $0.members.count } < 2
@@ -54,7 +54,7 @@ extension AgentControl {
                 remedy: isAlone
                     ? "it is the only member, so stop the agent, empty data_dir, set "
                         + "cluster.directory = \"\" and start it again"
-                    : "pipamctl cluster leave first")
+                    : "run pipamctl cluster leave first")
         }
         let token: JoinToken
         do {
@@ -81,7 +81,7 @@ extension AgentControl {
             // The error names the remedy itself.
             throw .unavailable("\(error)", remedy: "")
         } catch {
-            throw .unavailable("\(error)", remedy: "pipamctl cluster status")
+            throw .unavailable("\(error)", remedy: "see pipamctl cluster status")
         }
     }
 

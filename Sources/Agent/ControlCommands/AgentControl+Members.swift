@@ -26,7 +26,7 @@ extension AgentControl {
         let (cluster, membership) = try member()
         let view = await stateStore.read { ClusterFacts($0) }
         guard let own = view.members[cluster.identity.node] else {
-            throw .conflict("this host is not a member", remedy: "pipamctl cluster status")
+            throw .conflict("this host is not a member", remedy: "see pipamctl cluster status")
         }
         guard view.list.count > 1 else {
             throw .conflict(
@@ -64,11 +64,11 @@ extension AgentControl {
         guard let old = before.list.first(where: { $0.name == request.node && $0.successor == nil })
         else {
             throw .notFound(
-                "no member is called \(request.node)", remedy: "pipamctl cluster members")
+                "no member is called \(request.node)", remedy: "see pipamctl cluster members")
         }
         let receipt = try await submit(.allowReplacement(name: request.node))
         if let refusal = receipt.outcomes.first?.refusal {
-            throw .conflict("\(refusal)", remedy: "pipamctl cluster members")
+            throw .conflict("\(refusal)", remedy: "see pipamctl cluster members")
         }
         // The new node repeats its request within seconds.
         let deadline = ContinuousClock.now + .seconds(20)
@@ -97,7 +97,7 @@ extension AgentControl {
             let (cluster, membership) = try member()
             let view = await stateStore.read { ClusterFacts($0) }
             guard let own = view.members[cluster.identity.node] else {
-                throw .conflict("this host is not a member", remedy: "pipamctl cluster status")
+                throw .conflict("this host is not a member", remedy: "see pipamctl cluster status")
             }
             var wanted: ReplicaID?
             if let text = request.node {
@@ -106,7 +106,7 @@ extension AgentControl {
                 else {
                     throw .conflict(
                         "\(target.name) cannot lead: it does not vote, or is a witness",
-                        remedy: "pipamctl cluster members")
+                        remedy: "see pipamctl cluster members")
                 }
                 membership.host.transfer(to: id)
                 wanted = id
@@ -147,18 +147,22 @@ extension AgentControl {
         let (_, membership) = try self.member()
         guard let status = await membership.host.currentStatus(),
             let id = ReplicaID(member.replica)
-        else { throw .unavailable("the log is not open", remedy: "try again") }
+        else { throw .unavailable("the cluster's log is not open", remedy: "try again") }
         guard id != status.id else {
             throw .conflict(
                 "\(member.name) leads; it cannot take itself out",
-                remedy: "pipamctl cluster leave there, or pipamctl cluster transfer first")
+                remedy: """
+                    run pipamctl cluster leave on that host, or pipamctl cluster transfer first
+                    """)
         }
         let left = status.configuration.voters.filter { $0 != id }
         let alive = left.count { $0 == status.id || status.progress[$0]?.isRecentlyActive == true }
         guard isForced || alive > left.count / 2 else {
             throw .conflict(
-                "of the \(left.count) voters left only \(alive) answer: nothing could be changed "
-                    + "any more", remedy: "bring one back first, or --force")
+                """
+                only \(alive) of the \(left.count) remaining voters answer, so the cluster would \
+                lose its quorum
+                """, remedy: "bring one back first, or add --force")
         }
         try await change(.remove(id), membership.host) { !$0.members.keys.contains(member.node) }
         let view = await stateStore.read { ClusterFacts($0) }
@@ -184,10 +188,10 @@ extension AgentControl {
             case .accepted, .busy: break
             case .notLeader:
                 throw .unavailable(
-                    "this host leads no longer",
+                    "this host is no longer the leader",
                     remedy: "try again; if no majority is left, pipamctl status says what to do")
             case .impossible:
-                throw .conflict("no voter would be left", remedy: "pipamctl cluster members")
+                throw .conflict("no voter would be left", remedy: "see pipamctl cluster members")
             }
             for _ in 0..<10 {
                 if await stateStore.read(isDone) { return }
@@ -196,17 +200,20 @@ extension AgentControl {
         }
         throw .unknownOutcome(
             "the members did not agree in time: the change may still take effect",
-            remedy: "pipamctl cluster members")
+            remedy: "see pipamctl cluster members")
     }
 
     private func member(called text: String) async throws(ControlError) -> Member {
         let found = await stateStore.read { ClusterFacts($0).members(called: text) }
         guard let member = found.first else {
-            throw .notFound("no member is called \(text)", remedy: "pipamctl cluster members")
+            throw .notFound("no member is called \(text)", remedy: "see pipamctl cluster members")
         }
         guard found.count == 1 else {
             throw .conflict(
-                "\(text) may be \(found.map { "\($0.node)" }.joined(separator: " or "))",
+                """
+                \(text) is ambiguous: it matches \
+                \(found.map { "\($0.node)" }.joined(separator: " or "))
+                """,
                 remedy: "give more of its id")
         }
         return member
@@ -219,14 +226,16 @@ extension AgentControl {
             if lead.leader != nil, !lead.isOurs { return }
             try await pause()
         }
-        throw .unavailable("nobody leads now", remedy: "pipamctl cluster status")
+        throw .unavailable("the cluster has no leader now", remedy: "see pipamctl cluster status")
     }
 
     private func pause() async throws(ControlError) {
         do {
             try await Task.sleep(for: .milliseconds(100))
         } catch {
-            throw .unknownOutcome("given up", remedy: "pipamctl cluster status")
+            throw .unknownOutcome(
+                "the request was cancelled before its outcome was known",
+                remedy: "see pipamctl cluster status")
         }
     }
 }

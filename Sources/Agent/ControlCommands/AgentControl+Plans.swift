@@ -70,7 +70,7 @@ extension AgentControl {
         guard !isPaused || request.provider == Self.ownName else {
             let approved = settings == nil ? "" : "the settings are in force now, but "
             throw .conflict(
-                "\(approved)publishing is paused", remedy: "pipamctl publish resume")
+                "\(approved)publishing is paused", remedy: "run pipamctl publish resume")
         }
         var zones: [ApplyAnswer.AppliedZone] = []
         if request.provider == nil || request.provider == Self.ownName {
@@ -101,7 +101,8 @@ extension AgentControl {
         guard isMeant || (request.provider == nil && request.zone == nil) else { return nil }
         guard await stateStore.read({ $0.pendingSettings != nil }) else {
             guard isMeant else { return nil }
-            throw .conflict("no settings wait", remedy: "pipamctl config diff")
+            throw .conflict(
+                "no settings are waiting for approval", remedy: "see pipamctl config diff")
         }
         let held = try await settle(isApproved: true)
         return AppliedSettings(version: held.version, names: held.names)
@@ -122,7 +123,10 @@ extension AgentControl {
         let remedy =
             isMeant
             ? "if it is right, run pipamctl plan apply --force"
-            : "our zones go together: if all of it is right, plan apply --force without --zone"
+            : """
+            pipam's own zones are released together: if all their changes are right, run pipamctl \
+            plan apply --force without --zone
+            """
         return held.filter { request.zone == nil || $0.zone == request.zone }.map { plan in
             ApplyAnswer.AppliedZone(
                 provider: Self.ownName, zone: plan.zone, isNewlyApproved: false,
@@ -205,8 +209,8 @@ extension PublishingReport {
                 ApplyAnswer.AppliedZone(
                     provider: provider, zone: "-", isNewlyApproved: false, done: 0,
                     left: homeless.count,
-                    problem: "no zone there for \(homeless.count) of pipam's records",
-                    remedy: "pipamctl conflicts"))
+                    problem: "the provider has no zone for \(homeless.count) of pipam's records",
+                    remedy: "see pipamctl conflicts"))
         }
         return applied
     }
@@ -219,7 +223,9 @@ extension PublishingReport {
         }
         let conflicts = zone.conflictCount + zone.refused.count
         if conflicts > 0 {
-            return (conflicts == 1 ? "1 conflict" : "\(conflicts) conflicts", "pipamctl conflicts")
+            return (
+                conflicts == 1 ? "1 conflict" : "\(conflicts) conflicts", "see pipamctl conflicts"
+            )
         }
         return zone.brake.map { reason in
             (reason.description, "if it is right, run pipamctl plan apply --force")

@@ -15,11 +15,12 @@ extension AgentControl {
         let (cluster, membership) = try member()
         let view = await stateStore.read { ClusterFacts($0) }
         guard let own = view.members[cluster.identity.node] else {
-            throw .conflict("this host is not a member", remedy: "pipamctl cluster status")
+            throw .conflict("this host is not a member", remedy: "see pipamctl cluster status")
         }
         if let leader = await stateStore.lead.leader, let node = view.node(of: leader.number) {
             throw .conflict(
-                "\(node.name) leads: the majority is there", remedy: "pipamctl cluster status")
+                "no recovery is needed: \(node.name) leads, so the cluster still has its majority",
+                remedy: "see pipamctl cluster status")
         }
         if let name = await cluster.removals.successor() {
             throw .conflict(
@@ -29,7 +30,7 @@ extension AgentControl {
         do {
             try await cluster.goOnAlone()
         } catch {
-            throw .unavailable("\(error)", remedy: "see the agent's log")
+            throw .unavailable("\(error)", remedy: "see the agent's log: journalctl -u pipam")
         }
         return ClusterRecoverAnswer(
             id: "\(membership.cluster)", node: ClusterNode(own), index: view.index,

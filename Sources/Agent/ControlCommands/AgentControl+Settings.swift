@@ -44,7 +44,7 @@ extension AgentControl {
                 outcome: .refused, index: receipt.index, baseVersion: view.version,
                 version: after.version, changed: changed, reason: "\(refusal)",
                 remedy: refusal.reason == .settingsConflict
-                    ? "look at pipamctl config diff again" : "correct the file")
+                    ? "check pipamctl config diff again" : "correct the file")
         default:
             throw .broken("the settings were not applied", remedy: "")
         }
@@ -64,19 +64,20 @@ extension AgentControl {
     /// Approves or drops the waiting settings. Throws if there are none.
     func settle(isApproved: Bool) async throws(ControlError) -> HeldSettings {
         guard let held = await stateStore.read({ SettingsView($0).held }) else {
-            throw .conflict("no settings wait", remedy: "pipamctl config diff")
+            throw .conflict(
+                "no settings are waiting for approval", remedy: "see pipamctl config diff")
         }
         let receipt = try await submit(
             .settleSettings(version: held.version, isApproved: isApproved))
         if let refusal = receipt.outcomes.first?.refusal {
-            throw .conflict("\(refusal)", remedy: "pipamctl plan show")
+            throw .conflict("\(refusal)", remedy: "see pipamctl plan show")
         }
         return held
     }
 
     private func ownSettings() throws(ControlError) -> (file: String, settings: ClusterSettings) {
         guard let files else {
-            throw .unavailable("no agent runs here", remedy: "systemctl start pipam")
+            throw .unavailable("no agent runs here", remedy: "run systemctl start pipam")
         }
         return (files.path, files.settings)
     }

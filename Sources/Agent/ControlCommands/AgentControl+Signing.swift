@@ -38,7 +38,7 @@ extension AgentControl {
             return SigningListAnswer(index: index, time: now, zones: zones)
         }
         throw .notFound(
-            "\(zone) is not signed", remedy: "pipamctl zone dnssec enable \(zone)")
+            "\(zone) is not signed", remedy: "run pipamctl zone dnssec enable \(zone)")
     }
 
     package func enableSigning(
@@ -52,7 +52,7 @@ extension AgentControl {
                 throw .invalid(reason, remedy: "leave --denial out")
             }
             if let refusal = KeySchedule.objection(to: policy) {
-                throw .invalid("\(refusal)", remedy: "give other times")
+                throw .invalid("\(refusal)", remedy: "give another --signature-life or --key-ttl")
             }
             try await waitForSecret()
             let now = WallClock.nowSeconds()
@@ -74,7 +74,7 @@ extension AgentControl {
         _ request: SigningRollRequest
     ) async throws(ControlError) -> SigningListAnswer {
         guard request.tag == nil || request.algorithm == nil else {
-            throw .invalid("all keys get another algorithm together", remedy: "give no tag")
+            throw .invalid("a change of algorithm replaces all keys", remedy: "give no tag")
         }
         if await stateStore.lead.isOurs { try await waitForSecret() }
         let call = try ControlCall.rollKey(request)
@@ -118,7 +118,8 @@ extension AgentControl {
     }
 
     private static func keyError(_ refusal: KeyRefusal) -> ControlError {
-        .conflict("\(refusal)", remedy: "pipamctl zone dnssec status tells what it waits for")
+        .conflict(
+            "\(refusal)", remedy: "pipamctl zone dnssec status shows what the zone is waiting for")
     }
 
     package func confirmParent(
@@ -132,7 +133,7 @@ extension AgentControl {
                 let early = signers.first(where: { $0.stage == .presigning })
             {
                 throw .conflict(
-                    "the parent should not have key \(early.tag) yet",
+                    "the parent zone must not have the DS record of key \(early.tag) yet",
                     remedy: "wait until pipamctl zone dnssec status asks for it")
             }
             let seen = try Self.key(request.tag, of: apex, signed) { key in
@@ -140,7 +141,7 @@ extension AgentControl {
             }
             guard seen.role.signsKeys else {
                 throw .invalid(
-                    "the parent need not know key \(seen.tag)",
+                    "key \(seen.tag) is a ZSK, which needs no DS record in the parent zone",
                     remedy: "pipamctl zone dnssec status shows DS records")
             }
             let keys = signed.keys.map { key in
@@ -171,7 +172,7 @@ extension AgentControl {
             guard signed.policy.isLeaving || !signed.isServed else {
                 throw .conflict(
                     "the parent of \(apex) was not told to remove its DS records",
-                    remedy: "pipamctl zone dnssec disable \(apex), then wait until they are gone")
+                    remedy: "run pipamctl zone dnssec disable \(apex); wait until they are gone")
             }
             let receipt = try await submit(.unsignZone(apex, base: signed.version))
             if let refusal = receipt.outcomes.first?.refusal { throw Self.signingError(refusal) }
@@ -227,7 +228,7 @@ extension AgentControl {
         case .noSuchZone, .notSigned:
             .notFound("\(refusal)", remedy: "pipamctl zone list shows the zones")
         case .signingChanged:
-            .conflict("\(refusal)", remedy: "look at pipamctl zone dnssec status; try again")
+            .conflict("\(refusal)", remedy: "check pipamctl zone dnssec status; try again")
         default: .invalid("\(refusal)", remedy: "correct it")
         }
     }
@@ -253,7 +254,7 @@ extension AgentControl {
         }
         guard let signed else {
             throw .notFound(
-                "\(apex) is not signed", remedy: "pipamctl zone dnssec enable \(apex)")
+                "\(apex) is not signed", remedy: "run pipamctl zone dnssec enable \(apex)")
         }
         return (apex, signed)
     }
@@ -291,7 +292,10 @@ extension AgentControl {
             guard ContinuousClock.now < end, !Task.isCancelled else {
                 if isKnown, spread.isSafe { return }
                 throw .unavailable(
-                    "the cluster's secret is on \(spread.holders) of \(spread.members) hosts",
+                    """
+                    the secret that encrypts keys has reached only \(spread.holders) of \
+                    \(spread.members) hosts
+                    """,
                     remedy: "pipamctl cluster members shows who is down; try again")
             }
             do { try await Task.sleep(for: .milliseconds(100)) } catch { continue }
@@ -306,7 +310,7 @@ extension AgentControl {
             return try signing.keys.make(
                 role, policy, of: apex, beside: keys, stage: stage, atSeconds: seconds)
         } catch {
-            throw .unavailable("\(error)", remedy: "try again in some seconds")
+            throw .unavailable("\(error)", remedy: "try again in a few seconds")
         }
     }
 }

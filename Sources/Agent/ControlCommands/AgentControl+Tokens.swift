@@ -13,7 +13,7 @@ extension AgentControl {
         let caller = RemoteCaller.current?.user
         if let caller, let user, user != caller.name {
             throw .notPermitted(
-                "the claims of \(user) are not those of \(caller.name)",
+                "\(caller.name) may not change the claims of \(user)",
                 remedy: "on a host, run pipamctl address release --user")
         }
         guard let owner = caller?.hasToken ?? false ? caller?.name : user else { return nil }
@@ -58,7 +58,7 @@ extension AgentControl {
             !ranges.contains(where: { $0.contains(wanted.first) && $0.contains(wanted.last) })
         else { return }
         throw .addressConflict(
-            "\(wanted) lies outside the ranges of \(pool)",
+            "\(wanted) is outside the ranges of \(pool)",
             remedy: "stay within \(ranges.map(\.description).joined(separator: " or "))",
             AddressConflict(.outsideRange))
     }

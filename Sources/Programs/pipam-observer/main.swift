@@ -9,7 +9,7 @@ private let usage = """
     Reports this host's guests to the agent (pipam(8)).
 
       --socket PATH      where the agent connects (/run/pipam-observer/socket)
-      --root DIRECTORY   look for Proxmox's files below this directory
+      --root DIRECTORY   read Proxmox's files under this directory
       --once             list the guests' interfaces with VLAN, bridge and uplinks, and exit
     """
 

@@ -26,7 +26,7 @@ struct Enroll: AsyncParsableCommand {
     @Flag(help: "Do nothing on a host that shares no directory with others.")
     var ifShared = false
 
-    @Flag(name: .customLong("rotate-ca"), help: "Replace the certificate authority.")
+    @Flag(name: .customLong("rotate-ca"), help: "Replace the cluster's CA.")
     var rotateCA = false
 
     @Option(help: "Forget a node that is gone for good, by its UUID.")

@@ -59,9 +59,8 @@ struct Clean: AsyncParsableCommand {
         abstract: "Remove all of pipam's records from other servers, and pause writing to them.",
         discussion: """
             Uses the agent if one runs. Records without pipam's mark, and records that somebody \
-            changed by hand, stay. At IPAM servers, what people made or added to is released: it \
-            stays without the mark. pipamctl publish resume writes everything again. \
-            \(statuses)
+            changed by hand, stay. At IPAM servers, objects that people created or edited stay, \
+            and only lose the mark. pipamctl publish resume writes everything again. \(statuses)
             """)
 
     @OptionGroup var common: CommonOptions

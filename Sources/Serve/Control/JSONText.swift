@@ -10,7 +10,9 @@ package enum JSONText {
         do {
             return Array(try encoder.encode(message)) + [UInt8(ascii: "\n")]
         } catch {
-            throw .broken("a message cannot be written as JSON: \(error)", remedy: "report this")
+            throw .broken(
+                "a message cannot be written as JSON: \(error)",
+                remedy: "report this as a bug in pipam")
         }
     }
 

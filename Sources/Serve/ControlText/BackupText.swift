@@ -10,7 +10,7 @@ extension RestoreAnswer {
             Wording.count(zones, "zone"), Wording.count(records, "record set"),
             Wording.count(claims, "claim"), Wording.count(signedZones, "signed zone"),
             Wording.count(settings, "setting"), guests.map { Wording.count($0, "guest") },
-            provisionedRecords.map { Wording.count($0, "record set") + " of Foreman's" },
+            provisionedRecords.map { Wording.count($0, "record set") + " from Foreman" },
             reservations.map { Wording.count($0, "reservation") },
         ].compactMap(\.self)
         let file = settingsFile.map { text in

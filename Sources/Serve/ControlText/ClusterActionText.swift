@@ -24,7 +24,7 @@ extension ClusterJoinAnswer {
                 + "A member has its name; on a member, pipamctl cluster replace \(node.name) lets "
                 .printable + "it in.\n"
         case .joining, .unjoined, .removed:
-            return head + "It is joining; pipamctl cluster status shows how far it is.\n"
+            return head + "It is joining; pipamctl cluster status shows the progress.\n"
         }
     }
 
@@ -65,6 +65,6 @@ extension ClusterRecoverAnswer {
 
     package var text: String {
         "\(node.name) (\(node.id)) goes on alone as cluster \(id), from index \(index).".printable
-            + "\n" + section("Have to join again", lost.map { "\($0.name) (\($0.id))" })
+            + "\n" + section("Hosts that must join again", lost.map { "\($0.name) (\($0.id))" })
     }
 }

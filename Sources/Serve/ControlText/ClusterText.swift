@@ -70,7 +70,7 @@ extension ClusterStatusAnswer {
     }
 
     private var levelNote: String {
-        highestLevel > level ? ", all can follow \(highestLevel)" : ""
+        highestLevel > level ? ", all members support level \(highestLevel)" : ""
     }
 
     private var logLine: String {

@@ -46,8 +46,8 @@ extension GuestAnswer {
             + items("NAME", names, withInterface: false) + "\n"
             + items("ADDRESS", addresses, withInterface: true)
             + recordTable + section("Set with pipamctl guest set", overrides?.lines ?? [])
-            + driftSection(drifts) + section("Heard on its ports", heard)
-            + section("Asked on its ports", questions)
+            + driftSection(drifts) + section("Seen in its network traffic", heard)
+            + section("ARP probes sent to it", questions)
             + section("Other guests have the same address", (duplicates ?? []).map(\.line))
             + section(
                 "Not published",

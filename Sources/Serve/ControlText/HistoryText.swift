@@ -82,7 +82,7 @@ extension HistoryAnswer: TabularAnswer {
     private var undoLines: [String] {
         (undoable ?? []).compactMap { index in
             items.first { $0.index == index }.map { item in
-                "pipamctl undo \(index) takes back: \(item.cause), \(item.subject)".printable
+                "pipamctl undo \(index) undoes: \(item.cause), \(item.subject)".printable
             }
         }
     }

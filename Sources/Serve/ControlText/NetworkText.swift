@@ -59,7 +59,7 @@ extension NetworkAnswer: TabularAnswer {
     package var text: String {
         network.head + section("Conflicts", conflicts.map(\.sentence)) + "\n"
             + AddressRow.table(rows, now: time)
-            + (next.map { "There are more; --from \($0) goes on.\n" } ?? "")
+            + (next.map { "There are more rows; --from \($0) shows them.\n" } ?? "")
     }
 }
 
@@ -67,7 +67,7 @@ extension NetworkChangeAnswer {
     package var text: String {
         let subject = "Network \(name) (\(prefix))".printable
         if let held { return "\(subject) is not changed yet.\n\n" + held.text }
-        let first = outcome == .unchanged ? "is so already" : "was \(outcome.rawValue)"
+        let first = outcome == .unchanged ? "is unchanged" : "was \(outcome.rawValue)"
         guard let network else { return "\(subject) \(first).\n" }
         let names =
             if network.noNames ?? false {

@@ -16,7 +16,7 @@ extension RecordChangeAnswer {
         }
         text += "\(zone): \(summary)".printable + "\n"
         if canUndo ?? false {
-            text += "pipamctl zone undo \(zone) takes it back".printable + "\n"
+            text += "To undo this: pipamctl zone undo \(zone)".printable + "\n"
         }
         return text
     }

@@ -4,15 +4,17 @@ import TerminalText
 extension NetworkScanAnswer {
     /// One line for each step.
     package var progress: String {
-        "\(asked) of \(total) addresses asked, \(Wording.count(devices.count, "device")) so far"
+        "\(asked) of \(total) addresses probed, \(Wording.count(devices.count, "device")) so far"
     }
 
     package var text: String {
         var table = TextTable("ADDRESS", "MAC")
         for device in devices { table.append(device.address, device.mac) }
         let summary =
-            "\(host) asked for the \(total) addresses of \(prefix) from \(sender). "
-            + "\(Wording.count(devices.count, "device")) answered, besides guests and hosts."
+            """
+            \(host) probed the \(total) addresses of \(prefix) from \(sender). \
+            \(Wording.count(devices.count, "device")) answered, besides guests and hosts.
+            """
         let left = proxies.map {
             "\($0) is left out: it answers for too many addresses, as with proxy ARP."
         }

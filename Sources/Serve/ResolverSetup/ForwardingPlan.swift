@@ -62,7 +62,9 @@ package struct ForwardingPlan: Hashable, Sendable {
         guard !endpoints.isEmpty else {
             throw .unavailable(
                 "no agent answers DNS queries",
-                remedy: "pipamctl status says why; nameserver.listen says where they should")
+                remedy: """
+                    pipamctl status says why; check nameserver.listen in /etc/pipam/config.toml
+                    """)
         }
     }
 

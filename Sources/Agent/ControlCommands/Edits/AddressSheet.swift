@@ -24,7 +24,8 @@ struct AddressSheet {
     init(_ octets: [UInt8]) throws(ControlError) {
         let lines = RecordList.lines(of: octets)
         guard !lines.prefix(1).joined().hasPrefix("PK\u{3}\u{4}") else {
-            throw .invalid("the file is a workbook, and no text", remedy: "save it as CSV")
+            throw .invalid(
+                "the file is a spreadsheet workbook, not a text file", remedy: "save it as CSV")
         }
         // Spreadsheets may have a title or "sep=;" above the head.
         let start = lines.prefix(RecordTable.headLimit).firstIndex { SheetColumns(head: $0) != nil }
@@ -59,7 +60,8 @@ struct AddressSheet {
         }
         guard let row else { return }
         throw .invalid(
-            "line \(row.line): a quote is not closed", remedy: "write \"\" for one in a text")
+            "line \(row.line): a quote is not closed",
+            remedy: "write \"\" for a quote inside a field")
     }
 
     private mutating func add(_ cells: [String], _ columns: SheetColumns, line: Int)
@@ -144,7 +146,7 @@ struct AddressSheet {
                     remedy: "correct it; nothing was imported")
             } else if found.isEmpty {
                 remarks.append(
-                    (line, "\"\(cell)\" is not the address of one machine, and is left out"))
+                    (line, "\"\(cell)\" is not the address of one host, and is left out"))
                 break
             }
         }

@@ -38,7 +38,9 @@ extension AgentControl {
         if let vmid = request.vmid, missing.isEmpty {
             throw .notFound(
                 "pipam does not wait for a guest \(vmid)",
-                remedy: "pipamctl guest list shows those that are not back after a restore")
+                remedy: """
+                    pipamctl guest list shows the guests that are still missing after a restore
+                    """)
         }
         return try await make(.forget(missing.keys.sorted()), in: state, isDryRun: request.dryRun)
     }
@@ -94,17 +96,21 @@ extension AgentControl {
         case .addressTaken:
             .conflict(
                 "\(refusal)",
-                remedy: "take another address; pipamctl address set changes an entry that is there")
+                remedy: """
+                    choose another address; pipamctl address set changes an entry that is there
+                    """)
         case .nameTaken:
             .conflict(
                 "\(refusal)",
-                remedy: "take another name; pipamctl address set moves an entry to another address")
+                remedy: """
+                    choose another name; pipamctl address set moves an entry to another address
+                    """)
         case .changedSince, .heldSince, .networkChanged:
             .conflict(
                 "\(refusal), so nothing was changed", remedy: "pipamctl history shows what happened"
             )
         case .noEntry: .notFound("\(refusal)", remedy: "pipamctl address list shows the entries")
-        case .unknownGuest: .notFound("\(refusal)", remedy: "pipamctl guest list")
+        case .unknownGuest: .notFound("\(refusal)", remedy: "see pipamctl guest list")
         default: .invalid("\(refusal)", remedy: "correct it")
         }
     }

@@ -185,7 +185,10 @@ extension ReplicatedState {
             ? DomainName(name) : domain(of: address).flatMap { HostLabel(name)?.name(in: $0) }
         guard let full else {
             throw .invalid(
-                "\(address) lies in no network with a domain, so \(name) has none",
+                """
+                \(address) is in no network with a domain, so pipam cannot complete the name \
+                \(name)
+                """,
                 remedy:
                     "give the whole name, or give the network a domain with "
                     + "pipamctl network add or network set"
@@ -200,7 +203,7 @@ extension ReplicatedState {
         if let left = change.former, left != change.new?.address,
             let other = editableEntry(at: left)?.name
         {
-            warnings.append("\(other) still leads to \(left); pipamctl record set changes it")
+            warnings.append("\(other) still points to \(left); pipamctl record set changes it")
         }
         guard let new = change.new, new.address != change.former else { return warnings }
         let row = addressTable.entry(of: new.address)
@@ -212,7 +215,7 @@ extension ReplicatedState {
             row.holder?.entry != nil
         {
             warnings.append(
-                "\(new.address) lies in the DHCP range \(pool): reserve it at the DHCP server too")
+                "\(new.address) is in the DHCP range \(pool): reserve it at the DHCP server too")
         }
         return warnings
     }

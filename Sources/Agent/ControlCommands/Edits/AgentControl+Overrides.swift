@@ -10,7 +10,7 @@ extension AgentControl {
         _ vmid: UInt32, _ request: GuestSetRequest
     ) async throws(ControlError) -> EditAnswer {
         guard request.name != nil || !request.aliases.isEmpty || !request.addresses.isEmpty else {
-            throw .invalid("nothing is given to set", remedy: "give a name, an alias or an address")
+            throw .invalid("no change was given", remedy: "give a name, an alias or an address")
         }
         let state = try await editableState(for: "guest set")
         let entry = try state.editableGuest(vmid)
@@ -78,7 +78,7 @@ extension GivenName {
     /// A host name in lower case and without a dot at its end; throws for other texts.
     static func checked(_ text: String) throws(ControlError) -> String {
         if case .failure(let reason) = read(text) {
-            throw .invalid("\(reason)", remedy: "a name has letters, digits and hyphens")
+            throw .invalid("\(reason)", remedy: "use only letters, digits and hyphens in a name")
         }
         return (text.hasSuffix(".") ? String(text.dropLast()) : text).lowercased()
     }
@@ -94,7 +94,7 @@ extension IPAddress {
         guard address.isUsable, !(prefixed?.isEdge ?? false) else {
             throw .invalid(
                 "\(text) is a loopback, link-local, multicast, broadcast or network address",
-                remedy: "give the address of a machine")
+                remedy: "give the address of a host")
         }
         return (address, prefixed?.prefixLength)
     }
@@ -112,7 +112,7 @@ extension ReplicatedState {
     fileprivate func editableGuest(_ vmid: UInt32) throws(ControlError) -> GuestEntry {
         guard let entry = guest(numbered: vmid), entry.goneAtSeconds == nil || entry.isMissing
         else {
-            throw .notFound("no guest \(vmid) is known", remedy: "pipamctl guest list")
+            throw .notFound("no guest \(vmid) is known", remedy: "see pipamctl guest list")
         }
         return entry
     }
@@ -145,7 +145,7 @@ extension ReplicatedState {
             !prefixed.isEdge
         else {
             throw .invalid(
-                "\(address) is the own or the broadcast address of its network",
+                "\(address) is the network or broadcast address of its subnet",
                 remedy: "if it is not, give the prefix length too, as in \(address)/22")
         }
         return GuestOverrides.Address(prefixed, on: interface.key)

@@ -106,7 +106,7 @@ struct EntryImport {
                 }
             } else {
                 state.domain(of: address) == nil
-                    ? "\(address) lies in no network with a domain" : "no name can be made of it"
+                    ? "\(address) is in no network with a domain" : "no name can be made of it"
             }
         guard let reason else {
             if let key { named[key] = address }

@@ -50,7 +50,7 @@ extension AddedNetwork {
         }
         if let outside {
             throw .invalid(
-                "the range \(outside) does not lie in \(prefix)",
+                "the range \(outside) is not within \(prefix)",
                 remedy: "give a range of that network's addresses")
         }
         // A gateway may be outside: link-local, or as routed hosting has it.
@@ -87,7 +87,9 @@ extension AddedNetwork {
             guard let range = AddressRange(text: text) else {
                 throw .invalid(
                     "\"\(text)\" is not a range of addresses",
-                    remedy: "give the first and the last one whole, such as 10.0.5.50-10.0.5.99")
+                    remedy: """
+                        give the first and the last address in full, such as 10.0.5.50-10.0.5.99
+                        """)
             }
             return range
         }

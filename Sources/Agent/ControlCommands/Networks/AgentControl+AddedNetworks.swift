@@ -118,13 +118,13 @@ extension AgentControl {
         if let skipped = given.naming.selection.skipped.first(where: { $0.contains(prefix) }) {
             throw .conflict(
                 "\(prefix) gets no names, since skip_cidrs in \(settingsPath) has \(skipped)",
-                remedy: "take it out there")
+                remedy: "remove it from skip_cidrs there")
         }
         if let catalog = given.zones.catalog,
             catalog.isAtOrBelow(domain) || domain.isAtOrBelow(catalog)
         {
             throw .conflict(
-                "\(domain) lies in or around the catalog zone \(catalog)",
+                "\(domain) overlaps the catalog zone \(catalog)",
                 remedy: "give another domain")
         }
     }

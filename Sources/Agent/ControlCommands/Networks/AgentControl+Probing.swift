@@ -16,7 +16,7 @@ extension AgentControl {
             return nil
         }
         guard pool.routingDomain == .global else {
-            return { _ in .impossible(reason: "hosts are not in its routing domain") }
+            return { _ in .impossible(reason: "the hosts are not in its routing domain") }
         }
         let throughRouters = request.isChosenHere ? probe : nil
         return { address in

@@ -42,10 +42,13 @@ extension AgentControl {
     {
         let (all, hosts) = (pool.subnet.numbers, pool.subnet.hostNumbers)
         guard pool.space.bitWidth == 32 else {
-            throw .invalid("\(pool) is of IPv6, and a scan asks by ARP", remedy: "name one of IPv4")
+            throw .invalid(
+                "\(pool) is an IPv6 network, and a scan uses ARP", remedy: "name an IPv4 network")
         }
         guard all.upperBound - all.lowerBound < NetworkScanRequest.addressLimit else {
-            throw .invalid("\(pool) is too large for a scan", remedy: "name one up to a /22")
+            throw .invalid(
+                "\(pool) is too large for a scan", remedy: "name a network that is a /22 or smaller"
+            )
         }
         let from = text.flatMap { IPAddress($0) } ?? pool.subnet.network
         let first = max(from.number, hosts.lowerBound)
@@ -53,7 +56,11 @@ extension AgentControl {
         guard pool.subnet.contains(from),
             let range = AddressRange(
                 first: pool.space.address(first), last: pool.space.address(last))
-        else { throw .invalid("from does not lie in \(pool.subnet)", remedy: "correct it") }
+        else {
+            throw .invalid(
+                "the scan's start address (from) is not in \(pool.subnet)",
+                remedy: "give an address of that network")
+        }
         return range
     }
 
@@ -84,7 +91,9 @@ extension AgentControl {
     ) async throws(ControlError) -> NetworkScanAnswer {
         var failure = ControlError.conflict(
             "no host has an address in \(pool) and all of that network on its link",
-            remedy: "give a host an address there: a scan from any other one can do harm")
+            remedy: """
+                give a host an address in that network: a scan from any other address can do harm
+                """)
         guard let cluster, !ControlForwarding.isUnderWay, pool.routingDomain == .global else {
             throw failure
         }

@@ -138,14 +138,15 @@ extension ListedRecord {
         guard ttl.contains(where: \.isNumber) else { return nil }
         guard let seconds = Self.seconds(ttl) else {
             throw .invalid(
-                "\(key): \"\(ttl)\" is not clear as a time to live; write seconds, such as 3600",
+                "\(key): \"\(ttl)\" is ambiguous as a TTL; write seconds, such as 3600",
                 remedy: "")
         }
         // No node can read a command with a longer one: all of them would stop.
         guard seconds <= RecordAddRequest.maximumTTLSeconds else {
             throw .invalid(
-                "\(key): a time to live of \(seconds) s, more than "
-                    + "\(RecordAddRequest.maximumTTLSeconds)", remedy: "give a shorter one")
+                """
+                \(key): the TTL of \(seconds) s is more than \(RecordAddRequest.maximumTTLSeconds)
+                """, remedy: "give a shorter one")
         }
         return seconds
     }

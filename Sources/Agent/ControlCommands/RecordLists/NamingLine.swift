@@ -154,7 +154,8 @@ extension NamingLine {
         case "naptr-record", "caa-record", "dns-rr", "cname", "ptr-record", "txt-record", "mx-host",
             "srv-host":
             add(words.first ?? "", key, value)
-            records[records.count - 1].problem = "not read in this form; write it as in a zone file"
+            records[records.count - 1].problem =
+                "pipam cannot read this form; write it as in a zone file"
         default: break
         }
     }

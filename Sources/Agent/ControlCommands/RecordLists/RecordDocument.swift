@@ -52,7 +52,9 @@ struct RecordDocument {
             guard !fields.isDisabled else { return }
             // With this answer, AdGuard Home lets the addresses of other servers pass.
             if type.isEmpty, let answer = fields.text(["answer"]), ["A", "AAAA"].contains(answer) {
-                warn("\(name): the answer \(answer) is no record and is left out", line: node.line)
+                warn(
+                    "\(name): the answer \(answer) is not a record and is left out", line: node.line
+                )
                 return
             }
             add(Self.owner(name, fields), type, fields, line: node.line)
@@ -103,7 +105,7 @@ struct RecordDocument {
         _ name: String, _ type: String, _ fields: DocumentFields, line: Int
     ) {
         if fields.node(["setidentifier"]) != nil {
-            let reason = "Route 53 chooses who gets this answer, and here everybody does"
+            let reason = "Route 53's routing policy is dropped, so all clients get this answer"
             warn("\(name) \(type): \(reason)", line: line)
         }
         let ttl = fields.number(Self.times) ?? ""

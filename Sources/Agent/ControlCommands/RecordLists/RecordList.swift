@@ -79,14 +79,17 @@ struct RecordList {
         if areHosts {
             problems = lines.filter(\.isStray).prefix(ZoneText.remarkLimit).map { line in
                 ZoneText.Remark(
-                    line: line.number, reason: "no address and name, such as: 192.0.2.1 nas")
+                    line: line.number,
+                    reason: "expected an address and a name, such as: 192.0.2.1 nas")
             }
         }
         guard let first = lines.first(where: { $0.localNames > 0 }) else { return }
         let count = lines.reduce(0) { $0 + $1.localNames }
         let reason =
-            "\(Wording.count(count, "name")) left out whose address is of no use to other "
-            + "computers, such as 127.0.0.1, ::1 or 0.0.0.0"
+            """
+            \(Wording.count(count, "name")) left out whose address other computers cannot reach, \
+            such as 127.0.0.1, ::1 or 0.0.0.0
+            """
         warnings.append(ZoneText.Remark(line: first.number, reason: reason))
     }
 

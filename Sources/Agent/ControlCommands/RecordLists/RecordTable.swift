@@ -77,7 +77,9 @@ struct RecordTable {
         // Infoblox may name a PTR record by its address.
         if record.name.isEmpty, type.uppercased() == "PTR" { record.name = cell(columns.address) }
         record.name = Self.wholeName(record.name, in: cell(columns.domain))
-        if row.isOpen { record.problem = "a quote is not closed; write \"\" for one in a text" }
+        if row.isOpen {
+            record.problem = "a quote is not closed; write \"\" for a quote inside a field"
+        }
         guard !Self.texts.contains(type.uppercased()) else {
             join(&record)
             records.append(record)

@@ -61,7 +61,7 @@ struct RouterExport {
         guard let name = settings["name"], let form else {
             let subject = settings["name"] ?? "regexp \(settings["regexp"] ?? "")"
             let words = [subject, type].compactMap(\.self)
-            warn("\(words.joined(separator: " ")) is no record and is left out", line: line)
+            warn("\(words.joined(separator: " ")) is not a record and is left out", line: line)
             return
         }
         let target = settings[form.target].map { target in

@@ -111,7 +111,9 @@ extension AgentControl {
 
     /// In a zone file, the TTL and the class stand where the type is expected here.
     private static func remedy(forType text: String) -> String {
-        if WrittenNumber.seconds(text, limit: .max) != nil { return "--ttl \(text) gives the time" }
+        if WrittenNumber.seconds(text, limit: .max) != nil {
+            return "give the TTL with --ttl \(text)"
+        }
         return text.uppercased() == "IN"
             ? "leave it out: every record is of class IN"
             : "give one such as MX, or TYPE65280 with data such as \\# 1 00"
@@ -241,9 +243,13 @@ extension AgentControl {
     static func error(of refusal: Refusal) -> ControlError {
         switch refusal.reason {
         case .nameOfGuest, .recordsExist, .recordsChanged, .importLost:
-            .conflict("\(refusal)", remedy: "pipamctl record list shows how it stands; try again")
+            .conflict(
+                "\(refusal)",
+                remedy: "check the current records with pipamctl record list; then try again")
         case .nothingToUndo:
-            .notFound("\(refusal)", remedy: "pipamctl zone import and record add change it anew")
+            .notFound(
+                "\(refusal)",
+                remedy: "change the zone with pipamctl zone import or pipamctl record add instead")
         case .unknownZone: .notFound("\(refusal)", remedy: "pipamctl zone list shows them")
         default: .invalid("\(refusal)", remedy: "correct it")
         }

@@ -37,7 +37,7 @@ extension AgentControl {
                 throw Self.error(of: refusal)
             }
         }
-        throw .broken("the file was not taken", remedy: "")
+        throw .broken("the file was not imported", remedy: "")
     }
 
     /// Returns the receipt of the last command, or of the first one that was refused.
@@ -63,7 +63,7 @@ extension AgentControl {
         )
         let (review, command, index) = try await look { state throws(ControlError) in
             guard state.zones.zones[apex] == nil else {
-                throw .conflict("there is a zone \(apex) already", remedy: "pipamctl zone list")
+                throw .conflict("there is a zone \(apex) already", remedy: "see pipamctl zone list")
             }
             var zone = asked
             zone.endsAtSeconds = try Self.end(afterDays: request.days, state)
@@ -92,12 +92,14 @@ extension AgentControl {
             guard !sets.isEmpty || state.zones.statics.zones[apex] != nil else {
                 throw .notFound(
                     "\(apex) has no records of your own",
-                    remedy: "zones of the settings leave with the settings (dns.zones)")
+                    remedy: """
+                        to remove a zone that the settings declare, remove it there (dns.zones)
+                        """)
             }
             guard sets.isEmpty || request.withRecords || request.dryRun else {
                 throw .conflict(
-                    "\(apex) has \(Wording.count(sets.count, "record set")) of the operator's",
-                    remedy: "--with-records removes them too")
+                    "\(apex) has \(Wording.count(sets.count, "record set")) of your own",
+                    remedy: "add --with-records to remove them too")
             }
             let changes = sets.reduce(into: ZoneAudit.Changes()) { $0[$1.key] = .some(nil) }
             let scope = ZoneAudit.Scope(
@@ -122,7 +124,7 @@ extension AgentControl {
         let (plan, review, index) = try await look { state throws(ControlError) in
             guard state.rules.keepsZoneChanges else {
                 throw .unavailable(
-                    "changes of zones are kept from level 2 on; the cluster is at \(state.level)",
+                    "zone undo needs cluster level 2; the cluster is at level \(state.level)",
                     remedy: "upgrade every member: pipamctl cluster members shows them")
             }
             try Self.check(request.version, state)
@@ -179,7 +181,7 @@ extension AgentControl {
         guard let version, version != state.staticVersion else { return }
         throw .conflict(
             "the records have changed in the meantime, to version \(state.staticVersion)",
-            remedy: "look again with --dry-run")
+            remedy: "review the changes again with --dry-run")
     }
 
     /// When a zone ends that is added for this many days, in seconds since 1970.
@@ -189,8 +191,12 @@ extension AgentControl {
         guard let days else { return nil }
         guard state.rules.endsZones else {
             throw .unavailable(
-                "zones have an end from level 2 on; the cluster is at \(state.level)",
-                remedy: "upgrade every member, or add the zone without days and remove it by hand")
+                """
+                a zone that expires needs cluster level 2; the cluster is at level \(state.level)
+                """,
+                remedy: """
+                    upgrade every member, or add the zone without an expiry and remove it by hand
+                    """)
         }
         return state.clockSeconds + UInt64(days) * 86_400
     }
@@ -213,7 +219,7 @@ extension AgentControl {
         if let network = network(text) {
             let zone = try? ReverseZone.covering([network], isClassless: false).first?.apex
             throw .invalid(
-                "\(network) is a network and no zone name",
+                "\(network) is a network, not a zone name",
                 remedy: "its names are in a reverse zone, such as "
                     + "\(zone ?? DomainName(reverseOf: network.network))")
         }
@@ -232,7 +238,7 @@ extension AgentControl {
     }
 
     private static func noZone(_ text: String) -> ControlError {
-        .invalid("\"\(text)\" is not a zone name", remedy: "correct it")
+        .invalid("\"\(text)\" is not a zone name", remedy: "give one such as example.com")
     }
 
     /// Proposes one command, and returns its index. Throws if the cluster refuses it.

@@ -36,7 +36,7 @@ struct ImportPlan: Sendable {
         if let asked = request.version, asked != version {
             throw .conflict(
                 "the records have changed in the meantime, to version \(version)",
-                remedy: "look again with --dry-run")
+                remedy: "review the changes again with --dry-run")
         }
         apex = file.apex
         guard apex != .root else {
@@ -91,7 +91,11 @@ struct ImportPlan: Sendable {
         if isConfigured, file.zone != nil {
             remarks.append(
                 RecordRemark(
-                    .warning, "the SOA record is left out: the settings name \(file.apex)"))
+                    .warning,
+                    """
+                    the SOA record is left out: \(file.apex) is declared in the settings, and \
+                    keeps its own
+                    """))
         }
         return remarks
     }

@@ -38,7 +38,10 @@ struct ImportSelection {
             [.cname, .dname].contains(set.key.type) && sets[set.key]?.data ?? set.data != set.data
         }
         tell(rivals.map(\.key), file) {
-            "\($0): left out, since it leads to another name here; pipamctl record set changes it"
+            """
+            \($0): left out, since it already points to another name here; pipamctl record set \
+            changes it
+            """
         }
         for set in present {
             // A list has no times to live of its own.
@@ -101,8 +104,10 @@ struct ImportSelection {
         let key = RecordSetKey(owner: file.apex, type: .cname)
         guard let data = sets[key]?.data.first, let target = DomainName(wire: data) else { return }
         tell([key], file) { key in
-            "\(key): left out, since a zone's own name can have none; add the addresses of "
-                + "\(target) instead: pipamctl record add \(file.apex) A ADDRESS"
+            """
+            \(key): left out, since a zone's apex cannot have a CNAME; add the addresses of \
+            \(target) instead: pipamctl record add \(file.apex) A ADDRESS
+            """
         }
     }
 
@@ -140,7 +145,7 @@ struct ImportSelection {
         let rest = ordered.count - Self.namedSets
         if rest > 0 {
             remarks.append(
-                RecordRemark(.warning, "the same holds of \(Wording.count(rest, "further set"))"))
+                RecordRemark(.warning, "the same applies to \(Wording.count(rest, "further set"))"))
         }
     }
 }

@@ -20,21 +20,24 @@ struct RecordName {
         let text = address.map { DomainName(reverseOf: $0).description } ?? text
         let base = zone.flatMap { DomainName($0) }
         guard base != nil || zone == nil else {
-            throw .invalid("zone: \"\(zone ?? "")\" is none", remedy: "correct it")
+            throw .invalid(
+                "\"\(zone ?? "")\" is not a zone name", remedy: "give one such as example.com")
         }
         guard let name = Self.name(text, in: base) else {
-            throw .invalid("name: \"\(text)\" is none", remedy: "correct it")
+            throw .invalid(
+                "\"\(text)\" is not a domain name", remedy: "give one such as www.example.com")
         }
         guard let apex = state.zones.apex(of: name) else {
             throw .notFound(
-                "\(name) lies in none of the zones", remedy: Self.remedy(for: name, state))
+                "\(name) is in none of the zones", remedy: Self.remedy(for: name, state))
         }
         let isAround = { (zone: DomainName) in
             state.rules.separatesZones && state.zones.apex(of: zone) == zone
                 && apex.isAtOrBelow(zone)
         }
         guard base.map({ $0 == apex || isAround($0) }) ?? true else {
-            throw .invalid("\(name) lies in \(apex)", remedy: "name that zone, or none")
+            throw .invalid(
+                "\(name) belongs to the zone \(apex)", remedy: "name that zone, or no zone")
         }
         self.name = name
         self.apex = apex
@@ -44,7 +47,7 @@ struct RecordName {
     /// People may write "printer" for the machine printer.example.com.
     private static func remedy(for name: DomainName, _ state: ReplicatedState) -> String {
         if let address = IPAddress(String("\(name)".dropLast())) {
-            return "the name stands first, such as printer.example.com A \(address)"
+            return "put the name first, as in printer.example.com A \(address)"
         }
         let zones = state.zones.zones.keys.filter { zone in
             !zone.isAtOrBelow(.inAddrArpa) && !zone.isAtOrBelow(.ip6Arpa)

@@ -55,23 +55,24 @@ struct RecordWords {
         if let place = target.firstRange(of: "://") {
             let host = target[place.upperBound...].prefix { !"/:?#".contains($0) }
             throw .invalid(
-                "\(target) is a URL, and \(key.type) leads to a name", remedy: "give \(host) alone")
+                "\(target) is a URL, and \(key.type) must point to a name",
+                remedy: "give \(host) alone")
         }
         guard IPAddress(target) == nil else {
             throw .invalid(
-                "\(target) is an address, and \(key.type) leads to a name",
+                "\(target) is an address, and \(key.type) must point to a name",
                 remedy: "give addresses with the types A and AAAA")
         }
     }
 
     private static func checkQuotes(of word: String) throws(ControlError) {
         if let first = word.first, "\u{201C}\u{201D}\u{201E}\u{2018}\u{2019}".contains(first) {
-            throw .invalid("a quote is not the one of the keyboard", remedy: "type it anew")
+            throw .invalid("the data has a typographic quote", remedy: "retype it as a plain quote")
         }
         guard word.count > 1, word.first == "'", word.last == "'" else { return }
         throw .invalid(
             "the text would begin and end with '",
-            remedy: "leave these out, or write \"\(word)\" between further quotes")
+            remedy: "remove the single quotes, or write \"\(word)\" inside another pair of quotes")
     }
 
     /// All possible meanings of the words, to find an existing record: its names may have been read

@@ -81,7 +81,7 @@ extension RecordFinding {
     var advice: String? {
         switch kind {
         case .aliasNotAlone: "keep the CNAME or the other records of the name"
-        case .aliasAtApex: "write the addresses of the name that it leads to, as A and AAAA"
+        case .aliasAtApex: "write the addresses of the name that it points to, as A and AAAA"
         default: nil
         }
     }

@@ -81,7 +81,10 @@ struct ZoneFileContent {
         var others = text.records.filter { $0.key.type != .soa }
         if let targets = UndottedTargets(in: text.records, apex: self.apex) {
             warn(
-                "\(targets.server) has no dot at its end; such targets are taken as whole names",
+                """
+                \(targets.server) has no dot at its end; such targets are read as fully qualified \
+                names
+                """,
                 at: targets.proof)
             others = others.map(targets.completed)
         }
@@ -100,7 +103,7 @@ struct ZoneFileContent {
             }
             let name = likely.map { String($0.description.dropLast()) }
             throw .invalid(
-                "which zone? The file does not name it",
+                "the file does not name its zone",
                 remedy: "add --zone \(name ?? "NAME")" + (name == nil ? "" : ", if that is it"))
         }
     }
@@ -121,7 +124,7 @@ extension ZoneFileContent {
         guard let first = authorities.first else { return }
         if authorities.count == 1, first.key.owner == .root {
             // Cloudflare writes "$ORIGIN ." before the SOA record.
-            warn("the SOA record is that of the root; \(apex) is taken", at: first)
+            warn("the SOA record is that of the root; pipam uses it for \(apex)", at: first)
         } else if let foreign = authorities.first(where: { $0.key.owner != apex }) {
             let owner = foreign.key.owner
             let text =
@@ -180,12 +183,15 @@ extension ZoneFileContent {
         for record in own {
             let key = record.key
             guard seen.insert(record.identity).inserted else {
-                warn("\(key): the record stands twice", at: record)
+                warn("\(key): the record appears twice", at: record)
                 continue
             }
             if let ttl = ttls[key], ttl != record.ttlSeconds {
                 warn(
-                    "\(key): another TTL than the set's other records; the lowest counts",
+                    """
+                    \(key): the TTL differs from that of the set's other records; the lowest is \
+                    used
+                    """,
                     at: record)
             }
             ttls[key] = min(ttls[key] ?? .max, record.ttlSeconds)
@@ -198,7 +204,10 @@ extension ZoneFileContent {
         }
         if own.count < inside.count {
             let count = Wording.count(inside.count - own.count, "record")
-            remarks.append(RecordRemark(.warning, "\(count) left out that signing makes"))
+            remarks.append(
+                RecordRemark(
+                    .warning,
+                    "\(count) left out, since pipam creates DNSSEC records itself when it signs"))
         }
         tellIdlePolicies()
         tellMissingDots(own)
@@ -239,7 +248,7 @@ extension ZoneFileContent {
         }
         let others = pointers.isEmpty ? records : records.filter { !isPointer($0) }
         for record in others.prefix(Self.listed) {
-            warn("\(record.key) lies outside \(apex) and is left out", at: record)
+            warn("\(record.key) is outside \(apex) and is left out", at: record)
         }
         if others.count > Self.listed {
             let count = Wording.count(others.count - Self.listed, "more record")
@@ -249,7 +258,7 @@ extension ZoneFileContent {
             remarks.append(
                 RecordRemark(
                     .error, line: first.line,
-                    "nothing in the file lies in \(apex); name its own zone with --zone"))
+                    "nothing in the file is in \(apex); name its own zone with --zone"))
         }
     }
 
@@ -269,7 +278,7 @@ extension ZoneFileContent {
             return wrong.map { (record, $0) }
         }
         for (record, name) in suspects.prefix(Self.listed) {
-            warn("\(record.key): \(name) looks as if a dot were missing at its end", at: record)
+            warn("\(record.key): \(name) is probably missing a final dot", at: record)
         }
     }
 
@@ -283,7 +292,13 @@ extension ZoneFileContent {
             if key.owner.wire.contains(where: { $0 > 0x7F }),
                 !key.owner.labels.contains(where: { $0.first == UInt8(ascii: "_") })
             {
-                return (record, "\(key): programs ask for xn-- and so on, as idn2 shows it")
+                return (
+                    record,
+                    """
+                    \(key): clients query non-ASCII names in their xn-- form; write the name as \
+                    idn2 prints it
+                    """
+                )
             }
             guard hosts.contains(key.type), let target = key.type.target(of: data),
                 !target.labels.joined().allSatisfy({
@@ -300,8 +315,10 @@ extension ZoneFileContent {
         let short = records.filter { $0.ttlSeconds == 1 }
         guard let first = short.first else { return }
         warn(
-            "\(Wording.count(short.count, "record")) with a time to live of 1 s, which some "
-                + "hosters write for \"automatic\"; give a time such as 300", at: first)
+            """
+            \(Wording.count(short.count, "record")) with a TTL of 1 s, which some hosters write \
+            for \"automatic\"; give a TTL such as 300
+            """, at: first)
     }
 }
 

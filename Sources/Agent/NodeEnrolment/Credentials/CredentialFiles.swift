@@ -45,7 +45,7 @@ package struct CredentialFiles: Equatable, Sendable {
             let certificate = try Certificate(pem: nodePEM)
             guard try key.publicKey == certificate.publicKey else {
                 throw OperationError.damaged(
-                    path: path, reason: "the key is not that of the certificate", remedy: remedy)
+                    path: path, reason: "the key does not match the certificate", remedy: remedy)
             }
             return CredentialFiles(
                 key: key, certificate: certificate,
@@ -110,10 +110,10 @@ package struct CredentialFiles: Equatable, Sendable {
 
     /// Why peers would refuse them; `nil` if they would not.
     package func objection(uri: String, nowSeconds: Int64) -> String? {
-        guard certificate.uris == [uri] else { return "the certificate is of another node" }
+        guard certificate.uris == [uri] else { return "the certificate belongs to another node" }
         guard certificate.notAfterSeconds > nowSeconds else { return "the certificate has expired" }
         guard authorities.contains(where: certificate.isIssued) else {
-            return "no authority of the bundle issued the certificate"
+            return "no CA of the bundle issued the certificate"
         }
         return nil
     }
@@ -122,6 +122,6 @@ package struct CredentialFiles: Equatable, Sendable {
 extension OperationError {
     /// For errors of OpenSSL that no operator can cause.
     package static func cryptography(_ error: OpenSSLError) -> OperationError {
-        .refused(reason: "\(error)", remedy: "report this")
+        .refused(reason: "\(error)", remedy: "report this as a bug in pipam")
     }
 }

@@ -109,7 +109,7 @@ package final class NodeCredentials: Sendable {
         else {
             throw .damaged(
                 path: "\(path)/\(CredentialFiles.directoryName)",
-                reason: "no authority of the bundle issued the certificate",
+                reason: "no CA of the bundle issued the certificate",
                 remedy: "run pipam enroll as root, or join again with a token")
         }
         let certificate: String

@@ -32,8 +32,9 @@ struct AuthorityKeys {
         let path = "\(directory.path)/\(name)"
         guard isReplicated || content.mode & 0o077 == 0 else {
             throw .refused(
-                reason: "\(path), the key of the cluster's authority, can be read by others",
-                remedy: "chmod 0600 \(path), then replace the key with pipam enroll --rotate-ca")
+                reason: "\(path), the key of the cluster's CA, can be read by others",
+                remedy: "run chmod 0600 \(path), then replace the key with pipam enroll --rotate-ca"
+            )
         }
         return String(decoding: content.octets, as: UTF8.self)
     }

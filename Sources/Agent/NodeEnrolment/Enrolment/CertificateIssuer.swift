@@ -29,14 +29,16 @@ package enum CertificateIssuer: Equatable, Sendable {
             hasEnded
                 ? "stop the agent, empty data_dir, start it, and run pipamctl cluster join with a "
                     + "new token"
-                : "see whether other members can be reached; if they are Proxmox hosts, run pipam "
-                    + "enroll there as root, which signs it"
+                : """
+                check whether other members can be reached; if they are Proxmox hosts, run pipam \
+                enroll there as root, which signs it
+                """
         }
     }
 
     /// What to do when members refuse the certificate.
     package var refusalRemedy: String {
-        let clocks = "see whether the clocks of both hosts are right (timedatectl)"
+        let clocks = "check whether the clocks of both hosts are right (timedatectl)"
         return switch self {
         case .root, .agent: "\(clocks), then run pipam enroll"
         case .otherMember: "\(clocks); if they are, \(remedy(hasEnded: true))"

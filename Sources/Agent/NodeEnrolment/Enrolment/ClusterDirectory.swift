@@ -124,11 +124,11 @@ package struct ClusterDirectory: Equatable, Sendable {
         guard ownership.mode & 0o022 == 0 else {
             throw .refused(
                 reason: "users other than its owner can write to \(path)",
-                remedy: "chmod 0700 \(path), and look for files in it that you did not expect")
+                remedy: "run chmod 0700 \(path), and check it for files that you did not expect")
         }
         guard ownership.owner.user == geteuid() || geteuid() == 0 else {
             throw .refused(
-                reason: "\(path) is another user's",
+                reason: "\(path) belongs to another user",
                 remedy: "run this as its owner or as root")
         }
     }

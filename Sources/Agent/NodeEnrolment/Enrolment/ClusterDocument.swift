@@ -91,14 +91,14 @@ package struct ClusterDocument: Equatable, Sendable {
 extension ClusterDocument {
     /// Adds a second authority, which is trusted from now on.
     mutating func announce(_ certificate: Certificate) throws(OpenSSLError) {
-        precondition(coming == nil, "two authorities would arrive at the same time")
+        precondition(coming == nil, "two new CAs would be added at the same time")
         authorities.append(try Self.entry(certificate, .coming))
     }
 
     /// Makes the coming authority the issuing one. `untilSeconds` is when the last certificate of
     /// the former one will have expired.
     package mutating func promote(untilSeconds: Int64) {
-        guard let coming else { preconditionFailure("no authority comes") }
+        guard let coming else { preconditionFailure("there is no new CA") }
         for index in authorities.indices where authorities[index].state == .issuing {
             authorities[index].state = .leaving
             authorities[index].untilSeconds = untilSeconds
@@ -139,7 +139,7 @@ extension ClusterDocument: VersionedDocument {
         guard states.filter({ $0 == .issuing }).count == 1, states.first == .issuing,
             states.filter({ $0 == .coming }).count <= 1,
             states.count <= Self.maximumAuthorities
-        else { return "not one authority issues and at most one comes" }
+        else { return "it must list exactly one issuing CA, and at most one new CA" }
         for authority in authorities {
             guard let certificate = try? Certificate(pem: authority.certificate),
                 certificate.fingerprint == authority.fingerprint

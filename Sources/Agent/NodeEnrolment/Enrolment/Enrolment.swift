@@ -36,7 +36,8 @@ package struct Enrolment: Sendable {
             request.forgotten == nil,
             !request.rotatesAuthority, var report = usableReport()
         else { throw error }
-        report.warnings.append("\(error), trying again later: this node runs with what it has")
+        report.warnings.append(
+            "\(error), trying again later: this node runs with its current certificate")
         return report
     }
 
@@ -147,8 +148,10 @@ package struct Enrolment: Sendable {
             let waiting = plan.waiting(for: coming.fingerprint).map(\.name)
             report.warnings.append(
                 waiting.isEmpty
-                    ? "a new authority issues in a minute; run pipam enroll then"
-                    : "a new authority waits for pipam enroll on "
+                    ? """
+                    a new CA starts issuing certificates in a minute; run pipam enroll then
+                    """
+                    : "a new CA waits for pipam enroll on "
                         + waiting.joined(separator: ", "))
         }
         let latest = request.nowSeconds + request.policy.authorityWarningSeconds
@@ -156,16 +159,17 @@ package struct Enrolment: Sendable {
             certificate.notAfterSeconds < latest
         {
             report.warnings.append(
-                "the cluster's authority ends within a year; run pipam enroll --rotate-ca")
+                "the cluster's CA expires within a year; run pipam enroll --rotate-ca")
         }
         let namesakes = survey.nodes.filter {
             $0.name == request.name && $0.node != survey.identity?.node
         }
         for node in namesakes {
             report.warnings.append(
-                "\(node.name) was enrolled before as \(node.node); if that one is gone, tell the "
-                    + "cluster with pipamctl cluster replace \(node.name) and run pipam enroll "
-                    + "--forget \(node.node)")
+                """
+                \(node.name) was enrolled before as \(node.node); if that one is gone, run \
+                pipamctl cluster replace \(node.name), then pipam enroll --forget \(node.node)
+                """)
         }
     }
 

@@ -81,7 +81,8 @@ struct EnrolmentPlan {
                 remedy: ClusterDocument.remedy)
         }
         guard !request.rotatesAuthority, request.forgotten == nil else {
-            throw .refused(reason: "there is no cluster yet", remedy: "run pipam enroll alone")
+            throw .refused(
+                reason: "there is no cluster yet", remedy: "run pipam enroll without options first")
         }
     }
 
@@ -136,12 +137,12 @@ struct EnrolmentPlan {
         guard !request.place.isOwn || survey.nodes.allSatisfy({ $0.node == survey.identity?.node })
         else {
             throw .refused(
-                reason: "members that joined by token would not learn of a new authority",
+                reason: "members that joined by token would not learn of a new CA",
                 remedy: "change it in a cluster of one, or give the cluster a directory")
         }
         guard !document.authorities.contains(where: { $0.state == .leaving && !isGone($0) }) else {
             throw .refused(
-                reason: "an earlier authority is still trusted until its last certificate expires",
+                reason: "an earlier CA is still trusted until its last certificate expires",
                 remedy: "try again after that; pipam enroll says when")
         }
         return steps + [.announceAuthority]
@@ -178,7 +179,7 @@ struct EnrolmentPlan {
         let certificate = credentials.certificate
         let now = survey.plausibleSeconds(request.nowSeconds)
         guard certificate.uris == [identity.uri(in: document.cluster)] else {
-            return "the one there is of another node"
+            return "the existing one belongs to another node"
         }
         let issuer = try? Certificate(pem: document.issuer.certificate)
         // Once the authority has ended too, a new certificate would end no later.
@@ -187,13 +188,13 @@ struct EnrolmentPlan {
                 || certificate.notAfterSeconds == issuer?.notAfterSeconds
         else { return "the one before has expired" }
         guard let issuer, certificate.isIssued(by: issuer) else {
-            return "another authority issues now"
+            return "another CA issues certificates now"
         }
         guard certificate.notBeforeSeconds <= max(now, issuer.notBeforeSeconds) else {
             return "the one before was made by a clock that was ahead"
         }
         return request.policy.isDue(certificate, issuedBy: issuer, nowSeconds: now)
-            ? "two thirds of its time are over" : nil
+            ? "two thirds of its lifetime have passed" : nil
     }
 
     private func isPublished(_ document: ClusterDocument) -> Bool {

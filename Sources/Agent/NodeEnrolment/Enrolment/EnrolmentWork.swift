@@ -55,13 +55,14 @@ struct EnrolmentWork {
         case .createIdentity: "gave this node an identity in \(request.dataDirectory)"
         case .forget(let node): "forgot the node \(node)"
         case .foundCluster: "founded a cluster in \(request.place.path)"
-        case .tidyKeys: "put the authority's key in its place"
-        case .announceAuthority: "made a new authority, which issues once every node trusts it"
-        case .promoteAuthority: "the new authority issues from now on"
-        case .dropAuthorities: "an old authority is trusted no more"
-        case .writeBundle: "wrote the authorities to \(request.place.path)"
+        case .tidyKeys: "put the CA's key in its place"
+        case .announceAuthority:
+            "made a new CA, which issues certificates once every node trusts it"
+        case .promoteAuthority: "the new CA issues certificates from now on"
+        case .dropAuthorities: "an old CA is no longer trusted"
+        case .writeBundle: "wrote the CA certificates to \(request.place.path)"
         case .enterCluster: "entered the cluster"
-        case .copyBundle: "copied the authorities to \(request.dataDirectory)"
+        case .copyBundle: "copied the CA certificates to \(request.dataDirectory)"
         case .issueCertificate(let reason): "issued a certificate for this node: \(reason)"
         case .publish: "published this node as \(request.name)"
         case .sign: "answered a request of the agent for a signature"
@@ -163,7 +164,7 @@ struct EnrolmentWork {
         guard let authority = survey.keys.authority(document.issuer) else {
             throw .damaged(
                 path: "\(request.place.path)/\(AuthorityKeys.currentName)",
-                reason: "missing, or not the key of the authority that issues",
+                reason: "missing, or not the key of the issuing CA",
                 remedy: "restore it from a backup")
         }
         let key: PrivateKey

@@ -60,7 +60,7 @@ extension PublishedNode: VersionedDocument {
             return "\(addresses.count) addresses, wanted 1...\(MemberAddress.maximumCount)"
         }
         guard authorities.count <= ClusterDocument.maximumAuthorities else {
-            return "too many authorities"
+            return "it lists too many CAs"
         }
         return nil
     }
@@ -94,5 +94,5 @@ extension PublishedNode: VersionedDocument {
     }
 
     private static let remedy =
-        "run pipam enroll on the host it is of, or remove it if there is none"
+        "run pipam enroll on the host that it describes, or remove the file if that host is gone"
 }

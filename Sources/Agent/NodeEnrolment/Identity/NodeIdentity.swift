@@ -120,7 +120,7 @@ extension NodeIdentity {
     ) -> OperationError {
         .refused(
             reason: "\(path) belongs to the cluster \(own), and this is the cluster \(other)",
-            remedy: "give back the cluster's directory, or empty data_dir to join the other one")
+            remedy: "restore the cluster's directory, or empty data_dir to join the other one")
     }
 
     /// Counts a start of the agent; this is on the disk when it returns. The caller holds the lock

@@ -87,9 +87,9 @@ package final class EnrolmentHandler: Sendable {
             case (.authority, .member(_, .full)):
                 return .authority(try handOver())
             case (.authority, .member(_, .witness)):
-                return .refused(reason: "a witness is not given the authority", isTransient: false)
+                return .refused(reason: "a witness is not given the CA's key", isTransient: false)
             case (.renewal, .stranger), (.authority, .stranger):
-                return .refused(reason: "only a member may ask that", isTransient: false)
+                return .refused(reason: "only a member may make this request", isTransient: false)
             }
         } catch let refusal as TokenStore.Refusal {
             return .refused(reason: refusal.rawValue, isTransient: false)
@@ -98,7 +98,7 @@ package final class EnrolmentHandler: Sendable {
         } catch let error as OperationError {
             return .refused(reason: "\(error)", isTransient: error.isTransient)
         } catch {
-            return .refused(reason: "it cannot be signed now", isTransient: true)
+            return .refused(reason: "the certificate cannot be signed now", isTransient: true)
         }
     }
 
@@ -161,11 +161,11 @@ package final class EnrolmentHandler: Sendable {
             request = try CertificateRequest(der: octets)
         } catch {
             throw OperationError.refused(
-                reason: "the request is damaged", remedy: "report this")
+                reason: "the request is damaged", remedy: "report this as a bug in pipam")
         }
         guard MemberURI(request.uri)?.node == node else {
             throw OperationError.refused(
-                reason: "a member may ask for itself only", remedy: "report this")
+                reason: "a member may ask for itself only", remedy: "report this as a bug in pipam")
         }
         guard let data = try GuardedDirectory(path: dataDirectory) else { throw Self.noAuthority }
         let asked = SigningRequest(request, newcomer: nil)
@@ -202,7 +202,9 @@ package final class EnrolmentHandler: Sendable {
                     .authority(document.issuer)
             else { throw Self.noAuthority }
             guard let uri = MemberURI(request.uri), uri.cluster == document.cluster else {
-                throw .refused(reason: "the request is for another cluster", remedy: "report this")
+                throw .refused(
+                    reason: "the request is for another cluster",
+                    remedy: "report this as a bug in pipam")
             }
             do {
                 // Clocks may differ by months, not more: earlier versions measure age from here.
@@ -257,7 +259,7 @@ package final class EnrolmentHandler: Sendable {
     }
 
     private static let noAuthority = OperationError.refused(
-        reason: "this host cannot sign: it does not hold the authority's key",
+        reason: "this host cannot sign: it does not hold the CA's key",
         remedy: "ask the cluster's founder, or a full member that was given it")
 }
 
@@ -266,6 +268,6 @@ private struct RootAwaited: Error, CustomStringConvertible {
     let host: String
 
     var description: String {
-        "root has still to sign for this host: run pipam enroll as root on \(host)"
+        "the certificate still has to be signed by root: run pipam enroll as root on \(host)"
     }
 }

@@ -129,5 +129,5 @@ extension EnrolmentAnswer.Handover: CustomReflectable {
 
 extension EnrolmentAnswer.Handover: CustomStringConvertible {
     /// Without the key.
-    package var description: String { "authority of \(document.cluster)" }
+    package var description: String { "CA of \(document.cluster)" }
 }

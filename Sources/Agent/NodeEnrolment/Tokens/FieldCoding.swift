@@ -8,7 +8,7 @@ struct FieldWriter {
 
     /// At most 65,535 octets.
     package mutating func field(_ field: some Collection<UInt8>) {
-        precondition(field.count <= Int(UInt16.max), "a field of \(field.count) octets")
+        precondition(field.count <= Int(UInt16.max), "a field of \(field.count) bytes")
         number(UInt16(field.count))
         octets += field
     }

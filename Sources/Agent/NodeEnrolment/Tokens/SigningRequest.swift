@@ -107,7 +107,9 @@ extension SigningRequest {
         guard let answer, answer.digest == digest else { return nil }
         if let grant = answer.grant { return grant }
         try answers.remove(name)
-        throw .refused(reason: answer.refusal ?? "root refused", remedy: "see pipam enroll there")
+        throw .refused(
+            reason: answer.refusal ?? "pipam enroll refused to sign the certificate",
+            remedy: "run pipam enroll as root on that host to see why")
     }
 }
 
@@ -148,14 +150,17 @@ extension EnrolmentWork {
     ) throws(OperationError) -> EnrolmentAnswer.Grant {
         guard let document = survey.document, let own = survey.identity,
             let authority = survey.keys.authority(document.issuer)
-        else { throw .refused(reason: "the authority's key is missing", remedy: "restore it") }
+        else {
+            throw .refused(reason: "the CA's key is missing", remedy: "restore it from a backup")
+        }
         guard uri.cluster == document.cluster else {
-            throw .refused(reason: "it is for another cluster", remedy: "make a new token")
+            throw .refused(reason: "the request is for another cluster", remedy: "make a new token")
         }
         let known = survey.nodes.first { $0.node == uri.node }
         guard known == nil || known?.vouchedBy != nil, uri.node != own.node else {
             throw .refused(
-                reason: "\(uri.node) enrols itself", remedy: "run pipam enroll on that host")
+                reason: "\(uri.node) gets its certificate from its own pipam enroll",
+                remedy: "run pipam enroll on that host")
         }
         let newcomer = asked.newcomer
         guard let replica = newcomer?.replica ?? known?.replica,
@@ -164,7 +169,8 @@ extension EnrolmentWork {
             let addresses = newcomer?.addresses ?? known?.addresses
         else {
             throw .refused(
-                reason: "it is not a member, or another one", remedy: "join by a new token")
+                reason: "the host is not a member, or does not match the member with its ID",
+                remedy: "join with a new token from pipamctl cluster token")
         }
         do {
             let certificate = try authority.issue(

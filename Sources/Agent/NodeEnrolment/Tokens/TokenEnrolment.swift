@@ -138,7 +138,8 @@ package struct TokenEnrolment: Sendable {
             AuthorityKeys.isOf(handover.key, handover.document.issuer)
         else {
             throw .refused(
-                reason: "what came is not the authority of this cluster", remedy: "report this")
+                reason: "the member sent a CA that is not this cluster's",
+                remedy: "report this as a bug in pipam")
         }
         let shared = try data.makeSubdirectory(ClusterDirectory.ownFolder)
         try shared.replace(AuthorityKeys.currentName, with: Array(key.pem.utf8))
@@ -164,7 +165,8 @@ package struct TokenEnrolment: Sendable {
             grant.nodes.allSatisfy({ $0.objection == nil })
         else {
             throw .refused(
-                reason: "the member's answer is not for this node", remedy: "report this")
+                reason: "the member's answer is not for this node",
+                remedy: "report this as a bug in pipam")
         }
         guard certificate.notBeforeSeconds <= nowSeconds, nowSeconds < certificate.notAfterSeconds
         else {

@@ -50,7 +50,7 @@ package struct TokenStore: Sendable {
         dropExpired(nowSeconds)
         guard entries.count < Self.maximumOpen else {
             throw .refused(
-                reason: "\(Self.maximumOpen) tokens are open",
+                reason: "\(Self.maximumOpen) join tokens are still unused, which is the limit",
                 remedy: "use one of them, or wait until some have expired")
         }
         guard (1...MemberAddress.maximumCount).contains(addresses.count) else {

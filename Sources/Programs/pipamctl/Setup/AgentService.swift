@@ -18,7 +18,8 @@ struct AgentService {
         let found =
             access(beside, X_OK) == 0 ? ChildProgram(path: beside) : ChildProgram(named: "pipam")
         guard let found else {
-            throw .unavailable("there is no program pipam here", remedy: "install the package")
+            throw .unavailable(
+                "the program pipam was not found", remedy: "install the pipam package")
         }
         agent = found
         let isSystemd = access("/run/systemd/system", F_OK) == 0
@@ -50,7 +51,7 @@ struct AgentService {
         let result = try manager.run([verb, "pipam.service"], deadline: .seconds(180))
         guard result.status == 0 else {
             throw .unavailable(
-                "systemctl \(verb) pipam: \(result.errors)", remedy: "look at journalctl -u pipam")
+                "systemctl \(verb) pipam: \(result.errors)", remedy: "see journalctl -u pipam")
         }
     }
 
@@ -63,7 +64,7 @@ struct AgentService {
         else { return }
         throw .unavailable(
             "systemctl restart pipam-web: \(result.errors)",
-            remedy: "look at journalctl -u pipam-web")
+            remedy: "see journalctl -u pipam-web")
     }
 
     private func run(_ arguments: [String]) throws(ControlError) {

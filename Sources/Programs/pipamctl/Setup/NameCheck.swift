@@ -104,7 +104,10 @@ struct NameCheck {
         let places = server.endpoints.compactMap { ListenPlace($0) }
         guard !places.isEmpty else {
             return .obstructed([
-                "DNS is not answered: \(server.problem ?? "the name server is starting")"
+                """
+                this host does not answer DNS queries: \
+                \(server.problem ?? "the name server is starting")
+                """
                     + (server.remedy.map { "; \($0)" } ?? "")
             ])
         }
@@ -123,7 +126,7 @@ struct NameCheck {
                 lines.append("\(place) does not know the address of \(name) yet")
             case .refusal(let code): lines.append("\(place) answers \(code) for \(name)")
             case .silence(let reason):
-                lines.append("DNS at \(place): \(reason); look whether a firewall is in the way")
+                lines.append("DNS at \(place): \(reason); check whether a firewall blocks it")
             }
         }
         return .obstructed(lines)

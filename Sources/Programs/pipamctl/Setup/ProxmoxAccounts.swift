@@ -235,7 +235,7 @@ struct AccountProgram {
             !token.value.isEmpty, token.value.utf8.allSatisfy({ (0x21...0x7E).contains($0) })
         else {
             throw .broken(
-                "pveum made the token and printed no secret that can be understood",
+                "pveum created the token, but its output has no readable secret",
                 remedy: "run pipamctl setup again, which makes another")
         }
         return token.value
@@ -248,7 +248,8 @@ struct AccountProgram {
         do {
             return try JSONDecoder().decode([Entry].self, from: Data(result.output))
         } catch {
-            throw .broken("\(name) printed something else than expected", remedy: "report this")
+            throw .broken(
+                "\(name) printed unexpected output", remedy: "report this as a bug in pipam")
         }
     }
 

@@ -58,7 +58,9 @@ struct RemoteAccess {
         }
         let parts = token.split(separator: "=", maxSplits: 1)
         guard parts.count == 2, token.utf8.allSatisfy({ (0x21...0x7E).contains($0) }) else {
-            throw .invalid("that is not a token", remedy: "give what the command printed")
+            throw .invalid(
+                "that is not a Proxmox API token", remedy: "give the output of pveum user token add"
+            )
         }
         return token
     }

@@ -28,11 +28,11 @@ struct DomainChange: Hashable {
     /// The explanation that is shown before the change.
     var text: String {
         guard keepsNames else {
-            return "\nNames below \(former) will no longer be answered.\n"
+            return "\nNames under \(former) will no longer be answered.\n"
         }
         return """
 
-            Names below \(former) work until \(end): a DNAME record leads them to \(domain).
+            Names under \(former) work until \(end): a DNAME record redirects them to \(domain).
 
             """
     }
@@ -124,9 +124,11 @@ struct SettingsApproval {
             // A member with an older version does not support zones that expire.
             _ = try await client.answer(to: try .addZone(.init(zone: change.former)))
             StandardStreams.complain(
-                "pipamctl: a host of the cluster has an older version, so remove the names below "
-                    + "\(change.former) by hand after \(change.end): pipamctl zone remove "
-                    + "--with-records \(change.former)")
+                """
+                pipamctl: a host of the cluster has an older version, so remove the names under \
+                \(change.former) by hand after \(change.end): pipamctl zone remove --with-records \
+                \(change.former)
+                """)
         }
         _ = try await client.answer(
             to: try .addRecord(

@@ -239,7 +239,7 @@ struct SettingsScanner {
             }
             offset += octet == UInt8(ascii: "\\") && quote == UInt8(ascii: "\"") ? 2 : 1
         }
-        throw failure("a text has no end")
+        throw failure("a string has no closing quote")
     }
 
     private mutating func take(_ character: Unicode.Scalar) -> Bool {

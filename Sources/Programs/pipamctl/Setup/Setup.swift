@@ -9,11 +9,23 @@ struct Setup: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         abstract: "Set pipam up: access to Proxmox, domain and networks.",
         discussion: """
-            Asks a few questions, shows all changes, and makes them. Run it again to change \
-            something. It needs root; the agent need not run. Without a terminal it uses the \
-            options and what it finds, and changes nothing without --yes.
+            Run it as root on one host; the agent need not be running. It asks for the domain, the \
+            networks, the address for DNS and a few choices, shows all changes, and makes them \
+            once you confirm. Then it tests a guest's name, and prints the commands for any port \
+            that Proxmox's firewall blocks. Run it again to change something. Without a terminal \
+            it uses the options and what it finds, and changes nothing without --yes.
 
-            The exit status is 2 if everything was done, but no guest's name is answered yet.
+            On Proxmox VE it creates the user pipam@pve, the role Pipam and the read-only token \
+            pipam@pve!cluster, whose secret goes to /etc/pve/priv/pipam/proxmox-token and is never \
+            printed. The domain and networks go to /etc/pve/pipam/cluster.toml, and this host's \
+            addresses to /etc/pipam/config.toml. On other hosts it shows the commands that create \
+            a token, and writes /etc/pipam/proxmox-token and /etc/pipam/config.toml.
+
+            If a change would remove published names, it lists them and asks. After a change of \
+            domain, a DNAME record keeps the old names working for 30 days, unless one domain is \
+            under the other.
+
+            Exits with 2 if no guest's name resolves yet, or if settings wait for approval.
             """)
 
     @Option(help: "The domain of the guests' names.")
@@ -22,14 +34,15 @@ struct Setup: AsyncParsableCommand {
     @Option(
         name: .customLong("network"), parsing: .singleValue,
         help: ArgumentHelp(
-            "A network whose guests get names; can be given several times.",
+            "A network whose guests get names; can be repeated.",
             valueName: "network"))
     var networks: [String] = []
 
     @Option(
         parsing: .singleValue,
         help: ArgumentHelp(
-            "Where this host answers DNS; can be given several times.", valueName: "address"))
+            "The address at which this host answers DNS queries; can be repeated.",
+            valueName: "address"))
     var listen: [String] = []
 
     @Option(help: "Print the configuration for this resolver, as pipamctl resolver does.")
@@ -37,43 +50,57 @@ struct Setup: AsyncParsableCommand {
 
     @Flag(
         inversion: .prefixedNo,
-        help: "On Proxmox VE 8, read the addresses inside virtual machines, with VM.Monitor.")
+        help: """
+            On Proxmox VE 8, read VMs' addresses from their guest agents. This needs VM.Monitor, \
+            with which the token can also run commands in VMs.
+            """)
     var guestAgents: Bool?
 
     @Flag(
         inversion: .prefixedNo,
-        help: "Listen for VMs without a guest agent on their ports, and for devices on bridges.")
+        help: """
+            Learn the addresses of VMs without a guest agent from their DHCP and ARP traffic, \
+            probe them by ARP, and detect other devices on bridges.
+            """)
     var listenToGuests: Bool?
 
-    @Flag(inversion: .prefixedNo, help: "Serve the page on this host, at port 8053.")
+    @Flag(inversion: .prefixedNo, help: "Serve the web page on this host, at port 8053.")
     var web: Bool?
 
-    @Flag(inversion: .prefixedNo, help: "Have the page show the certificate that Proxmox shows.")
+    @Flag(inversion: .prefixedNo, help: "Use Proxmox's TLS certificate for the web page.")
     var proxmoxCertificate: Bool?
 
-    @Option(help: "Not on a Proxmox host: the URL of its API, such as https://pve1:8006.")
+    @Option(
+        help: "On a host without Proxmox VE: the URL of the Proxmox API, such as https://pve1:8006."
+    )
     var url: String?
 
     @Option(
         help: ArgumentHelp(
-            "Not on a Proxmox host: the file with the token that pveum printed; - for standard "
-                + "input.",
+            """
+            On a host without Proxmox VE: the file with the token that pveum printed; - for \
+            standard input.
+            """,
             valueName: "path"), completion: .file())
     var tokenFile: String?
 
-    @Option(help: "Not on a Proxmox host: SHA-256 of the API's certificate, if not trusted.")
+    @Option(
+        help: """
+            On a host without Proxmox VE: the SHA-256 fingerprint of the API's certificate, if \
+            this host does not trust its CA.
+            """)
     var fingerprint: String?
 
-    @Flag(help: "Replace the existing token.")
+    @Flag(help: "Replace the existing Proxmox API token.")
     var newToken = false
 
-    @Flag(help: "Do not ask, even on a terminal.")
+    @Flag(help: "Do not ask for confirmation, even on a terminal.")
     var yes = false
 
     @Flag(help: "Only show what would be done.")
     var dryRun = false
 
-    @Option(help: "How long to wait until a guest's name is answered.")
+    @Option(help: "How long to wait for a guest's name to resolve, such as 90s or 2m.")
     var wait = TimeSpan(seconds: 60)
 
     @Option(
@@ -133,8 +160,10 @@ struct Setup: AsyncParsableCommand {
         }
         if plan.settings.servesPage == true {
             try StandardStreams.emit(
-                "\nThe page is at port 8053 for whoever is logged in to Proxmox; "
-                    + "pipamctl web prints a link.\n"
+                """
+                \nThe web page is at port 8053 for anyone who is logged in to Proxmox; pipamctl \
+                web prints a link.\n
+                """
             )
         }
         try await conclude(answers, client)
@@ -188,7 +217,7 @@ struct Setup: AsyncParsableCommand {
     private static func accountProgram() throws(ControlError) -> AccountProgram {
         guard let program = ChildProgram(named: "pveum") else {
             throw .unavailable(
-                "there is no program pveum here", remedy: "check that Proxmox VE is installed")
+                "the program pveum was not found", remedy: "check that Proxmox VE is installed")
         }
         return AccountProgram(program: program)
     }
@@ -328,7 +357,7 @@ struct Setup: AsyncParsableCommand {
                     .printableLines)
         case .noGuests:
             try StandardStreams.emit(
-                "There are no guests yet. New guests get names below \(answers.domain).\n")
+                "There are no guests yet. New guests get names under \(answers.domain).\n")
         case .obstructed(let lines):
             StandardStreams.complain(
                 "pipam is set up, but no name is answered yet:\n"
@@ -338,7 +367,9 @@ struct Setup: AsyncParsableCommand {
         try StandardStreams.emit(firewall)
         if answers.resolver == nil {
             try StandardStreams.emit(
-                "To use the names on other machines, configure their resolver: pipamctl resolver\n")
+                """
+                To use the names on other computers, configure their resolver: pipamctl resolver\n
+                """)
         }
         if let resolver = answers.resolver {
             try StandardStreams.emit("\n")

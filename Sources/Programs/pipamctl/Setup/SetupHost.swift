@@ -46,12 +46,12 @@ struct SetupHost {
         else {
             throw .unavailable(
                 "Proxmox's file system is not mounted at \(folder)",
-                remedy: "look at systemctl status pve-cluster")
+                remedy: "see systemctl status pve-cluster")
         }
         guard members.cluster.map({ $0.quorate?.value == 1 }) ?? true else {
             throw .unavailable(
                 "the Proxmox cluster has no quorum, so nothing can be written to \(folder)",
-                remedy: "start its other hosts, and look at pvecm status")
+                remedy: "start its other hosts, and see pvecm status")
         }
         self.name = members.nodename
         (clusterName, isProxmox) = (members.cluster?.name ?? members.nodename, true)
@@ -151,7 +151,9 @@ struct SettingsFile {
             if count == 0 { return octets }
             octets += part[..<count]
         }
-        throw .conflict("\(path) is longer than \(maximumOctets) octets", remedy: "check it")
+        throw .conflict(
+            "\(path) is longer than \(maximumOctets) bytes",
+            remedy: "check that it is the right file")
     }
 
     /// Replaces the file. After a crash, it has either the old or the new content. Mode and owner

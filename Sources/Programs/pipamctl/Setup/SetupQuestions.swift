@@ -57,7 +57,7 @@ struct SetupQuestions {
         var known = settings.networks(of: domain)
         // A new domain replaces the present one.
         if known.isEmpty { known = settings.domains.first.map(settings.networks) ?? [] }
-        var choices = known.map { GuestNetwork(network: $0, place: "as it is") }
+        var choices = known.map { GuestNetwork(network: $0, place: "already configured") }
         for candidate in found where !choices.contains(where: { $0.network == candidate.network }) {
             choices.append(candidate)
         }
@@ -107,9 +107,9 @@ struct SetupQuestions {
         try StandardStreams.emit(
             """
 
-            On Proxmox VE 8 the addresses inside virtual machines are read with the privilege
+            On Proxmox VE 8 the addresses inside VMs are read with the privilege
             VM.Monitor. Whoever has the token can then also run commands in them. Without it,
-            virtual machines get names only where cloud-init sets their address.
+            VMs get names only where cloud-init sets their address.
 
             """)
         let present = accounts.readsAgents ? "yes" : "no"
@@ -127,9 +127,9 @@ struct SetupQuestions {
         try StandardStreams.emit(
             """
 
-            Virtual machines without a guest agent can get their names from the DHCP and ARP
-            messages that they send. The hosts then listen on their ports. A VM that is heard with
-            two addresses is asked by ARP, on its own port, which one it has. The hosts also hear
+            VMs without a guest agent can get their names from the DHCP and ARP messages that
+            they send. The hosts then listen on their ports. If a VM is seen with two addresses,
+            an ARP probe on its own port finds out which one it has. The hosts also listen for
             ARP on their bridges, so that printers and other devices are in the address table.
 
             """)
@@ -150,20 +150,22 @@ struct SetupQuestions {
             try StandardStreams.emit(
                 """
 
-                The hosts can hear ARP on their bridges. Printers and other devices are then in the
-                address table, and status tells of one that uses the address of a guest.
+                The hosts can listen for ARP on their bridges. Printers and other devices are then
+                in the address table, and status reports any that uses a guest's address.
 
                 """)
         }
-        guard settings.asksGuests == nil else { return try ask("Hear them", "yes", Self.isYes) }
+        guard settings.asksGuests == nil else {
+            return try ask("Listen for devices", "yes", Self.isYes)
+        }
         try StandardStreams.emit(
             """
 
-            A VM that is heard with two addresses can be asked by ARP, on its own port, which one
-            it has. Its name then follows a new address within 30 s, and not after five minutes.
+            If a VM is seen with two addresses, an ARP probe on its own port can find out which
+            one it has. Its name then follows a new address within 30 s instead of five minutes.
 
             """)
-        let question = settings.hearsDevices == nil ? "Do both of them" : "Ask them"
+        let question = settings.hearsDevices == nil ? "Do both of them" : "Probe such VMs"
         return try ask(question, "yes", Self.isYes)
     }
 
@@ -322,7 +324,7 @@ struct SetupQuestions {
             places.append(place)
         }
         guard !places.isEmpty else {
-            throw .invalid("an address is missing", remedy: "give one of this host")
+            throw .invalid("an address is missing", remedy: "give one of this host's addresses")
         }
         return places
     }

@@ -112,7 +112,7 @@ struct SetupSettings {
             } else {
                 throw .conflict(
                     "\(other) would be left without a network",
-                    remedy: "take [mapping.\"\(other)\"] out of \(text.path) first")
+                    remedy: "remove [mapping.\"\(other)\"] from \(text.path) first")
             }
         }
         let path = ["mapping", domain]
@@ -195,7 +195,7 @@ struct SetupSettings {
         guard !isWanted || !hasPageCertificate else {
             throw .conflict(
                 "the page has a certificate of your own",
-                remedy: "take web.certificate_file and web.key_file out of \(path) first")
+                remedy: "remove web.certificate_file and web.key_file from \(path) first")
         }
         try setForPage("proxmox_certificate", to: isWanted)
     }

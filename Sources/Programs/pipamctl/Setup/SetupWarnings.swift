@@ -8,14 +8,18 @@ enum SetupWarnings {
     /// The warning about a new domain, if there is one.
     static func about(domain: String, on host: SetupHost) -> String? {
         if ".\(domain)".hasSuffix(".local") {
-            return "Most machines look up names in .local by multicast, and not in DNS; choose "
-                + "another domain, such as \(host.proposedDomain)."
+            return """
+                Most computers resolve names in .local by multicast, and not in DNS; choose \
+                another domain, such as \(host.proposedDomain).
+                """
         }
         let isSearched = host.searchedDomains.contains(domain)
         guard isSearched || routerDomains.contains(domain) else { return nil }
         let use = isSearched ? "is in this host's search list" : "is the domain of many routers"
-        return "\(domain) \(use). A resolver that forwards it to pipam loses the other names in "
-            + "it; a domain below it, such as vm.\(domain), takes nothing away."
+        return """
+            \(domain) \(use). A resolver that forwards it to pipam loses the other names in it; a \
+            subdomain, such as vm.\(domain), avoids that.
+            """
     }
 
     /// The warning about addresses to answer DNS at, if there is one.

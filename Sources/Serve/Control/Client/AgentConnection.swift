@@ -38,7 +38,7 @@ final class AgentConnection: Sendable {
                 remedy: "run this as root, or add the user to the socket's group")
         case EAGAIN:
             throw .unavailable(
-                "the agent at \(path) is overloaded; try again", remedy: "try again")
+                "the agent at \(path) is overloaded", remedy: "try again")
         default:
             throw .broken(
                 "\(path): \(String(cString: strerror(-connection)))",
@@ -59,7 +59,8 @@ final class AgentConnection: Sendable {
             while !answer.isComplete {
                 body += try connection.receiveNow(&answer)
                 guard body.count <= maximumOctets else {
-                    throw BrokenExchange("the answer is longer than \(maximumOctets) octets")
+                    throw BrokenExchange(
+                        "the agent's response is longer than \(maximumOctets) bytes")
                 }
             }
             return (answer.status, body)
@@ -96,7 +97,8 @@ final class AgentConnection: Sendable {
                     }.detach()
                 } catch {
                     continuation.resume(
-                        returning: .failure(BrokenExchange("no thread: \(error.reason)")))
+                        returning: .failure(
+                            BrokenExchange("cannot start a thread: \(error.reason)")))
                 }
             }
         } onCancel: {

@@ -103,7 +103,9 @@ package struct ControlClient: Sendable {
             }
         } catch {
             guard follow else { throw Self.failure(error) }
-            throw .unavailable("the agent ended the stream", remedy: "follow again once it runs")
+            throw .unavailable(
+                "the agent ended the stream",
+                remedy: "run the command again once the agent is running")
         }
         guard answer.isSuccess else { throw ControlError(status: answer.status, octets: refusal) }
         if ControlError.isMessage(last) { throw ControlError(lostEvents: last) }
@@ -122,7 +124,7 @@ package struct ControlClient: Sendable {
     }
 
     private static func failure(_ error: BrokenExchange) -> ControlError {
-        .broken("\(error)", remedy: "see the agent's log")
+        .broken("\(error)", remedy: "see the agent's log: journalctl -u pipam")
     }
 }
 

@@ -5,7 +5,8 @@ extension ControlError {
     package init(status: Int, octets: [UInt8]) {
         guard let message = Message(octets) else {
             self = .broken(
-                "the agent answered with status \(status)", remedy: "see the agent's log")
+                "the agent answered with status \(status)",
+                remedy: "see the agent's log: journalctl -u pipam")
             return
         }
         self.init(message, status: status)
@@ -33,7 +34,7 @@ extension ControlError {
     /// The error that the agent sent as the last line when it ended a stream of events.
     init(lostEvents line: [UInt8]) {
         let message = Message(line)
-        let problem = message?.problem ?? "the events broke off"
+        let problem = message?.problem ?? "the stream of events was interrupted"
         let remedy = message?.remedy ?? ""
         self =
             switch message?.oldest {

@@ -24,7 +24,7 @@ extension ControlClient {
             throw .conflict(
                 "several guests are named \(text): "
                     + numbers.map(String.init).joined(separator: ", "),
-                remedy: "name one by its number")
+                remedy: "give its VMID instead")
         }
         return number
     }

@@ -70,7 +70,7 @@ struct HTTPAnswer {
     /// Call this when the connection has ended. Throws if the answer is not complete.
     mutating func end() throws(BrokenExchange) {
         guard state == .rest || state == .complete else {
-            throw BrokenExchange("the agent ended the connection before its answer")
+            throw BrokenExchange("the agent closed the connection before it responded")
         }
         state = .complete
     }
@@ -83,7 +83,7 @@ struct HTTPAnswer {
         line += input[..<(end ?? input.endIndex)]
         input = end.map { input[($0 + 1)...] } ?? []
         guard line.count <= Self.maximumLineOctets else {
-            throw BrokenExchange("a line of the answer's head is too long")
+            throw BrokenExchange("a header line of the response is too long")
         }
         guard end != nil else { return nil }
         defer { line = [] }
@@ -97,7 +97,10 @@ struct HTTPAnswer {
             let words = line.split(separator: " ", maxSplits: 2)
             guard words.count > 1, words[0].hasPrefix("HTTP/1."), let code = Int(words[1]),
                 (100...999).contains(code)
-            else { throw BrokenExchange("what answers is not an agent: \(line.prefix(64).quoted)") }
+            else {
+                throw BrokenExchange(
+                    "the program at this socket is not a pipam agent: \(line.prefix(64).quoted)")
+            }
             status = code
             state = .fields
         case .fields where line.isEmpty: state = stateBehindHead()
@@ -105,12 +108,12 @@ struct HTTPAnswer {
         case .chunkLength:
             let digits = line.prefix { $0 != ";" && $0 != " " }
             guard let count = Int(digits, radix: 16), count >= 0 else {
-                throw BrokenExchange("a part of the answer has no length")
+                throw BrokenExchange("a chunk of the response has no length")
             }
             state = count == 0 ? .trailer : .chunk(left: count)
         case .chunkEnd:
             guard line.isEmpty else {
-                throw BrokenExchange("a part of the answer is longer than it says")
+                throw BrokenExchange("a chunk of the response is longer than its stated length")
             }
             state = .chunkLength
         case .trailer: if line.isEmpty { state = .complete }
@@ -120,12 +123,12 @@ struct HTTPAnswer {
 
     private mutating func readField(_ line: String) throws(BrokenExchange) {
         let sides = line.split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false)
-        guard sides.count == 2 else { throw BrokenExchange("a field of the answer has no name") }
+        guard sides.count == 2 else { throw BrokenExchange("a header of the response has no name") }
         let value = sides[1].filter { $0 != " " && $0 != "\t" }
         switch sides[0].lowercased() {
         case "content-length":
             guard let count = Int(value), count >= 0 else {
-                throw BrokenExchange("the answer's length is not a number")
+                throw BrokenExchange("the response's Content-Length is not a number")
             }
             length = count
         case "transfer-encoding": isChunked = value.lowercased() == "chunked"

@@ -45,7 +45,7 @@ package struct ZoneFileReader {
                 guard depth < Self.depthLimit else {
                     throw .invalid(
                         "\(path), line \(number): files include each other more than "
-                            + "\(Self.depthLimit) deep", remedy: "put their records into one")
+                            + "\(Self.depthLimit) deep", remedy: "put their records into one file")
                 }
                 let file = try included(words, in: path, line: number)
                 text += "$FILE \(words.joined(separator: " "))\n".utf8
@@ -135,9 +135,11 @@ package struct ZoneFileReader {
             octetsLeft -= count
             guard octetsLeft >= 0, filesLeft >= 0 else {
                 throw .tooLarge(
-                    "\(path) and what it includes are more than \(Self.fileLimit) files or "
-                        + "\(ZoneImportRequest.maximumOctets) octets",
-                    remedy: "cut the zone into several")
+                    """
+                    \(path) and what it includes are more than \(Self.fileLimit) files or \
+                    \(ZoneImportRequest.maximumOctets) bytes
+                    """,
+                    remedy: "split the zone into several zones")
             }
         }
     }

@@ -41,7 +41,9 @@ package enum LostReverseNames {
             role: .resolver, name: "", server: "\(resolver)",
             question: "\(first.question.name) PTR", state: .hidesOthers,
             message: "it denies reverse names that the router \(router) has: \(first.name)\(rest)",
-            remedy: "take \(record.zone) out of what it forwards; pipamctl resolver prints such a "
-                + "configuration without --guests-only")
+            remedy: """
+                stop forwarding \(record.zone) to pipam; pipamctl resolver prints such a \
+                configuration if you leave out --guests-only
+                """)
     }
 }

@@ -10,19 +10,27 @@ extension ResolverCheckAnswer.Step {
             switch outcome {
             case .reply(let reply) where record.isGiven(by: reply): (.answers, nil, nil)
             case .reply(let reply) where reply.code == DNSReply.Code.refused:
-                (.refused, "it has no such zone", "pipamctl status on \(node) says what it serves")
+                (
+                    .refused, "this agent does not serve the zone",
+                    "pipamctl status on \(node) says what it serves"
+                )
             case .reply:
-                (.missing, "it has no \(record.text)", "pipamctl cluster members says if it lags")
+                (
+                    .missing, "it has no \(record.text)",
+                    "pipamctl cluster members shows whether this agent lags behind"
+                )
             case .silence:
                 (
                     .silent, "no answer",
-                    "systemctl status pipam on \(node); a firewall has to let port \(server.port) "
-                        + "through, UDP and TCP"
+                    """
+                    run systemctl status pipam on \(node), and check that the firewall allows port \
+                    \(server.port), UDP and TCP
+                    """
                 )
             case .closed:
                 (
-                    .portClosed, "nobody listens there",
-                    "systemctl status pipam on \(node); pipamctl status says where it listens"
+                    .portClosed, "nothing listens on that port",
+                    "run systemctl status pipam on \(node); pipamctl status says where it listens"
                 )
             case .unreachable(let reason):
                 (.unreachable, reason, "see ip route get \(server.address)")
@@ -62,7 +70,7 @@ extension ResolverCheckAnswer.Step {
         switch state {
         case .answers, .leftToOthers, .hidesOthers: return nil
         case .silent: return "no answer"
-        case .portClosed: return "nobody listens there"
+        case .portClosed: return "nothing listens on that port"
         case .unreachable:
             guard case .unreachable(let reason) = findings.outcome else { return nil }
             return reason
@@ -91,14 +99,16 @@ extension ResolverCheckAnswer.Step {
         switch state {
         case .answers, .leftToOthers, .hidesOthers: nil
         case .silent:
-            "see that it runs, and that a firewall lets port \(server.port) through"
+            "check that it runs, and that the firewall allows port \(server.port)"
         case .portClosed: "start it, or use another one in /etc/resolv.conf"
         case .unreachable: "see ip route get \(server.address)"
-        case .refused: "allow this host to ask it: allow-query, access-control or the like"
+        case .refused: "allow this host to query it: allow-query, access-control or the like"
         case .missing, .remembersNothing: "wait, or restart it"
         case .different:
-            "wait until its time to live has passed, or restart it; if it stays, the resolver has "
-                + "a record of its own"
+            """
+            wait until the TTL has passed, or restart it; if it stays, the resolver has a record \
+            of its own
+            """
         case .notForwarded, .rebindingProtection, .notValidated: recipe
         case .agentsUnreachable:
             "let it reach the agents' port, UDP and TCP; if it has old addresses, \(recipe)"

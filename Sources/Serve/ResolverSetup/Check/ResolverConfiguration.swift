@@ -13,7 +13,8 @@ package enum ResolverConfiguration {
         do {
             return servers(in: try String(contentsOfFile: path, encoding: .utf8))
         } catch {
-            throw .invalid("\(path) cannot be read: \(error)", remedy: "use --server")
+            throw .invalid(
+                "\(path) cannot be read: \(error)", remedy: "name a resolver with --server")
         }
     }
 

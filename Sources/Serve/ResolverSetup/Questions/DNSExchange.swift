@@ -40,7 +40,9 @@ enum DNSExchange {
                 }.detach()
             } catch {
                 continuation.resume(
-                    returning: questions.map { _ in .unreachable("no thread: \(error.reason)") })
+                    returning: questions.map { _ in
+                        .unreachable("cannot start a thread: \(error.reason)")
+                    })
             }
         }
     }
