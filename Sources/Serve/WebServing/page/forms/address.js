@@ -20,7 +20,7 @@ const entryFields = ({ name, mac, note, domain }) => [
     field('Name', 'name', {
       value: name,
       autofocus: true,
-      hint: `Its name in ${domain ? undotted(domain) : 'DNS'}. It needs none.`,
+      hint: `Its name in ${domain ? undotted(domain) : 'DNS'}. Optional.`,
     }),
     field('MAC address', 'mac', { value: mac }),
   ),
@@ -41,7 +41,7 @@ async function offerMove({ address, routing_domain }, { name, ...given }) {
   const start = `${undotted(name.toLowerCase())}.`;
   const found = records.filter((set) => set.type === type && set.name.startsWith(start));
   const [former, ...others] = found.flatMap((set) => set.data);
-  if (!former || others.length) throw new Failure(404, { error: 'no one device has that name' });
+  if (!former || others.length) throw new Failure(404, { error: 'no single device has that name' });
   const request = { address: former, new_address: address, routing_domain, ...given };
   const preview = await send('/v1/addresses/set', { ...request, dry_run: true });
   const act = () => change('/v1/addresses/set', request, `${name} has moved to ${address}.`);
@@ -110,7 +110,7 @@ export function askToUseAddress(network, chosen) {
     [
       element('p', { class: 'muted' }, text),
       ...entryFields({ domain }),
-      !chosen && field('Address', 'address', { hint: 'Without one, the next one to give out.' }),
+      !chosen && field('Address', 'address', { hint: 'Leave empty for the next free one.' }),
     ],
     [
       { text: 'Add device', act: add },
@@ -156,7 +156,7 @@ export function askToEditEntry({ address, routing_domain }, holder) {
     return changeOrReplace('/v1/addresses/set', request, `${values.name || address} ${done}.`);
   };
   const release = () => askToReleaseEntry({ address, routing_domain });
-  const hint = 'With another one, it moves there.';
+  const hint = 'Enter another address to move it.';
   ask(
     `Edit ${before.name || address}`,
     [
@@ -178,7 +178,7 @@ export async function askToReleaseClaim({ address, routing_domain }, holder) {
   const alone = `${address}/${address.includes(':') ? 128 : 32}`;
   /** @type {import('../types.js').AddressListAnswer} */
   const { claims } = await get('/v1/addresses', { subnet: alone, routing_domain });
-  if (!claims.length) throw new Failure(404, { error: `${address} is claimed no longer` });
+  if (!claims.length) throw new Failure(404, { error: `${address} is no longer claimed` });
   const [{ subnet, key, fence, user }] = claims;
   const act = async () => {
     const request = { subnet, routing_domain, key, address, fence, user };

@@ -22,7 +22,7 @@ const set = ({ vmid }, request, done) => changeOrReplace(`/v1/guests/${vmid}/set
 /** @param {Guest} guest */
 export async function askToRename(guest) {
   const { overrides } = await detailsOf(guest);
-  const hint = 'Its name in DNS: a short one, or a whole one. Proxmox keeps its own.';
+  const hint = 'Its name in DNS: short, or fully qualified. The name in Proxmox stays.';
   /** @param {Values} values */
   const act = ({ name }) => set(guest, { name }, `${guestName(guest)} is named ${name}.`);
   const value = overrides?.name;

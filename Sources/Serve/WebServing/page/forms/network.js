@@ -82,7 +82,7 @@ function networkFields(values) {
   return [
     pair(
       one('Prefix', 'prefix', 'Such as 10.0.5.0/24.', { required: true }),
-      one('Gateway', 'gateways', 'New guests are told it.'),
+      one('Gateway', 'gateways', 'Given to new guests.'),
     ),
     one('Domain', 'domain', 'Guests and devices get their names in it, such as lab.example.com.'),
     one('DHCP pool', 'dhcp', 'pipam gives none of these out: 10.0.5.100-10.0.5.199.'),

@@ -19,7 +19,7 @@ const number = (label, value, hint, max = '65535') => ({
 /** @type {(label: string, placeholder: string, hint?: string) => Part} */
 const text = (label, placeholder, hint = '') => ({ label, placeholder, hint });
 
-const IS_NAME = 'A name, and no address or URL.';
+const IS_NAME = 'A name, not an address or URL.';
 const LOWEST_FIRST = 'The lowest is tried first.';
 
 /** @type {Record<string, {name: string, about: string, parts: Part[]}>} */
@@ -41,7 +41,7 @@ const TYPES = {
   },
   MX: {
     name: '@',
-    about: 'Says which server takes the mail for a domain.',
+    about: 'Says which server receives the mail for a domain.',
     parts: [
       number('Priority', '10', LOWEST_FIRST),
       text('Target (mail server)', 'mail.example.org', IS_NAME),

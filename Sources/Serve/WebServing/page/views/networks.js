@@ -13,7 +13,7 @@ export async function networkListView({ session }) {
   return [
     title(
       'Networks',
-      'Declared ones, and those that hosts and guests show.',
+      'Networks that you declared, and those found on hosts and guests.',
       buttons(
         session.may_change && [
           button('Declare a network', () => askToDeclareNetwork(), 'primary'),

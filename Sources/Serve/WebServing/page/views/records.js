@@ -19,7 +19,7 @@ export async function recordView(place) {
   return [
     title(
       'Records',
-      'Your own, beside those that guests get.',
+      'Your own records, in addition to those of guests.',
       mayChange && button('Add a record', askToAddRecord, 'primary'),
     ),
     element(
