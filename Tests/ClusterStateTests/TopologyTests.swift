@@ -106,13 +106,15 @@ import Testing
         #expect(drift(Self.guest(100, tag: 5, live: 5)) == [])
         #expect(
             drift(Self.guest(100, tag: 5, live: 6))
-                == ["the configuration says VLAN 5, and it is in 6"])
+                == ["the configuration says VLAN 5, but the NIC is in VLAN 6"])
         #expect(
-            drift(Self.guest(100, tag: 5)) == ["the configuration says VLAN 5, and it is in none"])
+            drift(Self.guest(100, tag: 5)) == [
+                "the configuration says VLAN 5, but the NIC is in no VLAN"
+            ])
         #expect(drift(Self.guest(100, tag: 1)) == [])
         var lost = Self.guest(100)
         lost.guest.interfaces[0].attachment?.bridge = nil
-        #expect(drift(lost) == ["the configuration says vmbr0, and it is on no bridge"])
+        #expect(drift(lost) == ["the configuration says vmbr0, but the NIC is on no bridge"])
         lost.guest.interfaces[0].attachment?.doubt = "Open vSwitch"
         #expect(drift(lost) == [])
         var gone = Self.guest(100, isRunning: false)

@@ -80,13 +80,15 @@ import Testing
             path: missing, reason: "No such file or directory")
         #expect(throws: expected) { try load(missing) }
         #expect(expected.description == "\(missing): No such file or directory")
-        #expect(throws: ConfigurationError.unreadable(path: directory, reason: "no regular file")) {
+        #expect(
+            throws: ConfigurationError.unreadable(path: directory, reason: "not a regular file")
+        ) {
             try load(directory)
         }
         let long = String(repeating: "#", count: ConfigurationFile.maximumOctets + 1)
         let path = try write(long, to: "long.toml")
         #expect(
-            throws: ConfigurationError.unreadable(path: path, reason: "longer than 1048576 octets")
+            throws: ConfigurationError.unreadable(path: path, reason: "longer than 1048576 bytes")
         ) { try load(path) }
     }
 

@@ -322,7 +322,7 @@ import Testing
         let content = try read("Host,Type,Value\nwww,URL Redirect,x\nnas,A,192.0.2\n")
         #expect(content.remarks.map(\.severity) == [.error, .error] && content.isBroken)
         #expect(content.remarks.map(\.line) == [2, 3])
-        #expect(content.remarks.first?.message.contains("word of your hoster") == true)
+        #expect(content.remarks.first?.message.contains("outside your DNS provider") == true)
     }
 
     @Test func aTimeToLiveThatIsTooLongForARecordIsAnError() throws {

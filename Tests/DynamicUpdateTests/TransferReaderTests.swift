@@ -143,9 +143,11 @@ import Testing
         let change = try Self.change(5, 6, gone: [], come: [])
         let changed = try [Sample.soa(6)] + change.records + [Sample.soa(6)]
         for more in try [Sample.hostRecords(0..<1), [Sample.soa(5)], [Sample.soa(6)]] {
-            #expect(try Self.read([zone + more]) == .disorder("records behind the end"))
             #expect(
-                try Self.read([changed + more], since: 5) == .disorder("records behind the end"))
+                try Self.read([zone + more]) == .disorder("records after the end of the transfer"))
+            #expect(
+                try Self.read([changed + more], since: 5)
+                    == .disorder("records after the end of the transfer"))
         }
         // The same if the end came in a message of its own.
         var reader = TransferReader(try Sample.name("example.net."), since: nil)
@@ -159,11 +161,11 @@ import Testing
     @Test func theZoneStaysTheSame() throws {
         let hosts = try Sample.hostRecords(0..<1)
         let other = try Self.read([[Sample.soa(5)] + hosts + [Sample.soa(6)]])
-        #expect(other == .disorder("the zone changed on the way"))
+        #expect(other == .disorder("the zone changed during the transfer"))
         // Changes, though the whole zone was asked for.
         let change = try Self.change(5, 6, gone: [], come: hosts)
         let asked = try Self.read([[Sample.soa(6)] + change.records + [Sample.soa(6)]])
-        #expect(asked == .disorder("the zone changed on the way"))
+        #expect(asked == .disorder("the zone changed during the transfer"))
     }
 
     @Test func changesFollowEachOther() throws {

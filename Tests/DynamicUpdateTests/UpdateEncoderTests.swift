@@ -297,7 +297,7 @@ import Testing
         let reason = try Self.reason {
             try Self.encode([.change(large.key, from: large, to: set(1_899))], marked: [large])
         }
-        #expect(reason?.contains("an update has no room for it") == true)
+        #expect(reason?.contains("too large for one update") == true)
         let larger = try set(2_100)
         #expect(try Self.reason { try Self.encode([.create(larger.key, larger)]) } != nil)
     }

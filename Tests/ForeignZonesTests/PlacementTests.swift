@@ -35,9 +35,12 @@ import Testing
     @Test(arguments: [
         (["example.net."], [], "list example.net. in dns.zones"),
         (["b.example.net."], ["example.net."], "list b.example.net. in dns.zones"),
-        (["net."], ["example.net."], "lies in its zone net.; list net. in dns.zones instead"),
+        (["net."], ["example.net."], "only the parent zone net.; list net. in dns.zones instead"),
         ([], ["example.net."], "create it there, or allow zones to be created"),
-        (["example.net."], ["example.net.", "b.example.net."], "lies in its zone example.net."),
+        (
+            ["example.net."], ["example.net.", "b.example.net."],
+            "only the parent zone example.net."
+        ),
         (["c.example.net."], ["example.net."], "only c.example.net. below it"),
     ])
     func theReasonNamesTheRemedy(present: [String], listed: [String], text: String) throws {

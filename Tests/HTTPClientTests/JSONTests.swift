@@ -57,7 +57,7 @@ import Testing
         _ = try Self.parse(deep(JSONValue.maximumDepth))
         #expect(
             Self.refusal(of: deep(JSONValue.maximumDepth + 1))
-                == "nested more than 64 deep at octet 64")
+                == "nested more than 64 deep at byte 64")
         #expect(throws: JSONError.self) { try Self.parse(deep(100_000)) }
         let side = String(repeating: "[],{},", count: 1_000)
         #expect(try Self.parse("[\(side)0]").elements?.count == 2_001)
@@ -68,7 +68,7 @@ import Testing
         // The document and its array are counted, then each comma.
         #expect(
             Self.refusal(of: list)
-                == "more than 3000000 values at octet \(2 * (JSONValue.maximumValues - 1))")
+                == "more than 3000000 values at byte \(2 * (JSONValue.maximumValues - 1))")
     }
 
     @Test func bracketsInStringsAreNotCounted() throws {
@@ -122,7 +122,7 @@ import Testing
         ("[1e999]", "real number overflow", 6), ("[nan]", "invalid token", 4),
     ])
     func anErrorNamesThePlaceAndQuotesNothing(text: String, reason: String, offset: Int) {
-        #expect(Self.refusal(of: text) == "\(reason) at octet \(offset)")
+        #expect(Self.refusal(of: text) == "\(reason) at byte \(offset)")
     }
 
     @Test func scalarsAreTakenForEachOther() {

@@ -84,9 +84,9 @@ import Testing
     }
 
     @Test(arguments: [
-        ("certificate has expired", "renewed"), ("certificate is not yet valid", "clocks"),
+        ("certificate has expired", "renew it"), ("certificate is not yet valid", "clocks"),
         ("hostname mismatch", "a name of the certificate"), ("IP address mismatch", "AB:CD"),
-        ("self-signed certificate", "trust its authority or pin the fingerprint AB:CD"),
+        ("self-signed certificate", "trust its CA (ca_file) or pin the fingerprint AB:CD"),
     ])
     func eachRefusalHasItsRemedy(reason: String, remedy: String) {
         let error = HTTPError.untrusted("GET /", reason: reason, fingerprint: "AB:CD")

@@ -17,7 +17,7 @@ import Testing
         try agent.launch()
         #expect(try await agent.exitStatus() == 1)
         #expect(agent.log.contains("the replicated log is damaged"))
-        #expect(agent.log.contains(".wal at octet "))
+        #expect(agent.log.contains(".wal at byte "))
         #expect(agent.log.contains("move data_dir away and start the agent"))
     }
 

@@ -93,7 +93,7 @@ extension PublishingTests {
                         name: "a certificate that nobody vouches for",
                         parts: [
                             "proxmox: the Proxmox API's certificate is refused: ", fingerprint,
-                            "; name the cluster's pve-root-ca.pem as authority, or pin ",
+                            "; set proxmox.ca_file to the cluster's pve-root-ca.pem, or pin ",
                         ], adjust: { $0.fingerprint = "" }),
                     Fault(
                         name: "another certificate than the pinned one",
@@ -118,7 +118,7 @@ extension PublishingTests {
                     Fault(
                         name: "a token without privileges",
                         parts: [
-                            "proxmox api: the token lacks VM.Audit on /vms: guests are not seen; ",
+                            "proxmox api: the token lacks VM.Audit on /vms: pipam cannot see guests; ",
                             "grant VM.Audit on /vms to the token and to its user",
                         ])
                 ], cluster, powerDNS)
@@ -142,7 +142,7 @@ extension PublishingTests {
                         name: "nobody listens at the URL",
                         parts: [
                             "powerdns: PowerDNS does not answer: ", "http://127.0.0.1:1/",
-                            "; check that it runs and that dns.powerdns.url leads to it",
+                            "; check that it runs and that dns.powerdns.url points to it",
                         ], adjust: { $0.powerDNSURL = "http://127.0.0.1:1" }),
                     Fault(
                         name: "another kind of server",
@@ -163,7 +163,7 @@ extension PublishingTests {
                         name: "a secondary",
                         parts: [
                             "powerdns example.com.: example.com. is a zone of kind Slave there, ",
-                            "; let dns.powerdns.url lead to the primary",
+                            "; set dns.powerdns.url to the primary",
                         ])
                 ], cluster, powerDNS)
             try await powerDNS.call(.delete, "/zones/example.com.")

@@ -220,7 +220,7 @@ extension PublishingTests {
             try await lab.powerDNS.makeZone("0.0.10.in-addr.arpa.")
             let moved = try lab.agent.outcome(["reconcile"])
             #expect(moved.status == 2)
-            #expect(moved.output.contains("the last 3 would be removed"), "\(moved)")
+            #expect(moved.output.contains("the last 3 guests would be removed"), "\(moved)")
             #expect(try await lab.powerDNS.marked("0.0.10.in-addr.arpa.").count == 3)
             #expect(try lab.agent.outcome(["health"]).status == 2)
             #expect(try lab.agent.outcome(["reconcile", "--force"]).status == 0)

@@ -78,14 +78,14 @@ import Testing
     }
 
     @Test(arguments: [
-        ("VM 103", "guest: it has no name (\"VM 103\" is made up by Proxmox); set one"),
-        ("vm 103", "guest: it has no name (\"VM 103\" is made up by Proxmox); set one"),
+        ("VM 103", "guest: it has no name (\"VM 103\" is made up by Proxmox); set one in Proxmox"),
+        ("vm 103", "guest: it has no name (\"VM 103\" is made up by Proxmox); set one in Proxmox"),
         ("web_1", "guest: \"web_1\" is not a legal host name; \"web-1\" would be"),
         ("🐧", "guest: \"🐧\" is not a legal host name"),
         ("a\u{7}b", "guest: \"a\\u{07}b\" is not a legal host name; \"a-b\" would be"),
         (
             String(repeating: "a", count: 60) + ".example.org",
-            "10.0.5.10: \(String(repeating: "a", count: 60)).example.org. lies outside every zone"
+            "10.0.5.10: \(String(repeating: "a", count: 60)).example.org. is outside every zone"
         ),
         (
             "db.sub.example.com",

@@ -161,7 +161,7 @@ import Testing
         #expect(text.warnings.map(\.line) == Array(1...6))
         #expect(
             text.warnings.last?.reason
-                == "go.example.com. URL is left out: only your hoster knows this type; add the "
+                == "go.example.com. URL is left out: only your DNS provider knows this type; add the "
                 + "addresses that it stands for: pipamctl record add go.example.com. A ADDRESS")
         #expect(throws: ZoneTextError.self) {
             try ZoneText.record(

@@ -112,7 +112,7 @@ import Testing
         for _ in 0..<2 {
             let (outcome, steps) = try await carryOut(rig)
             #expect(steps.map(\.action) == [.remove] && outcome.done.isEmpty)
-            #expect(outcome.refused[0]?.contains("what the rule asks for") == true)
+            #expect(outcome.refused[0]?.contains("as the rule requires") == true)
             #expect(
                 try await rig.row(.machine, "web102")["status"]?["value"]?.text == "offline")
         }

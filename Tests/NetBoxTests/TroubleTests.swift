@@ -97,7 +97,7 @@ import Testing
             try await rig.call(.delete, .customField, row["id"]?.integer)
         }
         let error = await #expect(throws: ProviderError.self) { _ = try await rig.plan() }
-        #expect(error?.remedy == "pipam setup netbox makes it")
+        #expect(error?.remedy == "run pipam setup netbox to create it")
     }
 
     // MARK: A proxy in front of NetBox
@@ -123,7 +123,8 @@ import Testing
         try await refuse(rig, 429, headers: "{\"Retry-After\":\"3600\"}")
         let error = await #expect(throws: ProviderError.self) { try await rig.plan() }
         #expect(error?.isTransient == true)
-        #expect(error?.remedy == "let the server in front of NetBox take more requests from pipam")
+        #expect(
+            error?.remedy == "let the server in front of NetBox accept more requests from pipam")
     }
 
     @Test(

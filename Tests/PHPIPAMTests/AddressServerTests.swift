@@ -85,7 +85,7 @@ import Testing
         let error = await #expect(throws: ProviderError.self) {
             try await server.allocate(nil, in: place(rig), as: AddressLabel(1, for: "a"))
         }
-        #expect(error?.reason.contains("other subnets lie in it") == true)
+        #expect(error?.reason.contains("it contains other subnets") == true)
         #expect(error?.remedy.contains("\(rig.address(64))/26") == true)
     }
 }

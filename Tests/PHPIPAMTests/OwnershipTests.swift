@@ -96,7 +96,7 @@ import Testing
         try other.add(101)
         let plan = try await other.plan()
         #expect(plan.steps.isEmpty)
-        #expect(plan.conflicts.first?.reason.contains("another cluster of pipam's") == true)
+        #expect(plan.conflicts.first?.reason.contains("another pipam cluster") == true)
         #expect(try await other.run(.adopt).isEmpty)
         #expect(try await other.run(.clean).isEmpty)
         #expect(try await rig.row(101) == before)

@@ -17,7 +17,7 @@ import Testing
         #expect(
             plan.conflicts.map(\.reason)
                 == [
-                    "phpIPAM has no subnet around it in the section \(rig.section); "
+                    "phpIPAM has no subnet that contains it in the section \(rig.section); "
                         + "create one there"
                 ])
         try await rig.makeSubnet("\(rig.address(0))/24")

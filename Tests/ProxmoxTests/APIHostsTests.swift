@@ -42,7 +42,8 @@ import Testing
         let elsewhere = HTTPResponse(
             status: 301, reason: "", headers: [("Location", "https://pve1:8006/")], body: [])
         #expect(
-            hosts.foreign(elsewhere, for: 0).description.contains("leads to https://pve1:8006/"))
+            hosts.foreign(elsewhere, for: 0).description.contains("redirects to https://pve1:8006/")
+        )
     }
 
     @Test(arguments: [

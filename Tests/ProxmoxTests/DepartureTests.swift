@@ -106,7 +106,9 @@ import Testing
         #expect(collection.gone == [])
         #expect(
             collection.problems.map(\.message)
-                == ["not listed, but the cluster has a guest of its number: it is kept"])
+                == [
+                    "Proxmox does not list it, but the cluster has a guest with its VMID: it is kept"
+                ])
     }
 
     /// A storage or zone that was removed takes its ACL along, and hides no guest.

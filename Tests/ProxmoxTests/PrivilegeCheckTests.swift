@@ -110,7 +110,7 @@ import Testing
             version: "9", clusterName: nil, nodes: [],
             gaps: RequiredPrivileges.gaps(permissions, version: "9"))
         #expect(!test.isComplete)
-        let message = "the token lacks VM.Audit on /vms: guests are not seen"
+        let message = "the token lacks VM.Audit on /vms: pipam cannot see guests"
         // While no guests are seen, other missing privileges do not matter.
         let problem = try #require(test.problems.first)
         #expect(problem.message == message)

@@ -204,7 +204,7 @@ def refusals(visit: Visit, ticket: str) -> None:
     node = visit.node
     for what, cookie, text in (
         ("no ticket", "", "Log in to Proxmox"),
-        ("an expired ticket", visit.ticket("old@pve", CHANGING, seconds=-1), "has ended"),
+        ("an expired ticket", visit.ticket("old@pve", CHANGING, seconds=-1), "has expired"),
         ("half a login", visit.ticket("!tfa!ann@pve", CHANGING), "not logged in"),
         ("too few privileges", visit.ticket("bob@pve", {"/": ["Sys.Audit"]}), "VM.Audit"),
     ):

@@ -129,7 +129,7 @@ import Testing
         let cycle = try await rig.cycle(try Self.guests())
         #expect(cycle.done.count == 3)
         #expect(cycle.plan.conflicts.map(\.key.type) == [.aaaa])
-        #expect(cycle.plan.conflicts[0].reason.description.contains("does not take"))
+        #expect(cycle.plan.conflicts[0].reason.description.contains("does not accept"))
         // Once the provider takes the type, the set is written.
         try await rig.server.command("{\"set\": {\"refused_type\": null}}")
         #expect(try await rig.cycle(try Self.guests()).done.map(\.type) == [.aaaa])

@@ -300,7 +300,8 @@ package struct AddressClaims: Sendable {
         guard let entries = servers.current else {
             throw .server(
                 ProviderError(
-                    .transient, reason: "the agent starts and knows no IPAM server yet",
+                    .transient,
+                    reason: "the agent is still starting, and has not loaded its IPAM servers",
                     remedy: "try again"))
         }
         return entries
@@ -329,7 +330,7 @@ package struct AddressClaims: Sendable {
         throw .server(
             ProviderError(
                 .permanent,
-                reason: "publishing is paused, and an IPAM server gives these addresses",
+                reason: "publishing is paused, and an IPAM server gives out these addresses",
                 remedy: "pipamctl publish resume"))
     }
 

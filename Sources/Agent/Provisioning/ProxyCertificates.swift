@@ -93,7 +93,7 @@ package final class ProxyCertificates: Service {
         } catch {
             throw .init(
                 "\(authorities): \(error.reason)",
-                remedy: "name the PEM file of the authority that Foreman's certificate comes from")
+                remedy: "name the PEM file of the CA that issued Foreman's certificate")
         }
     }
 
@@ -104,14 +104,13 @@ package final class ProxyCertificates: Service {
         do throws(OpenSSLError) {
             let chain = try Certificate.chain(in: content.authorities)
             guard !chain.isEmpty else {
-                throw .unusable(what: "authority", reason: "there is none in PEM form")
+                throw .unusable(what: "CA", reason: "there is none in PEM form")
             }
             return try shown.context(protocols: [ListenerTLS.httpProtocol], authorities: chain)
         } catch {
             throw .init(
-                "\(authorities) holds no authority that can be used: \(error.reason)",
-                remedy: "name the PEM file of the one that Foreman's certificate "
-                    + "comes from")
+                "\(authorities) holds no usable CA certificate: \(error.reason)",
+                remedy: "name the PEM file of the CA that issued Foreman's certificate")
         }
     }
 }

@@ -35,7 +35,7 @@ extension StateStoreError: CustomStringConvertible {
         case .refused(let refusal): "\(refusal)"
         case .left(.notMember): "this host is not a member of the cluster"
         case .left(.staleIncarnation), .left(.closed), .left(.tooFarAhead):
-            "the cluster did not accept it"
+            "the cluster did not accept the change; try again"
         case .unknown:
             "the cluster did not answer in time: the change may still take effect"
         case .expired:
@@ -46,7 +46,7 @@ extension StateStoreError: CustomStringConvertible {
         case .removed: "this host was removed from the cluster"
         case .unreachable(let error): "\(error)"
         case .busy: "the cluster is busy; try again"
-        case .tooLarge: "too large for one step"
+        case .tooLarge: "the change is too large for one step"
         case .unreadable(let error):
             "nothing was changed, since no host could read the change: \(error); try another "
                 + "value, and report this"

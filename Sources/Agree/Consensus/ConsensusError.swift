@@ -54,9 +54,9 @@ extension ConsensusError: CustomStringConvertible {
         case .diskFull(let operation, let path, let reason):
             "cannot \(operation) \(path): \(reason); make room on that disk"
         case .diskFailing(let operation, let path, let reason):
-            "cannot \(operation) \(path): \(reason); dmesg says what ails that disk: once it can "
-                + "be written again the log goes on by itself, and where it is lost this host "
-                + "joins again with an empty data_dir"
+            "cannot \(operation) \(path): \(reason); dmesg shows what is wrong with that disk: the "
+                + "agent continues once it can write again; if the disk is lost, let this host "
+                + "join again with an empty data_dir"
         case .snapshotDamaged(let path, let reason):
             "the snapshot \(path) is damaged: \(reason)"
         case .stateMachineFailed(let reason):

@@ -45,11 +45,11 @@ struct PeerTLS: Sendable {
             var chain = try Certificate.chain(pem: credentials.chain)
             let authorities = try Certificate.chain(pem: credentials.authorities)
             guard let leaf = chain.first, leaf.uris == [identity] else {
-                throw .unusable(what: "certificate", reason: "it is not on \(identity)")
+                throw .unusable(what: "certificate", reason: "it was not issued for \(identity)")
             }
             guard let issuer = authorities.first(where: { leaf.isIssued(by: $0) }) else {
                 throw .unusable(
-                    what: "certificate", reason: "none of the authorities has issued it")
+                    what: "certificate", reason: "none of the cluster's CAs has issued it")
             }
             // For nodes that know the authority only by its fingerprint.
             if !chain.contains(issuer) { chain.append(issuer) }

@@ -35,8 +35,8 @@ extension PeerError: CustomStringConvertible {
         case .unreachable(let peer, let reason): "\(peer) cannot be reached: \(reason)"
         case .refused(let peer, let reason): "no connection with \(peer): \(reason)"
         case .deadline(let peer): "\(peer) did not answer in time"
-        case .overloaded(let peer): "too many questions to \(peer) at once"
-        case .tooLarge(let octets): "a question of \(octets) octets is too large"
+        case .overloaded(let peer): "too many requests to \(peer) at once"
+        case .tooLarge(let octets): "a request of \(octets) bytes is too large"
         case .unknownPeer(let replica): "replica \(replica) is not a peer"
         case .stopped: "the network between nodes was stopped"
         }

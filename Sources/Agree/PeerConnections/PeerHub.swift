@@ -218,7 +218,7 @@ final class PeerHub {
         self.tls = tls
         for connection in accepted.values {
             if let certificate = connection.certificate, !tls.believes(certificate) {
-                connection.refuse(.authority, "its authority is no longer believed")
+                connection.refuse(.authority, "its CA is no longer trusted")
             }
         }
         for link in links.values { link.renew() }

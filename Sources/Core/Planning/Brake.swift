@@ -28,7 +28,8 @@ package struct Brake: Hashable, Sendable {
                     + "more than \(allowed)"
             case .wouldEmpty(let entries):
                 entries == 1
-                    ? "the last one would be removed" : "the last \(entries) would be removed"
+                    ? "the last guest would be removed"
+                    : "the last \(entries) guests would be removed"
             }
         }
     }

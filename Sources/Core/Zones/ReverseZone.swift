@@ -10,7 +10,7 @@ extension DomainName {
             wire += label.utf8
         }
         guard let name = DomainName(wire: wire + parent.wire) else {
-            preconditionFailure("reverse names are at most 74 octets long: \(labels) in \(parent)")
+            preconditionFailure("reverse names are at most 74 bytes long: \(labels) in \(parent)")
         }
         self = name
     }

@@ -16,7 +16,7 @@ package enum HostNetworkError: Error, Hashable, CustomStringConvertible {
         case .failed(let call, let reason): "\(call): \(reason)"
         case .refused(let question, let reason): "the kernel refuses \(question): \(reason)"
         case .interrupted(let question): "\(question): changed too often while it was listed"
-        case .malformed(let question): "\(question): the kernel's answer makes no sense"
+        case .malformed(let question): "\(question): the kernel's answer is malformed"
         }
     }
 }

@@ -78,7 +78,7 @@ enum RequiredPrivileges {
     }
 
     private static func needs(major: Int) -> [Need] {
-        let unseen = "the addresses and host names inside virtual machines are not seen"
+        let unseen = "pipam cannot see the addresses and host names inside VMs"
         let agent =
             major >= 9
             ? Need(
@@ -91,12 +91,13 @@ enum RequiredPrivileges {
         return [
             Need(
                 path: "/", privileges: ["Sys.Audit"],
-                unseen: "the hosts and the cluster's state are not seen, so deleted guests keep "
+                unseen:
+                    "pipam cannot see the hosts and the cluster's state, so deleted guests keep "
                     + "their names"),
             Need(
                 path: "/sdn/zones", privileges: ["SDN.Audit"],
-                unseen: "bridges and vnets are not seen, nor the VLANs and zones they are in"),
-            Need(path: "/vms", privileges: ["VM.Audit"], unseen: "guests are not seen"),
+                unseen: "pipam cannot see bridges and vnets, or their VLANs and zones"),
+            Need(path: "/vms", privileges: ["VM.Audit"], unseen: "pipam cannot see guests"),
             agent,
         ]
     }
@@ -124,7 +125,7 @@ enum RequiredPrivileges {
             .map { path in
                 PrivilegeCheck.Gap(
                     path: path, privileges: ["Pool.Audit"],
-                    unseen: "which guests are in it is not seen, so trusted_pools trusts none of "
+                    unseen: "pipam cannot see the pool's guests, so trusted_pools trusts none of "
                         + "them, only_pools publishes none, and skip_pools leaves none out",
                     objection: nil)
             }

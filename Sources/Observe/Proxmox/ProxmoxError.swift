@@ -63,7 +63,7 @@ extension ProxmoxError: CustomStringConvertible {
         case .refused(let call, let status, let message): "\(call): \(status) \(message)"
         case .timedOut(let call, let deadline): "\(call): no answer within \(deadline.roundedText)"
         case .malformed(let call, let reason): "\(call): not understood: \(reason)"
-        case .busy: "a collection is under way already"
+        case .busy: "a poll of Proxmox is already running"
         case .cancelled: "cancelled"
         }
     }
@@ -103,10 +103,10 @@ extension ProxmoxError: CustomStringConvertible {
         return switch problem {
         case .expired:
             "renew it on that host (pvecm updatecerts --force, then systemctl restart pveproxy); "
-                + "if it is not old, check this host's clock"
+                + "if it has not expired, check this host's clock"
         case .notYetValid: "check the clocks of this host and of that one (timedatectl)"
         case .otherName: "use a URL with a name or address of the certificate\(pin)"
-        case .notTrusted: "name the cluster's pve-root-ca.pem as authority\(pin)"
+        case .notTrusted: "set proxmox.ca_file to the cluster's pve-root-ca.pem\(pin)"
         }
     }
 }

@@ -33,7 +33,7 @@ package struct ServerMessage: Equatable, Sendable {
         /// Where that part begins, in octets.
         package let offset: Int
 
-        package var description: String { "\(part) at octet \(offset) breaks the format" }
+        package var description: String { "\(part) is malformed at byte \(offset)" }
     }
 
     package let header: Header
@@ -69,7 +69,7 @@ package struct ServerMessage: Equatable, Sendable {
         var offset = Header.sizeOctets
         if header.questionCount == 1 {
             guard let name = WireName.read(from: message, at: offset), name.end + 4 <= message.count
-            else { throw Malformed(part: "the question", offset: offset) }
+            else { throw Malformed(part: "the question section", offset: offset) }
             question = Question(
                 name: name.wire, type: message.number16(at: name.end),
                 recordClass: message.number16(at: name.end + 2))

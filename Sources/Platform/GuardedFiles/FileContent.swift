@@ -37,7 +37,7 @@ package struct FileContent {
         guard pipam_status_of_descriptor(descriptor, &status) == 0 else {
             throw Self.failure(errno)
         }
-        guard status.kind == pipam_file_regular else { throw Failure(reason: "no regular file") }
+        guard status.kind == pipam_file_regular else { throw Failure(reason: "not a regular file") }
         mode = status.mode
         octets = try Self.read(descriptor, maximumOctets: maximumOctets)
     }
@@ -66,7 +66,7 @@ package struct FileContent {
             if count == 0 { return octets }
             octets += buffer[..<count]
             guard octets.count <= maximumOctets else {
-                throw Failure(reason: "longer than \(maximumOctets) octets")
+                throw Failure(reason: "longer than \(maximumOctets) bytes")
             }
         }
     }

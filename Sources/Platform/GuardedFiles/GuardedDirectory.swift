@@ -149,7 +149,7 @@ extension GuardedDirectory {
         guard status.kind == pipam_file_regular, status.octets <= maximumOctets else {
             throw .damaged(
                 path: "\(path)/\(name)",
-                reason: "no regular file of at most \(maximumOctets) octets",
+                reason: "not a regular file of at most \(maximumOctets) bytes",
                 remedy: "restore the right one from a backup, or remove it")
         }
         var octets = [UInt8](repeating: 0, count: maximumOctets + 1)

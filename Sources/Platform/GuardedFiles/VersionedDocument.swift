@@ -34,7 +34,7 @@ extension VersionedDocument {
         decoder.keyDecodingStrategy = .convertFromSnakeCase
         let data = Data(octets)
         guard let found = try? decoder.decode(VersionMark.self, from: data) else {
-            throw .damaged(path: path, reason: "no JSON with a version", remedy: remedy)
+            throw .damaged(path: path, reason: "not JSON with a version field", remedy: remedy)
         }
         guard found.version == Self.version else {
             throw .damaged(

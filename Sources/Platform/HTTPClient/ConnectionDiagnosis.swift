@@ -25,7 +25,7 @@ struct ConnectionDiagnosis {
             remedy = "check the port, and that the server runs"
         case CURLE_COULDNT_CONNECT:
             reason =
-                "\(place) is not reached"
+                "\(place) is unreachable"
                 + (systemError == 0 ? "" : ": \(String(cString: strerror(systemError)))")
             remedy = "check the address and the route to it"
         // This can only be the time limit of the connection: libcurl is given no other.

@@ -164,7 +164,8 @@ extension CurlTransfer {
         // An empty Expect keeps libcurl from waiting a second for "100 Continue".
         for header in submission.request.headers + [("Expect", "")] {
             guard Self.isLegal(header) else {
-                throw .invalidRequest(subject, reason: "header \(header.name) has a control octet")
+                throw .invalidRequest(
+                    subject, reason: "header \(header.name) has a control character")
             }
             let isEmpty = header.value.isEmpty
             guard lines.append(isEmpty ? "\(header.name):" : "\(header.name): \(header.value)")

@@ -45,11 +45,11 @@ extension HTTPError: CustomStringConvertible {
         case .untrusted(let request, let reason, _):
             "\(request): the server's certificate is refused: \(reason)"
         case .tooLarge(let request, let limit):
-            "\(request): the answer is longer than \(limit) octets"
+            "\(request): the answer is longer than \(limit) bytes"
         case .broken(let request, let reason, _):
             "\(request): the connection broke: \(reason)"
         case .busy(let request, let limit):
-            "\(request): \(limit) requests wait already"
+            "\(request): \(limit) requests are already waiting"
         case .cancelled(let request):
             "\(request) was cancelled"
         }
@@ -93,10 +93,10 @@ package enum CertificateProblem: Hashable, Sendable {
     fileprivate func remedy(fingerprint: String?) -> String {
         let pin = fingerprint.map { " or pin the fingerprint \($0)" } ?? ""
         return switch self {
-        case .expired: "have it renewed there; if it is not old, check this host's clock"
+        case .expired: "renew it on the server; if it has not expired, check this host's clock"
         case .notYetValid: "check the clocks of this host and of the server"
         case .otherName: "use a URL with a name of the certificate\(pin)"
-        case .notTrusted: "if it is the right server, trust its authority\(pin)"
+        case .notTrusted: "if it is the right server, trust its CA (ca_file)\(pin)"
         }
     }
 }

@@ -32,7 +32,7 @@ package struct HTTPTrust: Hashable, Sendable {
             guard let fingerprint = CertificateFingerprint(text) else {
                 throw .invalidRequest(
                     "every request",
-                    reason: "\"\(text)\" is not a SHA-256 fingerprint (AA:BB:... of 32 octets)")
+                    reason: "\"\(text)\" is not a SHA-256 fingerprint (AA:BB:... of 32 bytes)")
             }
             pinned.insert(fingerprint)
         }

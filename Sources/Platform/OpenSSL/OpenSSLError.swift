@@ -14,8 +14,8 @@ extension OpenSSLError: CustomStringConvertible {
     package var description: String {
         switch self {
         case .unreadableAuthorities(let file, let reason):
-            "no certificate authority could be read from \(file): \(reason); "
-                + "name a readable file with certificates in PEM form"
+            "no CA certificate could be read from \(file): \(reason); name a readable file with "
+                + "certificates in PEM form"
         case .unusable(let what, let reason):
             "the \(what) cannot be used: \(reason)"
         case .unavailable(let what, let reason):

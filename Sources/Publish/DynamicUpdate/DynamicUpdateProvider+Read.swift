@@ -16,7 +16,7 @@ extension DynamicUpdateProvider {
             of: zone, by: .now + settings.readDeadline, isWhole: places == nil)
         if let stray = places?.first(where: { !$0.isAtOrBelow(copy.apex) }) {
             throw ProviderError(
-                .permanent, reason: "\(stray) does not lie in \(copy.apex)", remedy: "")
+                .permanent, reason: "\(stray) is not in \(copy.apex)", remedy: "")
         }
         let view = ZoneView(
             copy, cluster: settings.cluster, interim: settings.interim, places: places)
@@ -82,7 +82,7 @@ extension DynamicUpdateProvider {
     ) async throws(ProviderError) -> ZoneCopy {
         switch try await transfer(apex, since: nil, &conversation, failures) {
         case .success(.whole(let copy)): return copy
-        case .success: throw failures.malformed("changes, where the whole zone was asked for")
+        case .success: throw failures.malformed("an incremental transfer instead of the whole zone")
         case .failure(let refusal):
             throw failures.refused(refusal.code, to: .transfer(apex))
         }

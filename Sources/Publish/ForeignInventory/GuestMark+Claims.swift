@@ -24,7 +24,7 @@ extension GuestMark {
     /// - `cluster`: that cluster's name at the server; `nil` if it is not known.
     package func owner(in cluster: String? = nil) -> String {
         (isClaim ? "a claim" : "guest \(number)")
-            + " of " + (cluster.map { "the cluster \($0)" } ?? "another cluster of pipam's")
+            + " of " + (cluster.map { "the cluster \($0)" } ?? "another pipam cluster")
     }
 
     /// What to do if guests of two clusters have the same address, which is right if their networks

@@ -90,8 +90,8 @@ package struct Placement: Sendable {
         }
         guard let wanted = Self.longest(in: listed, holding: owner) else {
             return .nowhere(
-                "no zone of dns.zones holds the name; list \(deepest ?? owner.parent ?? owner) in "
-                    + "dns.zones, or the zones that belong there in the provider's own key zones")
+                "no zone of dns.zones contains the name; list \(deepest ?? owner.parent ?? owner) "
+                    + "in dns.zones, or in the setting zones of the provider's section")
         }
         if let deepest, deepest == wanted { return .zone(wanted) }
         if let deepest, deepest != wanted, deepest.isAtOrBelow(wanted) {
@@ -108,7 +108,7 @@ package struct Placement: Sendable {
     private func missing(_ zone: DomainName) -> ProviderError {
         if let around = Self.longest(in: present, holding: zone) {
             return ProviderError(
-                "\(server) has no zone \(zone), which lies in its zone \(around)",
+                "\(server) has no zone \(zone), only the parent zone \(around)",
                 remedy: "list \(around) in dns.zones instead, or create \(zone) there")
         }
         if let below = present.filter({ $0.isAtOrBelow(zone) }).min() {

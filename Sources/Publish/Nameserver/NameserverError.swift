@@ -41,10 +41,10 @@ extension NameserverError: CustomStringConvertible {
         case .invalidData(let owner, let type, let reason):
             "record set \(owner) \(type) holds invalid data: \(reason)"
         case .setTooLarge(let owner, let type, let size, let limit):
-            "record set \(owner) \(type) takes \(size) octets, an answer holds \(limit)"
-        case .outsideZone(let owner, let apex): "\(owner) lies outside zone \(apex)"
+            "record set \(owner) \(type) has \(size) bytes, but an answer holds at most \(limit)"
+        case .outsideZone(let owner, let apex): "\(owner) is outside zone \(apex)"
         case .duplicateSet(let owner, let type):
-            "record set \(owner) \(type) stands twice in one change"
+            "record set \(owner) \(type) appears twice in one change"
         case .missingStartOfAuthority(let apex): "zone \(apex) has no SOA record at its apex"
         case .unknownZone(let apex): "zone \(apex) is not served, so it cannot be updated"
         case .tableFull(let limit): "the table of names is full at \(limit)"

@@ -83,16 +83,16 @@ package struct NameserverSettings: Sendable {
         let rules: [(Bool, String)] = [
             (!endpoints.isEmpty, "no endpoint to listen on"),
             ((1...256).contains(workersPerEndpoint), "1...256 workers for an endpoint"),
-            ((512...4_096).contains(payloadOctets), "a UDP payload of 512...4,096 octets"),
-            (socketBufferOctets > 0, "a socket buffer of 1 octet or more"),
+            ((512...4_096).contains(payloadOctets), "a UDP payload of 512...4,096 bytes"),
+            (socketBufferOctets > 0, "a socket buffer of 1 byte or more"),
             (tcp.connections > 0 && tcp.connectionsPerClient > 0, "1 TCP connection or more"),
-            (tcp.idleTimeout > .zero, "a TCP idle time-out above 0 s"),
-            ((17...65_535).contains(tcp.queryOctets), "TCP queries of 17...65,535 octets"),
+            (tcp.idleTimeout > .zero, "a TCP idle timeout above 0 s"),
+            ((17...65_535).contains(tcp.queryOctets), "TCP queries of 17...65,535 bytes"),
             (tcp.backlog > 0, "a TCP backlog of 1 or more"),
             (
                 max(answers.identity.count, answers.version.count)
                     <= AnswerSettings.maximumTextOctets,
-                "identity and version of at most \(AnswerSettings.maximumTextOctets) octets"
+                "identity and version of at most \(AnswerSettings.maximumTextOctets) bytes"
             ),
             (
                 (0...100_000).contains(answers.rateLimit.answersPerSecond),

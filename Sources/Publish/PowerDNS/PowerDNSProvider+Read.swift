@@ -76,7 +76,7 @@ extension PowerDNSProvider {
     ) throws(ProviderError) {
         if let stray = places.first(where: { !$0.isAtOrBelow(state.name) }) {
             throw ProviderError(
-                .permanent, reason: "\(stray) does not lie in \(state.name)", remedy: "")
+                .permanent, reason: "\(stray) is not in \(state.name)", remedy: "")
         }
     }
 

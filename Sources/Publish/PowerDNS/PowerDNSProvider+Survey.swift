@@ -54,7 +54,7 @@ extension PowerDNSProvider {
         if let type = document["daemon_type"]?.text, type != "authoritative" {
             throw ProviderError(
                 .permanent, reason: "PowerDNS at \(settings.baseURL) is \(type.prefix(40))",
-                remedy: "let dns.powerdns.url lead to an authoritative server")
+                remedy: "set dns.powerdns.url to an authoritative server")
         }
         let traits = ServerTraits(version: version, now: .now)
         server = traits
@@ -70,7 +70,7 @@ extension PowerDNSProvider {
                 zone.isTransferredIn
                 ? ProviderError(
                     "\(name) is a zone of kind \(zone.kind.prefix(40)) there, which its primary "
-                        + "overwrites", remedy: "let dns.powerdns.url lead to the primary") : nil
+                        + "overwrites", remedy: "set dns.powerdns.url to the primary") : nil
             var state = ZoneState(name, zone: zone, obstacle: obstacle)
             if let known = earlier["\(name)"], !changed.contains(name) {
                 state.inherit(known, now: .now)
@@ -96,8 +96,8 @@ extension PowerDNSProvider {
         for name in names {
             let warnings = variants[name, default: []].map { variant in
                 ProviderError(
-                    "PowerDNS shows some networks \(variant) in the place of \(name), where pipam "
-                        + "writes nothing",
+                    "PowerDNS serves the variant \(variant) instead of \(name) to some networks, "
+                        + "and pipam does not write to variants",
                     remedy: "leave the variant out of their view, or add the records there yourself"
                 )
             }

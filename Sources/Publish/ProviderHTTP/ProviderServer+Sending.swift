@@ -39,7 +39,7 @@ extension ProviderServer {
     /// from a proxy in front of the server.
     package func remedy(forFailure response: HTTPResponse) -> String {
         switch response.status {
-        case 429: "let the server in front of \(product) take more requests from pipam"
+        case 429: "let the server in front of \(product) accept more requests from pipam"
         case 502...503 where WebPage(response) != nil:
             "check that \(product) runs: what answers is a proxy in front of it"
         case 504: "let the proxy in front of \(product) wait longer for it, such as 120 seconds"

@@ -47,8 +47,8 @@ package struct ProviderServer: Sendable {
         throw ProviderError(
             .permanent, reason: "\(base) redirects to \(target)",
             remedy: redirection.base.map { "set \(section).url to \($0)" }
-                ?? "let \(section).url lead to where \(product) answers, and let requests below "
-                + "/api/ pass there without another login")
+                ?? "set \(section).url to where \(product) answers, and let requests under /api/ "
+                + "pass there without another login")
     }
 
     /// The JSON document of an answer. `call` is method and path, for the error's text.
@@ -66,7 +66,7 @@ package struct ProviderServer: Sendable {
     package func malformed(_ call: String, at place: String) -> ProviderError {
         ProviderError(
             .permanent, reason: "\(call): not understood: \(place)",
-            remedy: "check that \(section).url leads to \(product)")
+            remedy: "check that \(section).url points to \(product)")
     }
 
     /// The error for a request that got no answer.
@@ -75,14 +75,14 @@ package struct ProviderServer: Sendable {
         case .unreachable, .timedOut, .busy, .broken:
             ProviderError(
                 .transient, reason: "\(product) does not answer: \(error)",
-                remedy: "check that it runs and that \(section).url leads to it")
+                remedy: "check that it runs and that \(section).url points to it")
         case .untrusted:
             ProviderError(
                 .permanent, reason: "the certificate of \(product) is not trusted: \(error)",
-                remedy: "trust its authority or pin its fingerprint under \(section)")
+                remedy: "set \(section).ca_file to its CA, or pin \(section).fingerprint")
         case .tooLarge, .invalidRequest:
             ProviderError(
-                .permanent, reason: "\(product) cannot be asked: \(error)",
+                .permanent, reason: "the request to \(product) cannot be sent: \(error)",
                 remedy: "check \(section).url")
         case .cancelled:
             ProviderError(.cancelled, reason: "\(error)", remedy: "")

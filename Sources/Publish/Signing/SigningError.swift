@@ -20,9 +20,10 @@ package enum SigningError: Error, Hashable, Sendable {
 extension SigningError: CustomStringConvertible {
     package var description: String {
         switch self {
-        case .noKey(let signs): "no key is there that signs \(signs)"
-        case .closedKey(let tag): "the private half of key \(tag) is not open"
-        case .wrongKey(let tag): "what was opened is not the private half of key \(tag)"
+        case .noKey(let signs): "there is no key that signs \(signs)"
+        case .closedKey(let tag):
+            "the private half of key \(tag) has not been decrypted on this host"
+        case .wrongKey(let tag): "the decrypted key is not the private half of key \(tag)"
         case .noAuthority: "the zone has no SOA record"
         case .nameTooLong(let apex):
             "\(apex) is too long for NSEC3: sign it with NSEC"

@@ -23,7 +23,7 @@ extension WebhookProvider {
                 filter.takesAny(of: zone)
                 ? nil
                 : ProviderError(
-                    "\(settings.place) is not for \(zone)",
+                    "\(settings.place) does not manage \(zone)",
                     remedy: "add it to the provider's domain filter, or take it out of "
                         + "dns.\(name).zones")
             survey.zones["\(zone)"] = .init(obstacle: obstacle)
@@ -32,7 +32,7 @@ extension WebhookProvider {
             let around = settings.zones.filter(key.owner.isAtOrBelow)
             guard let zone = around.max(by: { $0.labelCount < $1.labelCount }) else {
                 survey.homeless[key] =
-                    "no zone of dns.\(name).zones holds the name; list its zone there"
+                    "no zone of dns.\(name).zones contains the name; list its zone there"
                 continue
             }
             if filter.takes(key.owner) || !filter.takesAny(of: zone) {
@@ -96,8 +96,8 @@ extension WebhookProvider {
                 .transient,
                 reason: "\(settings.place) reports no records in \(zone), where there were some "
                     + "before",
-                remedy: "see whether the provider gets into its DNS host; if nothing is there, "
-                    + "it counts the next time")
+                remedy: "check that the provider can log in to its DNS host; if the zone is "
+                    + "really empty, pipam accepts that at the next check")
         }
         counts[zone] = records.endpoints.count
         let entries = records.entries(
@@ -111,7 +111,7 @@ extension WebhookProvider {
             entries.filter { key, _ in places.map { Self.belongs(key, to: $0) } ?? true }
         ) { key in
             refused.contains(key)
-                ? "\(place) does not take \(key); its provider leaves the set out when asked"
+                ? "\(place) does not accept \(key); its provider drops the record set"
                 : obstacles.objection(to: key)
         }
     }

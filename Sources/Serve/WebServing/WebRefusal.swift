@@ -23,7 +23,7 @@ struct WebRefusal: Error, Encodable {
             ? .unauthenticated(
                 "Proxmox does not accept the token",
                 remedy: "give it as PVEAPIToken=user@realm!name=secret")
-            : .unauthenticated("your login to Proxmox has ended", remedy: "log in there again")
+            : .unauthenticated("your login to Proxmox has expired", remedy: "log in there again")
     }
 
     static let tooManyAttempts = Self(

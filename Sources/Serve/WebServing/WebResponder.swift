@@ -145,7 +145,7 @@ struct WebResponder: Sendable {
             request.header(pageHeader) != nil
         else {
             throw .forbidden(
-                "a change by cookie has to come from pipam's own page",
+                "a change with a login cookie must come from pipam's own page",
                 remedy: "programs use an API token")
         }
     }
@@ -236,7 +236,7 @@ struct WebResponder: Sendable {
         } catch {
             throw WebRefusal(
                 status: 413, code: "too_large",
-                error: "the body broke off, or is longer than \(limitOctets) octets",
+                error: "the body broke off, or is longer than \(limitOctets) bytes",
                 remedy: "send less")
         }
     }

@@ -57,7 +57,7 @@ import Testing
                 == "\(place)/ca.pem: holds no certificate in PEM form, or a broken one" + ending)
         #expect(
             try refusal(of: "proxmox.ca_file = \".\"", in: directory)
-                == "\(place)/.: no regular file" + ending)
+                == "\(place)/.: not a regular file" + ending)
     }
 
     @Test func reverseZonesThatCannotBeMadeAreFound() throws {

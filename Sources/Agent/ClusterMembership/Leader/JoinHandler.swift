@@ -23,8 +23,8 @@ struct JoinHandler: Sendable {
             guard member.replica == wish.replica else {
                 return JoinReply(
                     state: .refused,
-                    reason: "node \(request.node) is a member under another number; empty its "
-                        + "data_dir, so that it joins as a new node", contacts: [])
+                    reason: "node \(request.node) is already a member with another replica ID; "
+                        + "empty its data_dir, so that it joins as a new node", contacts: [])
             }
             if member.addresses != request.addresses { await move(member, as: request) }
             return JoinReply(state: .member, reason: "", contacts: await contacts())
@@ -33,10 +33,11 @@ struct JoinHandler: Sendable {
         if let stranger = wish.installation?.stranger(among: hosts) {
             return JoinReply(
                 state: .refused,
-                reason: "its Proxmox host \(stranger.prefix(63)) is of another installation than "
-                    + "this cluster's, and guests with one number would be taken for one; give "
-                    + "each installation its own pipam cluster and domain: stop this agent, empty "
-                    + "its data_dir, and remove cluster.directory from its configuration",
+                reason: "its Proxmox host \(stranger.prefix(63)) belongs to another Proxmox "
+                    + "installation than this cluster, so guests with the same VMID would be "
+                    + "confused; give each installation its own pipam cluster and domain: stop "
+                    + "this agent, empty its data_dir, and remove cluster.directory from its "
+                    + "configuration",
                 contacts: [])
         }
         do {

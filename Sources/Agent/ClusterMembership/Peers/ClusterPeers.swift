@@ -139,7 +139,8 @@ final class ClusterPeers: PeerHandler {
     }
 
     private func answer(_ wish: JoinCandidate, mayAskLeader: Bool) async -> JoinReply {
-        let nobody = JoinReply(state: .leaderless, reason: "nobody leads", contacts: [])
+        let nobody = JoinReply(
+            state: .leaderless, reason: "the cluster has no leader", contacts: [])
         guard let parts = parts.withLock({ $0 }) else { return nobody }
         let lead = await stateStore.lead
         if lead.isOurs { return await parts.joins.answer(wish) }

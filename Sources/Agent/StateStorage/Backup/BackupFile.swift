@@ -56,7 +56,7 @@ package enum BackupFile {
             key = BackupKey.privateKey(String(body))
             guard key != nil else {
                 throw .invalid(
-                    "the key is none for backups",
+                    "the key is not an X25519 private key, which backups need",
                     remedy: "make one with openssl genpkey -algorithm X25519")
             }
             text = text[end.upperBound...].drop { $0 == "\n" }
@@ -71,7 +71,7 @@ package enum BackupFile {
         let data = Data(
             base64Encoded: String(text[end.upperBound...]), options: .ignoreUnknownCharacters)
         guard let data, head.contains("\(checksum): \(sum(Array(data)))") else {
-            throw .invalid("the backup is damaged or cut off", remedy: "take another one")
+            throw .invalid("the backup is damaged or cut off", remedy: "use another backup")
         }
         let isSealed = head.contains { $0.hasPrefix("\(protection): \(encrypted)") }
         return isSealed ? try open(Array(data), with: key) : Array(data)

@@ -152,7 +152,8 @@ package enum SecretError: Error, Hashable, Sendable {
 extension SecretError: CustomStringConvertible {
     package var description: String {
         switch self {
-        case .none: "this host knows no secret of the cluster's yet; it comes once somebody leads"
+        case .none:
+            "this host does not have the cluster's secret yet; it arrives once there is a leader"
         case .unknown(let id): "this host does not know secret \(id) of the cluster"
         case .damaged: "what was sealed is damaged, or was sealed for something else"
         case .unavailable(let reason): reason

@@ -7,7 +7,8 @@ package import OpenSSL
 package enum SealingKey {
     static let fileName = "sealing.key"
     private static let remedy =
-        "remove it and restart the agent: the others close the cluster's secrets for a new one"
+        "remove it and restart the agent: the other hosts encrypt the cluster's secrets for a new "
+        + "key"
 
     /// Reads the key, or makes one if there is none. Throws if it is damaged, or if users other
     /// than its owner can read it.

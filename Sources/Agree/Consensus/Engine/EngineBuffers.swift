@@ -21,7 +21,7 @@ func decoded<Value>(
     do {
         return try decode(&reader)
     } catch {
-        throw .engineFailed(reason: "the bridge gave \(octets.count) octets that do not fit")
+        throw .engineFailed(reason: "the bridge gave \(octets.count) bytes that do not fit")
     }
 }
 

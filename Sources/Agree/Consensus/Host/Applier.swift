@@ -131,7 +131,7 @@ struct Applier {
         applied = descriptor.index
         logger.info(
             "state restored",
-            metadata: ["index": "\(descriptor.index)", "octets": "\(descriptor.sizeOctets)"])
+            metadata: ["index": "\(descriptor.index)", "bytes": "\(descriptor.sizeOctets)"])
     }
 
     /// Starts to write the present state on another thread; entries are applied meanwhile.

@@ -123,7 +123,7 @@ package final class WriteAheadLog: ReplicaLog {
                     ?? "its identity cannot be read")
         }
         if let missing = mark.missing(in: found) {
-            throw .logDamaged(reason: "\(found.segment) at octet \(found.end): \(missing)")
+            throw .logDamaged(reason: "\(found.segment) at byte \(found.end): \(missing)")
         }
         let snapshot = try newestSnapshot(found)
         let log = try DiskLog(

@@ -19,7 +19,7 @@ package struct SnapshotDescriptor: Hashable, Sendable {
         index: UInt64, term: UInt64, file: UInt64, sizeOctets: UInt64, sha256: [UInt8],
         configuration: ReplicaConfiguration
     ) {
-        precondition(sha256.count == 32, "a digest of \(sha256.count) octets")
+        precondition(sha256.count == 32, "a digest of \(sha256.count) bytes")
         self.index = index
         self.term = term
         self.file = file

@@ -119,7 +119,7 @@ package struct SnapshotStore: Sendable {
         let size = try file.size()
         guard size == descriptor.sizeOctets else {
             throw .snapshotDamaged(
-                path: path, reason: "\(size) octets instead of \(descriptor.sizeOctets)")
+                path: path, reason: "\(size) bytes instead of \(descriptor.sizeOctets)")
         }
         var digest = SHA256Hasher()
         while case let chunk = try file.read(upTo: Self.chunkOctets), !chunk.isEmpty {

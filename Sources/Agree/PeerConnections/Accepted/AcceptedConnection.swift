@@ -185,7 +185,7 @@ final class AcceptedConnection: ChannelInboundHandler {
         switch peer.protocolName {
         case PeerProtocol.raft:
             guard peer.certificate?.uris.count == 1 else {
-                return refuse(.identity, "its certificate is not on exactly one name")
+                return refuse(.identity, "its certificate must have exactly one name")
             }
             state = .greeting
         case PeerProtocol.join:
@@ -220,7 +220,7 @@ final class AcceptedConnection: ChannelInboundHandler {
             // The frame was sent before the last answer arrived there.
             break
         default:
-            refuse(.frame, "a frame of kind \(frame.kind) has no place here")
+            refuse(.frame, "a frame of kind \(frame.kind) is not expected here")
         }
     }
 
@@ -235,7 +235,7 @@ final class AcceptedConnection: ChannelInboundHandler {
         case .question: state = .question
         }
         if member == nil, !hub.hasRoomForStranger {
-            return refuse(.overload, "too many questions by strangers")
+            return refuse(.overload, "too many requests from hosts that are not members")
         }
         settle()
         reader.maximumOctets = FrameHeader.maximumOctets
@@ -286,7 +286,9 @@ final class AcceptedConnection: ChannelInboundHandler {
     /// Closes the connection when nothing was received for `patience`.
     private func listen(for patience: TimeAmount, on loop: NIOIsolatedEventLoop) {
         let rest = lastHeard + patience - .now()
-        guard rest > .nanoseconds(0) else { return refuse(.silence, "nothing was heard from it") }
+        guard rest > .nanoseconds(0) else {
+            return refuse(.silence, "nothing was received from it")
+        }
         watch = loop.scheduleTask(in: rest) { [self] in
             if state != .closed { listen(for: patience, on: loop) }
         }
@@ -302,17 +304,19 @@ final class AcceptedConnection: ChannelInboundHandler {
 
     private func answer(_ content: [UInt8]) {
         guard let question = Exchange(content), let identity else {
-            return refuse(.frame, "a question cannot be read")
+            return refuse(.frame, "a request cannot be read")
         }
         let caller: PeerCaller
         if let member {
             caller = .member(member, identity: identity)
         } else {
             caller = .certified(identity: identity)
-            guard openQuestions == 0 else { return refuse(.overload, "one question at a time") }
+            guard openQuestions == 0 else {
+                return refuse(.overload, "only one request at a time is allowed")
+            }
         }
         guard openQuestions < hub.settings.limits.requests else {
-            return refuse(.overload, "too many questions at once")
+            return refuse(.overload, "too many requests at once")
         }
         openQuestions += 1
         ask(question.octets, from: caller, milliseconds: question.word) { [self] answer in

@@ -96,7 +96,7 @@ final class SnapshotIntake {
         var rest = offer.descriptor.sizeOctets
         for await frame in frames {
             if frame.kind == .end {
-                guard rest == 0 else { return "it ended \(rest) octets early" }
+                guard rest == 0 else { return "it ended \(rest) bytes early" }
                 return digest.finish() == offer.descriptor.sha256 ? nil : "its digest is wrong"
             }
             guard frame.content.count <= rest else { return "it is longer than announced" }

@@ -194,7 +194,7 @@ final class DialledConnection: ChannelInboundHandler {
         case (.open, _) where events.arrived(self, frame):
             break
         default:
-            refuse(.frame, "a frame of kind \(frame.kind) has no place here")
+            refuse(.frame, "a frame of kind \(frame.kind) is not expected here")
         }
     }
 
@@ -244,7 +244,7 @@ final class DialledConnection: ChannelInboundHandler {
     private func ping() {
         guard let context, state == .open else { return }
         guard lastHeard + idleTimeout > .now() else {
-            return refuse(.silence, "nothing was heard from it")
+            return refuse(.silence, "nothing was received from it")
         }
         var frame = context.channel.allocator.buffer(capacity: FrameHeader.octetCount)
         frame.writeFrame(.ping)

@@ -55,7 +55,7 @@ extension FrameError: CustomStringConvertible {
         case .unknownKind(let kind): "a frame of unknown kind \(kind)"
         case .unknownVersion(let version): "a frame of unknown version \(version)"
         case .unknownFlags(let flags): "a frame with unknown flags \(flags)"
-        case .tooLong(let kind, let octets): "a frame of kind \(kind) with \(octets) octets"
+        case .tooLong(let kind, let octets): "a frame of kind \(kind) with \(octets) bytes"
         }
     }
 }
@@ -88,7 +88,7 @@ struct FrameHeader {
 
     /// The header of a frame with `octets` octets of content.
     static func word(kind: FrameKind, octets: Int) -> UInt64 {
-        precondition(octets <= kind.maximumOctets, "\(kind) of \(octets) octets")
+        precondition(octets <= kind.maximumOctets, "\(kind) of \(octets) bytes")
         return UInt64(octets) | UInt64(kind.rawValue) << 32 | UInt64(version) << 40
     }
 }

@@ -105,7 +105,8 @@ private final class JoinConnection: ChannelInboundHandler {
         }
         hasAsked = true
         guard tls.protocolName == PeerProtocol.join else {
-            return promise.fail(PeerError.refused(peer: peer, reason: "it takes no joins"))
+            return promise.fail(
+                PeerError.refused(peer: peer, reason: "it does not accept join requests"))
         }
         let octets = question(tls.channelBinding)
         guard octets.count <= FrameKind.join.maximumOctets else {
@@ -127,7 +128,7 @@ private final class JoinConnection: ChannelInboundHandler {
                 let text = RefusalNote(frame.content)?.text ?? "no reason given"
                 promise.fail(PeerError.refused(peer: peer, reason: text))
             default:
-                promise.fail(PeerError.refused(peer: peer, reason: "it speaks otherwise"))
+                promise.fail(PeerError.refused(peer: peer, reason: "it speaks another protocol"))
             }
         } catch {
             promise.fail(PeerError.refused(peer: peer, reason: "\(error)"))

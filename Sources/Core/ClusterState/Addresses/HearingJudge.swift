@@ -15,8 +15,8 @@ package enum HearingObjection: Hashable, Sendable, CustomStringConvertible {
     package var description: String {
         switch self {
         case .onlyReply: "only in ARP replies, which VMs also send for others"
-        case .announcedByOthers: "only announced, and heard from another guest too"
-        case .notFromMAC: "not made of the MAC address, so it may be a temporary one"
+        case .announcedByOthers: "only announced, and another guest announced it too"
+        case .notFromMAC: "not derived from the MAC address, so it may be a temporary one"
         case .otherMAC(let mac): "it comes from \(mac), which is not the NIC's MAC address"
         case .vlanNotCarried(let tag): "it has VLAN tag \(tag), which the port does not carry"
         case .unmapped: "inside no network of [mapping]"

@@ -9,7 +9,7 @@ enum SnapshotFrame {
     static let recordLimitOctets = 256 << 20
 
     static func append(_ record: [UInt8], number: UInt64, to bytes: inout [UInt8]) {
-        precondition(record.count <= recordLimitOctets, "a record of \(record.count) octets")
+        precondition(record.count <= recordLimitOctets, "a record of \(record.count) bytes")
         let length = UInt32(record.count).octets
         bytes += length
         bytes += checksum(of: record[...], length: length[...], number: number).octets

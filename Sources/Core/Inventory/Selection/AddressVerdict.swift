@@ -108,7 +108,7 @@ extension Withholding: CustomStringConvertible {
         case .notAttached: "the interface is attached to no bridge"
         case .notPrimary(let mac): "the notes name \(mac) as primary_mac"
         case .notInUse: "configured, but not seen in use on the guest"
-        case .givenUp: "configured, but the guest was heard to use another address in its place"
+        case .givenUp: "configured, but the guest was seen to use another address instead"
         case .overridden(let address): "\(address) was set in its place with pipamctl guest set"
         case .notReported: "seen by its host, but the guest does not report it"
         case .virtualRouter(let mac):
@@ -129,9 +129,10 @@ extension Withholding: CustomStringConvertible {
         case .noMapping: "inside no network of [mapping]"
         case .heardInVain(let address): "\(address) was heard on its port, and does not count"
         case .otherCardUnmapped:
-            "on a card that is no netN of the guest, and inside no network of [mapping]"
+            "on an interface that is not a Proxmox NIC (netN), and inside no network of [mapping]"
         case .otherCardBesideOwn(let network):
-            "on a card that is no netN of the guest, and a netN has an address in \(network)"
+            "on an interface that is not a Proxmox NIC (netN), while such a NIC has an address in "
+                + "\(network)"
         case .privateInPublicZone(let zone): "private address, and \(zone) is marked public"
         default: nil
         }
@@ -154,7 +155,7 @@ extension Withholding: CustomStringConvertible {
             "hidden by the operator" + (comment.isEmpty ? "" : ": \(comment)")
                 + "; pipamctl guest unhide shows it again"
         case .noName(let synthetic):
-            "it has no name (\"\(synthetic)\" is made up by Proxmox); set one"
+            "it has no name (\"\(synthetic)\" is made up by Proxmox); set one in Proxmox"
         default: nil
         }
     }
@@ -164,18 +165,18 @@ extension Withholding: CustomStringConvertible {
         case .illegalName(let name, let suggestion):
             "\"\(name)\" is not a legal host name"
                 + (suggestion.map { "; \"\($0)\" would be" } ?? "")
-        case .tooLong(let name): "\"\(name)\" makes a name of more than 255 octets"
-        case .outsideZones(let name): "\(name) lies outside every zone"
+        case .tooLong(let name): "\"\(name)\" makes a name of more than 255 bytes"
+        case .outsideZones(let name): "\(name) is outside every zone"
         case .rewritten(let label):
-            "it lies outside every zone, so the guest is named \(label.text)"
+            "it is outside every zone, so the guest is named \(label.text)"
         case .notTrusted(let name, let zone):
             "\(name) was chosen by the guest, and \(zone) does not trust its pool or tags"
         case .reserved(let name): "\(name) is reserved"
         case .staticName(let name):
             "\(name) has records of your own; pipamctl record remove frees the name"
-        case .delegated(let name, let cut): "\(name) lies below \(cut), which is delegated"
+        case .delegated(let name, let cut): "\(name) is under \(cut), which is delegated"
         case .staticZone(let name, let zone):
-            "\(name) lies in \(zone), which holds the operator's records only"
+            "\(name) is in \(zone), which holds only your own records"
         case .nameHeld(let name, let guest): "\(name) is held by guest \(guest)"
         case .nameFull(let name, let limit): "\(name) has \(limit) records already"
         case .aliasWithoutTarget: "the guest itself has no name that an alias could point at"

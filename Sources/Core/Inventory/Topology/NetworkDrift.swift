@@ -13,12 +13,13 @@ package enum NetworkDrift: Hashable, Sendable {
 extension NetworkDrift: CustomStringConvertible {
     package var description: String {
         switch self {
-        case .vlan(let tag, let live?): "the configuration says VLAN \(tag), and it is in \(live)"
-        case .vlan(let tag, nil): "the configuration says VLAN \(tag), and it is in none"
+        case .vlan(let tag, let live?):
+            "the configuration says VLAN \(tag), but the NIC is in VLAN \(live)"
+        case .vlan(let tag, nil): "the configuration says VLAN \(tag), but the NIC is in no VLAN"
         case .bridge(let configured, let live):
-            "the configuration says \(configured), and it is on \(live)"
+            "the configuration says \(configured), but the NIC is on \(live)"
         case .detached(let configured):
-            "the configuration says \(configured), and it is on no bridge"
+            "the configuration says \(configured), but the NIC is on no bridge"
         case .missingBridge(let bridge, let node): "\(node) has no bridge \(bridge)"
         }
     }

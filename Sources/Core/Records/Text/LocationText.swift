@@ -19,7 +19,7 @@ enum LocationText {
             let altitude = UInt32(exactly: height + base)
         else { throw ZoneTextError("an altitude such as 10m is missing") }
         guard rest.count <= usual.count else {
-            throw ZoneTextError("more than size and two precisions follows the altitude")
+            throw ZoneTextError("only a size and two precisions may follow the altitude")
         }
         var sizes = usual
         for (place, word) in rest.enumerated() {

@@ -21,7 +21,7 @@ struct RecordDataReader {
         var reader = RecordDataReader(words, origin: origin)
         for part in parts { try reader.read(part) }
         if let word = reader.words.first {
-            throw ZoneTextError("\"\(word.text)\" is more than belongs there")
+            throw ZoneTextError("\"\(word.text)\" is unexpected at the end of the record")
         }
         return reader.data
     }
@@ -78,7 +78,7 @@ struct RecordDataReader {
     private mutating func append(string word: RecordWord) throws(ZoneTextError) {
         let octets = try word.octets()
         guard octets.count <= Self.stringLimitOctets else {
-            throw ZoneTextError("a text of \(octets.count) octets; 255 are the most")
+            throw ZoneTextError("a text has \(octets.count) bytes; the limit is 255")
         }
         data += [UInt8(octets.count)] + octets
     }
@@ -177,7 +177,7 @@ struct RecordDataReader {
         let octets = try digits()
         if let wanted = KeyMnemonics.digestOctets[kind], octets.count != wanted {
             throw ZoneTextError(
-                "a digest of kind \(kind) has \(2 * wanted) digits, not \(2 * octets.count)")
+                "a digest of type \(kind) must have \(2 * wanted) digits, not \(2 * octets.count)")
         }
         data += octets
     }
@@ -221,7 +221,7 @@ struct RecordDataReader {
     /// Priority 0 makes a record an alias, which has no parameters (RFC 9460 section 2.4.2).
     private mutating func readParameters() throws(ZoneTextError) {
         guard words.isEmpty || !data.starts(with: [0, 0]) else {
-            throw ZoneTextError("a record of priority 0 has no parameters")
+            throw ZoneTextError("a record of priority 0 must not have parameters")
         }
         data += try ServiceParameters(rest()).wire
     }
@@ -247,7 +247,7 @@ struct RecordDataReader {
         let isOptional: UInt8 = try number()
         let kind: UInt8 = try number()
         guard isOptional <= 1, kind < 128 else {
-            throw ZoneTextError("the second number is 0 or 1, the third 0 to 3")
+            throw ZoneTextError("the second number must be 0 or 1, the third 0 to 3")
         }
         data.append(isOptional << 7 | kind)
         try readPlace(kind: kind)
@@ -258,12 +258,13 @@ struct RecordDataReader {
         case 0:
             let word = try next("a dot")
             guard word.text == "." else {
-                throw ZoneTextError("kind 0 is none, a dot, and not \"\(word.text)\"")
+                throw ZoneTextError(
+                    "with address type 0 the address must be a dot, not \"\(word.text)\"")
             }
         case 1: try read(.ipv4)
         case 2: try read(.ipv6)
         case 3: try read(.name)
-        default: throw ZoneTextError("\(kind) is not a kind of address: 0 to 3 are")
+        default: throw ZoneTextError("\(kind) is not an address type; use 0 to 3")
         }
     }
 }

@@ -63,7 +63,7 @@ extension RecordType {
             octets.count == count
         else {
             throw ZoneTextError(
-                "after \\# the number of octets and as many pairs of digits belong: \\# 2 0a1b")
+                "\\# must be followed by the number of bytes and as many hex pairs: \\# 2 0a1b")
         }
         return octets
     }

@@ -38,7 +38,7 @@ extension RecordWord {
                 octets.append(octet)
                 continue
             }
-            guard let first = rest.first else { throw ZoneTextError("a \\ stands at its end") }
+            guard let first = rest.first else { throw ZoneTextError("it ends with a lone \\") }
             guard first.isDigit else {
                 octets.append(first)
                 rest = rest.dropFirst()
@@ -47,7 +47,9 @@ extension RecordWord {
             let digits = rest.prefix(3)
             guard digits.count == 3, digits.allSatisfy(\.isDigit),
                 let octet = UInt8(Substring(digits))
-            else { throw ZoneTextError("\\ and three digits stand for an octet, \\000 to \\255") }
+            else {
+                throw ZoneTextError("a \\ with three digits must be a byte from \\000 to \\255")
+            }
             octets.append(octet)
             rest = rest.dropFirst(3)
         }
@@ -72,7 +74,7 @@ extension DomainName {
             return
         }
         guard let whole = DomainName(wire: name.wire.dropLast() + origin.wire) else {
-            throw ZoneTextError("\(text).\(origin) is longer than 255 octets")
+            throw ZoneTextError("\(text).\(origin) is longer than 255 bytes")
         }
         self = whole
     }

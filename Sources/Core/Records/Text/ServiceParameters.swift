@@ -34,10 +34,10 @@ struct ServiceParameters {
                 value = next
                 rest = rest.dropFirst()
             }
-            guard values[key] == nil else { throw ZoneTextError("\(name) stands there twice") }
+            guard values[key] == nil else { throw ZoneTextError("\(name) is given twice") }
             let octets = try Self.octets(of: value, name: name)
             guard Self.isValid(octets, key: key) else {
-                throw ZoneTextError("\(name): \"\(value.text)\" is not a value for it")
+                throw ZoneTextError("\(name): \"\(value.text)\" is not a valid value")
             }
             values[key] = octets
         }
@@ -113,7 +113,7 @@ struct ServiceParameters {
         }
         let known = octets.compactMap { $0 }
         guard known.count == octets.count else {
-            throw ZoneTextError("\(name): \"\(value.text)\" is not a value for it")
+            throw ZoneTextError("\(name): \"\(value.text)\" is not a valid value")
         }
         return known.flatMap { $0 }
     }

@@ -89,16 +89,16 @@ extension RecordFinding: CustomStringConvertible {
         case .targetWithoutAddress(let name): "\(name) has no address"
         case .targetIsAlias(let name): "\(name) is an alias, which RFC 2181 section 10.3 forbids"
         case .targetElsewhere(let name):
-            "\(name) lies outside pipam's zones, so clients of dnsmasq or Pi-hole get no address"
-        case .glueMissing(let name): "\(name) lies below the delegation and has no address here"
-        case .hostName: "takes the place of what a host or name server has here"
+            "\(name) is outside pipam's zones, so clients of dnsmasq or Pi-hole get no address"
+        case .glueMissing(let name): "\(name) is under the delegation and has no address here"
+        case .hostName: "replaces the record that pipam makes for a host or name server"
         case .circularAlias: "the alias leads back to itself, so that nobody gets an answer"
-        case .noHostName: "no program looks for a host of this name: letters, digits and - make one"
+        case .noHostName: "this is not a valid host name: use only letters, digits and hyphens"
         case .publicTopLevel:
             "this is a whole top-level domain: clients lose all names in it that are not here"
         case .askedByMulticast:
-            "most machines ask each other for names in .local, by multicast, and no name server"
-        case .belowDelegation: "lies below a delegation: nobody is answered with it"
+            "most computers resolve .local by multicast (mDNS), and ask no name server"
+        case .belowDelegation: "is under a delegation, so it is never served"
         default: ""
         }
     }

@@ -65,7 +65,7 @@ final class BridgeScanner {
         }
         guard isOwn ?? false, let link = host.table[order.link],
             let socket = try ARPSocket(link.index)
-        else { throw .failed(call: order.link, reason: "it has no address beside the targets") }
+        else { throw .failed(call: order.link, reason: "it has no address in the network to scan") }
         return Running(order: order, socket: socket, next: order.targets.first.number)
     }
 

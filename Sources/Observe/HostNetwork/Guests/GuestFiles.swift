@@ -57,7 +57,7 @@ struct GuestFiles {
     /// - `withOthers`: follow the guests of other hosts too.
     mutating func look(at files: HostFiles, withOthers: Bool = false) -> Changes {
         guard let new = files.clusterFile(".version").flatMap({ FileVersions($0) }) else {
-            problem = "\(files.clusterRoot) is not mounted; look at systemctl status pve-cluster"
+            problem = "\(files.clusterRoot) is not mounted; see systemctl status pve-cluster"
             return Changes()
         }
         let isAsIs = problem == nil && withOthers == (others != nil)

@@ -75,7 +75,7 @@ final class PortListeners {
                 kept.append(port)
                 schedule(port, after: now)
             } catch {
-                failures[vmid] = "cannot listen on \(tap.key) of machine \(vmid): \(error)"
+                failures[vmid] = "cannot listen on \(tap.key) of VM \(vmid): \(error)"
             }
         }
         portsByGuest[vmid] = kept.isEmpty ? nil : kept

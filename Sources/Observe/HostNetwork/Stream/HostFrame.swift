@@ -121,7 +121,7 @@ package enum FrameError: Error, Hashable, CustomStringConvertible {
 
     package var description: String {
         switch self {
-        case .malformed: "it sends what makes no sense"
+        case .malformed: "it sent a malformed message"
         case .outOfTurn: "a part of what it sent is missing"
         case .otherVersion(let version): "it speaks version \(version), not \(HostFrame.version)"
         }

@@ -31,8 +31,8 @@ struct APIHosts {
         let url = urls[index]
         if (300...399).contains(response.status), let target = response.header("Location") {
             return .unreachable(
-                reason: "\(url) leads to \(target.oneLine)",
-                remedy: "give the URL that it leads to, without path")
+                reason: "\(url) redirects to \(target.oneLine)",
+                remedy: "give the URL that it redirects to, without path")
         }
         return .unreachable(
             reason: "what answers at \(url) is not Proxmox's API (status \(response.status))",
@@ -48,8 +48,8 @@ struct APIHosts {
         let tail = host.hasPrefix("[") ? host.drop { $0 != "]" } : host
         guard !tail.contains(":") else { return nil }
         let port = url.hasPrefix("https") ? 443 : 80
-        return "without a port that is port \(port), and Proxmox listens at \(Self.port): write "
-            + "\(url[..<start])\(host):\(Self.port)"
+        return "a URL without a port means port \(port), and Proxmox listens at \(Self.port): "
+            + "write \(url[..<start])\(host):\(Self.port)"
     }
 
     /// The remedy for a name in `.local`, which some resolvers look up by multicast only (RFC 6762
@@ -58,7 +58,7 @@ struct APIHosts {
         guard let start = urls[index].firstRange(of: "://")?.upperBound else { return nil }
         let name = urls[index][start...].prefix { $0 != "/" && $0 != ":" }
         guard name.lowercased().hasSuffix(".local") else { return nil }
-        return "such names are asked for by multicast, which is slow or finds nothing where a name "
-            + "server has them: give the address of \(name), or another name"
+        return "such names are resolved by multicast (mDNS), which is slow and misses names that "
+            + "only a DNS server has: give the address of \(name), or another name"
     }
 }

@@ -118,7 +118,7 @@ final class ProxmoxAPI: Sendable {
                 reason: reason + (hosts.portHint(for: index).map { " (\($0))" } ?? ""),
                 fingerprint: fingerprint)
         case .tooLarge(_, let limit):
-            .malformed(call: call.path, reason: "longer than \(limit) octets")
+            .malformed(call: call.path, reason: "longer than \(limit) bytes")
         case .invalidRequest(_, let reason): .unusableSettings(reason: reason)
         case .cancelled: .cancelled
         }

@@ -212,7 +212,8 @@ extension Collector {
     mutating func keep(_ place: GuestPlace, _ evidence: String) {
         cycle.problems.insert(
             Problem(
-                .guestNotListed, .guest(place.vmid), "not listed, but \(evidence): it is kept"))
+                .guestNotListed, .guest(place.vmid),
+                "Proxmox does not list it, but \(evidence): it is kept"))
     }
 
     // MARK: Helpers

@@ -72,7 +72,7 @@ extension Collector {
             break
         case .vacancy(let place):
             if case .refused(_, 400, _) = error {
-                keep(place, "the cluster has a guest of its number")
+                keep(place, "the cluster has a guest with its VMID")
             } else {
                 cycle.problems.insert(Problem(.guest(place.vmid), error))
             }

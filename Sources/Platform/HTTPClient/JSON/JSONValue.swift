@@ -80,5 +80,5 @@ package struct JSONError: Error, Hashable, Sendable, CustomStringConvertible {
     /// Octets before the problem; if text was replaced by U+FFFD, counted after that.
     package let offset: Int
 
-    package var description: String { "\(reason) at octet \(offset)" }
+    package var description: String { "\(reason) at byte \(offset)" }
 }

@@ -28,7 +28,7 @@ package struct Certificate: Hashable, Sendable {
     /// Reads the first certificate of a text in PEM form.
     package init(pem: String) throws(OpenSSLError) {
         guard let first = try Self.chain(pem: pem).first else {
-            throw .unusable(what: "certificate", reason: "the text holds none")
+            throw .unusable(what: "certificate", reason: "the text contains no certificate")
         }
         self = first
     }
@@ -75,7 +75,7 @@ package struct Certificate: Hashable, Sendable {
     /// The SHA-256 of the certificate, which identifies it.
     package var fingerprint: CertificateFingerprint {
         guard let fingerprint = CertificateFingerprint(octets: SHA256Digest.of(der)) else {
-            preconditionFailure("a SHA-256 digest is not 32 octets long")
+            preconditionFailure("a SHA-256 digest is not 32 bytes long")
         }
         return fingerprint
     }

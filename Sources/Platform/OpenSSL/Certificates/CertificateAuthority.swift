@@ -24,10 +24,10 @@ package struct CertificateAuthority: Sendable {
         let key = try PrivateKey(pem: keyPEM)
         let certificate = try Certificate(pem: certificatePEM)
         guard try key.publicKey == certificate.publicKey else {
-            throw .unusable(what: "authority", reason: "its key is not that of its certificate")
+            throw .unusable(what: "CA", reason: "its key does not match its certificate")
         }
         guard certificate.isIssued(by: certificate) else {
-            throw .unusable(what: "authority", reason: "its certificate may not issue others")
+            throw .unusable(what: "CA", reason: "its certificate is not a CA certificate")
         }
         self.init(certificate: certificate, key: key)
     }
@@ -97,7 +97,7 @@ package struct CertificateAuthority: Sendable {
             guard
                 name.allSatisfy({ $0.isASCII && ($0.isLetter || $0.isNumber || ".-:".contains($0)) }
                 )
-            else { throw .unusable(what: "name", reason: "\(name) is no host name or address") }
+            else { throw .unusable(what: "name", reason: "\(name) is not a host name or address") }
             let isAddress = name.contains(":") || name.allSatisfy { $0.isNumber || $0 == "." }
             alternatives.append((isAddress ? "IP:" : "DNS:") + name)
         }
@@ -118,7 +118,7 @@ package struct CertificateAuthority: Sendable {
 
 extension CertificateAuthority: CustomStringConvertible {
     /// Leaves the secret key out.
-    package var description: String { "certificate authority \(certificate.fingerprint)" }
+    package var description: String { "CA \(certificate.fingerprint)" }
 }
 
 /// The content of a certificate that is not signed yet.
@@ -147,7 +147,7 @@ struct CertificateDraft {
     /// The signed certificate. Without an issuer it is self-signed.
     func signed(by key: PrivateKey, issuer: Certificate?) throws(OpenSSLError) -> Certificate {
         guard notBeforeSeconds < notAfterSeconds else {
-            throw .unusable(what: "validity", reason: "it ends before it begins")
+            throw .unusable(what: "validity", reason: "it expires before it becomes valid")
         }
         let secret = try key.handle()
         let own = try publicKey.handle()

@@ -56,7 +56,7 @@ package struct CertificateRequest: Hashable, Sendable {
         }
         let names = try Self.names(in: request.pointer)
         guard names.count == 1 else {
-            throw .unusable(what: "certificate request", reason: "it asks for other than one URI")
+            throw .unusable(what: "certificate request", reason: "it must ask for exactly one URI")
         }
         let encoded = try PublicKey(encoding: key)
         publicKey = try PublicKey(der: encoded.der)

@@ -27,7 +27,7 @@ enum PEMText {
     /// Prepares a text for reading; `what` names it in errors.
     static func reading(_ octets: [UInt8], as what: String) throws(OpenSSLError) -> OwnedObject {
         guard octets.count <= maximumOctets else {
-            throw .unusable(what: what, reason: "more than \(maximumOctets) octets")
+            throw .unusable(what: what, reason: "more than \(maximumOctets) bytes")
         }
         return try reading(octets)
     }
@@ -50,7 +50,7 @@ enum PEMText {
         ERR_clear_error()
         guard octets.count <= maximumFileOctets else {
             throw .unreadableAuthorities(
-                file: file, reason: "it is longer than \(maximumFileOctets) octets")
+                file: file, reason: "it is longer than \(maximumFileOctets) bytes")
         }
         return try reading(octets)
     }

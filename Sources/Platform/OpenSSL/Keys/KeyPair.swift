@@ -75,7 +75,7 @@ package final class KeyPair: Sendable {
     /// A pair from its private key of 32 octets. Throws if that is not a valid key.
     package convenience init(_ kind: Kind, privateKey: [UInt8]) throws(OpenSSLError) {
         guard privateKey.count == Self.privateOctets else {
-            throw .unusable(what: "private key", reason: "it has not 32 octets")
+            throw .unusable(what: "private key", reason: "it is not 32 bytes long")
         }
         let read: OpaquePointer?
         switch kind {

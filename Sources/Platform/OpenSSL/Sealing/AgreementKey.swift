@@ -31,7 +31,7 @@ package struct AgreementKey: Hashable, Sendable {
     /// with which everybody would derive the same secret (RFC 7748 section 6.1).
     package func agree(with other: [UInt8]) throws(OpenSSLError) -> [UInt8] {
         guard other.count == Self.octets else {
-            throw .unusable(what: "public key", reason: "it has \(other.count) octets")
+            throw .unusable(what: "public key", reason: "it has \(other.count) bytes")
         }
         let own = try Self.handle(secret)
         let half = try OwnedObject.key(
@@ -50,7 +50,7 @@ package struct AgreementKey: Hashable, Sendable {
 
     private static func handle(_ secret: [UInt8]) throws(OpenSSLError) -> OwnedObject {
         guard secret.count == octets else {
-            throw .unusable(what: "key", reason: "it has \(secret.count) octets")
+            throw .unusable(what: "key", reason: "it has \(secret.count) bytes")
         }
         return try OwnedObject.key(
             EVP_PKEY_new_raw_private_key(EVP_PKEY_X25519, nil, secret, secret.count))

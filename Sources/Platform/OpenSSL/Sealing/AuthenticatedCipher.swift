@@ -18,7 +18,7 @@ package enum AuthenticatedCipher {
         _ octets: [UInt8], key: [UInt8], nonce: [UInt8], context: [UInt8]
     ) throws(OpenSSLError) -> [UInt8] {
         guard octets.count <= maximumOctets else {
-            throw .unusable(what: "message", reason: "more than \(maximumOctets) octets")
+            throw .unusable(what: "message", reason: "more than \(maximumOctets) bytes")
         }
         let work = try cipher(key: key, nonce: nonce, isEncrypting: 1)
         var result = [UInt8](repeating: 0, count: octets.count + tagOctets)
@@ -43,7 +43,7 @@ package enum AuthenticatedCipher {
         _ sealed: [UInt8], key: [UInt8], nonce: [UInt8], context: [UInt8]
     ) throws(OpenSSLError) -> [UInt8] {
         guard tagOctets...maximumOctets + tagOctets ~= sealed.count else {
-            throw .unusable(what: "sealed message", reason: "it has \(sealed.count) octets")
+            throw .unusable(what: "sealed message", reason: "it has \(sealed.count) bytes")
         }
         let work = try cipher(key: key, nonce: nonce, isEncrypting: 0)
         let content = Array(sealed.dropLast(tagOctets))
@@ -74,7 +74,7 @@ package enum AuthenticatedCipher {
     ) throws(OpenSSLError) -> OwnedObject {
         guard key.count == keyOctets, nonce.count == nonceOctets else {
             throw .unusable(
-                what: "key", reason: "\(key.count) octets, and \(nonce.count) of a nonce")
+                what: "key", reason: "\(key.count) bytes, and \(nonce.count) of a nonce")
         }
         let work = try OwnedObject(EVP_CIPHER_CTX_new(), "cipher") { EVP_CIPHER_CTX_free($0) }
         guard EVP_CipherInit_ex(work.pointer, EVP_aes_256_gcm(), nil, key, nonce, isEncrypting) == 1

@@ -11,7 +11,7 @@ package enum KeyDerivation {
     package static func hkdf(
         _ secret: [UInt8], salt: [UInt8], info: [UInt8], octets count: Int
     ) -> [UInt8] {
-        precondition(0...maximumOctets ~= count, "\(count) octets out of one secret")
+        precondition(0...maximumOctets ~= count, "\(count) bytes out of one secret")
         let zeros = [UInt8](repeating: 0, count: 32)
         let key = MessageCode.make(over: secret, secret: salt.isEmpty ? zeros : salt)
         var result: [UInt8] = []

@@ -24,7 +24,7 @@ package enum SealedBox {
         _ box: [UInt8], with key: AgreementKey, context: [UInt8]
     ) throws(OpenSSLError) -> [UInt8] {
         guard box.count >= extraOctets else {
-            throw .unusable(what: "sealed message", reason: "it has \(box.count) octets")
+            throw .unusable(what: "sealed message", reason: "it has \(box.count) bytes")
         }
         let once = Array(box.prefix(AgreementKey.octets))
         let shared = try key.agree(with: once)

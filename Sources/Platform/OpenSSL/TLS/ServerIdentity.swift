@@ -22,7 +22,7 @@ package struct ServerIdentity: Hashable, Sendable {
         }
         ERR_clear_error()
         guard let own else {
-            throw .unusable(what: "key", reason: "it is the key of none of the certificates")
+            throw .unusable(what: "key", reason: "it matches none of the certificates")
         }
         leaf = own
         self.chain = Self.ordered(chain, from: own)

@@ -148,7 +148,7 @@ package final class TLSContext: Sendable {
             try setTrust(authorities, in: context)
         case .pinnedAuthority:
             guard role == .client else {
-                throw .unusable(what: "trust", reason: "a server must know its authorities")
+                throw .unusable(what: "trust", reason: "a server must know its CAs")
             }
             SSL_CTX_set_cert_verify_callback(
                 context, judgePinned, Unmanaged.passUnretained(offer).toOpaque())
@@ -162,7 +162,7 @@ package final class TLSContext: Sendable {
         for authority in authorities {
             let handle = try authority.handle()
             guard X509_STORE_add_cert(store, handle.pointer) == 1 else {
-                throw .unusable(what: "authority", reason: lastErrorText())
+                throw .unusable(what: "CA", reason: lastErrorText())
             }
         }
     }

@@ -19,10 +19,10 @@ enum Call: Hashable, Sendable {
                 + "Knot, TSIG-ALLOW-AXFR in PowerDNS): pipam has to read the zone before it "
                 + "changes anything"
         case .update:
-            "let dns.rfc2136.server lead to the primary of the zone, and the key update it, A, "
-                + "AAAA, CNAME, PTR and TXT records alike (update-policy or allow-update in BIND, "
-                + "an acl with action update in Knot, TSIG-ALLOW-DNSUPDATE in PowerDNS); BIND "
-                + "refuses a frozen zone too: rndc thaw"
+            "set dns.rfc2136.server to the primary of the zone, and let the key update its A, "
+                + "AAAA, CNAME, PTR and TXT records (update-policy or allow-update in BIND, an acl "
+                + "with action update in Knot, TSIG-ALLOW-DNSUPDATE in PowerDNS); BIND refuses a "
+                + "frozen zone too: rndc thaw"
         }
     }
 
@@ -38,11 +38,10 @@ enum Call: Hashable, Sendable {
             switch self {
             case .update: permission
             case .question, .transfer:
-                "let dns.rfc2136.server lead to the primary of the zone, and \(permission)"
+                "set dns.rfc2136.server to the primary of the zone, and \(permission)"
             }
         case .notImplemented:
-            "let dns.rfc2136.server lead to the primary of the zone, and switch dynamic updates on "
-                + "there"
+            "set dns.rfc2136.server to the primary of the zone, and switch dynamic updates on there"
         case .serverFailure where isUpdate:
             "see the server's log; BIND must be able to write beside the zone's file, which "
                 + "therefore belongs in /var/lib/bind and not in /etc/bind"
@@ -57,7 +56,7 @@ extension Call: CustomStringConvertible {
     /// "the transfer of example.com."
     var description: String {
         switch self {
-        case .question(let name): "the question for the zone of \(name)"
+        case .question(let name): "the query for the zone of \(name)"
         case .transfer(let zone): "the transfer of \(zone)"
         case .update(let zone): "an update of \(zone)"
         }

@@ -133,7 +133,7 @@ struct Conversation {
             throw failures.malformed("\(error)")
         }
         guard let call = sent[message.header.id]?.call else {
-            throw failures.malformed("an answer to nothing that was asked")
+            throw failures.malformed("an answer that matches no query")
         }
         do {
             try sent[message.header.id]?.answers?.take(

@@ -14,7 +14,7 @@ struct Failures: Sendable {
 
     /// The task was cancelled.
     var cancelled: ProviderError {
-        ProviderError(.cancelled, reason: "\(place) was not waited for", remedy: "")
+        ProviderError(.cancelled, reason: "the request to \(place) was cancelled", remedy: "")
     }
 
     /// The connection ended before its time.
@@ -24,15 +24,15 @@ struct Failures: Sendable {
     func noAnswer(_ reason: String) -> ProviderError {
         ProviderError(
             .transient, reason: "\(place) does not answer: \(reason)",
-            remedy: "check that it runs, takes DNS over TCP from here, and that "
-                + "dns.rfc2136.server leads to it")
+            remedy: "check that it runs, accepts DNS over TCP from this host, and that "
+                + "dns.rfc2136.server points to it")
     }
 
     /// An answer that cannot be read.
     func malformed(_ what: String) -> ProviderError {
         ProviderError(
-            .permanent, reason: "\(place) answers what cannot be read: \(what)",
-            remedy: "check that dns.rfc2136.server leads to a DNS server")
+            .permanent, reason: "\(place) sent an invalid answer: \(what)",
+            remedy: "check that dns.rfc2136.server points to a DNS server")
     }
 
     /// An answer whose signature is missing or wrong. `code` is its response code.
@@ -45,7 +45,7 @@ struct Failures: Sendable {
         switch failure {
         case .missing:
             kind = .permanent
-            reason = "answers \(call) with \(Self.text(of: code)) and does not sign that"
+            reason = "answers \(call) with \(Self.text(of: code)) and does not sign the answer"
             // PowerDNS answers alike to a wrong key and to one without permission.
             remedy =
                 code == ResponseCode.notImplemented.rawValue
@@ -75,9 +75,9 @@ struct Failures: Sendable {
         ProviderError(
             .transient,
             reason:
-                "\(place) denies that it has \(name), does not sign that, and is known to have a "
-                + "zone around it",
-            remedy: "see the server's log; if it has nothing to do with it, somebody else answers")
+                "\(place) says in an unsigned answer that it does not have \(name), although it "
+                + "has a zone that contains that name",
+            remedy: "see the server's log; if the query is not there, another server is answering")
     }
 
     /// An answer with a response code other than NOERROR.
@@ -97,8 +97,8 @@ struct Failures: Sendable {
         let refusal = refused(code, to: .update(zone))
         let reason = refusal.reason
         guard records > Self.usualRoom else { return "\(reason); \(refusal.remedy)" }
-        return "\(reason): \(records) records of one type may be more than it takes under a name; "
-            + "publish fewer addresses there, or raise max-records-per-type if it is BIND"
+        return "\(reason): \(records) records of one type may be more than it accepts for one "
+            + "name; publish fewer addresses there, or raise max-records-per-type if it is BIND"
     }
 
     /// The default of BIND's `max-records-per-type`.

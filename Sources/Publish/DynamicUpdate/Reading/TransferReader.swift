@@ -112,7 +112,7 @@ struct TransferReader {
         case .whole: try takeWhole(record, serial)
         case .removing: takeRemoval(record, serial)
         case .adding(let reached): try takeAddition(record, serial, reached)
-        case .finished: throw Disorder(description: "records behind the end")
+        case .finished: throw Disorder(description: "records after the end of the transfer")
         }
     }
 
@@ -120,7 +120,7 @@ struct TransferReader {
         state = .whole
         guard let serial else { return copy.add(record) }
         guard serial == self.serial else {
-            throw Disorder(description: "the zone changed on the way")
+            throw Disorder(description: "the zone changed during the transfer")
         }
         state = .finished
     }

@@ -56,9 +56,8 @@ struct UpdateEncoder {
         }
         guard update.octets <= UpdateQueue.maximumOctets else {
             throw Refusal(
-                reason: "an update has no room for it: \(update.octets) octets, and "
-                    + "\(UpdateQueue.maximumOctets) is the most; publish fewer addresses under the "
-                    + "name")
+                reason: "it is too large for one update: \(update.octets) bytes, and the limit is "
+                    + "\(UpdateQueue.maximumOctets); publish fewer addresses under the name")
         }
         return update.changes.isEmpty ? nil : update
     }
@@ -70,7 +69,7 @@ struct UpdateEncoder {
         }
         guard set.ttlSeconds <= Self.maximumTTLSeconds else {
             throw Refusal(
-                reason: "a TTL of \(set.ttlSeconds) s is more than DNS has; lower it to "
+                reason: "a TTL of \(set.ttlSeconds) s is more than DNS allows; lower it to "
                     + "\(Self.maximumTTLSeconds) s or less")
         }
     }

@@ -27,7 +27,7 @@ struct AnswerWriter {
         guard let start = buffer.baseAddress, limitOctets <= buffer.count,
             limitOctets >= EDNS.leastPayloadOctets
         else {
-            preconditionFailure("an answer of \(limitOctets) octets in \(buffer.count)")
+            preconditionFailure("an answer of \(limitOctets) bytes in \(buffer.count)")
         }
         self.buffer = buffer
         self.start = start

@@ -216,7 +216,7 @@ enum DnstapProblem: Error, CustomStringConvertible {
         case .unreachable(let path, let errno): "\(path): \(String(cString: strerror(errno)))"
         case .broken(let errno): "the connection failed: \(String(cString: strerror(errno)))"
         case .ended: "the reader closed the connection"
-        case .foreign: "the reader takes no dnstap over Frame Streams"
+        case .foreign: "the reader does not accept dnstap over Frame Streams"
         case .stalled: "the reader took too long"
         }
     }

@@ -33,12 +33,12 @@ package struct DnstapSettings: Equatable, Sendable {
     /// What is wrong with the settings; `nil` if nothing is.
     var objection: String? {
         if !(1...Self.maximumPathOctets).contains(socketPath.utf8.count) {
-            return "a dnstap socket of 1...\(Self.maximumPathOctets) octets"
+            return "a dnstap socket of 1...\(Self.maximumPathOctets) bytes"
         }
         if sampleInterval < 1 { return "a dnstap sample interval of 1 or more" }
         if messages.isEmpty { return "1 kind of dnstap message or more" }
         if roomOctets < Self.leastRoomOctets || roomOctets & (roomOctets - 1) != 0 {
-            return "room for dnstap of a power of two, \(Self.leastRoomOctets) octets or more"
+            return "room for dnstap of a power of two, \(Self.leastRoomOctets) bytes or more"
         }
         return nil
     }

@@ -95,7 +95,7 @@ struct Arena: Sendable {
         }
         let size = max(Self.chunkOctets, octets + TableView.unitOctets)
         guard size <= Self.maximumChunkOctets else {
-            throw .tableFull(limit: "\(Self.maximumChunkOctets) octets for one name")
+            throw .tableFull(limit: "\(Self.maximumChunkOctets) bytes for one name")
         }
         let chunk = Chunk(block: MemoryBlock(sizeOctets: size, epoch: epoch))
         if let free = chunks.firstIndex(where: { $0 == nil }) {
@@ -104,7 +104,7 @@ struct Arena: Sendable {
             return free
         }
         guard chunks.count < Self.maximumChunks else {
-            throw .tableFull(limit: "\(Self.maximumChunks) chunks of \(Self.chunkOctets) octets")
+            throw .tableFull(limit: "\(Self.maximumChunks) chunks of \(Self.chunkOctets) bytes")
         }
         chunks.append(chunk)
         tail = chunks.count - 1

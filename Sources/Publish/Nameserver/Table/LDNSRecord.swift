@@ -24,7 +24,7 @@ struct LDNSRecord: ~Copyable {
         }
         guard position == wire.count else {
             ldns_rr_free(made)
-            throw Refusal(reason: "\(wire.count - position) octets are left over")
+            throw Refusal(reason: "\(wire.count - position) bytes are left over")
         }
         guard Self.hasAllFields(made) else {
             ldns_rr_free(made)
@@ -91,7 +91,7 @@ extension LDNSRecord {
         // Of a type without a name ldns wants one octet at least, and RFC 3597 none.
         guard !data.isEmpty || !type.description.hasPrefix("TYPE") else { return data }
         guard data.count <= RecordSet.dataLimitOctets else {
-            throw Refusal(reason: "\(data.count) octets of data; 65535 are the most")
+            throw Refusal(reason: "\(data.count) bytes of data; the limit is 65535")
         }
         // The root as its owner, type, class, time to live and length.
         let head =

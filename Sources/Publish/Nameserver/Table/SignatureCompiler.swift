@@ -53,7 +53,7 @@ enum SignatureCompiler {
         } else if UInt16(data[0]) << 8 | UInt16(data[1]) != covered {
             reason = "a signature is over another type"
         } else if data[4..<8].reduce(0 as UInt32, { $0 << 8 | UInt32($1) }) != ttl {
-            reason = "a signature is over another time to live"
+            reason = "a signature is over another TTL"
         } else if !data[fixed..<end].elementsEqual(apex.wire) {
             reason = "a signature is not the zone's"
         }

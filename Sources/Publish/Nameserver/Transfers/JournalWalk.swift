@@ -26,7 +26,7 @@ struct JournalWalk {
             while range.lowerBound + offset < range.upperBound {
                 let begin = range.lowerBound + offset
                 guard let end = TransferForm.recordEnd(octets, at: begin) else {
-                    preconditionFailure("a journal with \(octets.count - begin) octets left over")
+                    preconditionFailure("a journal with \(octets.count - begin) bytes left over")
                 }
                 guard message.append(EmptyCollection(), octets[begin..<end]) else { return false }
                 offset += end - begin

@@ -31,9 +31,8 @@ package struct NoticeRefusal: Hashable, Sendable {
         case (nil, .notImplemented):
             "it does not know NOTIFY (RFC 1996) and sees changes after dns.soa_refresh only"
         case (nil, .refused):
-            "have it take notices from this host (allow-notify in BIND and NSD, an acl with "
-                + "action notify in Knot), and add the zone there: PowerDNS says the same where it "
-                + "has none"
+            "allow NOTIFY from this host (allow-notify in BIND and NSD, an acl with action notify "
+                + "in Knot), and add the zone there: PowerDNS says the same where it has none"
         // NSD says that there is no such name.
         case (nil, .notAuthorized), (nil, .nameError):
             "it is not a secondary for this zone: add the zone there with this host as primary, "

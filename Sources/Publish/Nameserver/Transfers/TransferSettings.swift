@@ -77,7 +77,7 @@ package struct TransferSettings: Sendable {
     var objection: String? {
         let names = Set(keys.map(\.name))
         let wanted = allowedKeys.union(secondaries.compactMap(\.key))
-        if names.count != keys.count { return "a key stands twice" }
+        if names.count != keys.count { return "a key is listed twice" }
         if !wanted.isSubset(of: names) { return "a key that is not among the keys" }
         if transfers < 1 || timeout <= .zero { return "no transfer could be made" }
         return secondaries.count <= 64 ? nil : "more than 64 secondaries"

@@ -11,7 +11,7 @@ package enum HosterRecord {
     ]
     /// ALIAS and LUA of PowerDNS as `dig` prints them. They stay, since secondaries may know them.
     static let numbers: Set<UInt16> = [65_401, 65_402]
-    private static let foreignType = "only your hoster knows this type"
+    private static let foreignType = "only your DNS provider knows this type"
     /// What cli53 and the Azure CLI write as the class of an ALIAS: `a 60 AWS ALIAS A lb.test. Z1`.
     private static let classes: Set<String> = ["AWS", "AZURE"]
 
@@ -40,6 +40,6 @@ package enum HosterRecord {
         // GoDaddy has such words for its own pages: "Parked" and "WebsiteBuilder Site".
         let text = data.map(\.text).joined(separator: " ")
         let isPage = text.uppercased().contains("PARKED") || text.hasSuffix(" Site")
-        return isPage ? "\"\(text)\" is a page of your hoster and no address" : nil
+        return isPage ? "\"\(text)\" is a page of your DNS provider, not an address" : nil
     }
 }

@@ -74,7 +74,8 @@ struct ZoneLineScanner {
             if isLineEnd(octet) {
                 number += 1
                 if entry.isQuoted {
-                    entry.failure = entry.failure ?? "a text between quotes ends on its line"
+                    entry.failure =
+                        entry.failure ?? "a quoted text must end on the line where it starts"
                 }
                 entry.close()
                 guard entry.depth > 0, entry.failure == nil else { return }
@@ -114,14 +115,14 @@ struct ZoneLineScanner {
             if entry.depth < 0 { entry.failure = "a parenthesis is closed that was not opened" }
         case Self.endOfFile where position == octets.count: break
         case 0x80...0xFF where stands(one: Self.lookalikes) != nil:
-            entry.failure = "a quote is not the one of the keyboard; type it anew"
+            entry.failure = "a quote is a typographic one; replace it with a straight quote"
         case 0x80...0xFF where stands(one: Self.blanks) != nil:
             position += (stands(one: Self.blanks)?.count ?? 1) - 1
             entry.close()
         default: entry.append(octet)
         }
         if entry.size > Self.lineLimitOctets {
-            entry.failure = "an entry is longer than \(Self.lineLimitOctets) octets"
+            entry.failure = "an entry is longer than \(Self.lineLimitOctets) bytes"
         }
     }
 
@@ -133,7 +134,7 @@ struct ZoneLineScanner {
     /// A backslash and what follows it, which is never special. Of digits the first is enough here.
     private mutating func takeEscape(_ entry: inout Entry) {
         guard position < octets.count, ![0x0A, 0x0D].contains(octets[position]) else {
-            entry.failure = "a backslash stands before nothing"
+            entry.failure = "nothing follows a backslash"
             return
         }
         if isOctal, !entry.isQuoted, let value = octalNumber() {
@@ -199,7 +200,7 @@ extension ZoneLineScanner {
             case 0x20...0x7E: text.append(octet)
             case UInt8(ascii: "\t"): text += "\\009".utf8
             case 0x80...0xFF: text += "\\\(octet)".utf8
-            default: failure = "octet \(octet) is not text"
+            default: failure = "byte \(octet) is not text"
             }
             size += 1
         }

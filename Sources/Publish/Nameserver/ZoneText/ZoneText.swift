@@ -77,7 +77,7 @@ extension ZoneText {
         until isEnough: (ZoneText) -> Bool
     ) {
         guard octets.count <= Self.octetsLimit else {
-            let reason = "the file is longer than \(Self.octetsLimit) octets"
+            let reason = "the file is longer than \(Self.octetsLimit) bytes"
             problems = [Remark(line: 1, reason: reason)]
             return
         }

@@ -18,8 +18,8 @@ struct ZoneTextContext {
     private static let wallet = RecordType(rawValue: 262)
     /// Types that nobody asks for, and why.
     private static let idleTypes = [
-        "WINS": "Windows alone knows it", "WINSR": "Windows alone knows it",
-        "WINS-R": "Windows alone knows it", "NXT": "NSEC took its place in 2004",
+        "WINS": "only Windows knows this type", "WINSR": "only Windows knows this type",
+        "WINS-R": "only Windows knows this type", "NXT": "NSEC took its place in 2004",
         "A6": "AAAA took its place in 2012",
     ]
     /// Those whose data are texts: HINFO, TXT, X25, ISDN, GPOS, NINFO, SPF, URI, CAA and RESINFO.
@@ -127,11 +127,11 @@ extension ZoneTextContext {
             (origin, owner) = outer
         case "$INCLUDE":
             throw ZoneTextError(
-                "$INCLUDE is followed where the file lies, by pipamctl zone import FILE; "
-                    + "put the other file's records here")
+                "$INCLUDE works only with pipamctl zone import FILE; use that, or put the other "
+                    + "file's records here")
         default:
             throw ZoneTextError(
-                "\(line.words[0].text) is unknown; $ORIGIN, $TTL, $INCLUDE and $GENERATE are not")
+                "\(line.words[0].text) is unknown; use $ORIGIN, $TTL, $INCLUDE or $GENERATE")
         }
     }
 
@@ -144,7 +144,7 @@ extension ZoneTextContext {
         guard apex != .root, !DomainName.isAbsolute(word), let whole = DomainName(word),
             whole.isAtOrBelow(apex)
         else { return name }
-        warn("$ORIGIN \(word) has no dot at its end; \(whole) is taken", at: line, in: &text)
+        warn("$ORIGIN \(word) has no dot at its end; it is read as \(whole)", at: line, in: &text)
         return whole
     }
 }
@@ -221,7 +221,7 @@ extension ZoneTextContext {
         _ word: String, at line: ZoneLineScanner.Line, in text: inout ZoneText
     ) {
         guard owner != apex, DomainName(word) == apex else { return }
-        warn("\(word) has no dot at its end; \(apex) is taken", at: line, in: &text)
+        warn("\(word) has no dot at its end; it is read as \(apex)", at: line, in: &text)
         owner = apex
     }
 
@@ -270,7 +270,7 @@ extension ZoneTextContext {
                 }
                 ttl = seconds
             } else if Self.isOtherClass(text) {
-                throw ZoneTextError("\(owner): \(text) is another class; IN is served alone")
+                throw ZoneTextError("\(owner): \(text) is another class; only IN is supported")
             } else if text != "IN", text != "CLASS1", !isAge(text),
                 !HosterRecord.isClass(text, before: rest.first)
             {
@@ -300,8 +300,8 @@ extension ZoneTextContext {
     private static func type(_ word: String) throws(ZoneTextError) -> RecordType {
         guard !HosterRecord.types.contains(word) else {
             throw ZoneTextError(
-                "\(word) is a word of your hoster and no record type; write the A and AAAA records "
-                    + "that it stands for, or a CNAME below the zone's own name")
+                "\(word) is not a record type outside your DNS provider; write the A and AAAA "
+                    + "records that it stands for, or a CNAME below the zone's own name")
         }
         guard !textWords.contains(word) else { return .txt }
         guard let type = RecordType(mnemonic: word), type != wallet else {

@@ -51,7 +51,7 @@ enum NetBoxLogin {
             "renew or enable it at NetBox, or give another token as ipam.netbox.token_file"
         case .wrongToken: "give a valid token as ipam.netbox.token_file"
         case .otherServer:
-            "let the server in front of NetBox pass requests below /api/ without another login"
+            "let the server in front of NetBox pass requests under /api/ without another login"
         }
     }
 }

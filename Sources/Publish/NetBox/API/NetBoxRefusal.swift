@@ -57,10 +57,10 @@ extension NetBoxRefusal {
     static func remedy(forFailure response: HTTPResponse) -> String? {
         let text = text(of: response)
         if text.contains("maintenance mode") {
-            return "turn maintenance mode off at NetBox; pipam writes what is owed then"
+            return "turn maintenance mode off at NetBox; pipam then writes the pending changes"
         }
         return text.contains("read-only transaction")
-            ? "let NetBox write to its database, which takes no writes now" : nil
+            ? "let NetBox write to its database, which is read-only now" : nil
     }
 }
 
@@ -90,7 +90,7 @@ extension NetBoxRefusal {
 
     private static func remedy(_ text: String, isNew: Bool) -> String? {
         if text.contains("protection rule") {
-            return "give it there what the rule asks for, and pipam deletes it"
+            return "change the object in NetBox as the rule requires; pipam then deletes it"
         }
         if text.lowercased().contains("required custom field") {
             return isNew

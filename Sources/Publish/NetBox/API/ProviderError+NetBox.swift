@@ -14,7 +14,7 @@ extension ProviderError {
         case 404:
             self.init(
                 .permanent, reason: "there is no NetBox: \(reason)",
-                remedy: "let ipam.netbox.url lead to where its web pages begin, without /api")
+                remedy: "set ipam.netbox.url to NetBox's base URL, without /api")
         case 429, 500...:
             self.init(
                 .transient, reason: "NetBox failed: \(reason)",

@@ -57,7 +57,8 @@ extension NetBoxComparison {
                     conflict(
                         address, guest,
                         "NetBox has \(range.lowerBound)-\(range.upperBound) marked as populated "
-                            + "and takes no address in it; take that mark off the range there")
+                            + "and accepts no address in it; clear that mark on the range in "
+                            + "NetBox")
                 } else if !lacksFields(.address, object(address, guest), of: guest) {
                     create(address, key, of: guest, place)
                 }

@@ -12,8 +12,8 @@ extension NetBoxComparison {
             plan.conflicts.append(
                 IPAMConflict(
                     object(guest), of: guest.id,
-                    reason: "there are \(strangers.count) VMs that it may be; rename or delete all "
-                        + "but one there", current: current))
+                    reason: "\(strangers.count) VMs in NetBox match this guest; rename or delete "
+                        + "all but one there", current: current))
             return
         }
         let name = (stranger.fields[.name] ?? "").lowercased()
@@ -23,7 +23,7 @@ extension NetBoxComparison {
         plan.conflicts.append(
             IPAMConflict(
                 object(guest), of: guest.id,
-                reason: "somebody made \(isNamed ? "this VM" : "a VM with its hardware address"); "
+                reason: "somebody made \(isNamed ? "this VM" : "a VM with its MAC address"); "
                     + "pipamctl adopt \(plan.place) takes it over"
                     + consequences(of: guest, in: stranger),
                 isAdoptable: true, current: current))
@@ -70,10 +70,10 @@ extension NetBoxComparison {
         for (number, name) in places {
             guard let machines = guestsElsewhere[number] else { continue }
             notes.append(
-                "people have some of these guests "
+                "NetBox seems to have some of these guests "
                     + (number.isEmpty ? "in no cluster" : "in the cluster \(name)")
-                    + ", as it seems: \(Self.list(machines.sorted(), upTo: 3)); before you approve "
-                    + "this plan, put them into the cluster \(own) there"
+                    + ": \(Self.list(machines.sorted(), upTo: 3)); before you approve this plan, "
+                    + "put them into the cluster \(own) there"
                     + (number.isEmpty ? "" : ", or name \(name) as ipam.netbox.cluster")
                     + ", or pipam makes them a second time")
         }

@@ -130,7 +130,7 @@ extension NetBoxComparison {
         guard found.row.mark == nil else {
             throw ProviderError(
                 .permanent,
-                reason: "the cluster \(name) at NetBox belongs to another cluster of pipam's",
+                reason: "the cluster \(name) at NetBox belongs to another pipam cluster",
                 remedy: "name another one as ipam.netbox.cluster")
         }
         cluster = found

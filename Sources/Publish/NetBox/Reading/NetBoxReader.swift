@@ -86,8 +86,10 @@ struct NetBoxReader: Sendable {
         }
         for field in [GuestMark.field, GuestMark.writtenField] where !names.contains(field) {
             throw ProviderError(
-                .permanent, reason: "NetBox has no custom field \(field), which says whose a VM is",
-                remedy: "pipam setup netbox makes it")
+                .permanent,
+                reason:
+                    "NetBox has no custom field \(field), which marks the VMs that pipam manages",
+                remedy: "run pipam setup netbox to create it")
         }
     }
 

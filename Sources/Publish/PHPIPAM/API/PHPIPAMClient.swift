@@ -107,17 +107,17 @@ package final class PHPIPAMClient: Sendable {
             if ["has been blocked", "SQLSTATE"].contains(where: answer.message.contains) {
                 return .failed(
                     ProviderError(
-                        .transient, reason: "phpIPAM lets nobody in now: \(answer.message)",
+                        .transient, reason: "phpIPAM blocks logins for now: \(answer.message)",
                         remedy: "see the server's log: who sends it wrong passwords, or what its "
                             + "database lacks"))
             }
             return .refused(
                 ProviderError(
-                    .permanent, reason: "phpIPAM does not let pipam in: \(answer.message)",
+                    .permanent, reason: "phpIPAM refuses pipam's login: \(answer.message)",
                     remedy: "correct ipam.phpipam.user and its password, then systemctl restart "
                         + "pipam; if an LDAP server or Active Directory checks the password, see "
                         + "whether phpIPAM reaches it; pipam tries again after 15 minutes, since "
-                        + "phpIPAM locks out who tries often"))
+                        + "phpIPAM locks out clients after repeated failures"))
         } catch {
             return .failed(error)
         }

@@ -13,8 +13,8 @@ extension ProviderError {
                 remedy: PHPIPAMClient.server.remedy(forFailure: response))
         default:
             self.init(
-                .permanent, reason: "there is no API of phpIPAM: \(reason)",
-                remedy: "let ipam.phpipam.url lead to where its web pages begin, without /api")
+                .permanent, reason: "phpIPAM's API was not found: \(reason)",
+                remedy: "set ipam.phpipam.url to phpIPAM's base URL, without /api")
         }
     }
 

@@ -70,7 +70,7 @@ package struct PHPIPAMAddresses: AddressServer {
         else {
             throw ProviderError(
                 .permanent, reason: "\(answer.call): phpIPAM does not say what it made",
-                remedy: "check that ipam.phpipam.url leads to phpIPAM")
+                remedy: "check that ipam.phpipam.url points to phpIPAM")
         }
         return AllocatedAddress(object: "\(id)", address: made)
     }
@@ -134,7 +134,7 @@ package struct PHPIPAMAddresses: AddressServer {
         }
         throw ProviderError(
             .permanent,
-            reason: "phpIPAM gives out no address of \(network), since other subnets lie in it",
+            reason: "phpIPAM gives out no address of \(network), since it contains other subnets",
             remedy: "name those, such as \(first), as ipam.phpipam.claim_networks")
     }
 

@@ -62,12 +62,13 @@ struct PHPIPAMComparison {
         }
         if networks.markField == nil {
             plan.notes.append(
-                "phpIPAM has no custom field pipam for addresses, so owner says whose they are")
+                "phpIPAM has no custom field pipam for addresses, so pipam marks its addresses in "
+                    + "the field owner")
         }
         for network in reverseNetworks.sorted() {
             plan.notes.append(
-                "phpIPAM itself writes PTR records for \(network): leave them to "
-                    + "one of the two")
+                "phpIPAM itself writes PTR records for \(network): let either phpIPAM or pipam "
+                    + "write them, not both")
         }
     }
 }
@@ -115,7 +116,7 @@ extension PHPIPAMComparison {
         } else if !subnet.mayHold(scoped.address) {
             conflict(
                 address, guest,
-                "it is the first or last address of \(subnet.network), which phpIPAM takes only "
+                "it is the first or last address of \(subnet.network), which phpIPAM accepts only "
                     + "in a pool; correct the subnet there", [])
         } else if question.purpose == .bringIntoStep, !networks.requiredFields.isEmpty {
             let fields = networks.requiredFields.joined(separator: " and ")

@@ -120,7 +120,7 @@ package struct PHPIPAMNetworks: Sendable {
         if let names {
             place += " in the section \(names.sorted().joined(separator: " or "))"
         }
-        throw Obstacle(reason: "phpIPAM has no subnet around it\(place); create one there")
+        throw Obstacle(reason: "phpIPAM has no subnet that contains it\(place); create one there")
     }
 
     private static func ambiguous(

@@ -55,7 +55,8 @@ package struct PHPIPAMReader: Sendable {
         guard isText, length ?? .max >= AddressMark.maximumLength else {
             throw ProviderError(
                 .permanent,
-                reason: "phpIPAM's custom field \(name) is a \(type), which holds no mark",
+                reason:
+                    "phpIPAM's custom field \(name) is a \(type), which cannot hold pipam's mark",
                 remedy: "make it varchar of \(AddressMark.maximumLength) or longer")
         }
         return name

@@ -17,7 +17,7 @@ extension ProviderError {
         if reason.contains("wrong version number") {
             self.init(
                 .permanent, reason: "PowerDNS speaks no TLS there: \(error)",
-                remedy: "write http:// in dns.powerdns.url, or let it lead to the proxy with TLS")
+                remedy: "write http:// in dns.powerdns.url, or point it to the proxy with TLS")
         } else if reason.contains("HTTP/0.9") {
             self.init(
                 .permanent, reason: "PowerDNS speaks no plain HTTP there: \(error)",
@@ -38,8 +38,8 @@ extension ProviderError {
             self.init(
                 response.status >= 500 ? .transient : .permanent,
                 reason: "\(call): \(response.status) and \(page), which is not PowerDNS's",
-                remedy: "let dns.powerdns.url lead to the API itself, or see that what answers "
-                    + "there reaches it and hands X-API-Key on")
+                remedy: "set dns.powerdns.url to the API itself, or check that the proxy there "
+                    + "reaches the API and passes X-API-Key on")
             return
         }
         let reason = "\(call): \(response.status) \(PowerDNSClient.text(of: response))"

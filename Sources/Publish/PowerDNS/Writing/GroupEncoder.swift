@@ -77,7 +77,7 @@ struct GroupEncoder {
         }
         guard set.ttlSeconds <= Self.maximumTTLSeconds else {
             throw Refusal(
-                reason: "a TTL of \(set.ttlSeconds) s is more than DNS has; lower it to "
+                reason: "a TTL of \(set.ttlSeconds) s is more than DNS allows; lower it to "
                     + "\(Self.maximumTTLSeconds) s or less")
         }
     }

@@ -92,12 +92,12 @@ extension KeyRefusal: CustomStringConvertible {
         case .underWay(let tag): "key \(tag) is still being changed; wait for it"
         case .leaving: "the zone is about to be unsigned"
         case .refreshTooEarly:
-            "signatures must be good for at least a third longer than what is left of them when "
-                + "they are made anew"
+            "signatures must be valid for at least a third longer than the time that is left when "
+                + "they are renewed"
         case .keyTTLTooLong:
-            "the keys' time to live must not be longer than what is left of a signature when it is "
-                + "made anew"
-        case .signatureLife: "signatures must be good for one day to one year"
+            "the keys' TTL must not be longer than the time that a signature has left when it is "
+                + "renewed"
+        case .signatureLife: "signatures must be valid for one day to one year"
         }
     }
 }

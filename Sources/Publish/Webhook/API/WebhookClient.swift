@@ -64,7 +64,7 @@ struct WebhookClient: Sendable {
             .permanent,
             reason: "what answers at \(base) is not a webhook provider of external-dns: its answer "
                 + "is \(type.isEmpty ? "of no type" : ServerText.line(type))",
-            remedy: "let dns.\(name).url lead to the provider's port for webhooks, often 8888")
+            remedy: "set dns.\(name).url to the provider's port for webhooks, often 8888")
     }
 
     // MARK: Failures
@@ -87,6 +87,6 @@ struct WebhookClient: Sendable {
     ) -> ProviderError {
         ProviderError(
             .permanent, reason: "\(method.rawValue) \(base)\(path): not understood: \(place)",
-            remedy: "check that dns.\(name).url leads to a webhook provider of external-dns")
+            remedy: "check that dns.\(name).url points to a webhook provider of external-dns")
     }
 }

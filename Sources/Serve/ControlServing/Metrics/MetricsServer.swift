@@ -73,7 +73,7 @@ package struct MetricsServer: Service {
         }
         guard request.method == "GET" else {
             var response = ServedResponse(
-                .methodNotAllowed("this cannot be asked with that method", remedy: "ask with GET"))
+                .methodNotAllowed("this path does not allow that method", remedy: "use GET"))
             response.headers.append(("Allow", "GET"))
             return response
         }

@@ -134,7 +134,7 @@ extension RequestFields {
         let address = try address("address", in: subnet)
         guard (address != nil) == (strategy == .exact) else {
             throw .invalid(
-                "address and strategy do not fit",
+                "address and strategy do not go together",
                 remedy: "give an address with the strategy exact, and with no other")
         }
         if strategy == .eui64, let prefix = subnet.prefix {

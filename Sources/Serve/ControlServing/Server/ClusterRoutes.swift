@@ -42,7 +42,8 @@ extension Route {
             guard try arguments.body.flag("majority_is_lost") else {
                 throw .invalid(
                     "majority_is_lost is not true",
-                    remedy: "read what pipamctl cluster recover says, and say so if it is")
+                    remedy: "read pipamctl cluster recover --help, and set it if the majority is "
+                        + "lost for good")
             }
             try arguments.finish()
             return try json(await service.recover(.init(majorityIsLost: true)))

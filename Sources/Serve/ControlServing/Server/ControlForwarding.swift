@@ -37,7 +37,8 @@ package struct ForwardedRequest: Hashable, Sendable {
             3 + method.count + target.count + body.count <= ControlForwarding.maximumOctets
         else {
             throw .tooLarge(
-                "the request is longer than another member takes", remedy: "ask the leader itself")
+                "the request is too long to forward to the leader",
+                remedy: "run it on the leader; pipamctl cluster status names it")
         }
         let head = [methodLength, UInt8(target.count >> 8), UInt8(target.count & 0xFF)]
         return head + method + target + body
@@ -135,7 +136,8 @@ package enum ControlForwarding {
         let (route, values) = try target.route(for: request.method)
         guard route.operation.isForwardable else {
             throw .notPermitted(
-                "\(route.operation.path) is for the host itself to ask", remedy: "ask it there")
+                "\(route.operation.path) cannot be forwarded to another host",
+                remedy: "send the request on that host")
         }
         let arguments = try Route.Arguments(
             path: values, query: target.query,
@@ -148,8 +150,8 @@ package enum ControlForwarding {
         "the other member's answer cannot be read",
         remedy: "run the same version on all members")
     fileprivate static let tooLong = ControlError.unavailable(
-        "the answer is longer than \(maximumOctets) octets",
-        remedy: "ask on the host that leads; pipamctl cluster status names it")
+        "the answer is longer than \(maximumOctets) bytes",
+        remedy: "run it on the leader; pipamctl cluster status names it")
 }
 
 extension ForwardedAnswer {
@@ -157,7 +159,7 @@ extension ForwardedAnswer {
         switch reply {
         case .json(let octets, let status): self.init(status: status, body: octets)
         case .text(let text, _): self.init(status: 200, body: Array(text.utf8))
-        case .events: preconditionFailure("events are forwarded to nobody")
+        case .events: preconditionFailure("events cannot be forwarded")
         }
     }
 }

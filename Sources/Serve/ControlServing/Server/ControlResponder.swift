@@ -114,7 +114,7 @@ struct ControlResponder: Sendable {
             } catch {
                 switch error {
                 case .tooLarge(let limit):
-                    throw .tooLarge("the body is longer than \(limit) octets", remedy: "send less")
+                    throw .tooLarge("the body is longer than \(limit) bytes", remedy: "send less")
                 case .brokenOff(let reason):
                     throw .invalid("the body broke off: \(reason)", remedy: "send it again")
                 }

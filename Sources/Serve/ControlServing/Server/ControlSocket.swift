@@ -64,7 +64,7 @@ struct ControlSocket: ~Copyable {
         }
         var status = pipam_file_status()
         guard pipam_status_of_path(directory, &status) == 0 else {
-            throw failure(directory, "looking at the directory", errno)
+            throw failure(directory, "checking the directory", errno)
         }
         // Otherwise other users could replace our socket.
         guard status.mode & S_IWOTH == 0 || status.mode & S_ISVTX != 0 else {
@@ -148,7 +148,7 @@ struct ControlSocket: ~Copyable {
         let remedy =
             code == EACCES || code == EPERM
             ? "let the agent's user write to the directory and be a member of the group"
-            : code == ENAMETOOLONG ? "name a shorter path, of at most 107 octets" : ""
+            : code == ENAMETOOLONG ? "name a shorter path, of at most 107 bytes" : ""
         return .cannotListen("\(path): \(step): \(String(cString: strerror(code)))", remedy: remedy)
     }
 }

@@ -32,8 +32,8 @@ extension RequestFields {
         guard name.utf8.allSatisfy({ allowed.contains($0) }), !name.isEmpty, !name.hasPrefix("-")
         else {
             throw .invalid(
-                "name is not a name for a key",
-                remedy: "use small letters, digits and hyphens, as in router-1")
+                "name is not a valid key name",
+                remedy: "use lower-case letters, digits and hyphens, as in router-1")
         }
         return name
     }

@@ -25,7 +25,7 @@ struct AddressOctets: Comparable, Sendable {
         var text = [CChar](repeating: 0, count: Int(INET6_ADDRSTRLEN))
         let family = octets.count == 4 ? AF_INET : AF_INET6
         guard inet_ntop(family, octets, &text, socklen_t(text.count)) != nil else {
-            preconditionFailure("\(octets.count) octets are not an address")
+            preconditionFailure("\(octets.count) bytes are not an address")
         }
         let end = text.firstIndex(of: 0) ?? text.endIndex
         return String(decoding: text[..<end].map { UInt8(bitPattern: $0) }, as: UTF8.self)

@@ -45,7 +45,7 @@ extension RequestFields {
             throw .invalid(
                 "\(name) is not a network such as 10.0.0.0/24 or 2001:db8::/64, "
                     + "nor the name of one",
-                remedy: "correct it; bits behind the prefix are zero")
+                remedy: "correct it; the host bits must be zero")
         }
         return network
     }
@@ -73,7 +73,7 @@ extension RequestFields {
     ) throws(ControlError) -> AddressOctets? {
         guard let address = try address(name) else { return nil }
         guard subnet.prefix?.contains(address) ?? true else {
-            throw .invalid("\(name) does not lie in \(subnet.text)", remedy: "correct it")
+            throw .invalid("\(name) is not in \(subnet.text)", remedy: "correct it")
         }
         return address
     }
@@ -99,7 +99,7 @@ extension RequestFields {
         guard let text = try text(name, maximumOctets: longest) else { return nil }
         guard let word = Word(rawValue: text) else {
             let words = type.allCases.map(\.rawValue).joined(separator: ", ")
-            throw .invalid("\(name) is none of \(words)", remedy: "give one of them")
+            throw .invalid("\(name) must be one of \(words)", remedy: "give one of them")
         }
         return word
     }

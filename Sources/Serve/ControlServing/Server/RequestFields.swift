@@ -31,7 +31,7 @@ struct RequestFields {
         }
         for (name, value) in fields {
             guard values.updateValue(.string(value), forKey: name) == nil else {
-                throw .invalid("\(Self.quoted(name)) stands twice", remedy: "give it once")
+                throw .invalid("\(Self.quoted(name)) is given twice", remedy: "give it once")
             }
         }
     }
@@ -120,7 +120,7 @@ struct RequestFields {
             text.unicodeScalars.allSatisfy({ $0.properties.generalCategory != .control })
         else {
             throw .invalid(
-                "\(name) is not text of at most \(maximumOctets) octets in one line",
+                "\(name) is not text of at most \(maximumOctets) bytes in one line",
                 remedy: "correct it")
         }
         return text
@@ -134,7 +134,7 @@ struct RequestFields {
                 values[name] = .string(try InternationalName.ascii(text))
             } catch {
                 throw .invalid(
-                    "\(name) is no domain name: \(error.reason)", remedy: "correct it")
+                    "\(name) is not a domain name: \(error.reason)", remedy: "correct it")
             }
         }
         return try text(name, maximumOctets: Self.maximumNameOctets)

@@ -10,7 +10,7 @@ struct RequestTarget: Sendable {
     init(_ text: String) throws(ControlError) {
         guard text.utf8.count <= ControlSettings.maximumTargetOctets else {
             throw .invalid(
-                "the URL is longer than \(ControlSettings.maximumTargetOctets) octets",
+                "the URL is longer than \(ControlSettings.maximumTargetOctets) bytes",
                 remedy: "ask for less")
         }
         path = text.prefix { $0 != "?" }
@@ -25,8 +25,8 @@ struct RequestTarget: Sendable {
         let methods = Self.methods(at: path)
         guard methods.isEmpty else {
             throw .methodNotAllowed(
-                "this cannot be asked with that method",
-                remedy: "ask with \(methods.joined(separator: " or "))")
+                "this path does not allow that method",
+                remedy: "use \(methods.joined(separator: " or "))")
         }
         throw .notFound("there is no such path", remedy: "see GET /v1/openapi.yaml")
     }

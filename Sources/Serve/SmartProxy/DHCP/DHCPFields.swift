@@ -74,7 +74,7 @@ extension ProxyCall {
             throw ProxyFailure(400, "Must provide hostname")
         }
         guard let mac = macs else {
-            throw ProxyFailure(501, "Hardware addresses of 20 octets are not supported")
+            throw ProxyFailure(501, "MAC addresses of 20 bytes are not supported")
         }
         var options = ["name": name, "hostname": field("hostname") ?? name]
         for (name, value) in fields where !Self.knownFields.contains(name) && !value.isEmpty {
