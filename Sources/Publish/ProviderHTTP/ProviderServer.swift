@@ -79,7 +79,8 @@ package struct ProviderServer: Sendable {
         case .untrusted:
             ProviderError(
                 .permanent, reason: "the certificate of \(product) is not trusted: \(error)",
-                remedy: "set \(section).ca_file to its CA, or pin \(section).fingerprint")
+                remedy: "set \(section).ca_file to its CA, or pin \(section).fingerprint; for a "
+                    + "webhook, add the CA to this host's trust store instead")
         case .tooLarge, .invalidRequest:
             ProviderError(
                 .permanent, reason: "the request to \(product) cannot be sent: \(error)",
