@@ -193,8 +193,35 @@ import Testing
         try list(version: 4, [("200", "pve2", "lxc", 1)])
         #expect(guests.look(at: files).guests.isEmpty)
         try list(version: 5, [("100", "pve1", "qemu", 3), ("200", "pve2", "lxc", 1)])
-        #expect(guests.look(at: files).guests == [100])
+        #expect(guests.look(at: files).guests.isEmpty)
+        #expect(guests.look(at: files, now: .now + .seconds(3)).guests == [100])
         #expect(guests.own[100]?.assigned == [:])
+    }
+
+    /// Proxmox first releases the addresses of a guest that it destroys, then removes its file.
+    @Test func aDestroyedGuestEndsWithItsAssignedAddress() throws {
+        let (state, start) = ("etc/pve/sdn/pve-ipam-state.json", ContinuousClock.now)
+        try write(
+            "etc/pve/nodes/pve1/qemu-server/100.conf",
+            "net0: virtio=BC:24:11:AA:BB:01,bridge=vnet1\n")
+        try write(
+            "etc/pve/sdn/.running-config", #"{"vnets": {"ids": {"vnet1": {"zone": "blue"}}}}"#)
+        try write(
+            state,
+            #"""
+            {"zones": {"blue": {"subnets": {"10.1.0.0/24": {"ips": {
+              "10.1.0.5": {"mac": "BC:24:11:AA:BB:01"}}}}}}}
+            """#)
+        try list(version: 2, [("100", "pve1", "qemu", 2)])
+        #expect(guests.look(at: files, now: start).guests == [100])
+        try write(state, #"{"zones": {}}"#)
+        try list(version: 3, [("100", "pve1", "qemu", 2)])
+        #expect(guests.look(at: files, now: start).guests.isEmpty)
+        try list(version: 4, [])
+        #expect(guests.look(at: files, now: start + .seconds(5)).guests.isEmpty)
+        #expect(guests.own[100]?.assigned["net0"]?.map(\.description) == ["10.1.0.5/24"])
+        #expect(guests.look(at: files, now: start + .seconds(6)).guests == [100])
+        #expect(guests.own[100] == nil)
     }
 
     @Test func runningIsSeenByProcesses() throws {

@@ -272,7 +272,7 @@ package final class HostObserver {
         // Watch before reading, so that no change between the two is missed.
         if let node = model.files.node { fileEvents.watch(files.guestFolders(of: node)) }
         let former = model.files.problem
-        let changes = model.files.look(at: files, withOthers: server.isAskedForOthers)
+        let changes = model.files.look(at: files, withOthers: server.isAskedForOthers, now: now)
         if !changes.guests.isEmpty { model.cards = nil }
         listen(to: changes.guests, now)
         if changes.changesPlaces { server.tell(.places) }

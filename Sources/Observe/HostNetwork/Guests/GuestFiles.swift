@@ -50,19 +50,27 @@ struct GuestFiles {
     /// Guests that are missing from the last list only. They count as gone if the next list lacks
     /// them too, since a list made while a file is moved may lack a guest.
     private var doubtful: Set<UInt32> = []
+    /// When Proxmox's IPAM was first seen without addresses that a guest still has here, by VMID.
+    private var releases: [UInt32: ContinuousClock.Instant] = [:]
+    /// Proxmox releases a guest's addresses just before it destroys the guest. They stay this long,
+    /// so that such a guest ends with its addresses, as any other does.
+    private static let releaseDelay = Duration.seconds(3)
 
     /// Reads what has changed. If nothing has and the cluster has a quorum, it reads only
     /// `.version`.
     ///
     /// - `withOthers`: follow the guests of other hosts too.
-    mutating func look(at files: HostFiles, withOthers: Bool = false) -> Changes {
+    mutating func look(
+        at files: HostFiles, withOthers: Bool = false, now: ContinuousClock.Instant = .now
+    ) -> Changes {
         guard let new = files.clusterFile(".version").flatMap({ FileVersions($0) }) else {
             problem = "\(files.clusterRoot) is not mounted; see systemctl status pve-cluster"
             return Changes()
         }
         let isAsIs = problem == nil && withOthers == (others != nil)
         // No counter changes when the cluster gets a quorum.
-        let isSettled = isComplete && !isListBehind && doubtful.isEmpty && places.isCertain
+        let isSettled =
+            isComplete && !isListBehind && doubtful.isEmpty && releases.isEmpty && places.isCertain
         guard new != versions || !isSettled || !isAsIs else { return Changes() }
         guard let members = files.clusterFile(".members").flatMap({ MemberList($0) }),
             let list = files.clusterFile(".vmlist").flatMap({ GuestList($0) })
@@ -96,9 +104,14 @@ struct GuestFiles {
         let hasNewAddresses = changes.changesZones || assigned != self.assigned
         self.groups = groups
         self.assigned = assigned
-        // Proxmox's IPAM lets go of a guest that is being destroyed; it stays as it was until then.
-        let concerned = hasNewAddresses ? Set(own.keys) : changes.guests.union(wereDoubtful)
-        changes.guests.formUnion(takeAssigned(of: concerned.subtracting(doubtful)))
+        let waiting = wereDoubtful.union(releases.keys)
+        let concerned = hasNewAddresses ? Set(own.keys) : changes.guests.union(waiting)
+        releases = releases.filter { own[$0.key] != nil }
+        // A guest that has left the list stays as it was, until it is back or gone.
+        for vmid in concerned.subtracting(doubtful)
+        where updateAssigned(of: vmid, isEdited: changes.guests.contains(vmid), at: now) {
+            changes.guests.insert(vmid)
+        }
         versions = new
         isListBehind = list.isBehind(new)
         return changes
@@ -136,14 +149,21 @@ struct GuestFiles {
         return Set((new ?? [:]).filter { tellsAll || others?[$0.key] != $0.value }.keys)
     }
 
-    /// Looks up the addresses from Proxmox's IPAM. Returns the guests whose addresses changed.
-    private mutating func takeAssigned(of guests: Set<UInt32>) -> Set<UInt32> {
-        guests.filter { vmid in
-            guard let guest = own[vmid] else { return false }
-            let given = assigned(of: guest.settings, guest.entry.kind)
-            own[vmid]?.assigned = given
-            return given != guest.assigned
+    /// Looks up a guest's addresses in Proxmox's IPAM. Returns whether they changed.
+    private mutating func updateAssigned(
+        of vmid: UInt32, isEdited: Bool, at now: ContinuousClock.Instant
+    ) -> Bool {
+        let releasedAt = releases.removeValue(forKey: vmid) ?? now
+        guard let guest = own[vmid] else { return false }
+        let given = assigned(of: guest.settings, guest.entry.kind)
+        guard given != guest.assigned else { return false }
+        let onlyLoses = given.allSatisfy { Set($1).isSubset(of: guest.assigned[$0] ?? []) }
+        if onlyLoses, !isEdited, now < releasedAt + Self.releaseDelay {
+            releases[vmid] = releasedAt
+            return false
         }
+        own[vmid]?.assigned = given
+        return true
     }
 
     private func assigned(
