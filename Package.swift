@@ -415,9 +415,9 @@ let tests: [Target] = [
     suite(
         "SmartProxyTests", "SmartProxy", "Inventory", "HTTPServer", "HTTPClient", "OpenSSL",
         "TestServers", log),
-    // What `pipamctl setup` does to a host.
+    // What `pipamctl setup` does to a host, and the manual against the programs.
     suite(
-        "SetupTests", "Control", "pipamctl", "TestServers",
+        "SetupTests", "Control", "pipamctl", "TestServers", argumentParser,
         exclude: ["pveum", "proxmox_host.py", "three_hosts"]),
     // Many agents, and what befalls them.
     suite("ClusterTests", "HTTPClient", "TestServers"),

@@ -32,8 +32,8 @@ check: tests lint ## The quick part of make test: lint, and the suites without s
 	@Tests/again --filter '$(call filter_of,$(QUICK))' --skip '$(call filter_of,$(LONG))'
 
 .PHONY: reference
-reference: tests ## Write the lists of configuration keys and problem codes into docs/ and man/
-	@PIPAM_WRITE_REFERENCE=1 Tests/again --filter '^PipamAgentTests\.ReferencePageTests/'
+reference: tests ## Write the configuration keys, problem codes and commands into docs/ and man/
+	@PIPAM_WRITE_REFERENCE=1 Tests/again --filter '\.(ReferencePage|ManPage)Tests/'
 
 suite-%:
 	@echo "# $*"

@@ -25,6 +25,25 @@ import Testing
         #expect(zip(code, source(text).lines).allSatisfy { $0.count == $1.count })
     }
 
+    @Test func privateWordsAreFoundWhereUsersRead() {
+        let swift = #"""
+            // Its card.
+            let octets = ["octets": "size_octets is \(card) long", "a": "\(size) Octets"]
+            let text = "has no hardware " + "address, nor time to live"
+            """#
+        #expect(
+            WordRules.privateWords(source(swift)) == [
+                "Sources/Core/Zones/A.swift:2: write \"bytes\" for \"octets\"",
+                "Sources/Core/Zones/A.swift:3: write \"MAC address\" for \"hardware address\"",
+                "Sources/Core/Zones/A.swift:3: write \"TTL\" for \"time to live\"",
+            ])
+        let page = "Discard `an owed key` and the time to\nlive."
+        #expect(WordRules.privateWords(source(page, at: "docs/A.md")).count == 1)
+        #expect(WordRules.privateWords(source(page, at: "docs/development/A.md")).isEmpty)
+        let script = "const card = make('card', 'Its card'); // a card"
+        #expect(WordRules.privateWords(source(script, at: "Sources/Serve/a.js")).count == 1)
+    }
+
     @Test func importsOutsideTheTableAreFound() {
         let text = """
             package import Inventory

@@ -14,14 +14,25 @@ struct SwiftCode {
     private var offset = 0
     private var contexts: [Context] = [.code]
     private var result: [UInt8] = []
+    private var strings: [UInt8] = []
 
     /// The lines of a Swift file, with comments and the insides of strings replaced by blanks. The
     /// quotes stay.
     static func blanked(_ text: String) -> [String] {
         var scanner = SwiftCode(text: Array(text.utf8))
         scanner.scan()
-        let newline = UInt8(ascii: "\n")
-        return scanner.result.split(separator: newline, omittingEmptySubsequences: false)
+        return lines(scanner.result)
+    }
+
+    /// The lines of a Swift file, with only the insides of strings. A quote stands for all else.
+    static func strings(_ text: String) -> [String] {
+        var scanner = SwiftCode(text: Array(text.utf8))
+        scanner.scan()
+        return lines(scanner.strings)
+    }
+
+    private static func lines(_ text: [UInt8]) -> [String] {
+        text.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
             .map { String(decoding: $0, as: UTF8.self) }
     }
 
@@ -111,6 +122,13 @@ struct SwiftCode {
     private mutating func take(_ count: Int = 1, blank: Bool) {
         for byte in text[offset...].prefix(count) {
             result.append(blank && byte != UInt8(ascii: "\n") ? UInt8(ascii: " ") : byte)
+            if case .string = contexts.last {
+                strings.append(byte)
+            } else if byte == UInt8(ascii: "\n") {
+                strings.append(byte)
+            } else if strings.last != UInt8(ascii: "\"") {
+                strings.append(UInt8(ascii: "\""))
+            }
         }
         offset += count
     }

@@ -48,6 +48,10 @@ import Testing
         expectNone(try SourceTree.files.get().flatMap(RepositoryRules.bannedWords))
     }
 
+    @Test func usersReadTheWordsOfTheField() throws {
+        expectNone(try SourceTree.files.get().flatMap(WordRules.privateWords))
+    }
+
     /// Whoever writes or reads base64 needs its alphabet.
     @Test func base64IsWrittenOnce() throws {
         let files = try SourceTree.swiftFiles().filter { file in

@@ -1,0 +1,69 @@
+/// What users read has the words that they would search for.
+enum WordRules {
+    /// The field's word for each of ours that is never right in a text. Others, such as "look",
+    /// "question" and "machine", depend on their meaning; GLOSSARY.md has them all.
+    static let replacements = [
+        "card": "NIC", "cards": "NICs",
+        "hardware address": "MAC address", "hardware addresses": "MAC addresses",
+        "a look": "a poll", "last look": "last poll", "next look": "next poll",
+        "patience": "timeout", "owed": "pending", "homeless": "has no zone at the provider",
+        "certificate authority": "CA", "certificate authorities": "CAs",
+        "time to live": "TTL", "times to live": "TTLs",
+        "notice of changes": "NOTIFY", "notices of changes": "NOTIFY",
+        "octet": "byte", "octets": "bytes", "mend": "fix", "mends": "fixes", "mended": "fixed",
+    ]
+    private static let longestPhrase = 3
+
+    /// The places where a message, the page or the manual has one of these words.
+    static func privateWords(_ file: SourceFile) -> [String] {
+        let words = texts(of: file).enumerated().flatMap { index, texts in
+            // A single word in quotes is a key or a name.
+            texts.filter { $0.contains(" ") || !file.path.hasPrefix("Sources/") }
+                .flatMap { $0.lowercased().split { !$0.isLetter && $0 != "_" } }
+                .map { (line: index + 1, text: $0) }
+        }
+        return words.indices.flatMap { start in
+            (1...min(longestPhrase, words.count - start)).compactMap { length in
+                let phrase = words[start..<start + length].map(\.text).joined(separator: " ")
+                return replacements[phrase].map {
+                    "\(file.path):\(words[start].line): write \"\($0)\" for \"\(phrase)\""
+                }
+            }
+        }
+    }
+
+    /// For each line, the pieces that a user reads.
+    private static func texts(of file: SourceFile) -> [[Substring]] {
+        let isSource = file.path.hasPrefix("Sources/")
+        switch file.path.split(separator: ".").last {
+        case "swift" where isSource && !file.isGenerated:
+            return SwiftCode.strings(file.lines.joined(separator: "\n")).map {
+                $0.split(separator: "\"")
+            }
+        case "js" where isSource:
+            return file.lines.map { line in
+                let isComment = line.drop { $0 == " " }.first.map("/*".contains) ?? false
+                return isComment ? [] : pieces(of: line, quotes: "'\"`", inside: true)
+            }
+        case "yaml" where isSource:
+            return file.lines.map { pieces(of: withoutKey($0), quotes: "`\"", inside: false) }
+        default:
+            let isManual =
+                ["docs", "man", "packaging/monitoring"].contains(file.directory)
+                || ["README.md", "SECURITY.md", "packaging/config.toml"].contains(file.path)
+            return isManual ? file.lines.map { pieces(of: $0, quotes: "`", inside: false) } : []
+        }
+    }
+
+    /// What stands inside the quotes of a line, or outside.
+    private static func pieces(of line: String, quotes: String, inside: Bool) -> [Substring] {
+        let parts = line.split(omittingEmptySubsequences: false, whereSeparator: quotes.contains)
+        return parts.indices.filter { $0.isMultiple(of: 2) != inside }.map { parts[$0] }
+    }
+
+    /// A line of YAML without its key, and without a list of keys or values.
+    private static func withoutKey(_ line: String) -> String {
+        let value = line.replacing(#/^\s*(- )?[\w$]+(:|$)/#, with: "")
+        return value.contains(#/^\s*\[|\]$/#) ? "" : value
+    }
+}
