@@ -155,8 +155,8 @@ import Testing
         ),
         ("name = ", "line 4: a value is missing"),
         ("name = \"a\"\nname = \"a\"", "line 5: name: given twice; remove one"),
-        ("```\n~~~pipam two", "line 5: a second pipam block; join the two"),
-        ("```\n~~~pipam", "line 5: a second pipam block; join the two"),
+        ("```\n~~~pipam two", "line 5: a second pipam block; merge the two"),
+        ("```\n~~~pipam", "line 5: a second pipam block; merge the two"),
     ])
     func aMistakeDisablesTheBlock(content: String, start: String) {
         let reading = block(content)
@@ -229,7 +229,7 @@ import Testing
             block("[mapping]\n" + networks.joined(separator: "\n")).problem
                 == "line 4: mapping: 33 entries; at most 32 are allowed")
         let long = String(repeating: "x", count: GuestNotes.maximumOctets + 1)
-        #expect(GuestNotes.read(long).problem == "the notes are longer than 65536 octets")
+        #expect(GuestNotes.read(long).problem == "the notes are longer than 65536 bytes")
     }
 
     @Test func whateverStandsInTheNotesIsSurvived() {

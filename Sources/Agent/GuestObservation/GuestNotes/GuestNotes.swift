@@ -46,7 +46,7 @@ package enum GuestNotes {
             reading = Reading(problem: tooLong)
         } else if blocks.count > 1 {
             reading = Reading(
-                problem: "line \(blocks[1].firstLine - 1): a second pipam block; join the two")
+                problem: "line \(blocks[1].firstLine - 1): a second pipam block; merge the two")
         } else {
             reading = read(block)
         }
@@ -61,7 +61,7 @@ package enum GuestNotes {
         return reading
     }
 
-    private static let tooLong = "the notes are longer than \(maximumOctets) octets"
+    private static let tooLong = "the notes are longer than \(maximumOctets) bytes"
 
     private static func read(_ block: FencedBlocks.Block) -> Reading {
         do {

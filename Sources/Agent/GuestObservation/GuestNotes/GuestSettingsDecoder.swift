@@ -125,14 +125,14 @@ enum GuestSettingsDecoder {
         guard let text = node.text, (1...GuestNotes.maximumTagOctets).contains(text.utf8.count),
             text.utf8.allSatisfy({ (0x21...0x7E).contains($0) && !",;".utf8.contains($0) })
         else {
-            throw wanted("a tag without blanks, commas and semicolons", entry, node)
+            throw wanted("a tag without spaces, commas and semicolons", entry, node)
         }
         return text.asciiLowercased
     }
 
     private static func mac(_ entry: DocumentEntry) throws(DocumentError) -> MACAddress {
         guard let text = entry.node.text, let mac = MACAddress(text) else {
-            throw wanted("a hardware address such as bc:24:11:aa:bb:01", entry, entry.node)
+            throw wanted("a MAC address such as bc:24:11:aa:bb:01", entry, entry.node)
         }
         return mac
     }

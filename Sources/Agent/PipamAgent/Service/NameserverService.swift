@@ -75,7 +75,7 @@ struct NameserverService: Service {
                         "name": "\(sample.name.map { "\($0)" } ?? "-")",
                         "type": "\(sample.type)", "transport": "\(sample.transport)",
                         "rcode": "\(sample.code.map { "\($0)" } ?? "-")",
-                        "octets": "\(sample.sizeOctets)",
+                        "bytes": "\(sample.sizeOctets)",
                     ])
             }
         }
