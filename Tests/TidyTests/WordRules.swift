@@ -13,6 +13,12 @@ enum WordRules {
         "octet": "byte", "octets": "bytes", "mend": "fix", "mends": "fixes", "mended": "fixed",
     ]
     private static let longestPhrase = 3
+    /// Their texts cannot change. Refusals are part of the replicated state, and `Refusal` rewords
+    /// them for people; Foreman gets the words of its own proxy.
+    private static let fixed: Set<Substring> = [
+        "Outcome.swift", "ReplicatedState+Choosing.swift", "BackupStage.swift",
+        "SigningOrder.swift", "SnapshotReader.swift", "RecordFinding.swift", "DHCPRoutes.swift",
+    ]
 
     /// The places where a message, the page or the manual has one of these words.
     static func privateWords(_ file: SourceFile) -> [String] {
@@ -34,6 +40,7 @@ enum WordRules {
 
     /// For each line, the pieces that a user reads.
     private static func texts(of file: SourceFile) -> [[Substring]] {
+        guard !fixed.contains(file.path.split(separator: "/").last ?? "") else { return [] }
         let isSource = file.path.hasPrefix("Sources/")
         switch file.path.split(separator: ".").last {
         case "swift" where isSource && !file.isGenerated:

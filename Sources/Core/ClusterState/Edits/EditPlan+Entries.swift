@@ -28,7 +28,7 @@ extension EditPlan {
         throws(Refusal)
     {
         guard new.note.utf8.count <= OwnEntry.noteLimitOctets, entries[new.address] == nil else {
-            throw Refusal(.unusableEdit, "\(new.address) stands twice, or its note is too long")
+            throw Refusal(.unusableEdit, "\(new.address) is given twice, or its note is too long")
         }
         if let use = state.objection(to: new, after: former, claim: edit.claim) {
             throw Refusal(.addressTaken, "\(new.address) \(use.phrase)")
@@ -39,7 +39,7 @@ extension EditPlan {
             clear(key)
         }
         if let taken = records[key] ?? nil, !taken.data.contains(new.address.address.octets) {
-            throw Refusal(.unusableEdit, "\(key.owner) stands twice")
+            throw Refusal(.unusableEdit, "\(key.owner) is given twice")
         }
     }
 }
@@ -62,7 +62,7 @@ extension ReplicatedState {
     /// Why an entry cannot have a name; `nil` if it can, or if only a guest has it.
     package func objection(toName name: DomainName, of address: ScopedAddress) -> Refusal? {
         guard zones.apex(of: name) != nil else {
-            return Refusal(.unusableEdit, "\(name) lies in none of the zones")
+            return Refusal(.unusableEdit, "\(name) is in none of the zones")
         }
         let own = zones.staticSets(at: name).filter {
             $0.key.type == .cname || $0.key.type == address.address.recordType
@@ -78,7 +78,7 @@ extension ReplicatedState {
         switch zones.obstacle(at: name, to: address.address.recordType) {
         case .reserved?: return Refusal(.nameTaken, "\(name) is the name of a host or a zone")
         case .delegated(_, let cut)?:
-            return Refusal(.unusableEdit, "\(name) lies below \(cut), which is delegated")
+            return Refusal(.unusableEdit, "\(name) is under \(cut), which is delegated")
         default: return nil
         }
     }

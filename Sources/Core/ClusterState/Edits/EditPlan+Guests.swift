@@ -47,7 +47,7 @@ extension EditPlan {
     private func check(_ name: DomainName, isAlias: Bool) throws(Refusal) {
         let policy = state.settings.naming
         guard policy.zone(of: name) != nil else {
-            throw Refusal(.unusableEdit, "\(name) lies in none of the guests' zones")
+            throw Refusal(.unusableEdit, "\(name) is in none of the guests' zones")
         }
         let isWildcard = "\(name)".hasPrefix("*.")
         let base = (isWildcard ? name.parent : nil) ?? name

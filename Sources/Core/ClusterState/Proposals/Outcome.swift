@@ -113,6 +113,16 @@ package struct Refusal: Hashable, Sendable {
 
 extension Refusal: CustomStringConvertible {
     package var description: String {
+        Self.rewordings.reduce(wording) { $0.replacing($1.stored, with: $1.shown) }
+    }
+
+    /// Details are part of the replicated state, so those of earlier levels keep their words.
+    private static let rewordings: [(stored: String, shown: String)] = [
+        ("octets in", "bytes in"), (" octets", " bytes"), ("hardware address", "MAC address"),
+        (" stands twice", " is given twice"),
+    ]
+
+    private var wording: String {
         switch reason {
         case .settingsUnusable: "settings: \(detail)"
         case .settingsConflict: "the settings have changed in the meantime, to version \(detail)"

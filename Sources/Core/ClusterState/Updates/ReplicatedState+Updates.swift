@@ -148,7 +148,7 @@ extension ReplicatedState {
             let octets = change.new?.data.reduce(0) { $0 + 12 + $1.count } ?? 0
             guard octets <= UpdateKey.setLimitOctets else {
                 return Refusal(
-                    .beyondRights, "\(change.key) would exceed \(UpdateKey.setLimitOctets) octets")
+                    .beyondRights, "\(change.key) would exceed \(UpdateKey.setLimitOctets) bytes")
             }
             usage.count(change.old, sign: -1)
             usage.count(change.new, sign: 1)
@@ -157,6 +157,6 @@ extension ReplicatedState {
             return Refusal(.beyondRights, "a key can have \(UpdateKey.setLimit) record sets")
         }
         guard usage.octets > max(before.octets, UpdateKey.dataLimitOctets) else { return nil }
-        return Refusal(.beyondRights, "a key can have \(UpdateKey.dataLimitOctets) octets of data")
+        return Refusal(.beyondRights, "a key can have \(UpdateKey.dataLimitOctets) bytes of data")
     }
 }
