@@ -139,7 +139,7 @@ import Testing
         ("aliases = [\n\"a\",\n1]", "line 6: aliases: found the number 1, wanted a name"),
         ("service = [\"a\", \"b\"]", "line 4: service: found a list, wanted a name"),
         ("primary_mac = \"x\"", "line 4: primary_mac: found the text \"x\", wanted a hardware"),
-        ("tags = [\"a b\"]", "line 4: tags: found the text \"a b\", wanted a tag without blanks"),
+        ("tags = [\"a b\"]", "line 4: tags: found the text \"a b\", wanted a tag without spaces"),
         ("mapping = []", "line 4: mapping: found a list, wanted a table"),
         (
             "[mapping]\n\"10.0.0.1\" = \"a\"",
