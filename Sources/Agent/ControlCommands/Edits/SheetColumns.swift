@@ -44,13 +44,7 @@ struct SheetColumns {
 
     /// `nil` if the line names no column of addresses.
     init?(head: String) {
-        let count = { (mark: Character) in head.count { $0 == mark } }
-        guard let mark = "\t;,".max(by: { count($0) < count($1) }), count(mark) > 0 else {
-            return nil
-        }
-        var row = TableRow(line: 1, mark: mark)
-        row.append(head)
-        let titles = row.cells.map { $0.lowercased().filter(\.isLetter) }
+        guard let (mark, titles) = TableRow.head(head) else { return nil }
         let places = { (words: [String]) in
             words.flatMap { word in titles.indices.filter { titles[$0] == word } }
         }

@@ -223,13 +223,7 @@ extension RecordTable {
 
         /// `nil` if the line does not name the columns of names and data.
         init?(_ head: String) {
-            let count = { (mark: Character) in head.count { $0 == mark } }
-            guard let mark = "\t;,".max(by: { count($0) < count($1) }), count(mark) > 0 else {
-                return nil
-            }
-            var row = TableRow(line: 1, mark: mark)
-            row.append(head)
-            let titles = row.cells.map { $0.lowercased().filter(\.isLetter) }
+            guard let (mark, titles) = TableRow.head(head) else { return nil }
             let column = { (words: [String], taken: Int?) in
                 words.lazy.compactMap { titles.firstIndex(of: $0) }.first { $0 != taken }
             }
