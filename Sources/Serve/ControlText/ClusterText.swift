@@ -129,8 +129,7 @@ extension ClusterMembersAnswer: TabularAnswer {
             table.append(
                 member.name, String(member.id.prefix(Self.shortID)), Wording.words(member.kind),
                 member.isVoter ? "voter" : "learner", member.stateText(now: time),
-                member.addresses.isEmpty
-                    ? Wording.nothing : member.addresses.joined(separator: ", "),
+                Wording.list(member.addresses),
                 member.version.isEmpty ? Wording.nothing : member.version, "\(member.level)",
                 member.matchIndex.map(String.init) ?? Wording.nothing,
                 member.lag.map(String.init) ?? Wording.nothing)

@@ -21,10 +21,7 @@ extension EditAnswer {
 
 extension EditAnswer.Change {
     fileprivate var line: String {
-        let list = { (values: [String]) in
-            values.isEmpty ? Wording.nothing : values.joined(separator: ", ")
-        }
-        return "\(subject): \(list(from)) -> \(list(to))"
+        return "\(subject): \(Wording.list(from)) -> \(Wording.list(to))"
     }
 }
 

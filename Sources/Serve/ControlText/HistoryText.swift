@@ -13,12 +13,8 @@ extension HistoryItem {
 
     /// One line, with its end.
     package var line: String {
-        let change = "\(subject): \(Self.list(from)) -> \(Self.list(to))"
+        let change = "\(subject): \(Wording.list(from)) -> \(Wording.list(to))"
         return "\(Wording.time(time)) \(who) on \(host): \(change) (\(why))".printable + "\n"
-    }
-
-    fileprivate static func list(_ values: [String]) -> String {
-        values.isEmpty ? Wording.nothing : values.joined(separator: ", ")
     }
 }
 
@@ -64,7 +60,7 @@ extension HistoryAnswer: TabularAnswer {
         for item in items {
             table.append([
                 Wording.time(item.time), item.who, item.host, item.subject,
-                HistoryItem.list(item.from), HistoryItem.list(item.to), item.why,
+                Wording.list(item.from), Wording.list(item.to), item.why,
             ])
         }
         let changes = isTooWide(table) ? items.map(\.line).joined() : table.text

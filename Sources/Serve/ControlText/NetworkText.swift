@@ -24,7 +24,7 @@ extension NetworkSummary {
         for network in networks {
             table.append(
                 network.place, network.name ?? Wording.nothing,
-                network.vlan.map(String.init) ?? Wording.nothing, list(network.bridges),
+                network.vlan.map(String.init) ?? Wording.nothing, Wording.list(network.bridges),
                 network.noNames ?? false ? "no names" : network.domain ?? Wording.nothing,
                 "\(network.used)", amount(network.available))
         }
@@ -37,7 +37,7 @@ extension NetworkSummary {
 
     fileprivate var head: String {
         var parts = [name.map { "\($0), \(place)" } ?? place]
-        if !bridges.isEmpty { parts.append("on \(list(bridges))") }
+        if !bridges.isEmpty { parts.append("on \(Wording.list(bridges))") }
         if let sdnZone { parts.append("SDN zone \(sdnZone)") }
         if let vlan { parts.append("VLAN \(vlan)") }
         if let gateway { parts.append("gateway \(gateway)") }
@@ -49,7 +49,7 @@ extension NetworkSummary {
         let given = ranges.map { "\($0.first)-\($0.last)" }
         return parts.joined(separator: ", ").printable + "\n"
             + "\(used) in use, \(amount(available)) to give out"
-            + (given.isEmpty ? "" : " from \(list(given))") + "\n"
+            + (given.isEmpty ? "" : " from \(Wording.list(given))") + "\n"
     }
 }
 
@@ -149,10 +149,6 @@ extension AddressHolder {
         let article = kind == "entry" ? "an" : "a"
         return name.isEmpty && note == nil ? "\(article) \(kind)" : "\(kind) \(label)"
     }
-}
-
-private func list(_ texts: [String]) -> String {
-    texts.isEmpty ? Wording.nothing : texts.joined(separator: ", ")
 }
 
 /// Nobody reads the digits of what an IPv6 network has.

@@ -68,13 +68,10 @@ extension ZonePlan {
             "  STEP", "NAME", "TYPE", "FROM", "TO", whole: ["  STEP", "NAME", "TYPE", "FROM", "TO"])
         for step in steps {
             table.append(
-                "  \(step.action.rawValue)", step.name, step.type, line(step.from), line(step.to))
+                "  \(step.action.rawValue)", step.name, step.type, Wording.list(step.from),
+                Wording.list(step.to))
         }
         return table.wholeText
-    }
-
-    fileprivate static func line(_ contents: [String]) -> String {
-        contents.isEmpty ? Wording.nothing : contents.joined(separator: ", ")
     }
 }
 
@@ -92,8 +89,8 @@ extension Conflict {
     /// The present content and the wanted one, if they are known.
     fileprivate var difference: String {
         guard !standing.isEmpty || !wanted.isEmpty else { return "" }
-        let there = "there: \(ZonePlan.line(standing))"
-        return wanted.isEmpty ? " (\(there))" : " (\(there), wanted: \(ZonePlan.line(wanted)))"
+        let there = "there: \(Wording.list(standing))"
+        return wanted.isEmpty ? " (\(there))" : " (\(there), wanted: \(Wording.list(wanted)))"
     }
 
     fileprivate static let headings = [
@@ -107,7 +104,7 @@ extension Conflict {
         for conflict in conflicts {
             table.append(
                 conflict.provider, conflict.zone, conflict.name, conflict.type,
-                ZonePlan.line(conflict.standing), ZonePlan.line(conflict.wanted), conflict.reason)
+                Wording.list(conflict.standing), Wording.list(conflict.wanted), conflict.reason)
         }
         return table.text
     }

@@ -27,16 +27,19 @@ extension SearchAnswer {
         for guest in guests {
             table.append(
                 "\(guest.vmid)", guest.name ?? Wording.nothing,
-                guest.state, guest.node, list(guest.allNames),
-                list(guest.addresses + (guest.unpublishedAddresses ?? [])), list(guest.macs ?? []),
-                list(guest.tags ?? []))
+                guest.state, guest.node, Wording.list(guest.allNames),
+                Wording.list(guest.addresses + (guest.unpublishedAddresses ?? [])),
+                Wording.list(guest.macs ?? []),
+                Wording.list(guest.tags ?? []))
         }
         return table.text
     }
 
     private var hostTable: String {
         var table = TextTable("HOST", "ADDRESSES", "GUESTS", whole: ["HOST", "ADDRESSES"])
-        for host in hosts ?? [] { table.append(host.name, list(host.addresses), "\(host.guests)") }
+        for host in hosts ?? [] {
+            table.append(host.name, Wording.list(host.addresses), "\(host.guests)")
+        }
         return table.text
     }
 
@@ -46,14 +49,10 @@ extension SearchAnswer {
         var table = TextTable(head + (hasComments ? ["COMMENT"] : []), whole: head)
         for record in records {
             table.append(
-                [record.name, record.type, list(record.data)]
+                [record.name, record.type, Wording.list(record.data)]
                     + (hasComments ? [record.remark ?? Wording.nothing] : []))
         }
         return table.text
-    }
-
-    private func list(_ texts: [String]) -> String {
-        texts.isEmpty ? Wording.nothing : texts.joined(separator: ", ")
     }
 }
 

@@ -6,13 +6,11 @@ extension UpdateKeyListAnswer: TabularAnswer {
 
     package var text: String {
         guard !keys.isEmpty else { return "There are no keys; pipamctl key add makes one.\n" }
-        let list = { (texts: [String]) in
-            texts.isEmpty ? Wording.nothing : texts.joined(separator: ", ")
-        }
         var table = TextTable(Self.headings, whole: ["NAME", "ZONES", "NETWORKS", "TYPES"])
         for key in keys {
             table.append(
-                key.name, key.client, list(key.zones), list(key.networks), list(key.types),
+                key.name, key.client, Wording.list(key.zones), Wording.list(key.networks),
+                Wording.list(key.types),
                 "\(key.sets)")
         }
         return table.text

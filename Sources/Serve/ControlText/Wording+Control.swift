@@ -2,6 +2,11 @@ import Control
 import TerminalText
 
 extension Wording {
+    /// "a, b", or the text of an empty cell.
+    static func list(_ texts: [String]) -> String {
+        texts.isEmpty ? nothing : texts.joined(separator: ", ")
+    }
+
     /// "powerdns: in step, netbox: conflict (a record made by hand is there)".
     static func states(_ states: [EntryState]) -> String {
         guard !states.isEmpty else { return nothing }
