@@ -1,6 +1,6 @@
 import ClusterState
 package import Control
-import Inventory
+package import Inventory
 package import Records
 import StateStorage
 import Zones
@@ -163,5 +163,5 @@ extension Zone {
 
 extension DomainName {
     /// The name is below in-addr.arpa or ip6.arpa.
-    var isReverse: Bool { isAtOrBelow(.inAddrArpa) || isAtOrBelow(.ip6Arpa) }
+    package var isReverse: Bool { isAtOrBelow(.inAddrArpa) || isAtOrBelow(.ip6Arpa) }
 }

@@ -1,5 +1,6 @@
 import ClusterState
 import Control
+import ControlAnswers
 import Inventory
 
 /// What a client needs to use a key, in the client's own format.
@@ -15,8 +16,8 @@ struct ClientSettings {
 
     init(_ key: UpdateKey, secret: String, apexes: Set<DomainName>, servers: [MemberAddress]) {
         (self.key, self.secret) = (key, secret)
-        forward = apexes.sorted().filter { !$0.isInReverseTree }.map(Self.text)
-        reverse = apexes.sorted().filter(\.isInReverseTree).map(Self.text)
+        forward = apexes.sorted().filter { !$0.isReverse }.map(Self.text)
+        reverse = apexes.sorted().filter(\.isReverse).map(Self.text)
         let known = servers.map { (host: $0.host, port: $0.port) }
         self.servers = known.isEmpty ? [(host: "ADDRESS-OF-A-HOST", port: 53)] : known
     }

@@ -1,5 +1,6 @@
 import ClusterState
 import Control
+import ControlAnswers
 import Inventory
 import Records
 import Zones
@@ -47,7 +48,7 @@ extension UpdateKey {
         isForChallenges = client == .certbot
         apexPrefixes = client == .dnsweaver ? ["_dnsweaver", "_dw-"] : []
         if subtrees.isEmpty {
-            subtrees = zones.zones.keys.filter { $0 != zones.catalog && !$0.isInReverseTree }
+            subtrees = zones.zones.keys.filter { $0 != zones.catalog && !$0.isReverse }
                 .sorted()
         }
         if client != .kea, client != .pipam {
@@ -104,8 +105,4 @@ extension UpdateKey {
         }
         return types.sorted()
     }
-}
-
-extension DomainName {
-    var isInReverseTree: Bool { isAtOrBelow(.inAddrArpa) || isAtOrBelow(.ip6Arpa) }
 }
