@@ -136,6 +136,17 @@ import control_fixture
                 == "Missing: the changes of log entries 8 to 9, before 1970-01-01T00:00:00Z.")
     }
 
+    @Test func theHistoryNamesCommandsAsTheyAreTyped() async throws {
+        let causes = [
+            "guests set": "guest set", "missing-guests forget": "guest forget",
+            "static-zones import": "zone import", "signing parent": "zone dnssec ds-seen",
+            "cluster remove": "cluster remove", "guest destroyed": "guest destroyed",
+        ]
+        for (stored, shown) in causes { #expect(Wording.cause(stored) == shown) }
+        let text = try await service.history(HistoryQuery()).text
+        #expect(text.contains("record add: the new web server"))
+    }
+
     @Test func anEmptyListOfGuestsSaysWhereToLook() {
         #expect(GuestListAnswer(index: 1).text == "No guest is known yet; see pipamctl status.\n")
     }

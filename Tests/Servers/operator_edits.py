@@ -121,7 +121,7 @@ def name_a_guest(site: Site, node: Node) -> None:
     says(run(node, "guest", "set", "101", "--address", "10.0.5.12", status=1), "guest 102")
     says(run(node, "guest", "set", "101", "--name", "web", "--replace"), "10.0.5.12 -> 10.0.5.7")
     site.answers("web", "10.0.5.7")
-    says(run(node, "undo"), "guests set")
+    says(run(node, "undo"), "guest set")
     says(run(node, "undo"), "Undone already")
     site.answers("web", "10.0.5.12")
     site.lab.proxmox.do("set", vmid=101, node="pve3")

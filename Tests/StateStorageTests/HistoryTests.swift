@@ -54,7 +54,7 @@ import Testing
         let item = try #require(found.last)
         #expect(found.count == 2)
         #expect(item.from == ["10.0.0.1"] && item.to == ["10.0.0.2"])
-        #expect(item.who == "anna as root" && item.why == "records add: moved")
+        #expect(item.who == "anna as root" && item.why == "record add: moved")
         #expect(items(log, about: "10.0.0.2").items == [item])
         #expect(items(log, about: "101").items.isEmpty)
     }

@@ -28,7 +28,7 @@ extension EditAnswer.Change {
 extension EditAnswer.Undone {
     fileprivate func sentence(isUndone: Bool) -> String {
         let change = index.map { "change \($0)" } ?? "a change"
-        let details = "\(request), by \(user) at \(Wording.time(time))"
+        let details = "\(Wording.cause(request)), by \(user) at \(Wording.time(time))"
         return
             (isUndone ? "Undone already: \(change) (\(details))." : "Undo \(change) (\(details)).")
             .printable
