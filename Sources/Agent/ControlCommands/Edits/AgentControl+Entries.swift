@@ -41,7 +41,8 @@ extension AgentControl {
         _ request: EntryRequest, in state: consuming ReplicatedState
     ) async throws(ControlError) -> EditAnswer {
         let pool = try await pool(request.address, request.routingDomain)
-        let key = ClaimKey.token("new entry \(UInt32.random(in: .min ... .max))")
+        let key = ClaimKey.token(
+            "\(EntryRequest.claimKeyPrefix)\(UInt32.random(in: .min ... .max))")
         let wanted = ClaimRequest(
             pool: pool, key: key, strategy: .sequential, lifeSeconds: Self.findingSeconds)
         let likely = try await likelyAddress(for: wanted)

@@ -61,6 +61,8 @@ package struct EntryRequest: Encodable, Hashable, Sendable {
     package var replace: Bool?
     package var dryRun = false
 
+    /// The beginning of the key of the claim that finds a network's next address for an entry.
+    package static let claimKeyPrefix = "new entry "
     /// The longest note, in bytes.
     package static let maximumNoteOctets = 1_000
     /// The largest file to import, in bytes.
