@@ -104,6 +104,45 @@ import Zones
         #expect(lab.addressSets == 0 && lab.state.zones.held.isEmpty)
     }
 
+    /// Reports twenty guests, each with the alias `shopVMID`.
+    private mutating func addGuestsWithAliases() throws {
+        let reports = try (0..<20).map { vmid in
+            try lab.report(vmid) { $0.settings.aliases = ["shop\(vmid)"] }
+        }
+        try lab.apply(.reportGuests(reports))
+    }
+
+    private func publishedTypes(at name: String) throws -> [RecordType] {
+        let owner = try StateUnderTest.name(name)
+        return lab.state.zones.contents.filter { $0.key.owner == owner }.map(\.key.type)
+    }
+
+    @Test mutating func nothingIsPublishedBesideAHeldAlias() throws {
+        let name = "shop1.example.com"
+        try addGuestsWithAliases()
+        try lab.blank(0..<15)
+        try send(step(.add, name, .txt, [1, 65]))
+        #expect(try publishedTypes(at: name) == [.cname])
+        try lab.restart()
+        #expect(try publishedTypes(at: name) == [.cname])
+        try lab.configure { $0.zones.times.negative += 1 }
+        #expect(try publishedTypes(at: name) == [.cname])
+        try lab.apply(.releaseBrake(.zones))
+        #expect(try publishedTypes(at: name) == [.txt])
+    }
+
+    @Test mutating func anAliasWaitsForAHeldSetOfAKey() throws {
+        let name = "blog.example.com"
+        try addGuestsWithAliases()
+        try send(step(.add, name, .txt, [1, 65]))
+        try lab.blank(0..<15)
+        let report = try lab.report(30) { $0.settings.aliases = ["blog"] }
+        try lab.apply(.reportGuests([report]))
+        #expect(try publishedTypes(at: name).count == 1)
+        try lab.apply(.releaseBrake(.zones))
+        #expect(try publishedTypes(at: name) == [.cname])
+    }
+
     @Test mutating func itsAddressesAreUses() throws {
         let address = ScopedAddress(try #require(IPAddress("10.9.9.1")))
         try send(step(.add, "laptop.example.com", .a, [10, 9, 9, 1]))

@@ -166,4 +166,7 @@ package struct DerivationRules: Hashable, Sendable {
 
     /// Networks can be added by command, beside those of the settings file.
     package var addsNetworks: Bool { level >= 4 }
+
+    /// There can be keys, which write records by dynamic updates.
+    package var takesUpdates: Bool { level >= 4 }
 }

@@ -27,11 +27,8 @@ package struct UpdateKey: Hashable, Sendable {
     package static let dataLimitOctets = 4 << 20
     /// The most that one set may take in an answer.
     package static let setLimitOctets = 16 << 10
-    /// The types that a key can be given: A, CNAME, PTR, MX, TXT, AAAA, SRV, SSHFP, DHCID, TLSA,
-    /// SVCB, HTTPS and CAA.
-    package static let possibleTypes = [1, 5, 12, 15, 16, 28, 33, 44, 49, 52, 64, 65, 257].map {
-        RecordType(rawValue: $0)
-    }
+    /// The types that a key can be given.
+    package static let possibleTypes: [RecordType] = KeyedRecords.types
 
     package init(name: String) { self.name = name }
 
@@ -72,9 +69,4 @@ package struct UpdateKey: Hashable, Sendable {
 extension DomainName {
     /// ACME's DNS-01 challenge is at such a name (RFC 8555 section 8.4).
     package var isOfChallenge: Bool { labels.first?.elementsEqual("_acme-challenge".utf8) ?? false }
-}
-
-extension DerivationRules {
-    /// There can be keys, which write records by dynamic updates.
-    package var takesUpdates: Bool { level >= 4 }
 }

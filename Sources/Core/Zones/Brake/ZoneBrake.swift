@@ -127,9 +127,10 @@ package struct ZoneBrake: Hashable, Sendable {
         return Array(held.values)
     }
 
-    /// A set that is held excludes this one.
-    func obstructs(_ key: RecordSetKey) -> Bool {
-        RecordType.ofGuests.contains { type in
+    /// A held set of one of the types excludes this one.
+    func obstructs(_ key: RecordSetKey, among types: [RecordType]) -> Bool {
+        guard !held.isEmpty else { return false }
+        return types.contains { type in
             let other = RecordSetKey(owner: key.owner, type: type)
             return other.excludes(key) && held[other]?.current != nil
         }

@@ -76,9 +76,11 @@ extension ZoneSet {
         for set in open where set.isCounted && !isOperators {
             brake.hold(set)
         }
-        var steps = isOperators ? open : []
-        for set in open where !set.isCounted && !isOperators {
-            if set.current == nil, brake.obstructs(set.key) {
+        var steps: [HeldSet] = []
+        for set in open where !set.isCounted || isOperators {
+            // The operator's own sets have displaced what they exclude; those of keys have not.
+            let mayWait = !isOperators || rules.takesUpdates && !isOwn(set.key)
+            if set.current == nil, mayWait, brake.obstructs(set.key, among: heldTypes) {
                 brake.hold(set)
             } else {
                 steps.append(set)
@@ -92,6 +94,11 @@ extension ZoneSet {
         }
         brakes[apex] = brake.isEmpty ? nil : brake
         return steps
+    }
+
+    /// The types of the sets that may be held. Those of keys include those of guests.
+    private var heldTypes: [RecordType] {
+        rules.takesUpdates ? KeyedRecords.types : RecordType.ofGuests
     }
 
     /// Decides whether what is held stays held.
@@ -235,7 +242,7 @@ extension ZoneSet {
     private mutating func restore(_ apex: DomainName, _ brake: inout ZoneBrake) {
         for set in brake.held.values.sorted(by: { $0.key < $1.key }) {
             _ = zones[apex]?.replace(set.key, with: set.current)
-            for type in RecordType.ofGuests {
+            for type in heldTypes {
                 let other = RecordSetKey(owner: set.key.owner, type: type)
                 guard set.current != nil, set.key.excludes(other), brake.held[other] == nil,
                     let wanted = zones[apex]?.set(other)

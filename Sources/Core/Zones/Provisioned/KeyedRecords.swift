@@ -32,6 +32,12 @@ package struct KeyedRecords: Sendable {
         }
     }
 
+    /// The types that they may have: A, CNAME, PTR, MX, TXT, AAAA, SRV, SSHFP, DHCID, TLSA, SVCB,
+    /// HTTPS and CAA.
+    package static let types = [1, 5, 12, 15, 16, 28, 33, 44, 49, 52, 64, 65, 257].map {
+        RecordType(rawValue: $0)
+    }
+
     /// The sets at each name, in the order in which they came; no list is empty.
     package private(set) var byName: [DomainName: [KeyedSet]] = [:]
     package private(set) var usage: [String: Usage] = [:]
