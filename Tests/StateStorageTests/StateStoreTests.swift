@@ -50,6 +50,22 @@ import Zones
         return alone
     }
 
+    @Test func aChangeIsPreparedBeforeItIsPublished() async throws {
+        let alone = try await alone()
+        let publisher = publisher
+        let seen = Mutex<[[Int]]>([])
+        await alone.stateStore.prepare { state in
+            let counts = [state.guests.count, publisher.published.count]
+            seen.withLock { $0.append(counts) }
+        }
+        let before = publisher.published.count
+        let report = try cluster.report(101, "web1", ["10.0.0.1/24"])
+        try await alone.stateStore.propose([.reportGuests([report])], atSeconds: cluster.seconds)
+        let calls = seen.withLock { $0 }
+        #expect(calls == [[0, before], [1, before]])
+        #expect(publisher.published.count > before)
+    }
+
     private func reports(_ name: String = "web1") throws -> [Command.Body] {
         [.reportGuests([try cluster.report(101, name, ["10.0.0.1/24"])])]
     }

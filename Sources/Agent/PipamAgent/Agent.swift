@@ -216,17 +216,20 @@ package struct Agent: Sendable {
                 $0, served: identity, parts: parts, logger: logger,
                 clock: { [stateStore] in await stateStore.plausibleSeconds() })
         }
+        let updates = UpdateService(
+            queue: store.updates, stateStore: stateStore, secrets: cluster.secrets, parts: parts)
+        let restored: @Sendable () async -> Void = { [cluster] in
+            await cluster.restored()
+            await updates.grantKeys()
+        }
         // First, so that the certificate is there when the name server starts.
         return (certificate.map { [$0] } ?? []) + [
             NameserverService(
                 settings: settings, store: store, identity: identity, parts: parts,
-                statistics: statistics, logger: logger,
-                restored: { [cluster] in await cluster.restored() }),
+                statistics: statistics, logger: logger, restored: restored),
             CookieService(
                 secretStore: cluster.secrets, changed: cluster.secretsChanged, store: store),
-            UpdateService(
-                queue: store.updates, stateStore: stateStore, secrets: cluster.secrets,
-                parts: parts),
+            updates,
         ]
     }
 

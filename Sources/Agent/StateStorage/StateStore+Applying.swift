@@ -30,6 +30,7 @@ extension StateStore: StateMachine {
                 try state.skip(to: entry.index)
             }
         }
+        preparer?(state)
         show(changes)
         perform(actions)
         wakeReaders()
@@ -83,6 +84,7 @@ extension StateStore: StateMachine {
         digests = DigestHistory()
         note(state.zones.zones.keys)
         removedZones.formUnion(before)
+        preparer?(state)
         showEverything()
         wakeReaders()
         wakeFollowers()

@@ -18,6 +18,9 @@ package actor StateStore {
     /// Called after commands were applied and their zones published.
     package typealias Listener = @Sendable (AppliedChanges) -> Void
 
+    /// Reads the state after it has changed, and before its zones are published.
+    package typealias Preparer = @Sendable (borrowing ReplicatedState) -> Void
+
     /// Gets the journals of changed zones before the changes are published; `nil` for a removed
     /// zone.
     package typealias JournalReader = @Sendable ([DomainName: ZoneJournal?]) -> Void
@@ -49,6 +52,7 @@ package actor StateStore {
     /// Zones that were removed while publishing failed.
     var removedZones: Set<DomainName> = []
     var listener: Listener = { _ in }
+    var preparer: Preparer?
     /// Records the history; `nil` without one.
     var recorder: HistoryRecorder?
 
@@ -97,6 +101,12 @@ package actor StateStore {
     /// Sets what is called after commands were applied.
     package func listen(_ listener: @escaping Listener) {
         self.listener = listener
+    }
+
+    /// Sets what has to be up to date before anybody sees a change, and calls it at once.
+    package func prepare(with preparer: @escaping Preparer) {
+        self.preparer = preparer
+        preparer(state)
     }
 
     /// Records the history in this log from now on.

@@ -151,8 +151,12 @@ package final class ClusterRuntime: Sendable {
     }
 
     /// Waits until this node has applied everything that it knew when it last ran, so that DNS is
-    /// not answered from an older state. Returns at once on a host without a log.
-    package func restored() async { _ = await restoration.wait() }
+    /// not answered from an older state. Then it knows its secrets too. Returns at once on a host
+    /// without a log.
+    package func restored() async {
+        guard await restoration.wait() else { return }
+        await secretDuty()?.openCopies()
+    }
 
     /// This host's name among the nodes.
     package var nodeName: String { configuration.cluster.node ?? LocalHost.name() }

@@ -6,6 +6,7 @@ package import Nameserver
 import Records
 import ServiceLifecycle
 package import StateStorage
+import Synchronization
 import Threads
 import Zones
 
@@ -89,23 +90,43 @@ package struct UpdateService: Service {
         }
     }
 
+    /// Gives the name server the keys now, and from now on before the zones of the same change.
+    /// Call it before the name server listens: clients give up when their key is unknown.
+    package func grantKeys() async {
+        let granted = Mutex<View?>(nil)
+        await stateStore.prepare { [queue, secrets] state in
+            let view = View(state)
+            let isNew = granted.withLock { $0 != view }
+            granted.withLock { $0 = view }
+            if isNew { _ = Self.grant(view, to: queue, secrets) }
+        }
+    }
+
+    /// Returns whether this host could decrypt every key.
+    private static func grant(_ view: View, to queue: UpdateQueue, _ secrets: SecretStore) -> Bool {
+        let grants = view.keys.values.compactMap { key in
+            key.opened(with: secrets).map {
+                UpdateQueue.Grant(name: key.name, key: $0, zones: view.apexes[key.name] ?? [])
+            }
+        }
+        queue.use(grants)
+        return grants.count == view.keys.count
+    }
+
     private func followKeys() async {
         while !Task.isCancelled {
-            let view = await stateStore.read { View($0) }
-            let grants = view.keys.values.compactMap { key in
-                key.opened(with: secrets).map {
-                    UpdateQueue.Grant(name: key.name, key: $0, zones: view.apexes[key.name] ?? [])
-                }
+            // Within the read, so that these keys never replace those of a later state.
+            let (view, isComplete) = await stateStore.read { state -> (View, Bool) in
+                let view = View(state)
+                return (view, Self.grant(view, to: queue, secrets))
             }
-            queue.use(grants)
             notices.keep(for: view.keys)
             let old = view.keys.values.filter {
                 SealedForm.secretID(of: $0.sealedSecret) != view.secretID
             }
             if await stateStore.lead.isOurs { await reseal(old) }
             // This host may not have opened its copy of the cluster's secret yet.
-            let patience: Duration =
-                grants.count < view.keys.count ? .milliseconds(200) : .seconds(60)
+            let patience: Duration = isComplete ? .seconds(60) : .milliseconds(200)
             let hasChanged = await stateStore.wait(within: patience) { View($0) != view }
             if !hasChanged { await Task.pause(for: .milliseconds(10)) }
         }
