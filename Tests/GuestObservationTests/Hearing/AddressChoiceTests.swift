@@ -78,6 +78,16 @@ import Testing
         #expect(hosts.answer(100) == [alive[0]] && codes == [])
     }
 
+    @Test(arguments: ["0.0.0.0", "127.0.1.1", "240.0.0.9"])
+    mutating func anAddressThatNoGuestCanHaveIsNotContested(address: String) throws {
+        try start(["ipconfig0: ip=\(address)/24"])
+        try speak("10.0.0.5")
+        try wait(15)
+        try lease("10.0.0.6")
+        try wait(15)
+        #expect(hosts.questions.isEmpty)
+    }
+
     @Test mutating func aNewCloudInitAddressGoesBeforeAnEarlierLease() throws {
         try start(Self.cloudInit)
         try lease("10.0.0.5")

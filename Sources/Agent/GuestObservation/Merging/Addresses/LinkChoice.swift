@@ -197,11 +197,13 @@ struct LinkChoice {
 
     /// What the observer has to find out; `nil` if nothing competes.
     private func contest(_ judge: inout HearingJudge) -> AddressContest? {
-        let known = present.map(\.address.address)
+        // The observer ends the connection at a contest about 0.0.0.0 or the like.
+        let isUsable = { (address: IPAddress) in AddressClass.rejection(of: address) == nil }
+        let known = present.map(\.address.address).filter(isUsable)
         let heard = candidates.filter { port[$0.address] != nil }
         var rivals = heard.filter { !known.contains($0.address) }
         var old = known.first { port[$0] == nil } ?? known.first
-        if rivals.isEmpty || old == nil, let givenUp {
+        if rivals.isEmpty || old == nil, let givenUp, isUsable(givenUp.address.address) {
             // It may be in use beside the lease that took its place.
             (old, rivals) = (givenUp.address.address, heard)
         }
