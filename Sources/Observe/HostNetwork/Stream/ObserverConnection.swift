@@ -46,26 +46,30 @@ package final class ObserverConnection: Sendable {
 
     /// What the observer has to do on the ports of virtual machines, and on bridges.
     private final class Orders: Sendable {
-        /// Those to listen to; `nil` before they are known.
-        let vmids = Mutex<Set<UInt32>?>(nil)
-        let contests = Mutex<[UInt32: [AddressContest]]>([:])
-        /// `nil` before they are known.
-        let bridges = Mutex<BridgeOrders?>(nil)
+        struct Values: Equatable, Sendable {
+            /// Those to listen to; `nil` before they are known.
+            var vmids: Set<UInt32>?
+            var contests: [UInt32: [AddressContest]] = [:]
+            /// `nil` before they are known.
+            var bridges: BridgeOrders?
+        }
+
+        let values = Mutex(Values())
 
         /// The requests for all that is known.
         var octets: [UInt8] {
-            guard let orders = bridges.withLock({ $0 }) else { return portOctets }
+            guard let orders = values.withLock({ $0.bridges }) else { return portOctets }
             var writer = FrameWriter(kind: HostRequest.bridges.rawValue, number: 0)
             writer.put(orders)
             return portOctets + [HostRequest.bridges.rawValue] + writer.finished
         }
 
         private var portOctets: [UInt8] {
-            guard let all = vmids.withLock({ $0 }) else { return [] }
+            guard let all = values.withLock({ $0.vmids }) else { return [] }
             let vmids = all.sorted().prefix(HostRequest.maximumListened)
             let numbers = [UInt32(vmids.count)] + vmids
             var room = HostRequest.maximumContests
-            let fitting = contests.withLock { $0 }.filter { _, contests in
+            let fitting = values.withLock { $0.contests }.filter { _, contests in
                 room -= contests.count
                 return room >= 0
             }
@@ -103,27 +107,24 @@ package final class ObserverConnection: Sendable {
 
     /// Has the observer listen on the ports of these virtual machines, and of no others.
     package func listen(to vmids: Set<UInt32>) {
-        let isNew = orders.vmids.withLock { known in
-            defer { known = vmids }
-            return known != vmids
-        }
-        if isNew { _ = write(stopEnd, [UInt8(0)], 1) }
+        change { $0.vmids = vmids }
     }
 
     /// Has the observer hold these contests, by VMID, and no others.
     package func hold(_ contests: [UInt32: [AddressContest]]) {
-        let isNew = orders.contests.withLock { known in
-            defer { known = contests }
-            return known != contests
-        }
-        if isNew { _ = write(stopEnd, [UInt8(0)], 1) }
+        change { $0.contests = contests }
     }
 
     /// Has the observer do this on the bridges, and nothing else.
     package func order(_ new: BridgeOrders) {
-        let isNew = orders.bridges.withLock { known in
-            defer { known = new }
-            return known != new
+        change { $0.bridges = new }
+    }
+
+    private func change(_ body: (inout Orders.Values) -> Void) {
+        let isNew: Bool = orders.values.withLock { values in
+            let former = values
+            body(&values)
+            return values != former
         }
         if isNew { _ = write(stopEnd, [UInt8(0)], 1) }
     }
