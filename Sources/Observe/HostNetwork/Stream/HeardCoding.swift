@@ -47,7 +47,7 @@ extension FrameWriter {
         }
     }
 
-    private mutating func put(_ address: IPAddress?) {
+    mutating func put(_ address: IPAddress?) {
         put(address?.octets ?? []) { $0.put($1) }
     }
 }
@@ -123,7 +123,7 @@ extension FrameReader {
         return elements
     }
 
-    private mutating func ip() throws(FrameError) -> IPAddress {
+    mutating func ip() throws(FrameError) -> IPAddress {
         guard let address = try optionalIP() else { throw .malformed }
         return address
     }

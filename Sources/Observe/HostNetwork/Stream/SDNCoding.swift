@@ -18,7 +18,7 @@ extension FrameWriter {
     /// At most 118 bytes, so that `SDNEntry.limit` entries fit a frame.
     mutating func put(_ entry: SDNEntry) {
         put(entry.key.zone)
-        put(entry.key.address.octets) { $0.put($1) }
+        put(entry.key.address)
         put(entry.mac?.bits ?? 0)
         put(entry.vmid ?? 0)
         put(entry.hostName ?? "")
@@ -52,10 +52,9 @@ extension FrameReader {
     }
 
     private mutating func sdnEntry() throws(FrameError) -> SDNEntry {
-        let zone = try text()
-        let octets = try list { reader throws(FrameError) in try reader.u8() }
+        let (zone, address) = (try text(), try ip())
         let (mac, vmid, hostName) = (try u64(), try u32(), try optionalText())
-        guard let address = IPAddress(octets: octets[...]),
+        guard
             let entry = SDNEntry(
                 address, zone: zone, mac: MACAddress(bits: mac), vmid: vmid, hostName: hostName)
         else { throw .malformed }
