@@ -87,6 +87,8 @@ def networks(visit: Visit, page: Page) -> None:
     visit.go(page, "", "No domain: 10.0.20.0/24")
     check("the first screen names no command", "pipamctl" in page.inner_text("main"), False)
     press(page, "Name this network")
+    unnamed = page.get_by_role("button", name="Keep out of DNS")
+    check("no names need no domain", unnamed.evaluate("button => button.formNoValidate"), True)
     submit(page, "Save", {})
     expect(page.locator("main")).to_contain_text("cam.lab.example")
     visit.go(page, "networks", "vlan20")

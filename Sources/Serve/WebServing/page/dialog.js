@@ -10,6 +10,7 @@ import { sentence, withoutCommands } from './words.js';
  * @typedef {object} Choice
  * @property {string} text
  * @property {string} [style]
+ * @property {boolean} [isUnchecked] It can be taken while a required field is empty.
  * @property {(values: Values) => Promise<Preview | void>} act
  *   The dialog closes when it is done, and shows what it throws.
  *
@@ -85,7 +86,8 @@ export function ask(heading, content, choices) {
   const offered = new Map();
   /** @param {Choice} one */
   const offer = (one) => {
-    const made = element('button', { class: `button ${one.style || 'primary'}` }, one.text);
+    const style = `button ${one.style || 'primary'}`;
+    const made = element('button', { class: style, formnovalidate: one.isUnchecked }, one.text);
     offered.set(made, one);
     return made;
   };

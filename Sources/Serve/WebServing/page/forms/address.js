@@ -165,7 +165,7 @@ export function askToEditEntry({ address, routing_domain }, holder) {
     ],
     [
       { text: 'Save', act: save },
-      { text: 'Release', style: 'plain', act: release },
+      { text: 'Release', style: 'plain', isUnchecked: true, act: release },
     ],
   );
 }

@@ -161,6 +161,7 @@ export async function askToNameNetwork({ network, prefix, routing_domain, domain
       {
         text: 'Keep out of DNS',
         style: 'plain',
+        isUnchecked: true,
         act: (values) => save(values.name, { no_names: true }),
       },
     ],
