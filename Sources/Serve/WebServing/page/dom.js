@@ -1,7 +1,7 @@
 // The parts that views are made of. Text only ever becomes text nodes.
 
 import { linkHere, MOST_ROWS } from './place.js';
-import { sentence } from './words.js';
+import { amount, sentence } from './words.js';
 
 /** @typedef {Node | string | number | false | null | undefined} Part */
 /** @typedef {Part | Part[] | Part[][]} Content */
@@ -35,7 +35,7 @@ export function byId(id) {
 let toastTimer = 0;
 
 /** @param {string} text Shown for a moment, and read out. */
-export function toast(text) {
+function toast(text) {
   byId('toast').textContent = text;
   clearTimeout(toastTimer);
   toastTimer = window.setTimeout(() => byId('toast').replaceChildren(), 3000);
@@ -143,6 +143,13 @@ export function filter(label, name, options, query) {
     ),
   );
 }
+
+/** @param {number} count How many rows are left out; nothing is shown unless there are some. */
+export const andMore = (count) =>
+  count > 0 && element('p', { class: 'more' }, `And ${amount(count)} more.`);
+
+/** @param {Content} content It scrolls if it is long, also by keys. */
+export const scrollBox = (content) => element('div', { class: 'details', tabindex: '0' }, content);
 
 /** @param {number} limit How many rows are shown. */
 export function moreLink(limit) {

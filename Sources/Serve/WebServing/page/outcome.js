@@ -1,6 +1,6 @@
 // What a change has answered. It stays until the user closes it, or goes elsewhere.
 
-import { button, buttons, byId, element, note } from './dom.js';
+import { button, buttons, byId, element, note, scrollBox } from './dom.js';
 import { sentence, withoutCommands } from './words.js';
 
 /** @param {string[]} warnings */
@@ -24,7 +24,7 @@ export function report(heading, details, action) {
       element('p', { class: 'strong' }, heading),
       buttons(action, button('Dismiss', clearOutcome, 'small')),
     ),
-    element('div', { class: 'details', tabindex: '0' }, details),
+    scrollBox(details),
   );
   document.querySelectorAll('dialog').forEach((dialog) => dialog.close());
   window.dispatchEvent(new Event('changed'));

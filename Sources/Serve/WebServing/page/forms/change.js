@@ -2,7 +2,7 @@
 
 import { Failure, post } from '../api.js';
 import { ask } from '../dialog.js';
-import { button, element } from '../dom.js';
+import { button, element, scrollBox } from '../dom.js';
 import { report, warningNotes } from '../outcome.js';
 import { changeTable, stepTable } from '../parts/steps.js';
 import { withoutCommands } from '../words.js';
@@ -28,8 +28,7 @@ export function consequences(answer) {
 }
 
 /** @param {Answer} answer */
-export const scrolled = (answer) =>
-  element('div', { class: 'details', tabindex: '0' }, consequences(answer));
+export const scrolled = (answer) => scrollBox(consequences(answer));
 
 /**
  * Throws if the change is refused.

@@ -2,7 +2,7 @@
 
 import { Failure, get, post } from '../api.js';
 import { ask } from '../dialog.js';
-import { element, table } from '../dom.js';
+import { andMore, element, scrollBox, table } from '../dom.js';
 import { report, warningNotes } from '../outcome.js';
 import { isRemoval, stepTable } from '../parts/steps.js';
 import { amount, undotted } from '../words.js';
@@ -23,7 +23,7 @@ export function heldNames(held) {
   const rows = held.first.map(({ name, becomes }) => [undotted(name), undotted(becomes || 'none')]);
   return [
     table(['Name', 'Becomes'], rows),
-    rest > 0 && element('p', { class: 'more' }, `And ${amount(rest)} more.`),
+    andMore(rest),
   ];
 }
 
@@ -74,7 +74,7 @@ export async function askToApprove(provider, zone) {
         `pipam carries out ${amount(steps.length, 'step')} now, and later changes without asking. `,
         removals.length ? `It removes ${amount(removals.length)}.` : 'Nothing is removed.',
       ),
-      steps.length > 0 && element('div', { class: 'details', tabindex: '0' }, stepTable(steps)),
+      steps.length > 0 && scrollBox(stepTable(steps)),
     ],
     [{ text: 'Approve', style: removals.length ? 'danger' : 'primary', act }],
   );
@@ -89,7 +89,7 @@ export async function askToReleaseBrake(provider) {
   const act = () => apply({ provider, force: true }, heldOf, held, 'The changes have passed.');
   ask(
     `Let ${amount(held.length, 'change')} pass at ${provider}?`,
-    element('div', { class: 'details', tabindex: '0' }, stepTable(held)),
+    scrollBox(stepTable(held)),
     [{ text: 'Let them pass', style: 'danger', act }],
   );
 }

@@ -26,6 +26,9 @@ function causeText(cause) {
 }
 
 /** @param {Item} item */
+export const authorOf = ({ user, login }) => (user ? login || user : 'pipam');
+
+/** @param {Item} item */
 function itemLine(item) {
   const subject = subjectText(item.subject);
   return element(
@@ -60,11 +63,11 @@ export function historyTable(items, undoable = []) {
   for (const item of items) (byIndex.get(item.index) || []).push(item);
   const commands = [...byIndex.values()].reverse();
   const rows = commands.map((all) => {
-    const [{ index, subject, time, user, login, host, cause, comment }] = all;
+    const [{ index, subject, time, host, cause, comment }] = all;
     const rest = all.slice(UNFOLDED);
     return [
       timeOf(time),
-      line(user ? login || user : 'pipam', host && muted(` on ${host}`)),
+      line(authorOf(all[0]), host && muted(` on ${host}`)),
       [
         line(element('span', { class: 'strong' }, causeText(cause)), comment && `: ${comment}`),
         ...all.slice(0, UNFOLDED).map(itemLine),

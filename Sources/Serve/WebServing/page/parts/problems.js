@@ -1,7 +1,7 @@
 // What needs a person, with the buttons that mend it. They follow from a problem's `action`.
 
 import { ask } from '../dialog.js';
-import { button, buttons, element, link, muted, note, table } from '../dom.js';
+import { andMore, button, buttons, element, link, muted, note, table } from '../dom.js';
 import { askToForgetMissing, askToHide, askToRename, askToSetAddress } from '../forms/guest.js';
 import { askToNameNetwork } from '../forms/network.js';
 import { askToApprove } from '../forms/plan.js';
@@ -122,8 +122,7 @@ export function problemWithGuests(problem, all, mayChange) {
       CAUSES.has(problem.code || '') &&
       element('p', { class: 'more' }, link('#/guests?state=unnamed', 'Guests without a name', '')),
     rows.length > 0 && table(['Guest', '|end'], rows, keys),
-    guests.length > shown.length &&
-      element('p', { class: 'more' }, `And ${amount(guests.length - shown.length)} more.`),
+    andMore(guests.length - shown.length),
   ];
 }
 

@@ -1,7 +1,7 @@
 // Changes of record sets, done or planned.
 
-import { badge, element, folded, line, muted, table } from '../dom.js';
-import { amount, sentence, undotted } from '../words.js';
+import { andMore, badge, element, folded, line, muted, table } from '../dom.js';
+import { sentence, undotted } from '../words.js';
 
 /** @typedef {import('../types.js').RecordDifference & {action?: string}} Step */
 
@@ -45,8 +45,7 @@ export function stepTable(steps) {
         fromTo(step),
       ]),
     ),
-    steps.length > LISTED &&
-      element('p', { class: 'more' }, `And ${amount(steps.length - LISTED)} more.`),
+    andMore(steps.length - LISTED),
   );
 }
 
@@ -64,6 +63,6 @@ export function changeTable(changes, further) {
   ]);
   return line(
     table(['Step|whole', 'What', 'Value'], rows),
-    further > 0 && element('p', { class: 'more' }, `And ${amount(further)} more.`),
+    andMore(further),
   );
 }

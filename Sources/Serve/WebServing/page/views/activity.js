@@ -2,7 +2,7 @@
 
 import { get } from '../api.js';
 import { element, filter, link, moreLink, note, nothing, title } from '../dom.js';
-import { historyTable } from '../parts/history.js';
+import { authorOf, historyTable } from '../parts/history.js';
 import { limitOf, linkHere } from '../place.js';
 
 const ITEMS = 500;
@@ -24,8 +24,6 @@ export async function activityView(place) {
   const history = await get('/v1/history', { about, since, limit });
   const { items, gaps, is_cut: isCut } = history;
   const undoable = place.session.may_change ? history.undoable : [];
-  /** @param {import('../types.js').HistoryItem} item */
-  const authorOf = ({ user, login }) => (user ? login || user : 'pipam');
   const authors = [...new Set(items.map(authorOf))].sort().map((name) => [name]);
   const chosen = items.filter((item) => !who || authorOf(item) === who);
   const tools = element(

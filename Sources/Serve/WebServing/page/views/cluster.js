@@ -1,7 +1,18 @@
 // The parts of the cluster: hosts, zones and providers, and all their problems.
 
 import { get } from '../api.js';
-import { aside, copyable, element, link, nothing, section, state, table, title } from '../dom.js';
+import {
+  andMore,
+  aside,
+  copyable,
+  element,
+  link,
+  nothing,
+  section,
+  state,
+  table,
+  title,
+} from '../dom.js';
 import { hostState } from '../parts/hosts.js';
 import { problemWithGuests } from '../parts/problems.js';
 import { linkTo } from '../place.js';
@@ -32,7 +43,7 @@ function zoneSection(zones) {
   return section(
     'Zones',
     table(['Zone', 'Records|end whole'], rows),
-    rest > 0 && element('p', { class: 'more' }, `And ${amount(rest)} more.`),
+    andMore(rest),
   );
 }
 
