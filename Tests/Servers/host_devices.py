@@ -20,7 +20,7 @@ sys.dont_write_bytecode = True
 import cluster_network  # noqa: E402
 import guest_frames as frames  # noqa: E402
 import host_lab  # noqa: E402
-from host_lab import ip, mac, wait_for  # noqa: E402
+from host_lab import check, ip, mac, wait_for  # noqa: E402
 
 CONFIGURATION = """\
 [cluster]
@@ -57,12 +57,6 @@ BEYOND_PROXY = 201
 # The observers read their sockets every two seconds.
 HEARING_SECONDS = 3
 DROP_ALL = "add table ip f; add chain ip f i { type filter hook input priority 0; policy drop; }"
-
-
-def check(what: str, found, wanted) -> None:
-    if found != wanted:
-        sys.exit(f"{what}: {found}, and not {wanted}")
-    print(what, flush=True)
 
 
 def inside(namespace: str, *words: str) -> list[str]:

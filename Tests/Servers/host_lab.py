@@ -56,6 +56,13 @@ def mac(vmid, number=0):
         number, vmid >> 16 & 255, vmid >> 8 & 255, vmid & 255)
 
 
+def check(what, found, wanted):
+    """Prints what was shown, or ends the test."""
+    if found != wanted:
+        sys.exit('{0}: {1}, and not {2}'.format(what, found, wanted))
+    print(what, flush=True)
+
+
 def wait_for(condition, what, pause=0.0005):
     """Waits for a condition; returns the seconds that it took."""
     started = time.monotonic()

@@ -21,7 +21,7 @@ sys.dont_write_bytecode = True
 import guest_frames as frames  # noqa: E402
 import host_lab  # noqa: E402
 from guest_frames import REPLY, arp, udp  # noqa: E402
-from host_lab import ask, mac, wait_for  # noqa: E402
+from host_lab import ask, check, mac, wait_for  # noqa: E402
 
 CONFIGURATION = """\
 [cluster]
@@ -64,12 +64,6 @@ SAMPLES_SECONDS = 12
 
 def own(vmid: int) -> str:
     return f"10.20.0.{vmid}"
-
-
-def check(what: str, found, wanted) -> None:
-    if found != wanted:
-        sys.exit(f"{what}: {found}, and not {wanted}")
-    print(what, flush=True)
 
 
 class Lab:
