@@ -22,7 +22,8 @@ import Testing
                 do {
                     _ = try state.apply(command)
                 } catch {
-                    sum += Array("\(error)".utf8)
+                    guard case .refused(let refusal) = error else { throw error }
+                    sum += Array(refusal.storedWording.utf8)
                 }
                 sum = Digest128(hashing: sum + state.digest.octets).octets
                 granted = max(granted, state.claims.count)
