@@ -32,6 +32,15 @@ import Testing
         try hosts.send(frames, from: vmid)
     }
 
+    private mutating func renew(_ text: String) throws {
+        let address = try ip(text)
+        let frames: [PortFrame] = [
+            .leaseRequest(address, transaction: 8, isRenewal: true, isFirmware: false),
+            .leaseGrant(address, transaction: 8, prefixLength: 24),
+        ]
+        try hosts.send(frames, from: 100)
+    }
+
     private mutating func speak(_ text: String, _ vmid: UInt32 = 100, tag: Int = 0) throws {
         try hosts.send([.request(sender: try ip(text))], tag: VLANID(tag), from: vmid)
     }
@@ -76,6 +85,31 @@ import Testing
         try hosts.run(100, false)
         try hosts.run(100)
         #expect(hosts.answer(100) == [alive[0]] && codes == [])
+    }
+
+    @Test mutating func twoClientsThatRenewDoNotMoveTheName() throws {
+        try start()
+        alive = ["10.0.0.5", "10.0.0.6"]
+        for address in alive { try lease(address) }
+        for address in alive + alive {
+            try renew(address)
+            try wait(400)
+            #expect(hosts.answer(100) == ["10.0.0.6"] && codes == [])
+        }
+        try lease("10.0.0.7")
+        #expect(hosts.answer(100) == ["10.0.0.7"])
+    }
+
+    @Test mutating func aRenewalEndsTheOldLeaseIfOnlyItsAddressAnswers() throws {
+        try start()
+        try lease("10.0.0.5")
+        try lease("10.0.0.6")
+        alive = ["10.0.0.5"]
+        try renew("10.0.0.5")
+        try wait(15)
+        #expect(hosts.answer(100) == ["10.0.0.5"])
+        try renew("10.0.0.8")
+        #expect(hosts.answer(100) == ["10.0.0.8"])
     }
 
     @Test(arguments: ["0.0.0.0", "127.0.1.1", "240.0.0.9"])

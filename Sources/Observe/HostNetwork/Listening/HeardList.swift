@@ -12,6 +12,8 @@ struct HeardList: Sendable {
     /// Sorted by address, at most `HeardAddress.limit`.
     private(set) var addresses: [HeardAddress] = []
     private(set) var hearings: [IPAddress: Hearing] = [:]
+    /// The latest leases that another one has outdated.
+    private var outdated: [IPAddress] = []
     private var count: UInt64 = 0
 
     init(of mac: MACAddress) {
@@ -47,17 +49,21 @@ struct HeardList: Sendable {
         return hearing
     }
 
-    /// Removes what a lease outdates in its VLAN. A renewal leaves what is in use beside it.
+    /// Removes what a lease outdates in its VLAN. A renewal leaves what is in use beside it. That of
+    /// a lease which was heard before leaves other leases too: two DHCP clients run on the NIC.
     mutating func makeWay(for lease: HeardAddress, isRenewal: Bool, at now: ContinuousClock.Instant)
     {
+        let leased = addresses.filter { $0.evidence >= .lease }.map(\.address)
+        let isKnown = (leased + outdated).contains(lease.address)
         remove { [hearings] other in
             guard other.address.bitWidth == 32, other.tag == lease.tag, other.otherMAC == nil else {
                 return false
             }
             let isQuiet = now - (hearings[other.address]?.moment.instant ?? now) > Self.quietLength
             return !isRenewal
-                || other.address != lease.address && (isQuiet || other.evidence >= .lease)
+                || other.address != lease.address && (other.evidence >= .lease ? !isKnown : isQuiet)
         }
+        outdated = (outdated + leased.filter { hearings[$0] == nil }).suffix(HeardAddress.limit)
     }
 
     /// Removes the IPv4 addresses of a VLAN that were not heard since then, except one.
