@@ -177,6 +177,14 @@ import Testing
         #expect(hosts.answer(100) == [] && codes == ["network_unmapped"])
     }
 
+    @Test(arguments: [true, false])
+    mutating func onlyAKnownPrefixMakesABroadcastAddress(isKnown: Bool) throws {
+        if isKnown { try start(Self.cloudInit, 101) }
+        try start()
+        try speak("10.0.0.255")
+        #expect(hosts.answer(100) == (isKnown ? [] : ["10.0.0.255"]))
+    }
+
     // MARK: Asking
 
     @Test mutating func aFixedAddressFollowsALeaseOnceItsCheckIsOver() throws {

@@ -97,13 +97,19 @@ package struct HearingJudge {
         }
     }
 
-    /// The address with the prefix length of its lease, else of its network.
+    /// The address with the prefix length of its lease, else of its network. A length that is only
+    /// guessed makes no network or broadcast address of it: in a routed subnet, all can be used.
     package mutating func completed(
         _ heard: HeardAddress, on interface: GuestInterface
     ) -> InterfaceAddress? {
         let usual = heard.address.bitWidth == 32 ? 24 : 64
         let known = network(of: heard.address, on: interface)?.network.prefix.prefixLength
-        return InterfaceAddress(heard.address, prefixLength: heard.prefixLength ?? known ?? usual)
+        let found = InterfaceAddress(
+            heard.address, prefixLength: heard.prefixLength ?? known ?? usual)
+        guard rules.weighsEvidence, found.map(AddressClass.isNetworkOrBroadcast) == true,
+            heard.prefixLength ?? prefixLength(of: heard.address, on: interface) == nil
+        else { return found }
+        return InterfaceAddress(heard.address, prefixLength: 32)
     }
 
     /// The prefix length of an address, if its network was declared or is seen on a link. That of

@@ -42,7 +42,7 @@ package enum AddressClass {
 
     /// The first or last address of an IPv4 subnet, which no host can have. In subnets of one or
     /// two addresses, hosts can have all of them (RFC 3021).
-    static func isNetworkOrBroadcast(_ address: InterfaceAddress) -> Bool {
+    package static func isNetworkOrBroadcast(_ address: InterfaceAddress) -> Bool {
         guard case .v4(let host) = address.address, address.prefixLength <= 30 else { return false }
         let hostBits = UInt32.max >> UInt32(address.prefixLength)
         return host.bits & hostBits == 0 || host.bits & hostBits == hostBits
