@@ -272,6 +272,24 @@ import Testing
         #expect(hosts.answer(100) == ["10.0.0.5"])
     }
 
+    @Test(arguments: [UInt32(3), 4])
+    mutating func aFurtherAddressOfAVMIsNotGivenOut(level: UInt32) throws {
+        hosts = try ListeningHosts(level: level)
+        try start()
+        alive = ["10.0.0.5", "10.0.0.6"]
+        for address in alive { try speak(address) }
+        try wait(15)
+        let holder = hosts.state.addressTable.entry(of: ScopedAddress(try ip("10.0.0.6"))).holder
+        #expect(holder?.description == (level == 4 ? "something behind net0 of guest 100" : nil))
+        var request = ClaimRequest(
+            pool: ClaimPool(try #require(CIDR("10.0.0.0/24"))), key: .token("x"))
+        request.range = AddressRange(first: try ip("10.0.0.5"), last: try ip("10.0.0.9"))
+        try hosts.apply(.claim(request))
+        #expect(
+            hosts.state.claims.map { "\($0.address)" } == [level == 4 ? "10.0.0.7" : "10.0.0.6"])
+        #expect(hosts.answer(100) == ["10.0.0.5"] && codes == [])
+    }
+
     @Test mutating func eachVLANThatThePortCarriesHasAnAddress() throws {
         try start()
         try speak("10.0.60.1", tag: 60)

@@ -82,6 +82,10 @@ extension AddressHolder {
         case .device(let device):
             self.init(.device, name: "\(device.mac)", evidence: "last seen on \(device.lastDay)")
             (mac, lastSeen) = ("\(device.mac)", device.lastSeconds)
+        case .behind(let id, let key):
+            let name = state.guests[id]?.guest.name ?? "\(id)"
+            self.init(.device, name: "behind \(name)", evidence: "seen on \(key) of guest \(id)")
+            (vmid, interface) = (id.vmid, key)
         case .range(let range, .edge): self.init(.reserved, name: "\(range)", evidence: "\(use)")
         case .range(let range, let purpose):
             self.init(purpose == .dhcp ? .dhcp : .reserved, name: "\(range)", evidence: "declared")

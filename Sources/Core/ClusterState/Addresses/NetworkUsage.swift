@@ -16,7 +16,7 @@ package struct NetworkUsage: Sendable {
     /// Those of destroyed guests, which are shown and given out.
     private let left: [ClosedRange<UInt128>]
     private let kept: [(range: AddressRange, use: AddressUse)]
-    /// What no claim is given, and the addresses of devices.
+    /// What no claim is given, and the addresses of devices, also of those behind VMs.
     private let taken: [ClosedRange<UInt128>]
 
     /// Takes time for each run of neighbouring addresses in the network.
@@ -31,6 +31,7 @@ package struct NetworkUsage: Sendable {
                 forClaimsIn: pool, of: table, isLastResort: true,
                 besides: numbers(own + network.likelyGateways)
                     + state.devices.numbers(in: pool.space).runs(in: pool.subnet.numbers)
+                    + table.heardAddresses.numbers(in: pool.space).runs(in: pool.subnet.numbers)
             ).runs
         left = state.guestAddresses.destroyed.numbers(in: pool.space).runs(in: pool.subnet.numbers)
         kept = state.declaredNetworks(overlapping: pool).flatMap(table.rangeUses)
@@ -116,6 +117,7 @@ extension ReplicatedState {
         add(zones.provisioned.addresses.all.lazy.map(\.key))
         add(zones.provisioned.keyed.addresses.all.lazy.map(\.key))
         add(devices.addresses)
+        add(addressTable.heardAddresses.all.lazy.map(\.key))
         add(hostAddresses.keys)
         add(sdn.addresses.all.lazy.map(\.key))
         add(guestAddresses.gateways.keys)

@@ -59,7 +59,7 @@ extension AddressTable {
                 isDisplaced(owner(of: address, among: living), at: address)
                     || stranger(at: claim) != nil
             case .entry(let entry): !rivals.contains { entry.isOf($0.entry.guest) }
-            case .guest, .gateway, .record, .keyRecord, .nameServer, .device, .range: false
+            case .guest, .gateway, .record, .keyRecord, .nameServer, .device, .behind, .range: false
             }
         }
         guard rivals.count > 1 || other != nil else { return nil }

@@ -42,6 +42,7 @@ extension AddressTable {
             state.devices.at(address).map {
                 AddressUse(kind, .device($0), sinceSeconds: $0.firstSeconds)
             }
+        case .heardAddress: heardUses(of: address)
         case .range:
             declared.flatMap(rangeUses).filter { $0.range.contains(address.address) }.map(\.use)
         }
@@ -68,6 +69,21 @@ extension AddressTable {
                 sinceSeconds: entry.addressStamps[state.published(address)]?.seconds)
         }
         return nil
+    }
+
+    /// What was heard on guests' ports, at the levels at which that is a use.
+    var heardAddresses: AddressIndex<GuestID> {
+        state.rules.weighsEvidence ? state.guestAddresses.heard : AddressIndex()
+    }
+
+    private func heardUses(of address: ScopedAddress) -> [AddressUse] {
+        let holders = state.guestAddresses.living[address]
+        return heardAddresses[address].filter { !holders.contains($0) }.compactMap { id in
+            state.guests[id]?.guest.interfaces.first { interface in
+                interface.heard.contains { $0.address == address.address }
+            }
+            .map { AddressUse(.heardAddress, .behind(id, interface: $0.key)) }
+        }
     }
 
     private func records(naming address: ScopedAddress) -> [AddressUse] {

@@ -20,6 +20,8 @@ package struct AddressUse: Hashable, Sendable {
         /// One that the settings name.
         case nameServer
         case device(Device)
+        /// Something that sends from a VM's interface, whose address it is not.
+        case behind(GuestID, interface: String)
         /// A range to keep away from.
         case range(AddressRange, RangePurpose)
     }
@@ -117,6 +119,7 @@ extension AddressUse: CustomStringConvertible {
         case .keyRecord(let key, let name): "the record \(key) of key \(name)"
         case .nameServer: "a name server"
         case .device(let device): "the device \(device.mac)"
+        case .behind(let id, let key): "something behind \(key) of guest \(id)"
         case .range(let range, .dhcp): "in the DHCP range \(range)"
         case .range(let range, .reserved): "in the reserved range \(range)"
         case .range(let range, .edge(let prefix)):

@@ -114,6 +114,7 @@ extension AddressTable {
         case .record(let key, _):
             return hasGuest || reservation.map { isRecord(key, of: $0) } ?? false
         case .device(let device): return hasGuest || device.mac == request.key.mac
+        case .behind(let id, _): return hasGuest || id.vmid == request.takesOver
         case .entry(let entry):
             // A note on an address does not keep a rebuilt guest from it.
             return hasGuest || entry.mac != nil && entry.mac == request.key.mac
@@ -165,7 +166,7 @@ extension AddressTable {
         case .entry(let entry): return isHosts(entry.mac)
         case .record(_, let isProvisioned): return isProvisioned || !macs.isEmpty
         case .keyRecord: return !state.guests(using: address).isEmpty || !macs.isEmpty
-        case .host, .gateway, .nameServer, .device, .range: return false
+        case .host, .gateway, .nameServer, .device, .behind, .range: return false
         }
     }
 
@@ -184,7 +185,7 @@ extension AddressTable {
         case .sdnEntry(let entry): return entry.fits(guest.id, mac: interface.mac)
         // Every guest may answer for its gateway, but only the gateway asks from its address.
         case .gateway: return heard.evidence == .request
-        case .host, .entry, .record, .keyRecord, .nameServer, .device, .range: return false
+        case .host, .entry, .record, .keyRecord, .nameServer, .device, .behind, .range: return false
         }
     }
 

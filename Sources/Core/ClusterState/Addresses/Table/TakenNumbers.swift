@@ -53,6 +53,7 @@ struct TakenNumbers {
         case .endedClaim: indexes.append(state.endedClaims.numbers(in: space))
         case .sdnEntry: indexes.append(state.sdn.addresses.numbers(in: space))
         case .device: indexes.append(state.devices.numbers(in: space))
+        case .heardAddress: indexes.append(table.heardAddresses.numbers(in: space))
         case .record:
             indexes.append(state.zones.statics.addresses.numbers(in: space))
             indexes.append(state.zones.provisioned.addresses.numbers(in: space))
