@@ -290,6 +290,21 @@ import Testing
         #expect(hosts.answer(100) == ["10.0.0.5"] && codes == [])
     }
 
+    @Test mutating func aSecondNICThatOnlyRepliesIsReported() throws {
+        let (mac, second) = (try #require(MACAddress("BC:24:11:00:01:64")), try ip("10.0.0.6"))
+        try start(["net1: virtio=\(mac),bridge=vmbr0"])
+        try speak("10.0.0.5")
+        #expect(codes == [])
+        var guest = try #require(hosts.state.guest(numbered: 100)).guest
+        guest.interfaces[1].heard = [HeardAddress(second, evidence: .reply, sinceSeconds: 1)]
+        var report = GuestReport(guest: guest, addresses: .unknown(reason: .agentDisabled))
+        report.isChosen = true
+        try hosts.apply(.reportGuests([report]))
+        #expect(hosts.answer(100) == ["10.0.0.5"] && codes == ["guest_address_refused"])
+        let command = "pipamctl guest set 100 --address 10.0.0.5 --address 10.0.0.6,"
+        #expect(hosts.notices.allSatisfy { $0.remedy.contains(command) })
+    }
+
     @Test mutating func eachVLANThatThePortCarriesHasAnAddress() throws {
         try start()
         try speak("10.0.60.1", tag: 60)

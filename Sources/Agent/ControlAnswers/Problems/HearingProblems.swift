@@ -119,7 +119,13 @@ struct HearingProblems {
         case .otherMAC(let mac):
             return "if \(mac) is a bridge or bond in the VM, " + askingAdvice
                 + "give it the MAC address of \(key), or \(agent)"
-        case .announcedByOthers, .onlyReply, .notFromMAC, .unmapped:
+        case .onlyReply:
+            // Addresses that are set take the place of those that were found.
+            let found = guest.interfaces.flatMap(\.addresses).map(\.address.address)
+            let all = Set(found.filter { $0.bitWidth == 32 } + [address]).sorted()
+            return "if the address is its own, run pipamctl guest set \(guest.id.vmid) "
+                + all.map { "--address \($0)" }.joined(separator: " ") + ", or \(agent)"
+        case .announcedByOthers, .notFromMAC, .unmapped:
             return "if the address is its own, ping another device from the VM, or \(agent)"
         }
     }

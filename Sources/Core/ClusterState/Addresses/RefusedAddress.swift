@@ -27,6 +27,25 @@ extension HearingJudge {
             }
         }
         return refused.max { $0.heard.weight < $1.heard.weight }
+            ?? (isNamed
+                ? guest.interfaces.compactMap { answeredOnly(on: $0, of: guest) }.first : nil)
+    }
+
+    /// The one address that an interface without any answers for, and that nobody has. Linux sends
+    /// by the first of two NICs in one network, so the second is heard only in replies.
+    private func answeredOnly(on interface: GuestInterface, of guest: Guest) -> RefusedAddress? {
+        guard !interface.addresses.contains(where: { $0.address.address.bitWidth == 32 }) else {
+            return nil
+        }
+        let open = interface.heard.filter { heard in
+            let address = ScopedAddress(heard.address, in: interface.routingDomain)
+            return heard.address.bitWidth == 32 && heard.evidence == .reply
+                && !state.addressTable.isUsed(address)
+        }
+        guard open.count == 1, let heard = open.first, isMapped(heard.address, on: interface) else {
+            return nil
+        }
+        return RefusedAddress(interface: interface, heard: heard, objection: .onlyReply)
     }
 
     private mutating func refusal(

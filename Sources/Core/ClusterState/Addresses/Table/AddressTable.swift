@@ -30,6 +30,11 @@ package struct AddressTable {
         return AddressEntry(address: address, holder: holder, others: uses, isConflict: isConflict)
     }
 
+    /// Somebody is known to use the address.
+    func isUsed(_ address: ScopedAddress) -> Bool {
+        uses(of: address).contains(where: \.useKind.countsAsUsed)
+    }
+
     /// The living guest that answers at an address: its holder, else the first of those that
     /// contest it.
     package func occupant(of address: ScopedAddress) -> AddressUse? {
