@@ -71,7 +71,10 @@ import Testing
     @Test(arguments: [
         (token + "ipam.netbox.url = \"netbox\"", "ipam.netbox.url: found \"netbox\", wanted"),
         (url + token + "ipam.netbox.fields = [\"cpu\"]", "ipam.netbox.fields: found \"cpu\""),
-        (url + token + "ipam.netbox.defaults = [\"sales\"]", "ipam.netbox.defaults: \"sales\" is"),
+        (
+            url + token + "ipam.netbox.defaults = [\"sales\"]",
+            "ipam.netbox.defaults: found \"sales\""
+        ),
         (url + token + "ipam.netbox.defaults = [\"disk=1\"]", "ipam.netbox.defaults: pipam"),
         (url + token + "ipam.netbox.timeout = 1", "ipam.netbox.timeout: found the number 1"),
     ])

@@ -52,7 +52,7 @@ import Testing
         ("user = \"a\"", "ipam.phpipam.password: missing"),
         ("user = \"a\"\ntoken = \"b\"", "ipam.phpipam.user: cannot be combined"),
         ("token = \"b\"\napp = \"a/b\"", "ipam.phpipam.app: found \"a/b\""),
-        ("token = \"b\"\nfields = [\"note\"]", "ipam.phpipam.fields: \"note\" is"),
+        ("token = \"b\"\nfields = [\"note\"]", "ipam.phpipam.fields: found \"note\""),
     ]
 
     @Test(arguments: wrongValues)
