@@ -189,8 +189,9 @@ private let required = """
                 "config.toml:2: quick_interval: found the text \"two\", wanted a whole number of "
                     + "seconds, 1...3600",
                 "config.toml:3: timeout: unknown key; did you mean proxmox.timeout?",
-                "config.toml:4: proxmox.token_uuid: missing; give token_uuid_file, the environment "
-                    + "variable PIPAM_PROXMOX_TOKEN_UUID or the systemd credential proxmox-token",
+                "config.toml:4: proxmox.token_uuid: missing; give the API token's secret in "
+                    + "token_uuid_file, the environment variable PIPAM_PROXMOX_TOKEN_UUID or the "
+                    + "systemd credential proxmox-token",
                 "config.toml:6: proxmox.url: given twice, first in line 5; remove one",
                 "config.toml:7: proxmox.token_id: is not a token; give it as user@realm!name, or "
                     + "give user and realm too",

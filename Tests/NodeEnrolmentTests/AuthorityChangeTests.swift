@@ -108,7 +108,7 @@ import Testing
         try FileManager.default.removeItem(atPath: "\(lab.place.path)/ca.key")
         #expect(try await lab.enroll("a").done.isEmpty)
         await #expect { try await lab.enroll("b") } throws: {
-            "\($0)".contains("restore it from a backup")
+            "\($0)".contains("restore it from a file backup")
         }
     }
 

@@ -8,7 +8,7 @@ struct DataDirectoryLock: ~Copyable, Sendable {
     /// Takes the lock. Throws if another process has it, or if a system call fails.
     init(directory: String) throws(DataDirectoryError) {
         if mkdir(directory, 0o700) != 0, errno != EEXIST {
-            throw .init("making the directory", directory)
+            throw .init("create the directory", directory)
         }
         let path = "\(directory)/lock"
         var opened = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0o600)
@@ -17,13 +17,13 @@ struct DataDirectoryLock: ~Copyable, Sendable {
             opened = open(path, O_RDONLY | O_CLOEXEC)
             if opened < 0, errno == ENOENT { errno = EROFS }
         }
-        guard opened >= 0 else { throw .init("opening", path) }
+        guard opened >= 0 else { throw .init("open", path) }
         guard flock(opened, LOCK_EX | LOCK_NB) == 0 else {
             let error = errno
             close(opened)
             guard error != EWOULDBLOCK else { throw .inUse(directory: directory) }
             errno = error
-            throw .init("locking", path)
+            throw .init("lock", path)
         }
         descriptor = opened
     }
@@ -48,7 +48,7 @@ package enum DataDirectoryError: Error, Equatable, CustomStringConvertible {
         case .inUse(let directory):
             "another pipam runs on \(directory); stop it, or set another data_dir"
         case .failed(let operation, let path, let reason):
-            "\(operation) \(path): \(reason); check data_dir, its owner and the free space"
+            "cannot \(operation) \(path): \(reason); check data_dir, its owner and the free space"
         }
     }
 }

@@ -53,7 +53,7 @@ package enum DataDirectory {
         let group = account?.pw_gid ?? owner.group
         let groups = account.map { initgroups($0.pw_name, group) } ?? setgroups(0, nil)
         guard groups == 0, setgid(group) == 0, setuid(owner.user) == 0 else {
-            throw OperationError("becoming the owner of", path)
+            throw OperationError("switch to the user who owns", path)
         }
     }
 

@@ -68,7 +68,9 @@ package struct ProxmoxFileSystem {
         }
         let data = Data(file.octets)
         guard let document = try? JSONDecoder().decode(Document.self, from: data) else {
-            throw .unwritable(path: "\(root)/.members", reason: "it cannot be read")
+            throw .unwritable(
+                path: "\(root)/.members",
+                reason: "it does not hold the JSON that Proxmox writes there")
         }
         return Members(
             node: document.nodename, cluster: document.cluster?.name,

@@ -69,7 +69,7 @@ package final class GuardedDirectory: Sendable {
         let opened = openat(parent, name, O_RDONLY | O_DIRECTORY | O_CLOEXEC | flags)
         guard opened >= 0 else {
             if errno == ENOENT { return nil }
-            throw OperationError("opening", path)
+            throw OperationError("open", path)
         }
         self.path = path
         self.manner = manner
@@ -85,7 +85,7 @@ package final class GuardedDirectory: Sendable {
     ) throws(OperationError) -> GuardedDirectory {
         try create(at: AT_FDCWD, path, path: path, manner: manner)
         guard let directory = try GuardedDirectory(path: path, manner: manner) else {
-            throw OperationError("opening", path)
+            throw OperationError("open", path)
         }
         return directory
     }
@@ -101,7 +101,7 @@ package final class GuardedDirectory: Sendable {
         if let directory = try subdirectory(name) { return directory }
         try Self.create(at: descriptor, name, path: "\(path)/\(name)", manner: manner)
         guard let directory = try subdirectory(name) else {
-            throw OperationError("opening", "\(path)/\(name)")
+            throw OperationError("open", "\(path)/\(name)")
         }
         return directory
     }
@@ -111,12 +111,12 @@ package final class GuardedDirectory: Sendable {
     ) throws(OperationError) {
         try manner.step("making \(path)")
         if mkdirat(parent, name, 0o700) != 0 {
-            guard errno == EEXIST else { throw OperationError("making", path) }
+            guard errno == EEXIST else { throw OperationError("create", path) }
             return
         }
         guard let owner = manner.owner, !manner.isReplicated else { return }
         guard fchownat(parent, name, owner.user, owner.group, AT_SYMLINK_NOFOLLOW) == 0 else {
-            throw OperationError("giving away", path)
+            throw OperationError("change the owner of", path)
         }
     }
 
@@ -124,7 +124,7 @@ package final class GuardedDirectory: Sendable {
     package func ownership() throws(OperationError) -> (owner: Owner, mode: UInt32) {
         var status = pipam_file_status()
         guard pipam_status_of_descriptor(descriptor, &status) == 0 else {
-            throw OperationError("reading", path)
+            throw OperationError("read", path)
         }
         return (Owner(user: status.user, group: status.group), status.mode)
     }
@@ -150,7 +150,7 @@ extension GuardedDirectory {
             throw .damaged(
                 path: "\(path)/\(name)",
                 reason: "not a regular file of at most \(maximumOctets) bytes",
-                remedy: "restore the right one from a backup, or remove it")
+                remedy: "restore the file from a backup of that directory, or remove it")
         }
         var octets = [UInt8](repeating: 0, count: maximumOctets + 1)
         var count = 0
@@ -165,7 +165,7 @@ extension GuardedDirectory {
         }
         guard count <= maximumOctets else {
             throw .failed(
-                operation: "reading", path: "\(path)/\(name)", reason: "it grows while it is read")
+                operation: "read", path: "\(path)/\(name)", reason: "it grows while it is read")
         }
         return Content(
             octets: Array(octets[..<count]), mode: status.mode,
@@ -183,7 +183,7 @@ extension GuardedDirectory {
         try write(octets, to: temporary, mode: mode)
         try manner.step("renaming \(path)/\(temporary)")
         guard renameat(descriptor, temporary, descriptor, name) == 0 else {
-            throw OperationError("renaming", "\(path)/\(temporary)")
+            throw OperationError("rename", "\(path)/\(temporary)")
         }
         try synchronise()
     }
@@ -192,7 +192,7 @@ extension GuardedDirectory {
     package func rename(_ name: String, to other: String) throws(OperationError) {
         try manner.step("renaming \(path)/\(name)")
         guard renameat(descriptor, name, descriptor, other) == 0 else {
-            throw OperationError("renaming", "\(path)/\(name)")
+            throw OperationError("rename", "\(path)/\(name)")
         }
         try synchronise()
     }
@@ -201,7 +201,7 @@ extension GuardedDirectory {
     package func move(_ name: String, into other: GuardedDirectory) throws(OperationError) {
         try manner.step("moving \(path)/\(name)")
         guard renameat(descriptor, name, other.descriptor, name) == 0 else {
-            throw OperationError("moving", "\(path)/\(name)")
+            throw OperationError("move", "\(path)/\(name)")
         }
         try other.synchronise()
         try synchronise()
@@ -219,7 +219,7 @@ extension GuardedDirectory {
     package func remove(_ name: String) throws(OperationError) {
         try manner.step("removing \(path)/\(name)")
         guard unlinkat(descriptor, name, 0) == 0 || errno == ENOENT else {
-            throw OperationError("removing", "\(path)/\(name)")
+            throw OperationError("remove", "\(path)/\(name)")
         }
         try synchronise()
     }
@@ -228,7 +228,7 @@ extension GuardedDirectory {
     /// more than `maximum`.
     package func names(maximum: Int) throws(OperationError) -> [String] {
         let copy = openat(descriptor, ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC)
-        guard copy >= 0, let stream = fdopendir(copy) else { throw OperationError("listing", path) }
+        guard copy >= 0, let stream = fdopendir(copy) else { throw OperationError("list", path) }
         defer { closedir(stream) }
         var names: [String] = []
         while let name = FolderListing.nextName(in: stream) {
@@ -241,7 +241,7 @@ extension GuardedDirectory {
             names.append(name)
         }
         // Proxmox's file system may restart in the middle: the rest is unknown, not missing.
-        guard errno == 0 else { throw OperationError("listing", path) }
+        guard errno == 0 else { throw OperationError("list", path) }
         return names.sorted()
     }
 
@@ -250,7 +250,7 @@ extension GuardedDirectory {
     ) throws(OperationError) {
         let flags = O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW
         let file = openat(descriptor, name, flags, mode)
-        guard file >= 0 else { throw OperationError("making", "\(path)/\(name)") }
+        guard file >= 0 else { throw OperationError("create", "\(path)/\(name)") }
         defer { close(file) }
         var done = 0
         while done < octets.count {
@@ -258,22 +258,22 @@ extension GuardedDirectory {
                 Glibc.write(file, buffer.baseAddress?.advanced(by: done), buffer.count - done)
             }
             if count < 0, errno == EINTR { continue }
-            guard count > 0 else { throw OperationError("writing", "\(path)/\(name)") }
+            guard count > 0 else { throw OperationError("write", "\(path)/\(name)") }
             done += count
         }
         if let owner = manner.owner, !manner.isReplicated {
             guard fchown(file, owner.user, owner.group) == 0 else {
-                throw OperationError("giving away", "\(path)/\(name)")
+                throw OperationError("change the owner of", "\(path)/\(name)")
             }
         }
-        guard fsync(file) == 0 else { throw OperationError("syncing", "\(path)/\(name)") }
+        guard fsync(file) == 0 else { throw OperationError("sync", "\(path)/\(name)") }
     }
 
     /// Writes the directory's entries to the disk. Proxmox's file system answers this with an
     /// error, but has told all hosts before a rename returns.
     private func synchronise() throws(OperationError) {
         guard fsync(descriptor) == 0 || manner.isReplicated else {
-            throw OperationError("syncing", path)
+            throw OperationError("sync", path)
         }
     }
 
@@ -281,7 +281,7 @@ extension GuardedDirectory {
     private func reading(_ name: String) -> OperationError {
         let code = errno
         return .failed(
-            operation: "reading", path: "\(path)/\(name)",
+            operation: "read", path: "\(path)/\(name)",
             reason: strerror(code).map { String(cString: $0) } ?? "error \(code)")
     }
 }

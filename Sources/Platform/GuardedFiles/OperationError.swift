@@ -22,7 +22,7 @@ package enum OperationError: Error, Equatable, Sendable {
         let transient = [EROFS, EACCES, EPERM, ENOTCONN, ECONNABORTED]
         self =
             transient.contains(code)
-            ? .unwritable(path: path, reason: "\(operation): \(reason)")
+            ? .unwritable(path: path, reason: "cannot \(operation) it: \(reason)")
             : .failed(operation: operation, path: path, reason: reason)
     }
 
@@ -40,13 +40,16 @@ extension OperationError: CustomStringConvertible {
     package var description: String {
         switch self {
         case .failed(let operation, let path, let reason):
-            "\(operation) \(path): \(reason); check its owner, its mode and the free space"
+            "cannot \(operation) \(path): \(reason); check its owner, its mode and the "
+                + "free space on its disk"
         case .unwritable(let path, let reason):
-            "\(path) cannot be used now: \(reason); on Proxmox wait for quorum (pvecm status) and "
-                + "check that this runs as root, elsewhere check owner and mount"
+            "\(path) cannot be used now: \(reason); on Proxmox, run this as root while "
+                + "pvecm status shows a quorum; elsewhere, check its owner and that its disk "
+                + "is writable"
         case .locked(let path, let holder, let seconds):
-            "\(path) is held by \(holder), waited \(seconds) s; try again, a lock whose holder "
-                + "died is broken after two minutes"
+            "the lock \(path) is held by \(holder), and was not released within "
+                + "\(seconds) s; try again: if its holder died, the lock expires after two "
+                + "minutes"
         case .damaged(let path, let reason, let remedy):
             "\(path): \(reason); \(remedy)"
         case .refused(let reason, let remedy):

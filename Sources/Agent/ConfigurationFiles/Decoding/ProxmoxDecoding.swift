@@ -31,7 +31,7 @@ extension ConfigurationDecoder {
         if proxmox.tokenSecret == nil, !section.has("token_uuid"), !section.has("token_uuid_file") {
             reportMissing(
                 section, "token_uuid", or: ["token_uuid_file"],
-                "give token_uuid_file, the environment variable "
+                "give the API token's secret in token_uuid_file, the environment variable "
                     + "\(SecretKey.proxmoxToken.variable) or the systemd credential "
                     + SecretKey.proxmoxToken.credential)
         }

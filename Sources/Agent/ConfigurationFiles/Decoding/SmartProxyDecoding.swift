@@ -74,7 +74,8 @@ extension ConfigurationDecoder {
         let paths = names.compactMap { section.text($0) }.map(absolutePath)
         guard paths.count == names.count else {
             for name in names where !section.has(name) && areNeeded {
-                reportMissing(section, name, "name the PEM file, see docs/FOREMAN.md")
+                reportMissing(
+                    section, name, "name the PEM file, see /usr/share/doc/pipam/FOREMAN.md.gz")
             }
             return nil
         }
@@ -122,7 +123,9 @@ extension ConfigurationDecoder {
             if bounds.count == 2, let range = AddressRange(first: bounds[0], last: bounds[1]) {
                 network.ranges = [range]
             } else if own.has("range") {
-                report(own, "range", "wanted the first and the last address of the range")
+                report(
+                    own, "range",
+                    "give two addresses of this network, the lower one first")
             }
             networks.append(network)
         }

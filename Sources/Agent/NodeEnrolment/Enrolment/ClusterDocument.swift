@@ -126,8 +126,9 @@ extension ClusterDocument: VersionedDocument {
     /// The file in the cluster's directory.
     package static let fileName = "cluster.json"
     static let remedy =
-        "restore it from a backup; a really new cluster needs an empty directory, and an empty "
-        + "data_dir on every host"
+        "restore it from a backup of that directory (pipamctl backup does not hold it); "
+        + "to start a new pipam cluster instead, empty that directory, and data_dir on "
+        + "every host"
 
     enum CodingKeys: String, CodingKey {
         case version, cluster, name, bootstrapNode, authorities

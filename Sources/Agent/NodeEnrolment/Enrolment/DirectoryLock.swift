@@ -84,7 +84,7 @@ package struct DirectoryLock: Sendable {
         while true {
             try step("taking \(path)")
             if mkdir(path, 0o700) == 0 { return try identity() }
-            guard errno == EEXIST else { throw OperationError("taking the lock", path) }
+            guard errno == EEXIST else { throw OperationError("create", path) }
             guard ContinuousClock.now < start + timing.wait else {
                 throw .locked(
                     path: path, holder: try holder(),
@@ -112,7 +112,7 @@ package struct DirectoryLock: Sendable {
     private func identity() throws(OperationError) -> UInt64 {
         var status = pipam_file_status()
         guard pipam_status_of_name(place.lockPath, &status) == 0 else {
-            throw OperationError("reading", place.lockPath)
+            throw OperationError("read", place.lockPath)
         }
         return status.inode
     }
@@ -139,7 +139,7 @@ package struct DirectoryLock: Sendable {
         if place.proxmoxRoot != nil {
             try step("giving back \(place.lockPath)")
             guard rmdir(place.lockPath) == 0 || errno == ENOENT else {
-                throw OperationError("giving back the lock", place.lockPath)
+                throw OperationError("remove", place.lockPath)
             }
             return
         }
@@ -152,15 +152,15 @@ package struct DirectoryLock: Sendable {
     /// one that a third has made since.
     private func remove(where isMeant: (pipam_file_status) -> Bool) throws(OperationError) {
         let guarded = open(place.path, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
-        guard guarded >= 0 else { throw OperationError("opening", place.path) }
+        guard guarded >= 0 else { throw OperationError("open", place.path) }
         defer { close(guarded) }
         while flock(guarded, LOCK_EX) != 0 {
-            guard errno == EINTR else { throw OperationError("locking", place.path) }
+            guard errno == EINTR else { throw OperationError("lock", place.path) }
         }
         var status = pipam_file_status()
         guard pipam_status_of_name(place.lockPath, &status) == 0, isMeant(status) else { return }
         guard rmdir(place.lockPath) == 0 || errno == ENOENT else {
-            throw OperationError("giving back the lock", place.lockPath)
+            throw OperationError("remove", place.lockPath)
         }
     }
 }

@@ -111,12 +111,14 @@ extension Enrolment {
         let node = cluster.node ?? LocalHost.name()
         guard HostLabel(node) != nil else {
             throw OperationError.refused(
-                reason: "the host name \"\(node)\" is not a node name",
-                remedy: "set cluster.node in the configuration")
+                reason: "the host name \"\(node)\" is not a node name, which is one DNS label "
+                    + "of letters, digits and hyphens",
+                remedy: "set cluster.node to such a name in /etc/pipam/config.toml")
         }
         if let proxmox = members?.node, proxmox != node {
             throw OperationError.refused(
-                reason: "this host is \(proxmox) to Proxmox and \(node) to pipam",
+                reason: "this host is \(proxmox) to Proxmox and \(node) to pipam, but the names "
+                    + "must be the same",
                 remedy: "set cluster.node = \"\(proxmox)\" in the configuration")
         }
         var request = EnrolmentRequest(

@@ -165,7 +165,8 @@ struct EnrolmentWork {
             throw .damaged(
                 path: "\(request.place.path)/\(AuthorityKeys.currentName)",
                 reason: "missing, or not the key of the issuing CA",
-                remedy: "restore it from a backup")
+                remedy: "restore it from a file backup of the cluster's directory "
+                    + "(/etc/pve/priv/pipam on Proxmox, else cluster/ in data_dir)")
         }
         let key: PrivateKey
         let certificate: Certificate

@@ -89,7 +89,8 @@ extension NodeIdentity {
     /// The file in the data directory.
     package static let fileName = "node.json"
     private static let remedy =
-        "restore it from a backup, or empty data_dir and join again as a new member"
+        "restore it from a backup of this host's data_dir, or empty data_dir and join "
+        + "again as a new member"
 
     /// Reads it; `nil` if this data directory has never had one.
     package static func read(

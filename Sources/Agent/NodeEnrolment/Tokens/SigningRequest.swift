@@ -151,7 +151,11 @@ extension EnrolmentWork {
         guard let document = survey.document, let own = survey.identity,
             let authority = survey.keys.authority(document.issuer)
         else {
-            throw .refused(reason: "the CA's key is missing", remedy: "restore it from a backup")
+            throw .refused(
+                reason: "the CA's key is missing on the host that was asked",
+                remedy: "make the token on another host, or restore it from a file backup of "
+                    + "the cluster's directory (/etc/pve/priv/pipam on Proxmox, else cluster/ "
+                    + "in data_dir)")
         }
         guard uri.cluster == document.cluster else {
             throw .refused(reason: "the request is for another cluster", remedy: "make a new token")

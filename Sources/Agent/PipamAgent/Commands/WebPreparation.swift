@@ -52,12 +52,12 @@ package enum WebPreparation {
         // The directory is root's, so that the server's user can replace nothing that root opens.
         let open = try GuardedDirectory.make(path: folder)
         guard chmod(folder, 0o755) == 0 else {
-            throw OperationError("changing the mode of", folder)
+            throw OperationError("change the mode of", folder)
         }
         // Two preparations at a time would use the same temporary files.
         let lock = Glibc.open(folder, O_RDONLY | O_CLOEXEC)
         defer { close(lock) }
-        guard flock(lock, LOCK_EX) == 0 else { throw OperationError("locking", folder) }
+        guard flock(lock, LOCK_EX) == 0 else { throw OperationError("lock", folder) }
         var manner = GuardedDirectory.Manner()
         manner.owner = getpwnam(user).map {
             .init(user: $0.pointee.pw_uid, group: $0.pointee.pw_gid)
