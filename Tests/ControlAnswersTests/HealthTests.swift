@@ -187,8 +187,7 @@ import Testing
         let plan = try plan(removing: 0, byHand: ["c", "a", "b"])
         try report { $0.plan = plan }
         let problem = try await onlyError(failing: "powerdns")
-        #expect(problem.message.hasPrefix("a.example.com. A cannot be written"))
-        #expect(problem.message.hasSuffix(", and 2 more"))
+        #expect(problem.message.hasPrefix("a.example.com. A (and 2 more) cannot be written"))
         #expect(problem.remedy == "pipamctl conflicts lists them")
     }
 

@@ -174,7 +174,8 @@ extension PublishingTests {
                     Fault(
                         name: "a child zone",
                         parts: [
-                            "vm102.example.com. A cannot be written: PowerDNS has the zone "
+                            "vm102.example.com. A ",
+                            "cannot be written: PowerDNS has the zone "
                                 + "vm102.example.com., which hides the name in example.com.; ",
                             "list vm102.example.com. in dns.zones",
                         ], adjust: { $0.reverse = [] })

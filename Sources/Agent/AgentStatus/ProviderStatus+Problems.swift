@@ -45,10 +45,10 @@ extension ProviderStatus {
     private var conflictProblem: Problem? {
         let conflicts = entries(.conflict)
         guard let first = conflicts.first else { return nil }
-        let others = conflicts.count > 1 ? ", and \(conflicts.count - 1) more" : ""
+        let others = conflicts.count > 1 ? " (and \(conflicts.count - 1) more)" : ""
         return Problem(
             .providerConflict, .provider(name),
-            "\(first.description) cannot be written: \(first.open.reason)\(others)")
+            "\(first.description)\(others) cannot be written: \(first.open.reason)")
     }
 
     private var driftProblem: Problem? {

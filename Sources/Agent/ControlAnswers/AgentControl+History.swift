@@ -18,7 +18,9 @@ extension AgentControl {
     package func history(_ query: HistoryQuery) async throws(ControlError) -> HistoryAnswer {
         guard let log = cluster?.history, log.segments != nil else {
             throw .unavailable(
-                "this host has no history yet", remedy: "see pipamctl cluster status")
+                "this host has no history yet",
+                remedy: "try again once it has joined a pipam cluster; pipamctl status says "
+                    + "what it waits for")
         }
         let ends = ContinuousClock.now + Self.patience
         while true {

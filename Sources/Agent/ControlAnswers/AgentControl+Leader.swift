@@ -25,7 +25,7 @@ extension AgentControl {
         guard let leader = lead.leader else {
             if let obstacle = await stateStore.obstacle { throw ControlError(obstacle) }
             throw .unavailable(
-                "the cluster has no leader now",
+                "the pipam cluster has no leader now",
                 remedy: "pipamctl cluster members --stale lists the voters")
         }
         let call = try call()
@@ -43,7 +43,7 @@ extension AgentControl {
         } catch {
             throw .unknownOutcome(
                 "the leader did not answer: \(error)",
-                remedy: "see pipamctl cluster status, then try again")
+                remedy: "try again when pipamctl cluster status names a leader")
         }
         return try call.answer(from: try ForwardedAnswer(octets: octets))
     }
@@ -64,7 +64,8 @@ extension AgentControl {
         } catch {
             throw .unavailable(
                 "cannot read the cluster's current state: \(error)",
-                remedy: "see pipamctl cluster status; add --stale to read this host's copy")
+                remedy: "add --stale to read this host's copy; pipamctl cluster status shows "
+                    + "whether a majority of pipam's hosts is up")
         }
     }
 
@@ -72,8 +73,10 @@ extension AgentControl {
     package func member() throws(ControlError) -> (ClusterRuntime, ClusterRuntime.Membership) {
         guard let cluster, let membership = cluster.current else {
             throw .unavailable(
-                "this host belongs to no cluster yet",
-                remedy: "run pipam enroll as root, or pipamctl cluster join with a token")
+                "this host belongs to no pipam cluster yet",
+                remedy: "on a Proxmox host, run pipam enroll as root; elsewhere, run pipamctl "
+                    + "cluster token on a host of the cluster, then pipamctl cluster join "
+                    + "TOKEN here")
         }
         return (cluster, membership)
     }

@@ -12,12 +12,20 @@ extension ControlError {
         case .interrupted:
             self = .unknownOutcome("\(error)", remedy: "then try again; nothing is done twice")
         case .removed:
-            self = .unavailable("\(error)", remedy: "run this on a member; see pipamctl status")
+            self = .unavailable(
+                "\(error)",
+                remedy: "run this on a host that is still in the pipam cluster; pipamctl status "
+                    + "says how this one can join again")
         case .expired:
             self = .unavailable(
-                "\(error)", remedy: "pipamctl cluster members --stale lists the voters")
+                "\(error)",
+                remedy: "start the hosts that are down; pipamctl cluster members --stale lists "
+                    + "the voters")
         case .refused, .left, .unreachable:
-            self = .unavailable("\(error)", remedy: "see pipamctl cluster status")
+            self = .unavailable(
+                "\(error)",
+                remedy: "pipamctl cluster status shows whether this host is a member and has a "
+                    + "leader")
         // These errors name a remedy themselves, or have none.
         case .busy, .tooLarge, .stopped, .notWritable:
             self = .unavailable("\(error)", remedy: "")

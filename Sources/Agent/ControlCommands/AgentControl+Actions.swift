@@ -71,7 +71,10 @@ extension AgentControl {
         try checkReading()
         let before = await stateStore.read(\.index)
         if let failure = await collectNow() {
-            throw .unavailable("nothing was collected: \(failure)", remedy: "see pipamctl status")
+            throw .unavailable(
+                "nothing was collected: \(failure)",
+                remedy: "fix that and try again; pipamctl status shows the state of the Proxmox "
+                    + "API")
         }
         let parts = parts.current
         let (guests, after) = await stateStore.read { ($0.guests.count, $0.index) }
@@ -140,8 +143,10 @@ extension AgentControl {
     private func takeAway(_ request: CleanRequest) async throws(ControlError) -> CleanAnswer {
         guard !request.forget else {
             throw .invalid(
-                "only a provider that left the configuration can be forgotten",
-                remedy: "name one with --provider; pipamctl status lists them")
+                "--forget needs --provider with a provider that is no longer in the "
+                    + "configuration",
+                remedy: "pipamctl status lists those; to forget one that is still configured, "
+                    + "remove it from the configuration first")
         }
         let meant = try reconcilers(named: request.provider)
         // Reads the guests before pausing, so that nothing stays paused if reading fails.

@@ -183,7 +183,8 @@ extension AgentControl {
             let held = await stateStore.read { $0.claim(of: key, in: pool) }
             if let held, held.address != address {
                 throw .addressConflict(
-                    "\(key) holds \(held.address) there", remedy: "see pipamctl address list",
+                    "\(key) holds \(held.address) there",
+                    remedy: "give that address, or leave out --address",
                     AddressConflict(.otherGrant))
             }
             fence = fence ?? held?.grantedAtIndex
@@ -194,7 +195,9 @@ extension AgentControl {
     // MARK: Parsing requests
 
     private static func invalid(_ field: String, _ text: String) -> ControlError {
-        .invalid("\(field): \"\(text)\" is not valid", remedy: "see pipamctl address claim --help")
+        .invalid(
+            "\(field): \"\(text)\" is not valid",
+            remedy: "pipamctl address claim --help shows what is accepted")
     }
 
     /// - `user`: the user whose key the request names, if any.
@@ -256,7 +259,11 @@ extension AgentControl {
         case .unknownSubnet:
             return .notFound(
                 "\(refusal)", remedy: "declare the network first; see pipamctl network add --help")
-        default: return .invalid("\(refusal)", remedy: "see pipamctl address claim --help")
+        default:
+            return .invalid(
+                "\(refusal)",
+                remedy: "no claim was changed; pipamctl address claim --help shows the options and "
+                    + "their limits")
         }
         if RemoteCaller.current?.user.right == .nothing, [.held, .inUse, .excluded].contains(kind) {
             return .addressConflict(
@@ -275,7 +282,11 @@ extension AgentControl {
         }
         if kind == .inUse || kind == .held { return await taken(refusal, at: address) }
         return .addressConflict(
-            "\(refusal)", remedy: "see pipamctl address list", AddressConflict(kind))
+            "\(refusal)",
+            remedy: kind == .excluded
+                ? "network and broadcast addresses, gateways and reserved or excluded ranges "
+                    + "cannot be claimed; choose another address"
+                : "pipamctl address list shows who holds which address", AddressConflict(kind))
     }
 }
 

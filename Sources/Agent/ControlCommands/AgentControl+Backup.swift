@@ -32,7 +32,8 @@ extension AgentControl {
         guard state.cluster != nil else {
             throw .unavailable(
                 "this host has no cluster state to back up yet",
-                remedy: "see pipamctl cluster status")
+                remedy: "try again once it has joined a pipam cluster; pipamctl status says "
+                    + "what it waits for")
         }
         let needed = state.usedSecrets
         let secrets = signing.keys.secrets.all.filter { needed.contains($0.id) }

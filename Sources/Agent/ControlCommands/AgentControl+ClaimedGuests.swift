@@ -61,7 +61,7 @@ extension AgentControl {
         }
         return .addressConflict(
             "\(refusal)" + (guest.map { ", and in use by guest \($0.id)\(name)" } ?? ""),
-            remedy: "see pipamctl address list", conflict)
+            remedy: "pipamctl address list shows who holds which address", conflict)
     }
 
     /// The network that a token means by a prefix: the declared one that has its key's claim, if

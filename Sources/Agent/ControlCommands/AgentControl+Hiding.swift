@@ -30,12 +30,15 @@ extension AgentControl {
                 remedy: "upgrade every member: pipamctl cluster members shows them")
         }
         guard let id else {
-            throw .notFound("no guest \(vmid) is known", remedy: "see pipamctl guest list")
+            throw .notFound(
+                "no guest \(vmid) is known",
+                remedy: "pipamctl guest list shows the guests and their VMIDs")
         }
         let receipt = try await submit(
             .hideGuest(GuestHiding(id, isHidden: isHidden, comment: comment)))
         if let refusal = receipt.outcomes.first?.refusal {
-            throw .notFound("\(refusal)", remedy: "see pipamctl guest list")
+            throw .notFound(
+                "\(refusal)", remedy: "pipamctl guest list shows the guests and their VMIDs")
         }
         let after = await stateStore.read { Self.names(of: id, in: $0) }
         return GuestHideAnswer(

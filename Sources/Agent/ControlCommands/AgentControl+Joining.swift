@@ -81,7 +81,10 @@ extension AgentControl {
             // The error names the remedy itself.
             throw .unavailable("\(error)", remedy: "")
         } catch {
-            throw .unavailable("\(error)", remedy: "see pipamctl cluster status")
+            throw .unavailable(
+                "\(error)",
+                remedy: "check with pipamctl cluster status that the pipam cluster has a "
+                    + "leader, and try again")
         }
     }
 

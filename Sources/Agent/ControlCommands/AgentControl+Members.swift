@@ -26,7 +26,9 @@ extension AgentControl {
         let (cluster, membership) = try member()
         let view = await stateStore.read { ClusterFacts($0) }
         guard let own = view.members[cluster.identity.node] else {
-            throw .conflict("this host is not a member", remedy: "see pipamctl cluster status")
+            throw .conflict(
+                "this host is not a member of the pipam cluster",
+                remedy: "run this on a host that is; pipamctl status says why this one is not")
         }
         guard view.list.count > 1 else {
             throw .conflict(
@@ -37,7 +39,9 @@ extension AgentControl {
         // A leader cannot remove itself, so another member has to lead first.
         guard await membership.host.handOver(within: .seconds(10)) else {
             throw .unavailable(
-                "no other member can lead now", remedy: "pipamctl cluster members shows who is down"
+                "no other member can lead now",
+                remedy: "start the hosts that pipamctl cluster members shows as down, and try "
+                    + "again"
             )
         }
         try await waitForLeader()
@@ -64,11 +68,13 @@ extension AgentControl {
         guard let old = before.list.first(where: { $0.name == request.node && $0.successor == nil })
         else {
             throw .notFound(
-                "no member is called \(request.node)", remedy: "see pipamctl cluster members")
+                "no member is called \(request.node)",
+                remedy: "pipamctl cluster members lists the names")
         }
         let receipt = try await submit(.allowReplacement(name: request.node))
         if let refusal = receipt.outcomes.first?.refusal {
-            throw .conflict("\(refusal)", remedy: "see pipamctl cluster members")
+            throw .conflict(
+                "\(refusal)", remedy: "check the name with pipamctl cluster members, and try again")
         }
         // The new node repeats its request within seconds.
         let deadline = ContinuousClock.now + .seconds(20)
@@ -97,7 +103,10 @@ extension AgentControl {
             let (cluster, membership) = try member()
             let view = await stateStore.read { ClusterFacts($0) }
             guard let own = view.members[cluster.identity.node] else {
-                throw .conflict("this host is not a member", remedy: "see pipamctl cluster status")
+                throw .conflict(
+                    "this host is not a member of the pipam cluster",
+                    remedy: "run this on a host that is; pipamctl status says why this one is "
+                        + "not")
             }
             var wanted: ReplicaID?
             if let text = request.node {
@@ -106,7 +115,8 @@ extension AgentControl {
                 else {
                     throw .conflict(
                         "\(target.name) cannot lead: it does not vote, or is a witness",
-                        remedy: "see pipamctl cluster members")
+                        remedy: "choose another host; pipamctl cluster members shows which ones "
+                            + "vote")
                 }
                 membership.host.transfer(to: id)
                 wanted = id
@@ -191,7 +201,8 @@ extension AgentControl {
                     "this host is no longer the leader",
                     remedy: "try again; if no majority is left, pipamctl status says what to do")
             case .impossible:
-                throw .conflict("no voter would be left", remedy: "see pipamctl cluster members")
+                throw .conflict(
+                    "no voter would be left", remedy: "add another host to the pipam cluster first")
             }
             for _ in 0..<10 {
                 if await stateStore.read(isDone) { return }
@@ -199,14 +210,16 @@ extension AgentControl {
             }
         }
         throw .unknownOutcome(
-            "the members did not agree in time: the change may still take effect",
-            remedy: "see pipamctl cluster members")
+            "pipam's hosts did not confirm the change of members in time: the change "
+                + "may still take effect",
+            remedy: "check with pipamctl cluster members whether it did, and if not, try again")
     }
 
     private func member(called text: String) async throws(ControlError) -> Member {
         let found = await stateStore.read { ClusterFacts($0).members(called: text) }
         guard let member = found.first else {
-            throw .notFound("no member is called \(text)", remedy: "see pipamctl cluster members")
+            throw .notFound(
+                "no member is called \(text)", remedy: "pipamctl cluster members lists the names")
         }
         guard found.count == 1 else {
             throw .conflict(
@@ -226,7 +239,10 @@ extension AgentControl {
             if lead.leader != nil, !lead.isOurs { return }
             try await pause()
         }
-        throw .unavailable("the cluster has no leader now", remedy: "see pipamctl cluster status")
+        throw .unavailable(
+            "the pipam cluster has no leader now",
+            remedy: "start the hosts that are down, and try again; pipamctl cluster members "
+                + "--stale lists the voters")
     }
 
     private func pause() async throws(ControlError) {
@@ -235,7 +251,7 @@ extension AgentControl {
         } catch {
             throw .unknownOutcome(
                 "the request was cancelled before its outcome was known",
-                remedy: "see pipamctl cluster status")
+                remedy: "check with pipamctl cluster members whether it took effect")
         }
     }
 }

@@ -32,7 +32,7 @@ extension AgentControl {
         guard query.zone == nil || !plans.isEmpty else {
             throw .notFound(
                 "no provider has the zone \(query.zone ?? "")",
-                remedy: "pipamctl plan show lists them")
+                remedy: "pipamctl plan show lists each provider's zones")
         }
         let concernsAll = query.provider == nil && query.zone == nil
         return PlanAnswer(
@@ -86,7 +86,7 @@ extension AgentControl {
         guard request.zone == nil || !zones.isEmpty else {
             throw .notFound(
                 "no provider has the zone \(request.zone ?? "")",
-                remedy: "pipamctl plan show lists them")
+                remedy: "pipamctl plan show lists each provider's zones")
         }
         return ApplyAnswer(
             zones: zones.sorted { ($0.provider, $0.zone) < ($1.provider, $1.zone) },
@@ -102,7 +102,9 @@ extension AgentControl {
         guard await stateStore.read({ $0.pendingSettings != nil }) else {
             guard isMeant else { return nil }
             throw .conflict(
-                "no settings are waiting for approval", remedy: "see pipamctl config diff")
+                "no settings are waiting for approval",
+                remedy: "pipamctl config diff shows whether this host's file differs from the "
+                    + "settings in force")
         }
         let held = try await settle(isApproved: true)
         return AppliedSettings(version: held.version, names: held.names)

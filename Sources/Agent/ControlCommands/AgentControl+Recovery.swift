@@ -15,12 +15,14 @@ extension AgentControl {
         let (cluster, membership) = try member()
         let view = await stateStore.read { ClusterFacts($0) }
         guard let own = view.members[cluster.identity.node] else {
-            throw .conflict("this host is not a member", remedy: "see pipamctl cluster status")
+            throw .conflict(
+                "this host is not a member of the pipam cluster",
+                remedy: "run this on a host that is; pipamctl status says why this one is not")
         }
         if let leader = await stateStore.lead.leader, let node = view.node(of: leader.number) {
             throw .conflict(
                 "no recovery is needed: \(node.name) leads, so the cluster still has its majority",
-                remedy: "see pipamctl cluster status")
+                remedy: "to drop a host that is lost for good, run pipamctl cluster remove HOST")
         }
         if let name = await cluster.removals.successor() {
             throw .conflict(

@@ -65,12 +65,16 @@ extension AgentControl {
     func settle(isApproved: Bool) async throws(ControlError) -> HeldSettings {
         guard let held = await stateStore.read({ SettingsView($0).held }) else {
             throw .conflict(
-                "no settings are waiting for approval", remedy: "see pipamctl config diff")
+                "no settings are waiting for approval",
+                remedy: "pipamctl config diff shows whether this host's file differs from the "
+                    + "settings in force")
         }
         let receipt = try await submit(
             .settleSettings(version: held.version, isApproved: isApproved))
         if let refusal = receipt.outcomes.first?.refusal {
-            throw .conflict("\(refusal)", remedy: "see pipamctl plan show")
+            throw .conflict(
+                "\(refusal)",
+                remedy: "check with pipamctl plan show which settings wait now, and try again")
         }
         return held
     }

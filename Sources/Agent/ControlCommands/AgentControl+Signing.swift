@@ -133,8 +133,9 @@ extension AgentControl {
                 let early = signers.first(where: { $0.stage == .presigning })
             {
                 throw .conflict(
-                    "the parent zone must not have the DS record of key \(early.tag) yet",
-                    remedy: "wait until pipamctl zone dnssec status asks for it")
+                    "it is too early to confirm the DS record of key \(early.tag): the "
+                        + "parent zone must not have it yet",
+                    remedy: "wait until pipamctl zone dnssec status \(apex) asks for it")
             }
             let seen = try Self.key(request.tag, of: apex, signed) { key in
                 key.isForParent && (open.isEmpty || open.contains { $0.tag == key.tag })
@@ -229,7 +230,7 @@ extension AgentControl {
             .notFound("\(refusal)", remedy: "pipamctl zone list shows the zones")
         case .signingChanged:
             .conflict("\(refusal)", remedy: "check pipamctl zone dnssec status; try again")
-        default: .invalid("\(refusal)", remedy: "correct it")
+        default: .invalid("\(refusal)", remedy: "nothing was changed")
         }
     }
 

@@ -14,7 +14,8 @@ extension AgentControl {
         if let caller, let user, user != caller.name {
             throw .notPermitted(
                 "\(caller.name) may not change the claims of \(user)",
-                remedy: "on a host, run pipamctl address release --user")
+                remedy: "as root on a host, run pipamctl address release NETWORK --key KEY "
+                    + "--user \(user)")
         }
         guard let owner = caller?.hasToken ?? false ? caller?.name : user else { return nil }
         try await requireAddressTable(for: "a claim that belongs to a user")

@@ -39,7 +39,7 @@ extension StateStoreError: CustomStringConvertible {
         case .unknown:
             "the cluster did not answer in time: the change may still take effect"
         case .expired:
-            "changes need a majority of the voters"
+            "nothing was changed, since no majority of pipam's voters answered in time"
         case .notWritable(let reason): "this host cannot write its log: \(reason)"
         case .interrupted(let reason):
             "the change may still take effect, but this host cannot write its log: \(reason)"

@@ -21,13 +21,14 @@ extension SigningHealth {
         if let spread = unsafe.min(by: { $0.holders < $1.holders }) {
             return Problem(
                 .keysOnTooFewHosts, .zone("\(zone.apex)"),
-                "its keys can be decrypted on \(spread.holders) of \(spread.members) hosts: if "
-                    + "those are lost, so are the keys")
+                "the zone's DNSSEC keys can be decrypted on only \(spread.holders) of "
+                    + "\(spread.members) hosts: if those are lost, so are the keys")
         }
         guard !zone.secrets.allSatisfy(knows) else { return nil }
         return Problem(
             .keysNotReadable, .zone("\(zone.apex)"),
-            "this host cannot decrypt its keys, so it could not sign the zone as leader")
+            "this host cannot decrypt the zone's DNSSEC keys, so it could not sign the "
+                + "zone as leader")
     }
 }
 
@@ -51,8 +52,9 @@ extension SigningHealth.Zone {
             expires <= nowSeconds
                 ? "signatures have expired: validating resolvers get no answer"
                 : "signatures expire on \(UTCText.minute(expires)), and no host renews them",
-            remedy: "see pipamctl cluster status: without a majority nothing is signed; then "
-                + "pipamctl zone dnssec status \(apex)")
+            remedy: "signing needs a majority of pipam's hosts: if pipamctl cluster status "
+                + "names no leader, start the hosts that are down; otherwise look for the "
+                + "cause in pipamctl zone dnssec status \(apex)")
     }
 }
 

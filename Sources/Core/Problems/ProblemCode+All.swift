@@ -340,7 +340,8 @@ extension ProblemCode {
     package static let guestsNotRecorded = Self(
         "guests_not_recorded", .error, .state,
         "The cluster did not accept this host's report of guests.",
-        remedy: "see pipamctl cluster status", see: "No majority")
+        remedy: "pipamctl cluster status shows whether a majority of the hosts is up",
+        see: "No majority")
 }
 
 // MARK: - Notices
@@ -424,7 +425,8 @@ extension ProblemCode {
     package static let twoHosts = Self(
         "two_hosts", .notice, .cluster,
         "With two members, nothing can be changed if one crashes.",
-        remedy: "add a witness on any third computer, see docs/CLUSTER.md; a QDevice does not count"
+        remedy: "add a witness on any third computer, see /usr/share/doc/pipam/CLUSTER.md.gz; a "
+            + "QDevice does not count"
     )
     package static let recordsLeftBehind = Self(
         "records_left_behind", .notice, .cluster,
@@ -433,7 +435,7 @@ extension ProblemCode {
     package static let apiCaution = Self(
         "api_caution", .notice, .proxmox,
         "A Proxmox setting works, but may not be what you want.",
-        remedy: "see docs/CONFIGURATION.md")
+        remedy: "check the setting; man pipam.toml describes it")
     package static let providerLacksPermission = Self(
         "provider_lacks_permission", .notice, .provider,
         "The token for an IPAM server lacks view permissions.",

@@ -39,7 +39,8 @@ extension AgentControl {
             let rest = others.filter { !online.contains($0.name) }.map(\.name)
             return networkRemedy(for: running)
                 + (rest.isEmpty ? "" : "; start \(rest.joined(separator: ", "))")
-                + "; if a host has lost its data_dir, see A lost host in docs/CLUSTER.md"
+                + "; if a host has lost its data_dir, see A lost host in "
+                + "/usr/share/doc/pipam/CLUSTER.md.gz"
         }
         return "start the other voters: \(others.map(\.name).joined(separator: ", ")); pipamctl "
             + "cluster members --stale lists all. If they are lost for good, see pipamctl cluster "

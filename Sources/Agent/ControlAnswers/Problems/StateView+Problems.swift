@@ -9,7 +9,8 @@ extension StateView {
         problems += braked.map { zone in
             Problem(
                 .zoneBrake, .zone(zone.zone),
-                "\(Wording.count(zone.count, "record set")) held back: \(zone.reason)")
+                "\(Wording.count(zone.count, "record set")) held back: \(zone.reason); "
+                    + "DNS still answers with the old data")
         }
         // A Proxmox host has no access to the API and no domain until somebody sets it up.
         if parts.source.isOff, parts.host != nil, !hasDomain {

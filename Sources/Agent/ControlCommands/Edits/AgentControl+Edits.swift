@@ -110,8 +110,9 @@ extension AgentControl {
                 "\(refusal), so nothing was changed", remedy: "pipamctl history shows what happened"
             )
         case .noEntry: .notFound("\(refusal)", remedy: "pipamctl address list shows the entries")
-        case .unknownGuest: .notFound("\(refusal)", remedy: "see pipamctl guest list")
-        default: .invalid("\(refusal)", remedy: "correct it")
+        case .unknownGuest:
+            .notFound("\(refusal)", remedy: "pipamctl guest list shows the guests and their VMIDs")
+        default: .invalid("\(refusal)", remedy: "nothing was changed")
         }
     }
 }

@@ -112,7 +112,9 @@ extension ReplicatedState {
     fileprivate func editableGuest(_ vmid: UInt32) throws(ControlError) -> GuestEntry {
         guard let entry = guest(numbered: vmid), entry.goneAtSeconds == nil || entry.isMissing
         else {
-            throw .notFound("no guest \(vmid) is known", remedy: "see pipamctl guest list")
+            throw .notFound(
+                "no guest \(vmid) is known",
+                remedy: "pipamctl guest list shows the guests and their VMIDs")
         }
         return entry
     }

@@ -31,7 +31,8 @@ extension AgentControl {
             throw .conflict("\(ownNode) is scanning already", remedy: "try again when that is over")
         case .failed(let reason):
             throw .unavailable(
-                "\(ownNode) cannot scan \(pool): \(reason)", remedy: "see pipamctl status there")
+                "\(ownNode) cannot scan \(pool): \(reason)",
+                remedy: "run pipamctl status on that host, and fix what it reports")
         }
     }
 
@@ -117,7 +118,7 @@ extension AgentControl {
             else {
                 failure = .unavailable(
                     "\(member.name), which has an address in \(pool), does not answer",
-                    remedy: "see pipamctl cluster members")
+                    remedy: "pipamctl cluster members shows the hosts, and which are down")
                 continue
             }
             do throws(ControlError) {

@@ -251,7 +251,7 @@ extension AgentControl {
                 "\(refusal)",
                 remedy: "change the zone with pipamctl zone import or pipamctl record add instead")
         case .unknownZone: .notFound("\(refusal)", remedy: "pipamctl zone list shows them")
-        default: .invalid("\(refusal)", remedy: "correct it")
+        default: .invalid("\(refusal)", remedy: "nothing was changed")
         }
     }
 }

@@ -63,7 +63,9 @@ extension AgentControl {
         )
         let (review, command, index) = try await look { state throws(ControlError) in
             guard state.zones.zones[apex] == nil else {
-                throw .conflict("there is a zone \(apex) already", remedy: "see pipamctl zone list")
+                throw .conflict(
+                    "there is a zone \(apex) already",
+                    remedy: "choose another name; pipamctl zone list shows the zones")
             }
             var zone = asked
             zone.endsAtSeconds = try Self.end(afterDays: request.days, state)

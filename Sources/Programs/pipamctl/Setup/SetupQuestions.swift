@@ -262,7 +262,9 @@ struct SetupQuestions {
                 try StandardStreams.emit("\("\(error)".printable)\n")
             }
         }
-        throw ControlError.invalid("no answer, so nothing was changed", remedy: "")
+        throw ControlError.invalid(
+            "the input ended before the question was answered, so nothing was changed",
+            remedy: "run pipamctl setup again")
     }
 
     /// A domain name in lower case without the dot at the end.

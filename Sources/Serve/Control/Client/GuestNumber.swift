@@ -18,7 +18,9 @@ extension ControlClient {
                 || guest.addresses.contains(name)
         }.map(\.vmid)
         guard let number = numbers.first else {
-            throw .notFound("there is no guest \(text)", remedy: "see pipamctl guest list")
+            throw .notFound(
+                "there is no guest \(text)",
+                remedy: "pipamctl guest list shows the guests and their VMIDs")
         }
         guard numbers.count == 1 else {
             throw .conflict(

@@ -137,7 +137,7 @@ package enum ControlForwarding {
         guard route.operation.isForwardable else {
             throw .notPermitted(
                 "\(route.operation.path) cannot be forwarded to another host",
-                remedy: "send the request on that host")
+                remedy: "send the request directly to the host that is to carry it out")
         }
         let arguments = try Route.Arguments(
             path: values, query: target.query,

@@ -95,7 +95,8 @@ extension RequestFields {
             return try InternationalName.ascii(text)
         } catch {
             throw .invalid(
-                "\(field): \(text) is not a domain name: \(error.reason)", remedy: "correct it")
+                "\(field): \(text) is not a domain name: \(error.reason)",
+                remedy: "correct that value and try again")
         }
     }
 

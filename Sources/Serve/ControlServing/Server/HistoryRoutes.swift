@@ -30,7 +30,8 @@ extension Route {
             let request = RestoreRequest(dryRun: try arguments.query.flag("dry_run"))
             try arguments.finish()
             guard !arguments.text.isEmpty else {
-                throw .invalid("the body is empty", remedy: "send a backup")
+                throw .invalid(
+                    "the backup is empty", remedy: "give a file that pipamctl backup wrote")
             }
             return try json(await service.restore(request, text: arguments.text))
         },

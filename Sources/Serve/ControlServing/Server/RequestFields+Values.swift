@@ -62,7 +62,8 @@ extension RequestFields {
             return nil
         }
         guard let address = AddressOctets(text) else {
-            throw .invalid("\(name) is not an IP address", remedy: "correct it")
+            throw .invalid(
+                "\(name) is not an IP address", remedy: "correct that value and try again")
         }
         return address
     }
@@ -73,7 +74,8 @@ extension RequestFields {
     ) throws(ControlError) -> AddressOctets? {
         guard let address = try address(name) else { return nil }
         guard subnet.prefix?.contains(address) ?? true else {
-            throw .invalid("\(name) is not in \(subnet.text)", remedy: "correct it")
+            throw .invalid(
+                "\(name) is not in \(subnet.text)", remedy: "correct that value and try again")
         }
         return address
     }

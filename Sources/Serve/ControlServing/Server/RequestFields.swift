@@ -80,7 +80,7 @@ struct RequestFields {
         else {
             throw .invalid(
                 "\(name) is not a text of 1 to \(maximumOctets) visible ASCII characters",
-                remedy: "correct it")
+                remedy: "correct that value and try again")
         }
         return text
     }
@@ -97,7 +97,9 @@ struct RequestFields {
     ) throws(ControlError) -> [String] {
         guard let value = values.removeValue(forKey: name) else { return [] }
         guard let elements = value.elements, elements.count <= maximumCount else {
-            throw .invalid("\(name) is not a list of at most \(maximumCount)", remedy: "correct it")
+            throw .invalid(
+                "\(name) is not a list of at most \(maximumCount)",
+                remedy: "correct that value and try again")
         }
         var texts: [String] = []
         for element in elements {
@@ -106,7 +108,7 @@ struct RequestFields {
             else {
                 throw .invalid(
                     "\(name) is not a text of at most \(maximumLength) characters",
-                    remedy: "correct it")
+                    remedy: "correct that value and try again")
             }
             texts.append(text)
         }
@@ -121,7 +123,7 @@ struct RequestFields {
         else {
             throw .invalid(
                 "\(name) is not text of at most \(maximumOctets) bytes in one line",
-                remedy: "correct it")
+                remedy: "correct that value and try again")
         }
         return text
     }
@@ -134,7 +136,8 @@ struct RequestFields {
                 values[name] = .string(try InternationalName.ascii(text))
             } catch {
                 throw .invalid(
-                    "\(name) is not a domain name: \(error.reason)", remedy: "correct it")
+                    "\(name) is not a domain name: \(error.reason)",
+                    remedy: "correct that value and try again")
             }
         }
         return try text(name, maximumOctets: Self.maximumNameOctets)
@@ -144,7 +147,7 @@ struct RequestFields {
     mutating func domainName(_ name: String) throws(ControlError) -> String? {
         guard let text = try nameText(name) else { return nil }
         guard text == "." || !text.hasPrefix(".") && !text.contains("..") else {
-            throw .invalid("\(name) has an empty label", remedy: "correct it")
+            throw .invalid("\(name) has an empty label", remedy: "correct that value and try again")
         }
         return text.lowercased() + (text.hasSuffix(".") ? "" : ".")
     }
@@ -171,7 +174,9 @@ struct RequestFields {
         case .bool(let flag): return flag
         case .string("true") where place != "body": return true
         case .string("false") where place != "body": return false
-        default: throw .invalid("\(name) is neither true nor false", remedy: "correct it")
+        default:
+            throw .invalid(
+                "\(name) is neither true nor false", remedy: "correct that value and try again")
         }
     }
 
@@ -185,7 +190,7 @@ struct RequestFields {
         else {
             throw .invalid(
                 "\(name) is not a number from \(range.lowerBound) to \(range.upperBound)",
-                remedy: "correct it")
+                remedy: "correct that value and try again")
         }
         return number
     }
@@ -205,7 +210,7 @@ struct RequestFields {
         guard let number, range.contains(number) else {
             throw .invalid(
                 "\(name) is not a number from \(range.lowerBound) to \(range.upperBound)",
-                remedy: "correct it")
+                remedy: "correct that value and try again")
         }
         return number
     }
