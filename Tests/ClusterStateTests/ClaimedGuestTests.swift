@@ -107,10 +107,19 @@ import Testing
         #expect(cluster.state.claims.map(\.pool) == [pool, pool])
     }
 
-    @Test mutating func theEdgesOfAnInnerNetworkAreNotGiven() throws {
+    @Test mutating func aRangeInAnInnerNetworkMeansThatNetwork() throws {
+        try declare("10.0.5.0/28", "10.0.5.4/30")
+        let range = try #require(AddressRange(text: "10.0.5.4-10.0.5.7"))
+        let request = ClaimRequest(pool: pool, key: .id("a"), strategy: .sequential)
+        try cluster.apply(.claim(request.with(range: range)), by: 1)
+        #expect(cluster.state.claims.map { "\($0.address)" } == ["10.0.5.5"])
+    }
+
+    @Test mutating func anAddressOfAnInnerNetworkIsGivenOnlyByNumber() throws {
         try declare("10.0.5.0/28", "10.0.5.4/30")
         let given = try ["a", "b", "c", "d", "e", "f"].map { try claim($0).dropFirst(7) }
-        #expect(given == ["1", "2", "3", "5", "6", "8"])
+        #expect(given == ["1", "2", "3", "8", "9", "10"])
+        #expect(try claim("h", at: "10.0.5.5") == "10.0.5.5")
         #expect(try claim("g", at: "10.0.5.7").contains("the broadcast address of 10.0.5.4/30"))
     }
 }

@@ -38,6 +38,8 @@ private struct World {
     /// The host, the gateway, the DHCP range, and the edges of an inner network.
     private static let fixed: Set = [2, 1, 25, 26, 27, 28, 29, 30, 16, 19]
     private static let host = 2
+    /// What a claim for any address may get: nothing of the inner network.
+    private static let choices: [Int] = Array(1...15) + Array(20...30)
 
     private var state = ReplicatedState()
     private var random: SeededRandom
@@ -114,7 +116,7 @@ private struct World {
         request.guest = ClaimedGuest(name: name)
         let former = lastHolders.first { $0.value == name }?.key
         guard (try? apply(.claim(request))) != nil else {
-            let isFull = !(1...30).contains { isFree($0, for: name) }
+            let isFull = !Self.choices.contains { isFree($0, for: name) }
             let isBlocked = grants[name].map { held in
                 machines.values.contains { $0.number == held.number }
             }
@@ -130,7 +132,7 @@ private struct World {
         if wanted == nil, let former, grants[name] != nil || isFree(former, for: name) {
             #expect(number == former, "\(name) was renumbered")
         } else if wanted == nil, lastHolders[number] != nil {
-            #expect(!(1...30).contains { isFree($0, for: name) && lastHolders[$0] == nil })
+            #expect(!Self.choices.contains { isFree($0, for: name) && lastHolders[$0] == nil })
         }
         grants[name] = Grant(number: number, until: time + 1_800)
         lastHolders = lastHolders.filter { $0.value != name }

@@ -40,7 +40,11 @@ package struct AddressClaims: Sendable {
                 || state.hasEndedClaims(in: request.pool)
                 || state.sdn.networks.contains { $0.pool == request.pool }
         }
-        if request.takesNext, !hasRanges, try await choosesFreeAddress(giver, in: request.pool),
+        let isWhole = await stateStore.read { [request] state in
+            state.innerNumbers(of: request.pool).isEmpty
+        }
+        if request.takesNext, !hasRanges, isWhole,
+            try await choosesFreeAddress(giver, in: request.pool),
             let receipt = try await takeNext(request, giver)
         {
             return receipt

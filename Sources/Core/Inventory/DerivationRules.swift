@@ -146,6 +146,9 @@ package struct DerivationRules: Hashable, Sendable {
     /// No claim gets the own or the broadcast address of a network that lies inside its own.
     package var sparesInnerEdges: Bool { level >= 4 }
 
+    /// A claim for any address keeps out of declared networks that lie inside its own.
+    package var sparesInnerNetworks: Bool { level >= 4 }
+
     /// Guests of a restored backup keep what they have while Proxmox does not have them yet.
     package var awaitsRestoredGuests: Bool { level >= 4 }
 

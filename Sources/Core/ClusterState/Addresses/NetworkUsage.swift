@@ -26,10 +26,12 @@ package struct NetworkUsage: Sendable {
         let own = (network.gateways + network.nameServers).filter(network.prefix.contains)
         let numbers = { (addresses: [IPAddress]) in addresses.map { $0.number...$0.number } }
         used = TakenNumbers(usedIn: pool, of: table, besides: numbers(own)).runs
+        let inner = state.innerNumbers(of: pool, choosingIn: network.ranges.map(\.numbers))
+        let spared = numbers(own + network.likelyGateways) + inner
         taken =
             TakenNumbers(
                 forClaimsIn: pool, of: table, isLastResort: true,
-                besides: numbers(own + network.likelyGateways)
+                besides: spared
                     + state.devices.numbers(in: pool.space).runs(in: pool.subnet.numbers)
                     + table.heardAddresses.numbers(in: pool.space).runs(in: pool.subnet.numbers)
             ).runs

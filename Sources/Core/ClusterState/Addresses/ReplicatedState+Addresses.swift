@@ -33,6 +33,21 @@ extension ReplicatedState {
         let overlaps = { (network: Network) in network.pool.overlaps(pool) }
         return settings.networks.filter(overlaps) + sdn.networks.filter(overlaps)
     }
+
+    /// The declared networks strictly inside a pool, in which no address is chosen for it.
+    ///
+    /// - `ranges`: where to choose. One that lies wholly in an inner network means that network.
+    package func innerNumbers(
+        of pool: ClaimPool, choosingIn ranges: [ClosedRange<UInt128>] = []
+    ) -> [ClosedRange<UInt128>] {
+        guard rules.sparesInnerNetworks else { return [] }
+        let inner = declaredNetworks(overlapping: pool).filter {
+            $0.prefix.prefixLength > pool.subnet.prefixLength
+        }
+        return inner.map(\.prefix.numbers).filter { numbers in
+            !ranges.contains { $0.clamped(to: numbers) == $0 }
+        }
+    }
 }
 
 // MARK: - Keeping the indexes up

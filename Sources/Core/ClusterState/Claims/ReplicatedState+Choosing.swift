@@ -168,9 +168,11 @@ extension ReplicatedState {
 
     private func longestUnused(for request: ClaimRequest) -> IPAddress? {
         let (table, ranges) = (addressTable, ranges(for: request))
+        let inner = innerNumbers(of: request.pool, choosingIn: ranges)
         let ended = endedClaims.claims.values.filter { claim in
             claim.pool.space == request.pool.space
                 && ranges.contains { $0.contains(claim.address.number) }
+                && !inner.contains { $0.contains(claim.address.number) }
         }
         let age = { (claim: Claim) in (claim.expiresAtSeconds ?? 0, claim.grantedAtIndex) }
         return ended.sorted { age($0) == age($1) ? $0.address < $1.address : age($0) < age($1) }
@@ -182,9 +184,10 @@ extension ReplicatedState {
 
     private func free(for request: ClaimRequest, seed: UInt64?, isLastResort: Bool) -> IPAddress? {
         let hosts = request.pool.subnet.hostNumbers
+        let inner = innerNumbers(of: request.pool, choosingIn: ranges(for: request))
         let taken = TakenNumbers(
             forClaimsIn: request.pool, of: addressTable, isLastResort: isLastResort,
-            besides: excluded(for: request))
+            besides: excluded(for: request) + inner)
         for wanted in ranges(for: request) where wanted.overlaps(hosts) {
             let range = wanted.clamped(to: hosts)
             var start = range.lowerBound
