@@ -33,6 +33,7 @@ extension AgentControl {
                 "\(address) has an entry already: \(former.phrases.joined(separator: ", "))",
                 remedy: "change it with pipamctl address set \(address.address)")
         }
+        try state.checkPlace(of: new, after: former, writtenAs: request.address)
         return try await change(.init(from: former?.address, to: new), request, in: state)
     }
 
@@ -78,6 +79,8 @@ extension AgentControl {
             moved.address = try state.entryAddress(text, former.address.routingDomain.name)
         }
         let new = try state.entry(moved, changedBy: request)
+        try state.checkPlace(
+            of: new, after: former, writtenAs: request.newAddress ?? request.address)
         return try await change(.init(from: former.address, to: new), request, in: state)
     }
 
@@ -136,6 +139,16 @@ extension ReplicatedState {
         -> ScopedAddress
     {
         scoped(try IPAddress.checked(text).address, in: try domain.map(AgentControl.routingDomain))
+    }
+
+    /// Throws if an entry comes to a network's own or broadcast address. A note can be put on any
+    /// address, and a prefix length in the text goes before what hosts and guests show.
+    fileprivate func checkPlace(
+        of new: OwnEntry, after former: OwnEntry?, writtenAs text: String
+    ) throws(ControlError) {
+        let stays = former?.address == new.address && former?.isNote == false
+        guard !new.isNote, !stays, InterfaceAddress(text) == nil else { return }
+        try refuseEdge(new.address)
     }
 
     /// The entry that a request names, by its address or its name.

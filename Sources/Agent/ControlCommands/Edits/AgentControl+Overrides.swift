@@ -119,6 +119,20 @@ extension ReplicatedState {
         return entry
     }
 
+    /// Throws for the own or the broadcast address of a network that hosts or guests show.
+    func refuseEdge(_ scoped: ScopedAddress) throws(ControlError) {
+        guard let prefix = shownNetwork(withEdge: scoped) else { return }
+        let address = scoped.address
+        let wider = (0..<prefix.prefixLength).last { length in
+            InterfaceAddress(address, prefixLength: length)?.isEdge == false
+        }
+        let kind = address == prefix.network ? "network" : "broadcast"
+        throw .invalid(
+            "\(address) is the \(kind) address of \(prefix)",
+            remedy: "choose another address; if its network is another, give the prefix length "
+                + "too, as in \(address)/\(wider ?? address.bitWidth)")
+    }
+
     /// An address with its prefix length, on the interface that is in its network.
     fileprivate func assignment(
         _ text: String, on key: String?, of guest: Guest
@@ -143,12 +157,12 @@ extension ReplicatedState {
         let known = (around.contains(where: \.isDeclared) ? around.filter(\.isDeclared) : around)
             .map(\.network.prefix.prefixLength).max()
         let usual = address.bitWidth == 32 ? 24 : 64
-        guard let prefixed = InterfaceAddress(address, prefixLength: length ?? known ?? usual),
-            !prefixed.isEdge
-        else {
-            throw .invalid(
-                "\(address) is the network or broadcast address of its subnet",
-                remedy: "if it is not, give the prefix length too, as in \(address)/22")
+        if length == nil { try refuseEdge(ScopedAddress(address, in: interface.routingDomain)) }
+        // A length that was only guessed rules no address out.
+        let lengths: [Int] = [length ?? known ?? usual, address.bitWidth]
+        let choices = lengths.compactMap { InterfaceAddress(address, prefixLength: $0) }
+        guard let prefixed = choices.first(where: { !$0.isEdge }) else {
+            preconditionFailure("a network of one address has no edge: \(address)")
         }
         return GuestOverrides.Address(prefixed, on: interface.key)
     }

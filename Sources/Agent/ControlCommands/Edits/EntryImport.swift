@@ -97,6 +97,10 @@ struct EntryImport {
             if let name, let key {
                 if let present, present != name {
                     "\(address) has the name \(present)"
+                } else if state.editableEntry(at: address)?.name == nil,
+                    let prefix = state.shownNetwork(withEdge: address)
+                {
+                    "\(address) is the network or broadcast address of \(prefix)"
                 } else if let other = named[key], other != address {
                     "\(name) is the name of \(other)"
                 } else if let guest = state.zones.occupants(of: name, losingTo: key.type).min() {

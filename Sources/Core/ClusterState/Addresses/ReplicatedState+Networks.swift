@@ -75,6 +75,21 @@ extension ReplicatedState {
     /// The networks that guests' interfaces and hosts' links show.
     var shownPools: Set<ClaimPool> { Set(sightings.map(\.key.pool)) }
 
+    /// The network of hosts or guests whose own or broadcast address this is; `nil` if there is
+    /// none. A mapping's prefix may have any length, so it does not count. Where a network is
+    /// declared, the address table decides.
+    package func shownNetwork(withEdge address: ScopedAddress) -> CIDR? {
+        guard !(settings.networks + sdn.networks).contains(where: { $0.contains(address) }) else {
+            return nil
+        }
+        let around = shownPools.filter {
+            $0.routingDomain == address.routingDomain && $0.subnet.contains(address.address)
+        }
+        guard let prefix = around.map(\.subnet).max(by: { $0.prefixLength < $1.prefixLength })
+        else { return nil }
+        return prefix.hostNumbers.contains(address.address.number) ? nil : prefix
+    }
+
     private typealias Sightings = [(key: GuestAddresses.Sighting, value: Int)]
 
     /// What guests' interfaces and hosts' links show, and how many of them.
