@@ -38,6 +38,23 @@ import Testing
         #expect(advised.outcome == .done)
     }
 
+    @Test(arguments: [
+        ("plotter", "no entry has the name plotter"),
+        ("scanner", "2 entries have the name scanner"), ("10.0.0.300", "not an IP address"),
+    ])
+    func aNameOfNoEntryOrOfTwoIsTold(text: String, reason: String) async throws {
+        let (control, alone) = try await AgentControl.sample()
+        defer { withExtendedLifetime(alone) {} }
+        for address in ["10.0.0.30", "2001:db8::30"] {
+            _ = try await control.addEntry(entry(address, named: "scanner.example.com"))
+        }
+        let thrown = await #expect(throws: ControlError.self) {
+            try await control.removeEntry(EntryRequest(address: text))
+        }
+        let error = try #require(thrown)
+        #expect("\(error)".contains(reason))
+    }
+
     @Test func aGuessedPrefixLengthRulesNoAddressOut() async throws {
         let (control, alone) = try await AgentControl.sample()
         defer { withExtendedLifetime(alone) {} }

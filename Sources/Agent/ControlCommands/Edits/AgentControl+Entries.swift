@@ -157,7 +157,17 @@ extension ReplicatedState {
         let named = ownEntries.filter { entry in
             entry.name.map { $0 == DomainName(text) || "\($0)".hasPrefix("\(text).") } ?? false
         }
-        if IPAddress(text) == nil, named.count == 1 { return named[0] }
+        if IPAddress(text) == nil, let first = named.first {
+            guard named.count > 1 else { return first }
+            let addresses = named.map(\.address).sorted().map { "\($0)" }.joined(separator: ", ")
+            throw .invalid(
+                "\(named.count) entries have the name \(text): \(addresses)",
+                remedy: "give the address of the one that you mean")
+        }
+        if text.contains(where: \.isLetter), !text.contains(where: { $0 == ":" }) {
+            throw .notFound(
+                "no entry has the name \(text)", remedy: "pipamctl address list shows the entries")
+        }
         let address = try entryAddress(text, request.routingDomain)
         guard let entry = editableEntry(at: address) else {
             throw .notFound(
