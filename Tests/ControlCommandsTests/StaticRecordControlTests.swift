@@ -51,6 +51,26 @@ import Zones
         }
     }
 
+    @Test func aCNAMEAndOtherRecordsReplaceEachOtherIfThatIsSaid() async throws {
+        let (control, alone) = try await agent()
+        defer { withExtendedLifetime(alone) {} }
+        let name = "wiki.example.com"
+        _ = try await control.addRecord(.init(name: name, type: "A", data: ["10.0.0.60"]))
+        _ = try await control.addRecord(.init(name: name, type: "TXT", data: ["ours"]))
+        for (type, data, removed) in [("CNAME", "web1.example.com.", 2), ("A", "10.0.0.61", 1)] {
+            let refusal = await #expect(throws: ControlError.self) {
+                try await control.addRecord(.init(name: name, type: type, data: [data]))
+            }
+            #expect(refusal?.status == 400)
+            #expect(refusal?.remedy.contains("--replace") == true)
+            let answer = try await control.addRecord(
+                .init(name: name, type: type, data: [data], replace: true))
+            #expect(answer.outcome == .done && answer.removed == removed)
+            let listed = try await control.records(.init(name: "wiki.example.com.")).records
+            #expect(listed.map(\.data) == [data])
+        }
+    }
+
     /// Data that a record can hold, and that is surely a mistake.
     @Test(arguments: [
         ("CNAME", "https://web1.example.com/", "give web1.example.com alone"),

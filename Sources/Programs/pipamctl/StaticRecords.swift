@@ -64,7 +64,8 @@ extension Record {
         @Flag(
             help: """
                 Override a guest's records: an address replaces the guest's addresses of that \
-                type; a CNAME or a delegation replaces all its records of the name.
+                type; a CNAME or a delegation replaces all its records of the name. A CNAME also \
+                replaces your other records of the name, and they replace your CNAME.
                 """)
         var replace = false
 
@@ -141,7 +142,7 @@ extension Record {
                 """, valueName: "version"))
         var version: UInt64?
 
-        @Flag(help: "Override a guest's records, as for record add.")
+        @Flag(help: "Override records that are in the way, as for record add.")
         var replace = false
 
         @Flag(help: "Only show what would change.")

@@ -103,8 +103,14 @@ extension AgentControl {
         let change = RecordEdit.Change(
             key, set, comment: request.comment ?? note?.comment ?? "",
             expecting: expectation(request, note))
+        // A CNAME stands alone: it takes the place of all other types, and they take its place.
+        let rivals = state.zones.staticSets(at: name.name, in: name.outer).filter { other in
+            (other.key.type == .cname) != (type == .cname)
+        }
+        let removed = try removals(
+            RecordRemoveRequest(name: request.name), request.replace ? rivals : [], in: name, state)
         return try StaticPlan(
-            RecordEdit([change], takesNames: request.replace, in: name.outer),
+            RecordEdit(removed + [change], takesNames: request.replace, in: name.outer),
             in: place.outer ?? name.apex, isDryRun: request.dryRun,
             mayRepeat: request.version == nil && !request.ifAbsent, state)
     }

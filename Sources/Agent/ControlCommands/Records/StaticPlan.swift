@@ -28,6 +28,12 @@ struct StaticPlan: Sendable {
         let changes = edit.changes.reduce(into: ZoneAudit.Changes()) { $0[$1.key] = .some($1.set) }
         review = StaticReview(changes, in: apex, scope: .init(zone: edit.zone), state)
         if let error = review.errors.first {
+            // Not a conflict, since programs know this refusal by its status 400.
+            if review.errors.count == 1, case .aliasNotAlone = error.kind {
+                throw .invalid(
+                    error.description,
+                    remedy: "use --replace to remove your records of the name that are in the way")
+            }
             throw .invalid(error.description, remedy: error.advice ?? "correct the record")
         }
         for change in edit.changes { try Self.check(change, in: edit.zone, state) }

@@ -68,7 +68,9 @@ export async function changeOrReplace(path, request, done) {
   try {
     return await change(path, request, done);
   } catch (error) {
-    if (!(error instanceof Failure) || error.status !== 409) throw error;
+    if (!(error instanceof Failure)) throw error;
+    // A CNAME beside other records has status 400, and names the option.
+    if (error.status !== 409 && !error.remedy.includes('--replace')) throw error;
     const forced = { ...request, replace: true };
     const preview = await send(path, { ...forced, dry_run: true }).catch(() => {
       throw error;
