@@ -147,19 +147,6 @@ import control_fixture
         #expect(text.contains("record add: the new web server"))
     }
 
-    @Test func theHistoryShowsAnEntryWithoutTheClaimThatFoundItsAddress() {
-        let add = HistoryItem.Origin(index: 1, time: 1, host: "pve1", cause: "addresses add")
-        let claim = HistoryItem.Origin(index: 2, time: 1, host: "pve1", cause: "addresses claim")
-        let items = [
-            HistoryItem(add, .claim, "address 10.0.5.2", to: ["new entry 123"]),
-            HistoryItem(add, .claim, "entry 10.0.5.2", to: ["kept"]),
-            HistoryItem(claim, .claim, "address 10.0.5.3", to: ["new entry 456"]),
-        ]
-        let text = HistoryAnswer(index: 2, items: items).text
-        #expect(!text.contains("new entry 123"))
-        #expect(text.contains("entry 10.0.5.2") && text.contains("new entry 456"))
-    }
-
     @Test func anEmptyListOfGuestsSaysWhereToLook() {
         #expect(GuestListAnswer(index: 1).text == "No guest is known yet; see pipamctl status.\n")
     }

@@ -168,6 +168,25 @@ import Testing
                 subject))
     }
 
+    @Test func anEntryIsReadWithoutTheClaimThatFoundItsAddress() throws {
+        let directory = try TemporaryDirectory()
+        var files = HistoryFiles(directory: directory.path, keptSeconds: 86_400)
+        let add = HistoryItem.Origin(index: 1, time: 1, host: "pve1", cause: "addresses add")
+        let claim = HistoryItem.Origin(index: 1, time: 1, host: "pve1", cause: "addresses claim")
+        let written = [
+            HistoryItem(add, .claim, "address 10.0.5.2", to: ["new entry 123"]),
+            HistoryItem(add, .claim, "entry 10.0.5.2", to: ["kept"]),
+            HistoryItem(claim, .claim, "address 10.0.5.3", to: ["new entry 456"]),
+        ]
+        var lines: [UInt8] = []
+        for item in written { lines += HistoryLine.octets(item) }
+        try files.append(lines, index: 1, atSeconds: 1)
+        try files.settle(1, atSeconds: 1)
+        files.finish()
+        let reader = HistoryReader(segments: files.segments, query: HistoryQuery(), subject: nil)
+        #expect(reader.read().items.map(\.subject) == ["entry 10.0.5.2", "address 10.0.5.3"])
+    }
+
     @Test func aLineReadsAsItWasWritten() throws {
         let origin = HistoryItem.Origin(
             index: 7, time: 8, host: "pve1", user: "root", login: "änne", cause: "a \"test\"\n",

@@ -103,7 +103,6 @@ struct History: AsyncParsableCommand {
     private func show(_ entry: HistoryEntry) throws {
         switch entry {
         case .item(let item):
-            guard common.json || !item.isInterimClaim else { return }
             try StandardStreams.emit(
                 common.json ? try JSONText.encode(item) : Array(item.line.utf8))
         case .gap(let gap) where common.json: StandardStreams.complain("pipamctl: \(gap.text)")

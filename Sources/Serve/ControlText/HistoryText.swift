@@ -11,13 +11,6 @@ extension HistoryItem {
     /// The cause of the change, with the operator's comment if there is one.
     package var why: String { Wording.cause(cause) + (comment.map { ": \($0)" } ?? "") }
 
-    /// It is about the claim by which `address add` finds a network's next address. That tells
-    /// people nothing, since the entry has an item of its own.
-    package var isInterimClaim: Bool {
-        cause == "addresses add" && subject.hasPrefix("address ")
-            && (from + to).contains { $0.hasPrefix(EntryRequest.claimKeyPrefix) }
-    }
-
     /// One line, with its end.
     package var line: String {
         let change = "\(subject): \(Wording.list(from)) -> \(Wording.list(to))"
@@ -64,15 +57,14 @@ extension HistoryAnswer: TabularAnswer {
     package var text: String {
         var table = TextTable(
             Self.headings, minor: ["WHY", "HOST"], whole: ["TIME", "WHAT", "OLD", "NEW"])
-        let shown = items.filter { !$0.isInterimClaim }
-        for item in shown {
+        for item in items {
             table.append([
                 Wording.time(item.time), item.who, item.host, item.subject,
                 Wording.list(item.from), Wording.list(item.to), item.why,
             ])
         }
-        let changes = isTooWide(table) ? shown.map(\.line).joined() : table.text
-        return (shown.isEmpty ? "No changes are known.\n" : changes) + remarks
+        let changes = isTooWide(table) ? items.map(\.line).joined() : table.text
+        return (items.isEmpty ? "No changes are known.\n" : changes) + remarks
     }
 
     /// Names and values that are cut off say nothing. Chosen columns stay a table.

@@ -112,7 +112,7 @@ package struct HistoryReader: Sendable {
             switch line {
             case .item(let item):
                 guard item.time >= query.since ?? 0, subject?.matches(item) ?? true else { return }
-                found.items.append(item)
+                if !item.isInterimClaim { found.items.append(item) }
             case .gap(let gap): if gap.time >= query.since ?? 0 { found.gaps.append(gap) }
             case .seen: break
             }

@@ -73,6 +73,13 @@ package struct HistoryItem: Codable, Hashable, Sendable {
         self.guest = guest
     }
 
+    /// It is about the claim by which `address add` finds a network's next address. That tells
+    /// people nothing, since the entry has an item of its own.
+    package var isInterimClaim: Bool {
+        cause == "addresses add" && subject.hasPrefix("address ")
+            && (from + to).contains { $0.hasPrefix(EntryRequest.claimKeyPrefix) }
+    }
+
     /// The time, host, author and reason that all changes of one command share.
     package struct Origin: Hashable, Sendable {
         package var index: UInt64
