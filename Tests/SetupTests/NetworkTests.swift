@@ -65,6 +65,8 @@ import Testing
             seen.map { "\($0.network) \($0.place)" } == [
                 "10.0.30.0/23 2 guests", "10.0.40.0/24 a guest", "10.0.60.0/24 a guest",
             ])
+        let sure = GuestNetwork.seen(guests, in: networks, guesses: false)
+        #expect(sure.map { "\($0.network)" } == ["10.0.30.0/23", "10.0.60.0/24"])
     }
 
     @Test func resolversAreMeantInManyWays() throws {

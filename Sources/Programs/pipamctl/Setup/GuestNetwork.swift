@@ -35,29 +35,32 @@ struct GuestNetwork: Hashable {
 
     /// The private networks without a domain in which the agent sees guests, on any host and also
     /// with a lease; none if no agent answers.
-    static func seen(by client: ControlClient) async -> [GuestNetwork] {
+    ///
+    /// - `guesses`: also the /24 around an address that is in no known network.
+    static func seen(by client: ControlClient, guesses: Bool = true) async -> [GuestNetwork] {
         guard let networks = try? await client.answer(to: .networks).networks,
             let guests = try? await client.answer(to: .guests).guests
         else { return [] }
-        return seen(guests, in: networks)
+        return seen(guests, in: networks, guesses: guesses)
     }
 
-    static func seen(_ guests: [GuestListAnswer.GuestSummary], in summaries: [NetworkSummary])
-        -> [GuestNetwork]
-    {
+    static func seen(
+        _ guests: [GuestListAnswer.GuestSummary], in summaries: [NetworkSummary],
+        guesses: Bool = true
+    ) -> [GuestNetwork] {
         let known =
             summaries
             .compactMap { summary in Network(summary.prefix).map { ($0, summary) } }
             .sorted { $0.0.prefixLength > $1.0.prefixLength }
         var counts: [Network: Int] = [:]
         for guest in guests where !guest.isGone {
-            let isNameless = guest.code == "network_unmapped"
+            let mayGuess = guesses && guest.code == "network_unmapped"
             let addresses = (guest.unpublishedAddresses ?? []).compactMap { HostAddress($0) }
                 .filter { address in privateNetworks.contains { $0.contains(address) } }
             let own = addresses.compactMap { address -> Network? in
                 guard let (network, summary) = known.first(where: { $0.0.contains(address) }) else {
                     // An address that was only heard comes without a prefix.
-                    return isNameless && address.isIPv4 ? Network(address, prefixLength: 24) : nil
+                    return mayGuess && address.isIPv4 ? Network(address, prefixLength: 24) : nil
                 }
                 let isDecided = summary.domain != nil || summary.noNames == true
                 return summary.routingDomain == "global" && !isDecided ? network : nil

@@ -166,7 +166,9 @@ struct Setup: AsyncParsableCommand {
                 """
             )
         }
-        try await conclude(answers, client)
+        try await conclude(answers, client) {
+            try await mapNewNetworks(answers, on: host, client, service)
+        }
     }
 
     /// Whether questions can be asked.
@@ -242,6 +244,8 @@ struct Setup: AsyncParsableCommand {
         }
         let found = interfaces.candidates + GuestNetwork.configured(on: host) + seen
         let networks = try questions.networks(of: domain, settings, found: found)
+        let isFirst = host.isProxmox && settings.domains.isEmpty && self.networks.isEmpty
+        let decided: [Network]? = isFirst ? networks + found.map(\.network) : nil
         let listen = try questions.listen(settings, host, interfaces)
         if let warning = SetupWarnings.about(listen: listen ?? settings.listen, on: host) {
             StandardStreams.complain(warning)
@@ -271,7 +275,8 @@ struct Setup: AsyncParsableCommand {
         let resolver = try questions.resolver(.known())
         let answers = SetupQuestions.Answers(
             domain: domain, resolver: resolver,
-            guestsOnly: resolver == nil ? [] : try questions.guestsOnly(among: networks))
+            guestsOnly: resolver == nil ? [] : try questions.guestsOnly(among: networks),
+            decided: decided)
         return (
             SetupPlan(host: host, accounts: commands, settings: settings, token: token), answers
         )
@@ -340,14 +345,42 @@ struct Setup: AsyncParsableCommand {
         if plan.settings.isPageChanged { try service.restartPage() }
     }
 
+    /// Proposes the networks that show only now that the token lets the agent ask guest agents.
+    /// Returns whether it mapped some.
+    private func mapNewNetworks(
+        _ answers: SetupQuestions.Answers, on host: SetupHost, _ client: ControlClient,
+        _ service: AgentService
+    ) async throws -> Bool {
+        guard let decided = answers.decided else { return false }
+        let seen = await GuestNetwork.seen(by: client, guesses: false)
+        let new = seen.filter { one in !decided.contains { $0.contains(one.network.address) } }
+        guard !new.isEmpty else { return false }
+        let list = new.map { "  \($0.network)  (\($0.place))\n" }.joined()
+        try StandardStreams.emit("\nGuests are in more networks, and can get names there:\n\(list)")
+        var settings = try SetupSettings(host)
+        let mapped = settings.networks(of: answers.domain) + new.map(\.network)
+        try settings.map(mapped, to: answers.domain)
+        let plan = SetupPlan(host: host, accounts: [], settings: settings)
+        guard try isWanted(plan) else { return false }
+        let approval = await SettingsApproval(client, settings, on: host)
+        try plan.carryOut(with: nil)
+        try takeUp(plan, service)
+        guard try await approval.run(agrees: isAgreed) else { throw CommonOptions.attention }
+        return true
+    }
+
     /// Tests the first name, and prints how to use the names on other machines.
+    ///
+    /// - `mapsMore`: called once guests have been read; says whether it mapped more networks.
     private func conclude(
-        _ answers: SetupQuestions.Answers, _ client: ControlClient
+        _ answers: SetupQuestions.Answers, _ client: ControlClient,
+        mapsMore: () async throws -> Bool
     ) async throws {
         try StandardStreams.emit("\nTesting the first name ...\n")
         let check = NameCheck(
             client: client, domain: answers.domain, patience: .seconds(Int64(wait.seconds)))
-        let outcome = await check.run()
+        var outcome = await check.run()
+        if try await mapsMore() { outcome = await check.run() }
         let firewall = await FirewallAdvice.text(from: client)
         switch outcome {
         case .resolved(let name, let address, let server):

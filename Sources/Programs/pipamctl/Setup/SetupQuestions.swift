@@ -11,6 +11,8 @@ struct SetupQuestions {
         let resolver: String?
         /// The networks whose reverse names that resolver is to forward too.
         let guestsOnly: [Network]
+        /// The networks that were proposed or chosen; `nil` unless setup proposed the first ones.
+        let decided: [Network]?
     }
 
     /// Values from the command line.
