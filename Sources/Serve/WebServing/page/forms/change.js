@@ -68,9 +68,8 @@ export async function changeOrReplace(path, request, done) {
   try {
     return await change(path, request, done);
   } catch (error) {
-    if (!(error instanceof Failure)) throw error;
-    // A CNAME beside other records has status 400, and names the option.
-    if (error.status !== 409 && !error.remedy.includes('--replace')) throw error;
+    // A CNAME beside other records has status 400. The dry run shows whether replacing helps.
+    if (!(error instanceof Failure) || ![400, 409].includes(error.status)) throw error;
     const forced = { ...request, replace: true };
     const preview = await send(path, { ...forced, dry_run: true }).catch(() => {
       throw error;
