@@ -118,7 +118,8 @@ extension PublishingTests {
                     Fault(
                         name: "a token without privileges",
                         parts: [
-                            "proxmox api: the token lacks VM.Audit on /vms: pipam cannot see guests; ",
+                            "proxmox api: the token lacks VM.Audit on /vms: "
+                                + "pipam cannot see guests; ",
                             "grant VM.Audit on /vms to the token and to its user",
                         ])
                 ], cluster, powerDNS)

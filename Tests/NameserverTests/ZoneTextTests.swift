@@ -161,8 +161,8 @@ import Testing
         #expect(text.warnings.map(\.line) == Array(1...6))
         #expect(
             text.warnings.last?.reason
-                == "go.example.com. URL is left out: only your DNS provider knows this type; add the "
-                + "addresses that it stands for: pipamctl record add go.example.com. A ADDRESS")
+                == "go.example.com. URL is left out: only your DNS provider knows this type; add "
+                + "the addresses that it stands for: pipamctl record add go.example.com. A ADDRESS")
         #expect(throws: ZoneTextError.self) {
             try ZoneText.record(
                 name("a.test"), type: "ALIAS", data: "b.", ttlSeconds: 1, origin: .root)

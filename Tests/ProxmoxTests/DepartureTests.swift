@@ -107,7 +107,8 @@ import Testing
         #expect(
             collection.problems.map(\.message)
                 == [
-                    "Proxmox does not list it, but the cluster has a guest with its VMID: it is kept"
+                    "Proxmox does not list it, but the cluster has a guest with its VMID: "
+                        + "it is kept"
                 ])
     }
 

@@ -50,7 +50,8 @@ enum WordRules {
         case "js" where isSource:
             return file.lines.map { line in
                 let isComment = line.drop { $0 == " " }.first.map("/*".contains) ?? false
-                return isComment ? [] : pieces(of: line, quotes: "'\"`", inside: true)
+                let text = line.replacing(#/\$\{[^}]*\}/#, with: " ")
+                return isComment ? [] : pieces(of: text, quotes: "'\"`", inside: true)
             }
         case "yaml" where isSource:
             return file.lines.map { pieces(of: withoutKey($0), quotes: "`\"", inside: false) }

@@ -49,8 +49,8 @@ struct HeardList: Sendable {
         return hearing
     }
 
-    /// Removes what a lease outdates in its VLAN. A renewal leaves what is in use beside it. That of
-    /// a lease which was heard before leaves other leases too: two DHCP clients run on the NIC.
+    /// Removes what a lease outdates in its VLAN. A renewal leaves what is in use beside it. If it
+    /// is of a lease that was heard before, two DHCP clients may run, and other leases stay too.
     mutating func makeWay(for lease: HeardAddress, isRenewal: Bool, at now: ContinuousClock.Instant)
     {
         let leased = addresses.filter { $0.evidence >= .lease }.map(\.address)
