@@ -59,16 +59,17 @@ import Testing
         return [".Bl -tag -width Ds"] + items + [".El"]
     }
 
-    /// Paragraphs, with each sentence on a line of its own. Indented lines are examples.
+    /// Paragraphs, with each sentence on a line of its own. A command or an indented line
+    /// begins an example.
     private static func text(_ parts: [String?]) -> [String] {
         let paragraphs = parts.flatMap { $0?.components(separatedBy: "\n\n") ?? [] }
         let lines = paragraphs.filter { !$0.isEmpty }.map { paragraph -> [String] in
             let lines = paragraph.split(separator: "\n").map(String.init)
-            guard lines.contains(where: { $0.hasPrefix(" ") }) else {
-                return lines.joined(separator: " ").replacing(#/\. (?=[A-Z])/#, with: ".\n")
-                    .components(separatedBy: "\n").map(escaped)
-            }
-            return [".Bd -literal -compact"] + lines.map(escaped) + [".Ed"]
+            let prose = lines.prefix { !$0.contains(#/^( |(pipamctl|openssl) .*[^.,:]$)/#) }
+            let example = lines.dropFirst(prose.count).map(escaped)
+            return prose.joined(separator: " ").replacing(#/\. (?=[A-Z])/#, with: ".\n")
+                .split(separator: "\n").map { escaped(String($0)) }
+                + (example.isEmpty ? [] : [".Bd -literal -compact"] + example + [".Ed"])
         }
         return Array(lines.joined(separator: [".Pp"]))
     }
