@@ -282,7 +282,8 @@ import Testing
         let holder = hosts.state.addressTable.entry(of: ScopedAddress(try ip("10.0.0.6"))).holder
         #expect(holder?.description == (level == 4 ? "something behind net0 of guest 100" : nil))
         var request = ClaimRequest(
-            pool: ClaimPool(try #require(CIDR("10.0.0.0/24"))), key: .token("x"))
+            pool: ClaimPool(try #require(CIDR("10.0.0.0/24"))), key: .token("x"),
+            strategy: .sequential)
         request.range = AddressRange(first: try ip("10.0.0.5"), last: try ip("10.0.0.9"))
         try hosts.apply(.claim(request))
         #expect(
