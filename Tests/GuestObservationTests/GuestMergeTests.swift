@@ -140,6 +140,20 @@ import Testing
         #expect(interface.addresses.map(\.address.description) == ["10.0.0.7/24", "fd00::100/64"])
     }
 
+    @Test(arguments: [
+        ("ip=dhcp", ["10.0.0.100/24"]), ("ip=manual,ip6=auto", []),
+        ("ip=10.0.0.7/24,ip6=dhcp", ["fd00::100/64"]),
+    ])
+    func aContainerIsAssignedOnlyWhatItAsksFor(options: String, wanted: [String]) {
+        let mac = "BC:24:11:00:00:07"
+        var list = AssignedAddresses()
+        list.add("10.0.0.100", in: "10.0.0.0/24", of: "lab", mac: mac)
+        list.add("fd00::100", in: "fd00::/64", of: "lab", mac: mac)
+        let values = ["net0": "name=eth0,bridge=vnet1,hwaddr=\(mac),\(options)"]
+        let found = list.addresses(of: GuestConfiguration(values, kind: .lxc)) { _ in "lab" }
+        #expect((found["net0"] ?? []).map(\.description) == wanted)
+    }
+
     @Test mutating func aMachineIsRenumberedAfterItsAgentWasSwitchedOff() throws {
         try startWeb()
         try lab.write(Transcript.machine("web"))

@@ -25,18 +25,21 @@ package struct AssignedAddresses: Hashable, Sendable {
     }
 
     /// The addresses assigned to a guest's interfaces, by key (`net0`). An interface that was moved
-    /// to a bridge outside the zone no longer has its address there.
+    /// to a bridge outside the zone no longer has its address there. Proxmox assigns an address of
+    /// every subnet, also to a container that never asks for it.
     ///
     /// - `zone`: returns the zone of a bridge, `nil` if it is no vnet.
     package func addresses(
-        of interfaces: [GuestInterface], zone: (String) -> String?
+        of guest: GuestConfiguration, zone: (String) -> String?
     ) -> [String: [InterfaceAddress]] {
         guard !byMAC.isEmpty else { return [:] }
-        return interfaces.reduce(into: [:]) { found, interface in
+        return guest.interfaces.reduce(into: [:]) { found, interface in
             guard let zone = interface.bridge.flatMap(zone),
                 let given = interface.mac.flatMap({ byMAC[$0] })
             else { return }
-            let addresses = given.filter { $0.zone == zone }.map(\.address).sorted()
+            let families = guest.leasedFamilies.map { $0[interface.key] ?? [] } ?? [32, 128]
+            let addresses = given.filter { $0.zone == zone }.map(\.address)
+                .filter { families.contains($0.address.bitWidth) }.sorted()
             if !addresses.isEmpty { found[interface.key] = addresses }
         }
     }

@@ -25,6 +25,9 @@ package struct GuestConfiguration: Hashable, Sendable {
     package let diskBytes: UInt64
     /// Sorted by key, with the addresses that the configuration itself gives.
     package let interfaces: [GuestInterface]
+    /// For each interface of a container, the families (32, 128) that it asks a DHCP server for.
+    /// `nil` for a VM, which decides that itself.
+    let leasedFamilies: [String: [Int]]?
     /// The guest agent is switched on. False for a container, which has none.
     package let isAgentEnabled: Bool
     /// Its `ostype` is one of Windows.
@@ -46,6 +49,7 @@ package struct GuestConfiguration: Hashable, Sendable {
         memoryBytes = Self.memoryBytes(values["memory"] ?? "")
         diskBytes = GuestDisks.bytes(in: values)
         interfaces = NetworkDevices.interfaces(in: values, kind: kind)
+        leasedFamilies = kind == .lxc ? NetworkDevices.leasedFamilies(in: values) : nil
         isAgentEnabled = kind == .qemu && Self.isAgentEnabled(values["agent"] ?? "")
         isWindows = kind == .qemu && values["ostype"]?.hasPrefix("w") ?? false
     }

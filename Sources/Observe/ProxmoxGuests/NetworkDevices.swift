@@ -32,6 +32,16 @@ enum NetworkDevices {
         return interfaces.sorted { $0.key < $1.key }
     }
 
+    /// The families that a container's interfaces get by DHCP, by key; none without any.
+    static func leasedFamilies(in members: [String: String]) -> [String: [Int]] {
+        keys.reduce(into: [:]) { found, key in
+            guard let properties = members[key.device].map({ PropertyString($0) }) else { return }
+            for (option, bits) in [("ip", 32), ("ip6", 128)] where properties[option] == "dhcp" {
+                found[key.device, default: []].append(bits)
+            }
+        }
+    }
+
     private static func interface(
         key: String, _ properties: PropertyString, kind: Guest.Kind
     ) -> GuestInterface {

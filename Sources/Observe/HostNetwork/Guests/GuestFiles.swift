@@ -169,7 +169,7 @@ struct GuestFiles {
     private func assigned(
         of settings: [String: String], _ kind: Guest.Kind
     ) -> [String: [InterfaceAddress]] {
-        assigned.addresses(of: GuestConfiguration(settings, kind: kind).interfaces) {
+        assigned.addresses(of: GuestConfiguration(settings, kind: kind)) {
             groups.zones[$0]
         }
     }

@@ -75,8 +75,8 @@ struct SDN: Hashable {
     }
 
     /// The addresses that the IPAM assigned to a guest's interfaces, by the interface's key.
-    func assigned(to interfaces: [GuestInterface]) -> [String: [InterfaceAddress]] {
-        assigned.addresses(of: interfaces) { vnets[$0]?.zone }
+    func assigned(to guest: GuestConfiguration) -> [String: [InterfaceAddress]] {
+        assigned.addresses(of: guest) { vnets[$0]?.zone }
     }
 
     /// The VLAN of a vnet, if its zone is of type "vlan".

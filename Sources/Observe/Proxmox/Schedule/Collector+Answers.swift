@@ -170,8 +170,8 @@ extension Collector {
         guard topology.sdn.takeAssigned(data) else { return misunderstood(call) }
         guard topology.sdn.assigned != earlier.assigned else { return }
         for (vmid, guest) in guests {
-            let interfaces = guest.configuration?.interfaces ?? []
-            if topology.sdn.assigned(to: interfaces) != earlier.assigned(to: interfaces) {
+            guard let configuration = guest.configuration else { continue }
+            if topology.sdn.assigned(to: configuration) != earlier.assigned(to: configuration) {
                 cycle.touched.insert(vmid)
             }
         }

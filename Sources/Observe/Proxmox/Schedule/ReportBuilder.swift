@@ -39,7 +39,7 @@ struct ReportBuilder {
     private func interfaces(
         _ tracked: TrackedGuest, _ configuration: GuestConfiguration
     ) -> ([GuestInterface], GuestReport.AddressKnowledge) {
-        let given = topology.sdn.assigned(to: configuration.interfaces)
+        let given = topology.sdn.assigned(to: configuration)
         let configured = configuration.interfaces.map { $0.assigned(given[$0.key] ?? []) }
         if let reason = silence(tracked, configuration) {
             return (configured, .unknown(reason: reason))
