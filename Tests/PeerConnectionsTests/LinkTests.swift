@@ -210,6 +210,23 @@ import Testing
         }
     }
 
+    @Test func aPeerThatAcceptsAndSendsNothingHasNotRefused() async throws {
+        var limits = testLimits()
+        limits.handshakeTimeout = .milliseconds(300)
+        let listener = try await ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton)
+            .bind(host: "127.0.0.1", port: 0).get()
+        let address = "127.0.0.1:\(listener.localAddress?.port ?? 0)"
+        try await withNode(1, TestAuthority().credentials(1), limits: limits) { node in
+            let error = await #expect(throws: PeerError.self) {
+                try await node.network.request(
+                    address: address, identity: TestAuthority.identity(2), [1], within: .seconds(60)
+                )
+            }
+            #expect(error?.description.hasPrefix("\(address) cannot be reached") == true)
+        }
+        try await listener.close()
+    }
+
     /// Plays node `number`: greets whoever connects, and then reads nothing more.
     private func withMutePeer(
         _ number: UInt64, _ authority: TestAuthority,

@@ -257,7 +257,12 @@ final class DialledConnection: ChannelInboundHandler {
     private func refuse(_ refusal: ConnectionRefusal, _ reason: String) {
         guard state != .closed else { return }
         log.refused(refusal, peer: target.address, reason: reason)
-        close(.refused(peer: target.address, reason: reason))
+        // Silence says nothing about certificates: a firewall or a wrong MTU drops packets too.
+        let isSilent = refusal == .handshakeTimeout || refusal == .silence
+        close(
+            isSilent
+                ? .unreachable(peer: target.address, reason: reason)
+                : .refused(peer: target.address, reason: reason))
     }
 
     private func close(_ error: PeerError) {

@@ -141,7 +141,10 @@ private final class JoinConnection: ChannelInboundHandler {
     }
 
     func errorCaught(context: ChannelHandlerContext, error: any Error) {
-        promise.fail(PeerError.refused(peer: peer, reason: "\(error)"))
+        promise.fail(
+            error as? TLSError == .handshakeTimeout
+                ? PeerError.unreachable(peer: peer, reason: "\(error)")
+                : PeerError.refused(peer: peer, reason: "\(error)"))
         context.close(promise: nil)
     }
 }
