@@ -64,9 +64,10 @@ extension GuestAnswer {
         if isTemplate { parts.append("a template") }
         if let pool { parts.append("pool \(pool)") }
         if !tags.isEmpty { parts.append("tags \(tags.joined(separator: " "))") }
-        parts.append(Wording.count(virtualCPUs, "processor"))
-        parts.append("\(Wording.size(memoryBytes)) memory")
-        parts.append("\(Wording.size(diskBytes)) disk")
+        // 0 means that the configuration does not say.
+        if virtualCPUs > 0 { parts.append(Wording.count(virtualCPUs, "processor")) }
+        if memoryBytes > 0 { parts.append("\(Wording.size(memoryBytes)) memory") }
+        if diskBytes > 0 { parts.append("\(Wording.size(diskBytes)) disk") }
         return parts.joined(separator: ", ")
     }
 
