@@ -281,10 +281,9 @@ import Testing
         try wait(15)
         let holder = hosts.state.addressTable.entry(of: ScopedAddress(try ip("10.0.0.6"))).holder
         #expect(holder?.description == (level == 4 ? "something behind net0 of guest 100" : nil))
-        var request = ClaimRequest(
+        let request = ClaimRequest(
             pool: ClaimPool(try #require(CIDR("10.0.0.0/24"))), key: .token("x"),
-            strategy: .sequential)
-        request.range = AddressRange(first: try ip("10.0.0.5"), last: try ip("10.0.0.9"))
+            range: AddressRange(text: "10.0.0.5-10.0.0.9"), strategy: .sequential)
         try hosts.apply(.claim(request))
         #expect(
             hosts.state.claims.map { "\($0.address)" } == [level == 4 ? "10.0.0.7" : "10.0.0.6"])
