@@ -113,7 +113,7 @@ package struct Refusal: Hashable, Sendable {
 
 extension Refusal: CustomStringConvertible {
     package var description: String {
-        Self.rewordings.reduce(storedWording) { $0.replacing($1.stored, with: $1.shown) }
+        Self.rewordings.reduce(wording) { $0.replacing($1.stored, with: $1.shown) }
     }
 
     /// Details are part of the replicated state, so those of earlier levels keep their words.
@@ -122,8 +122,7 @@ extension Refusal: CustomStringConvertible {
         (" stands twice", " is given twice"),
     ]
 
-    /// The sentence with its detail as the state has it.
-    package var storedWording: String {
+    private var wording: String {
         switch reason {
         case .settingsUnusable: "settings: \(detail)"
         case .settingsConflict: "the settings have changed in the meantime, to version \(detail)"
