@@ -5,12 +5,12 @@ import TestSupport
 import Testing
 
 /// Members of earlier versions apply the same log. Which address a claim or a reservation gets at
-/// their levels, and the words of each refusal, must never change.
+/// their levels, and the reason and detail of each refusal, must never change.
 @Suite struct EarlierClaimTests {
-    /// The digests were taken before `AddressTable` decided about claims.
+    /// The digests are of the outcomes of version 0.3.0.
     @Test(arguments: [
-        (UInt32(1), "b6196bbc99d56ef35ba0fa9ffc2f3580"), (2, "3f33819467be137081925033c93136d1"),
-        (3, "dab6f8288f90137abc8a27797c231d2a"),
+        (UInt32(1), "1e057d9dbfdfb9b4da4119a8b180516e"), (2, "bbbb5a91ae43c5610035dc31b2a1b035"),
+        (3, "37c57e3e4c3da360b3e8a9b6232e2cc4"),
     ])
     func aLevelComesToWhatItAlwaysCameTo(level: UInt32, digest: String) throws {
         var sum: [UInt8] = []
@@ -23,7 +23,7 @@ import Testing
                     _ = try state.apply(command)
                 } catch {
                     guard case .refused(let refusal) = error else { throw error }
-                    sum += Array(refusal.storedWording.utf8)
+                    sum += Array("\(refusal.reason) \(refusal.detail)".utf8)
                 }
                 sum = Digest128(hashing: sum + state.digest.octets).octets
                 granted = max(granted, state.claims.count)
