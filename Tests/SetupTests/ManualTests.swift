@@ -70,7 +70,7 @@ import Testing
         }
     }
 
-    /// A block is a part of a file: it may lack keys, and the files that it names are not here.
+    /// A block is a part of a file: it may lack keys and sections, and its files are not here.
     private static func mistakes(inSettings block: String) throws -> [Substring] {
         let file = FileManager.default.temporaryDirectory
             .appendingPathComponent("pipam-\(UUID().uuidString).toml")
@@ -79,7 +79,8 @@ import Testing
         let outcome = try Command.outcome(
             Programs.pipam.path, ["check-config", "--config", file.path])
         return outcome.errors.split(separator: "\n").filter {
-            !$0.contains(": missing; ") && !$0.contains(#/\.\w+_file: (?!unknown)/#)
+            !$0.contains(": missing; ") && !$0.contains("add that section")
+                && !$0.contains(#/\.\w+_file: (?!unknown)/#)
         }
     }
 }
