@@ -47,13 +47,17 @@ import Testing
 
     private static func list(_ arguments: [Help.Argument]) -> [String] {
         guard !arguments.isEmpty else { return [] }
-        let items = arguments.flatMap { argument in
+        let items = arguments.flatMap { argument -> [String] in
+            // --web and --no-web have one description.
+            let pair = arguments.filter { $0.kind == "flag" && $0.abstract == argument.abstract }
+            guard pair.first ?? argument == argument else { return [] }
+            let usage = pair.count > 1 ? pair.map(\.usage).joined(separator: " | ") : argument.usage
             let notes = [
                 argument.allValues.map { "One of \($0.joined(separator: ", "))." },
                 argument.defaultValue.map { "Default: \($0)." },
                 argument.isOptional || argument.kind == "positional" ? nil : "Required.",
             ]
-            return [".It \(argument.usage)"] + text([argument.abstract, argument.discussion])
+            return [".It \(usage)"] + text([argument.abstract, argument.discussion])
                 + notes.compactMap(\.self).map(escaped)
         }
         return [".Bl -tag -width Ds"] + items + [".El"]
