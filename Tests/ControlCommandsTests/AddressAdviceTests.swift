@@ -1,8 +1,11 @@
+import ClusterState
 import Control
 import ControlCommands
 import Inventory
+import StateStorage
 import Testing
 
+@testable import AgentTestSupport
 @testable import ControlAnswers
 
 /// Claims in a network whose other addresses pipam does not know.
@@ -26,6 +29,18 @@ import Testing
         let wanted = try await claim(
             "10.0.5.0/24", routers: ["10.0.5.1"], strategy: .exact, address: "10.0.5.1")
         #expect(wanted.claim.address == "10.0.5.1" && wanted.warning == nil)
+    }
+
+    @Test func aSubnetOfSDNNeedsItsRangeInProxmox() async throws {
+        let (control, alone) = try await AgentControl.sample()
+        let subnet = SDNLayout.Subnet(
+            vnet: "vnet1", prefix: try #require(CIDR("10.0.5.0/24")), gateway: nil, dhcpRanges: [])
+        let layout = SDNLayout(vnets: ["vnet1": .init(zone: "lab", vlan: nil)], subnets: [subnet])
+        try await alone.stateStore.propose(
+            [.changeSDN(SDNChange(layout: layout))], atSeconds: SampleCluster().seconds)
+        let answer = try await control.claimAddress(.init(subnet: "10.0.5.0/24", key: "a"))
+        #expect(answer.warning?.hasSuffix("give the subnet a DHCP range in Proxmox") == true)
+        withExtendedLifetime(alone) {}
     }
 
     @Test func theEndsOfANetworkAreLeftToARouterThatNobodyKnows() async throws {

@@ -74,11 +74,23 @@ package struct AddressAdvice: Sendable {
             )
         }
         if !hasRange, network.ranges.isEmpty, network.dhcpRanges.isEmpty {
-            parts.append(
-                "\(pool) has no declared range, so a DHCP server may use the same addresses: set "
-                    + "ranges or dhcp in [network.NAME]")
+            parts.append(rangeAdvice(for: pool))
         }
         return parts.isEmpty ? nil : parts.joined(separator: "; ")
+    }
+
+    /// Without a range, Proxmox's IPAM gives new guests the lowest address that it knows as free.
+    private func rangeAdvice(for pool: ClaimPool) -> String {
+        if let zone = known.network.zone {
+            return "\(pool) has no DHCP range, so Proxmox may give the same address to a new "
+                + "guest: if zone \(zone) has DHCP, give the subnet a DHCP range in Proxmox"
+        }
+        let remedy =
+            known.added != nil || !known.isDeclared
+            ? "declare it with pipamctl network \(known.isDeclared ? "set" : "add") and --range or "
+                + "--dhcp" : "set ranges or dhcp in [network.NAME]"
+        return
+            "\(pool) has no declared range, so a DHCP server may use the same addresses: \(remedy)"
     }
 
     /// What a new guest needs, also as Proxmox takes it.
