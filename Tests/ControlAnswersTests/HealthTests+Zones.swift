@@ -102,7 +102,7 @@ extension HealthTests {
         let signingHealth = SigningHealth(state, nowSeconds: now)
         let unsafe = signingHealth.problems(nowSeconds: now)
         #expect(unsafe.map(\.code) == [.keysOnTooFewHosts])
-        #expect(unsafe.first?.message.contains("on 0 of 1 hosts") == true)
+        #expect(unsafe.first?.message.contains("only 0 of 1 hosts") == true)
     }
 
     @Test func aHostThatCannotOpenKeysSaysSo() throws {
