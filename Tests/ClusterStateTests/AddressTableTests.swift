@@ -130,6 +130,16 @@ import Zones
         #expect(text.contains(AddressTable.printedRows.joined(separator: "\n") + "\n\n"))
     }
 
+    @Test mutating func anAddressFromDHCPv6ShowsItsNetwork() throws {
+        let singles = ["fd00:5::2/128", "10.9.0.2/32"].compactMap { InterfaceAddress($0) }
+        try start(100, "10.0.5.5") { guest in
+            guest.interfaces[0].addresses += singles.map { GuestAddress($0, origin: .host) }
+            guest.interfaces[0].addresses.sort()
+        }
+        let known = cluster.state.knownNetworks().map { "\($0.network.prefix)" }
+        #expect(known.contains("fd00:5::/64") && !known.contains { $0.hasPrefix("10.9.") })
+    }
+
     @Test mutating func rowsJoinGapsAndEndAtRanges() throws {
         var network = Network(pool.subnet)
         network.dhcpRanges = [try #require(AddressRange(text: "10.0.5.10-10.0.5.12"))]

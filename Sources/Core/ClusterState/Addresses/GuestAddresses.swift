@@ -60,10 +60,7 @@ struct GuestAddresses: Sendable {
             for gateway in interface.gateways {
                 gateways.add(change, to: ScopedAddress(gateway, in: interface.routingDomain))
             }
-            let shown = interface.addresses.filter {
-                $0.origin != .heard && $0.address.showsNetwork
-            }
-            for prefix in Set(shown.map(\.address.network)) {
+            for prefix in Set(interface.addresses.compactMap(\.shownNetwork)) {
                 let gateway = interface.gateways.first { $0.bitWidth == prefix.network.bitWidth }
                 let sighting = Sighting(
                     pool: ClaimPool(prefix, in: interface.routingDomain), bridge: interface.bridge,
@@ -82,6 +79,15 @@ extension GuestEntry {
                 addresses.insert(ScopedAddress(heard.address, in: interface.routingDomain))
             }
         }
+    }
+}
+
+extension GuestAddress {
+    /// The network that it is in, if it tells. DHCPv6 gives single addresses, out of a /64.
+    fileprivate var shownNetwork: CIDR? {
+        let isLeased = origin.isObserved && address.prefixLength == 128
+        let shown = isLeased ? InterfaceAddress(address.address, prefixLength: 64) : address
+        return origin != .heard && shown?.showsNetwork == true ? shown?.network : nil
     }
 }
 
