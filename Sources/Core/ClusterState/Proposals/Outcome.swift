@@ -120,6 +120,7 @@ extension Refusal: CustomStringConvertible {
     private static let rewordings: [(stored: String, shown: String)] = [
         ("octets in", "bytes in"), (" octets", " bytes"), ("hardware address", "MAC address"),
         (" stands twice", " is given twice"),
+        ("needs a MAC address and an", "the strategy eui64 needs a MAC address as key, and an"),
     ]
 
     private var wording: String {
