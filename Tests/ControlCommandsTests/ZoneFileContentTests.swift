@@ -367,7 +367,7 @@ import Zones
         ("1 PTR www.a.test", "2.0.192.in-addr.arpa", "dot"), ("a 1 A 192.0.2.1", "a.test", "1 s"),
         ("müller A 192.0.2.1", "a.test", "xn--"),
         ("@ SOA ns h@a.test. 1 2 3 4 5", "a.test", "mail address"),
-        ("a RRSIG A 13 3 300 20300101000000 20200101000000 1 a.test. AAAA", "a.test", "signing"),
+        ("a RRSIG A 13 3 300 20300101000000 20200101000000 1 a.test. AAAA", "a.test", "DNSSEC"),
     ])
     func itIsToldAndTaken(_ text: String, zone: String, part: String) throws {
         let content = try read(text, zone: zone)

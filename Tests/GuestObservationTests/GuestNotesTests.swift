@@ -138,7 +138,7 @@ import Testing
         ("aliases = 7", "line 4: aliases: found the number 7, wanted a list of strings"),
         ("aliases = [\n\"a\",\n1]", "line 6: aliases: found the number 1, wanted a name"),
         ("service = [\"a\", \"b\"]", "line 4: service: found a list, wanted a name"),
-        ("primary_mac = \"x\"", "line 4: primary_mac: found the text \"x\", wanted a hardware"),
+        ("primary_mac = \"x\"", "line 4: primary_mac: found the text \"x\", wanted a MAC"),
         ("tags = [\"a b\"]", "line 4: tags: found the text \"a b\", wanted a tag without spaces"),
         ("mapping = []", "line 4: mapping: found a list, wanted a table"),
         (

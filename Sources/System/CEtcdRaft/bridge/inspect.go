@@ -76,7 +76,7 @@ func (f *found) write(w *writer) {
 }
 
 func (f *found) damaged(why string, values ...interface{}) error {
-	return errDamaged{fmt.Sprintf("%s at octet %d: %s", f.segment, f.offset,
+	return errDamaged{fmt.Sprintf("%s at byte %d: %s", f.segment, f.offset,
 		fmt.Sprintf(why, values...))}
 }
 
@@ -135,7 +135,7 @@ func (f *found) read(s segment, isFirst, isLast bool) error {
 		}
 		record, padding := frameSize(int64(binary.LittleEndian.Uint64(frame[:])))
 		if record <= 0 || record > maximumRecordOctets {
-			return f.damaged("a record of %d octets", record)
+			return f.damaged("a record of %d bytes", record)
 		}
 		data := make([]byte, record+padding)
 		if _, err := io.ReadFull(in, data); err == io.EOF || err == io.ErrUnexpectedEOF {
