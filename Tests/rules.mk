@@ -9,7 +9,7 @@ QUICK := AddressAllocationTests ClusterMembershipTests ClusterStateTests Configu
     SimulationTests TidyTests WebServingTests ZonesTests \
     GuestObservationTests.AddressChoiceTests GuestObservationTests.MachineLifeTests
 # Suites that take minutes. They start first, so that the others run beside them.
-SLOW := ClusterTests IntegrationTests
+SLOW := ClusterTests IntegrationTests TransferTests
 LONG := SimulationTests.LongSimulationTests
 # How many suites run at a time. Each has a process of its own and runs one test after the other, so
 # that no test waits for a thread that another one blocks.
