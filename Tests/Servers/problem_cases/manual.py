@@ -70,6 +70,8 @@ def guests_of_a_backup_come_back_or_are_forgotten(lab):
         wait('it has a name', lambda vmid=vmid: lab.leader.resolve(f'lost{vmid}.{DOMAIN}'))
     lab.leader.run('pipamctl backup /run/backup')
     lab.proxmox.destroy(228, 229)
+    # Otherwise the new cluster hears of them from the observer, and sees them being destroyed.
+    wait('both are gone', lambda: lab.leader.run('pipamctl guest list').count(' destroyed ') == 2)
     lab.leader.run(ANEW)
     lab.settle()
     lab.leader.run('pipamctl restore /run/backup')
