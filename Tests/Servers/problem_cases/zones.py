@@ -5,8 +5,14 @@ from problem_lab import ANEW, DOMAIN, case, wait
 
 
 def falsify(lab, host):
-    """Changes an address in the snapshot that the agent writes when it stops."""
+    """Changes an address in the snapshot that the agent writes when it stops. It writes one only
+    if its log would take a while to apply, so a large zone is imported first."""
     lab.change(host, 'www')
+    ballast = f'ballast-{host.name}.test'
+    host.run('(echo "@ 300 IN SOA ns hostmaster 1 3600 600 86400 300"; '
+             'echo "@ 300 IN NS ns.example.net."; seq -f "h%g 300 IN TXT ballast" 20000) '
+             '> /run/ballast.zone')
+    host.run(f'pipamctl zone import /run/ballast.zone --zone {ballast} --yes')
     host.run('systemctl stop pipam')
     cluster_runbook.falsify(cluster_runbook.snapshot(host))
     host.run('systemctl start pipam')
