@@ -170,7 +170,7 @@ class Month:
 
     def mistakes(self) -> None:
         project = Project(self.site, "dmz", self.bob)
-        project.guests = {"proxy": {"vmid": 100}}
+        project.guests = {"other": {"vmid": 100}}
         text = project.run("apply", "-auto-approve", status=1)
         says("an import needs the right to the guest", text, "VM.Config.Network")
         project.guests = {"proxy": {"network": "dmz"}}
