@@ -43,6 +43,17 @@ import Testing
         #expect(collection.gone.isEmpty)
     }
 
+    @Test(arguments: [CollectionScope.only(["pve1"]), .allBut(["pve2"])])
+    func whoMovedAwayIsNotAskedForAtItsFormerNode(scope: CollectionScope) throws {
+        var cluster = try Machine.cluster()
+        #expect(try cluster.look(Self.list, in: scope).collection.reports.count == 1)
+        let moved = Machine.list(Machine.item(node: "pve2"), Machine.item(node: "pve2", vmid: 200))
+        cluster.now += .seconds(3600)
+        let (collection, read) = try cluster.look(moved, in: scope)
+        #expect(cluster.asked == [] && collection.reports == [] && read == 1)
+        #expect(try cluster.look(Self.list, in: scope).collection.reports.count == 1)
+    }
+
     @Test func whoIsMissingElsewhereIsForOthersToProve() throws {
         var cluster = try Machine.cluster()
         let path = "/nodes/pve2/qemu/200/config?current=1"

@@ -76,17 +76,19 @@ struct SimulatedCluster {
 
     /// A collection of changes as `ProxmoxSource` makes it, which reads only what is new in the
     /// list. Also returns how many guests that were.
-    mutating func look(_ list: String) throws -> (collection: Collection, read: Int) {
+    mutating func look(_ list: String, in scope: CollectionScope = .cluster) throws -> (
+        collection: Collection, read: Int
+    ) {
         let body = Array(#"{"data": \#(list)}"#.utf8)
         let digest = try #require(ListDigest(body))
-        if let collection = resume(digest) { return (collection, 0) }
+        if let collection = resume(digest, in: scope) { return (collection, 0) }
         let collector = collector
         let read = try #require(
             ResourceList(
                 document: body, digest,
-                isWanted: { collector.isChange($0, on: $1, in: .cluster) }))
+                isWanted: { collector.isChange($0, on: $1, in: scope) }))
         asked = []
-        self.collector.begin(.changes, list: read, digest: digest, known: [:], now: now)
+        self.collector.begin(.changes, in: scope, list: read, digest: digest, known: [:], now: now)
         run()
         return (self.collector.finish(isLate: false), read.entries.count)
     }

@@ -119,9 +119,10 @@ struct Collector {
 
     // MARK: Begin
 
-    /// Whether a guest's entry has changed since it was last handled, and has to be read.
+    /// Whether a guest's entry has changed since it was last handled, and has to be read. Only its
+    /// entry tells that a guest has left the scope.
     func isChange(_ item: ListDigest.Item, on node: String, in scope: CollectionScope) -> Bool {
-        scope.contains(node) && guests[item.vmid]?.listDigest != item.value
+        guests[item.vmid].map { $0.listDigest != item.value } ?? scope.contains(node)
     }
 
     /// Starts a collection from the cluster's list. `known` are the guests that are known to the
