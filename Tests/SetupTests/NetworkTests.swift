@@ -69,6 +69,19 @@ import Testing
         #expect(sure.map { "\($0.network)" } == ["10.0.30.0/23", "10.0.60.0/24"])
     }
 
+    @Test func whatACommandHasDecidedIsNotProposed() {
+        var known = (1...4).map { NetworkSummary(prefix: "10.0.\($0).0/24") }
+        (known[0].isAdded, known[0].domain) = (true, "lab.example.")
+        (known[1].isAdded, known[1].noNames) = (true, true)
+        known[2].isAdded = true
+        known[3].domain = "file.example."
+        let found = (1...5).compactMap { Network("10.0.\($0).0/24") }
+            .map { GuestNetwork(network: $0, place: "vmbr0") }
+        #expect(
+            GuestNetwork.undecided(found, in: known).map { "\($0.network)" }
+                == ["10.0.3.0/24", "10.0.4.0/24", "10.0.5.0/24"])
+    }
+
     @Test func resolversAreMeantInManyWays() throws {
         let recipes = ResolverRecipes(names: ["adguard-home", "pi-hole", "powerdns", "powerdns-4"])
         #expect(try recipes.name("Pi-hole") == "pi-hole" && recipes.name("pihole") == "pi-hole")

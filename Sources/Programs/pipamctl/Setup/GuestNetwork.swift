@@ -62,12 +62,19 @@ struct GuestNetwork: Hashable {
                     // An address that was only heard comes without a prefix.
                     return mayGuess && address.isIPv4 ? Network(address, prefixLength: 24) : nil
                 }
-                let isDecided = summary.domain != nil || summary.noNames == true
-                return summary.routingDomain == "global" && !isDecided ? network : nil
+                return summary.routingDomain == "global" && !summary.isDecided ? network : nil
             }
             for network in Set(own) { counts[network, default: 0] += 1 }
         }
         return list(counts)
+    }
+
+    /// Those of which `pipamctl network add` has not said yet whether they get names.
+    static func undecided(_ found: [GuestNetwork], in summaries: [NetworkSummary]) -> [GuestNetwork]
+    {
+        let decided = summaries.filter { $0.isAdded == true && $0.isDecided }
+            .compactMap { Network($0.prefix) }
+        return found.filter { !decided.contains($0.network) }
     }
 
     /// Those with the most guests first.
@@ -89,4 +96,9 @@ struct GuestNetwork: Hashable {
                 return Network(value[1])
             }
     }
+}
+
+extension NetworkSummary {
+    /// Its guests have a domain, or get no names on purpose.
+    fileprivate var isDecided: Bool { domain != nil || noNames == true }
 }

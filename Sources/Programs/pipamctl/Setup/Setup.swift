@@ -148,7 +148,8 @@ struct Setup: AsyncParsableCommand {
             given: try given(), isAsked: isAsked && !dryRun,
             commonLevel: cluster?.standing == .member ? cluster?.highestLevel : nil)
         let seen = await GuestNetwork.seen(by: client)
-        let (plan, answers) = try prepare(host, program, questions, seen: seen)
+        let known = (try? await client.answer(to: .networks).networks) ?? []
+        let (plan, answers) = try prepare(host, program, questions, seen: seen, known: known)
         guard try isWanted(plan) else { throw ExitCode.failure }
         if dryRun { return try StandardStreams.emit(await FirewallAdvice.text(from: client)) }
         let approval = await SettingsApproval(client, plan.settings, on: host)
@@ -225,9 +226,10 @@ struct Setup: AsyncParsableCommand {
     }
 
     /// - `seen`: the networks in which the agent sees guests.
+    /// - `known`: all networks that the agent knows.
     private func prepare(
         _ host: SetupHost, _ program: AccountProgram?, _ questions: SetupQuestions,
-        seen: [GuestNetwork]
+        seen: [GuestNetwork], known: [NetworkSummary]
     ) throws -> (SetupPlan, SetupQuestions.Answers) {
         var settings = try SetupSettings(host)
         let interfaces = HostInterfaces.current()
@@ -243,7 +245,10 @@ struct Setup: AsyncParsableCommand {
             StandardStreams.complain(warning)
         }
         let found = interfaces.candidates + GuestNetwork.configured(on: host) + seen
-        let networks = try questions.networks(of: domain, settings, found: found)
+        let undecided = GuestNetwork.undecided(found, in: known)
+        // The first domain needs a network.
+        let offered = undecided.isEmpty && settings.domains.isEmpty ? found : undecided
+        let networks = try questions.networks(of: domain, settings, found: offered)
         let isFirst = host.isProxmox && settings.domains.isEmpty && self.networks.isEmpty
         let decided: [Network]? = isFirst ? networks + found.map(\.network) : nil
         let listen = try questions.listen(settings, host, interfaces)
