@@ -89,6 +89,7 @@ import Testing
         let held = try await agent.control.removeNetwork(NetworkRemoveRequest(network: "iot"))
         #expect(
             held.held?.first.map(\.name) == ["5.30.168.192.in-addr.arpa.", "camera.example.com."])
+        #expect(held.held?.addresses == nil)
         #expect(
             try await agent.control.addNetwork(request("dmz", "172.16.0.0/24")).outcome == .added)
         #expect(try await names.count == 2)
@@ -96,6 +97,17 @@ import Testing
         #expect(try await names == ["web.example.com."])
         let declared = try await agent.control.networks().networks.compactMap(\.name)
         #expect(declared == ["filed", "dmz"])
+    }
+
+    @Test func anAddressThatANameWouldLoseIsSaidFirst() async throws {
+        let report = try agent.cluster.report(102, "shop", ["10.0.0.2/24", "fd00:30::2/64"])
+        try await agent.apply(.reportGuests([report]))
+        _ = try await agent.control.addNetwork(
+            request("six", "fd00:30::/64") { $0.domain = "example.com" })
+        let answer = try await agent.control.removeNetwork(NetworkRemoveRequest(network: "six"))
+        let held = try #require(answer.held)
+        #expect(held.names == 1)
+        #expect(held.addressText == "  shop.example.com. stays, and loses fd00:30::2\n")
     }
 
     @Test func whatStandsInTheFileOrMakesNoSenseIsRefused() async throws {

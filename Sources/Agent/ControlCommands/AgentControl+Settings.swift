@@ -117,10 +117,16 @@ extension HeldSettings {
         guard let pending = state.pendingSettings else { return nil }
         let first = pending.losses.flatMap(\.names).sorted().prefix(Self.listedNames)
         let successors = state.successors(of: Set(first))
+        var addresses: [HeldAddress] = []
+        for pointer in first {
+            guard let lost = state.lostAddress(of: pointer) else { continue }
+            addresses.append(HeldAddress(name: "\(lost.name)", address: "\(lost.address)"))
+        }
         self.init(
             version: pending.version, since: pending.sinceSeconds, names: pending.count,
             first: first.map {
                 HeldName(name: $0.description, becomes: successors[$0]?.description)
-            })
+            },
+            addresses: addresses)
     }
 }

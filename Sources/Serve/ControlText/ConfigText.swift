@@ -17,9 +17,15 @@ extension HeldSettings {
             text += table.wholeText
         }
         if names > first.count { text += "  and \(names - first.count) more\n" }
-        return text
+        return text + addressText
             + "  not approved: pipamctl plan apply --provider settings accepts it, pipamctl config "
             + "withdraw drops it\n"
+    }
+
+    /// A line for each address that a name would lose.
+    package var addressText: String {
+        (addresses ?? []).map { "  \($0.name) stays, and loses \($0.address)".printable + "\n" }
+            .joined()
     }
 }
 

@@ -196,6 +196,20 @@ extension ReplicatedState {
         }
         return successors
     }
+
+    /// The guest's name that would stay by the settings that wait for approval, and lose the
+    /// address of this reverse name; `nil` if there is none.
+    package func lostAddress(of pointer: DomainName) -> (name: DomainName, address: IPAddress)? {
+        guard let naming = pendingSettings?.settings.joined.naming,
+            let address = zones.address(ofPointer: pointer),
+            let entry = zones.occupants(of: pointer).first.flatMap({ guests[$0] }),
+            let name = entry.publication(under: settings.naming, rules).claims
+                .first(where: { $0.address?.address == address })?.name
+        else { return nil }
+        let next = entry.publication(under: naming, rules).claims.filter { $0.name == name }
+        let isLost = !next.isEmpty && !next.contains { $0.address?.address == address }
+        return isLost ? (name, address) : nil
+    }
 }
 
 /// The settings of zones that cluster settings lead to, or why they cannot be used.

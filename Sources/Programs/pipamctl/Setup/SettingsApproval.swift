@@ -1,4 +1,5 @@
 import Control
+import ControlText
 import Glibc
 import TerminalText
 
@@ -143,6 +144,7 @@ struct SettingsApproval {
             let next = name.becomes.map { ", then \($0)" } ?? ""
             text += "  \(name.name)\(next)".printable + "\n"
         }
-        return text + (held.names > held.first.count ? "  and others, \(held.names) in all\n" : "")
+        if held.names > held.first.count { text += "  and others, \(held.names) in all\n" }
+        return text + held.addressText
     }
 }

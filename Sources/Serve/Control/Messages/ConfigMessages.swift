@@ -54,6 +54,9 @@ package struct HeldSettings: Codable, Hashable, Sendable {
     package let names: Int
     /// The first `listedNames` of these names, sorted.
     package let first: [HeldName]
+    /// The addresses of reverse names in `first` that a name would lose, though it stays; missing
+    /// if there are none.
+    package let addresses: [HeldAddress]?
 
     /// The most names that are listed.
     package static let listedNames = 20
@@ -61,13 +64,14 @@ package struct HeldSettings: Codable, Hashable, Sendable {
     /// Keeps only the first `listedNames` of the names.
     package init(
         version: UInt64, since: UInt64? = nil, proposedBy: String? = nil, names: Int,
-        first: [HeldName] = []
+        first: [HeldName] = [], addresses: [HeldAddress] = []
     ) {
         self.version = version
         self.since = since
         self.proposedBy = proposedBy
         self.names = names
         self.first = Array(first.prefix(Self.listedNames))
+        self.addresses = addresses.isEmpty ? nil : Array(addresses.prefix(Self.listedNames))
     }
 }
 
@@ -81,6 +85,18 @@ package struct HeldName: Codable, Hashable, Sendable {
     package init(name: String, becomes: String? = nil) {
         self.name = name
         self.becomes = becomes
+    }
+}
+
+/// An address that new settings would take from a name that stays.
+package struct HeldAddress: Codable, Hashable, Sendable {
+    /// The name, with the dot at the end.
+    package let name: String
+    package let address: String
+
+    package init(name: String, address: String) {
+        self.name = name
+        self.address = address
     }
 }
 

@@ -98,7 +98,8 @@
  * @typedef {{steps: Step[]}} StepGroup
  * @typedef {{action: string, name: string, type: string, from: string[], to: string[]}} Step
  * @typedef {{name: string, type: string, reason: string}} Conflict
- * @typedef {{names: number, first: HeldName[]}} HeldSettings
+ * @typedef {{names: number, first: HeldName[], addresses?: HeldAddress[]}} HeldSettings
+ * @typedef {{name: string, address: string}} HeldAddress
  * @typedef {{name: string, becomes?: string}} HeldName
  * @typedef {{zones: AppliedZone[]}} ApplyAnswer
  * @typedef {{provider: string, zone: string, done: number, left: number,

@@ -21,8 +21,12 @@ export const planName = ({ provider, zone }) =>
 export function heldNames(held) {
   const rest = held.names - held.first.length;
   const rows = held.first.map(({ name, becomes }) => [undotted(name), undotted(becomes || 'none')]);
+  const lost = (held.addresses ?? []).map(({ name, address }) => [
+    undotted(name),
+    `stays, and loses ${address}`,
+  ]);
   return [
-    table(['Name', 'Becomes'], rows),
+    table(['Name', 'Becomes'], [...rows, ...lost]),
     andMore(rest),
   ];
 }
