@@ -69,14 +69,30 @@ test: dependencies ## Everything that a change must pass, with the programs of t
 .PHONY: test-long
 test-long: BUILD_PACKAGES += debhelper user-mode-linux
 test-long: servers tests $(PROGRAMS) ## The rest: 600 simulations, clients of updates, slow problems, more mutated inputs, recordings with pauses, user-mode Linux, fuzzers
-	@Tests/again --filter '$(call filter_of,$(LONG))'
+	@Tests/Servers/install long
+	@$(submake) --keep-going --jobs=2 $(LONG_PARTS) fuzz SECONDS=30
+
+# The longest starts first, so that the others run beside it.
+LONG_PARTS := long-inputs long-problems long-replays update-test long-month long-simulations long-layouts
+.PHONY: $(LONG_PARTS)
+
+long-inputs:
 	.build/servers/bin/python Tests/Servers/mutated_inputs.py --programs $(PIPAM_PROGRAMS) --rounds 10
+
+long-problems:
+	.build/servers/bin/python Tests/Servers/problems.py --slow
+
+long-replays:
+	.build/servers/bin/python Tests/Servers/host_replay.py --pauses
+
+long-month:
 	[ ! -x .build/servers/tofu/bin/tofu ] || .build/servers/bin/python Tests/Servers/tofu_month.py --whole
-	@$(submake) update-test
-	@$(submake) problem-test ARGS=--slow
-	@$(submake) replay-test ARGS=--pauses
-	@LAYOUTS=optional Tests/Layouts/run $(PIPAM_PROGRAMS)/pipam-observer
-	@$(submake) --jobs=2 fuzz SECONDS=30
+
+long-simulations:
+	Tests/again --filter '$(call filter_of,$(LONG))'
+
+long-layouts:
+	LAYOUTS=optional Tests/Layouts/run $(PIPAM_PROGRAMS)/pipam-observer
 
 .PHONY: layout-test
 layout-test: BUILD_PACKAGES += debhelper user-mode-linux
