@@ -186,6 +186,16 @@ actor Journal: StateMachine {
         }
     }
 
+    @Test func theLeadIsKnownWhenAReadIsAnswered() async throws {
+        for _ in 0..<100 {
+            let node = try node(1, of: 1)
+            try await running([node]) {
+                _ = try await node.host.readIndex()
+                #expect(node.host.status?.leader == node.id)
+            }
+        }
+    }
+
     @Test func snapshotsBoundTheLogAndBringALateReplicaUp() async throws {
         let shrink: (inout HostSettings) -> Void = {
             $0.snapshotEntries = 100

@@ -75,10 +75,14 @@ final class HostLoop {
     private func carryOut(isDue: Bool) throws(ConsensusError) {
         var isDue = isDue
         while let progress = try replica.process(send: outlet.send) {
+            if progress.changesLead || progress.changesConfiguration {
+                // First, since whoever is woken by a read or an entry may ask who leads.
+                outlet.publish(try replica.status())
+                isDue = true
+            }
             reads.answer(progress.reads)
             outlet.take(progress)
             hasNews = true
-            isDue = isDue || progress.changesLead || progress.changesConfiguration
         }
         guard isDue else { return }
         outlet.publish(try replica.status())
