@@ -36,18 +36,11 @@ extension AgentControl {
                 "this cluster cannot forget providers yet, since a member runs an older version",
                 remedy: "upgrade every member: pipamctl cluster members shows them")
         }
-        var answer = CleanAnswer(
-            isDryRun: request.dryRun, isPaused: await stateStore.read(\.isPublishingPaused))
+        var cleaning = Cleaning(request)
         if !request.forget {
-            let reconciler = try reconciler(for: name, ledger, cluster, interim: interim)
-            let report = await reconciler.perform(
-                PublishingRequest(.clean(only: nil, writes: !request.dryRun)))
-            answer = CleanAnswer(
-                isDryRun: request.dryRun, isPaused: answer.isPaused,
-                removed: report.zones.flatMap {
-                    $0.entries(at: name, onlyDone: !request.dryRun)
-                }, problems: report.cleaningProblems)
+            await cleaning.clean(try reconciler(for: name, ledger, cluster, interim: interim))
         }
+        let answer = cleaning.answer(isPaused: await stateStore.read(\.isPublishingPaused))
         if !request.dryRun, answer.problems.isEmpty {
             try await propose([.forgetProvider(name)])
         }

@@ -49,8 +49,12 @@ extension AgentControl {
                 $0.zone == request.zone || $0.zone + "." == request.zone
             }
             conflicts += plans.flatMap(\.conflicts)
+            guard !request.dryRun else { continue }
+            problems += report.zones.compactMap {
+                $0.skippedProblem(at: report.provider, verb: "changed", command: "the command")
+            }
             // The adopted records are no conflicts any more; this updates the provider's status.
-            if !request.dryRun { _ = await reconciler.perform(PublishingRequest(.show)) }
+            _ = await reconciler.perform(PublishingRequest(.show))
         }
         guard isKnown else {
             if let silent = problems.first {
@@ -126,6 +130,10 @@ extension AgentControl {
             written += report.written
             plans += report.zonePlans()
             problems += report.reportedProblems
+            guard !request.dryRun, report.failure == nil else { continue }
+            problems += report.zones.filter { $0.isApproved && $0.obstacle == nil }.compactMap {
+                $0.skippedProblem(at: report.provider, verb: "written", command: "pipam reconcile")
+            }
         }
         return ReconcileAnswer(
             isDryRun: request.dryRun, plans: plans, written: written, problems: problems)
@@ -152,27 +160,15 @@ extension AgentControl {
         // Reads the guests before pausing, so that nothing stays paused if reading fails.
         if request.collect { _ = try await collect() }
         if !request.dryRun { _ = try await setPublishing(isPaused: true) }
-        var (removed, released): ([EntryItem], [EntryItem]) = ([], [])
-        var problems: [ReportedProblem] = []
+        var cleaning = Cleaning(request)
         for reconciler in meant {
             let name = reconciler.name
             let only: Set<RecordSetKey>? =
                 request.collect
                 ? await stateStore.read { Set($0.wantedSets(for: name).keys) } : nil
-            var asked = PublishingRequest(.clean(only: only, writes: !request.dryRun))
-            asked.purges = request.purge ?? false
-            let report = await reconciler.perform(asked)
-            for zone in report.zones {
-                removed += zone.entries(at: name, onlyDone: !request.dryRun)
-                released += zone.entries(at: name, onlyDone: !request.dryRun, released: true)
-            }
-            problems += report.cleaningProblems
+            await cleaning.clean(reconciler, only: only)
         }
-        var answer = CleanAnswer(
-            isDryRun: request.dryRun, isPaused: await stateStore.read(\.isPublishingPaused),
-            removed: removed, problems: problems)
-        answer.released = released.isEmpty ? nil : released
-        return answer
+        return cleaning.answer(isPaused: await stateStore.read(\.isPublishingPaused))
     }
 }
 
@@ -189,39 +185,6 @@ extension ReportedProblem {
     init(conflict reason: String, of entry: String, at provider: String) {
         self.init(
             Problem(.providerConflict, .provider(provider), reason), about: "\(provider) \(entry)")
-    }
-}
-
-extension PublishingReport {
-    /// Problems that left some of our entries in place.
-    var cleaningProblems: [ReportedProblem] {
-        let failures = failure.map {
-            [ReportedProblem(Problem(.providerFailing, .provider(provider), error: $0))]
-        }
-        let left = zones.flatMap { zone in
-            let sets = (zone.plan?.conflicts ?? []).map { ("\($0.key)", $0.reason.description) }
-            let refused = zone.refused.sorted { $0.key < $1.key }.map { ("\($0.key)", $0.value) }
-            let objects = (zone.objects?.conflicts ?? []).map { ("\($0.object)", $0.reason) }
-            return (sets + refused + objects).map { name, reason in
-                ReportedProblem(conflict: reason, of: name, at: provider)
-            }
-        }
-        return (failures ?? []) + zones.compactMap(unfinished) + left
-    }
-
-    /// Reports a zone in which our entries could not all be removed; `nil` if they were.
-    private func unfinished(_ zone: ZoneReport) -> ReportedProblem? {
-        let subject = Problem.Subject.provider(provider, zone: zone.zone)
-        if let obstacle = zone.obstacle {
-            return ReportedProblem(Problem(.providerZoneBlocked, subject, error: obstacle))
-        }
-        let steps = zone.stepCount
-        guard failure != nil, steps > zone.written else { return nil }
-        return ReportedProblem(
-            Problem(
-                .providerFailing, subject,
-                "\(Wording.count(steps - zone.written, "entry", "entries")) not removed",
-                remedy: "run pipam clean again"))
     }
 }
 
