@@ -27,7 +27,6 @@ let lifecycle = Target.Dependency.product(
     name: "ServiceLifecycle", package: "swift-service-lifecycle")
 let unixSignals = Target.Dependency.product(
     name: "UnixSignals", package: "swift-service-lifecycle")
-let hummingbird = Target.Dependency.product(name: "Hummingbird", package: "hummingbird")
 let hummingbirdCore = Target.Dependency.product(
     name: "HummingbirdCore", package: "hummingbird")
 let httpTypes = Target.Dependency.product(name: "HTTPTypes", package: "swift-http-types")
@@ -154,7 +153,7 @@ let platform: [Target] = [
         swiftSettings: [compact]),
     part("Platform/HTTPClient", "OpenSSL", "Threads", "CCurl", "CJansson"),
     part(
-        "Platform/HTTPServer", "OpenSSL", "CSystemCalls", hummingbird, hummingbirdCore, httpTypes,
+        "Platform/HTTPServer", "OpenSSL", "CSystemCalls", hummingbirdCore, httpTypes,
         nioCore, nioPosix, log),
 ]
 

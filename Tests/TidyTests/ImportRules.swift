@@ -111,7 +111,7 @@ enum ImportRules {
         Target(
             .platform, "HTTPServer",
             nio.union([
-                "OpenSSL", "CSystemCalls", "Hummingbird", "HummingbirdCore", "HTTPTypes", "Logging",
+                "OpenSSL", "CSystemCalls", "HummingbirdCore", "HTTPTypes", "Logging",
             ])),
         Target(.system, "CLDNS"),
         Target(.system, "CIDN2"),
