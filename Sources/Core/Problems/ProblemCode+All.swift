@@ -425,7 +425,7 @@ extension ProblemCode {
     package static let twoHosts = Self(
         "two_hosts", .notice, .cluster,
         "With two members, nothing can be changed if one crashes.",
-        remedy: "add a witness on any third computer, see /usr/share/doc/pipam/CLUSTER.md.gz; a "
+        remedy: "add a witness on any third computer, see /usr/share/doc/pipam/CLUSTER.md; a "
             + "QDevice does not count"
     )
     package static let recordsLeftBehind = Self(

@@ -75,7 +75,7 @@ extension ConfigurationDecoder {
         guard paths.count == names.count else {
             for name in names where !section.has(name) && areNeeded {
                 reportMissing(
-                    section, name, "name the PEM file, see /usr/share/doc/pipam/FOREMAN.md.gz")
+                    section, name, "name the PEM file, see /usr/share/doc/pipam/FOREMAN.md")
             }
             return nil
         }

@@ -67,7 +67,7 @@ extension AgentControl {
             if facts.list.isEmpty, let reply = cluster.joinReply, reply.state == .refused {
                 return Problem(
                     .hostRemoved, .agent, "the cluster does not let this host in: \(reply.reason)",
-                    remedy: "see Add a host in /usr/share/doc/pipam/CLUSTER.md.gz")
+                    remedy: "see Add a host in /usr/share/doc/pipam/CLUSTER.md")
             }
             return Problem(
                 .hostRemoved, .agent,

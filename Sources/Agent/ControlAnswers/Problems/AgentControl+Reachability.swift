@@ -40,7 +40,7 @@ extension AgentControl {
             return networkRemedy(for: running)
                 + (rest.isEmpty ? "" : "; start \(rest.joined(separator: ", "))")
                 + "; if a host has lost its data_dir, see A lost host in "
-                + "/usr/share/doc/pipam/CLUSTER.md.gz"
+                + "/usr/share/doc/pipam/CLUSTER.md"
         }
         return "start the other voters: \(others.map(\.name).joined(separator: ", ")); pipamctl "
             + "cluster members --stale lists all. If they are lost for good, see pipamctl cluster "
