@@ -2,30 +2,39 @@
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
 
-# Debian packages that the build needs beside the Swift toolchain.
-BUILD_PACKAGES := libldns-dev libidn2-dev libssl-dev libcurl4-openssl-dev libjansson-dev libyaml-dev pkg-config \
-    golang-go golang-etcd-server-dev
+# Debian's packages: what the programs link, what the Swift toolchain needs, and all that a build needs.
+LIBRARIES := libldns-dev libidn2-dev libssl-dev libcurl4-openssl-dev libjansson-dev libyaml-dev
+TOOLCHAIN := binutils ca-certificates g++ libncurses6 libsqlite3-0 libxml2 tzdata
+BUILD_PACKAGES := $(LIBRARIES) $(TOOLCHAIN) pkg-config golang-go golang-etcd-server-dev
+# SwiftPM compiles all manifests again if any variable has changed, so it does not get those of make.
+# It leaves folders in TMPDIR. Huge pages save the compiler a tenth of its time.
+SWIFT := env $(addprefix -u ,MAKEFLAGS MFLAGS MAKELEVEL MAKEOVERRIDES MAKE_TERMOUT MAKE_TERMERR SHLVL \
+    OLDPWD ARGS DEMO FINAL JOBS ONLY PRODUCTS PIPAM_PROGRAMS) \
+    TMPDIR=$(CURDIR)/.build/tmp GLIBC_TUNABLES=glibc.malloc.hugetlb=1 swift
+DEBUG := $(SWIFT) build
 # Libraries that an `import Foundation` in a dependency would link: half of the program, ICU above
 # all. Nothing of ours needs them; if that changes, the link fails (decision 6).
 UNLINKED := Foundation FoundationInternationalization CoreFoundation _FoundationICU
 # No flag of the link may change what a program does: TOMLKit, for one, needs the tables for unwinding.
 # Debian wants all symbols bound at the start; equal sources make equal programs in any folder.
-RELEASE := swift build -c release --static-swift-stdlib --disable-local-rpath -Xswiftc -use-ld=lld \
+RELEASE := $(SWIFT) build -c release --static-swift-stdlib --disable-local-rpath -Xswiftc -use-ld=lld \
     -Xlinker -z -Xlinker now -Xcc -ffile-prefix-map=$(CURDIR)=. \
     $(addprefix -Xswiftc ,-file-prefix-map $(CURDIR)=.) $(foreach library,$(UNLINKED),\
     $(addprefix -Xswiftc ,-Xfrontend -disable-autolink-library -Xfrontend $(library)))
 LINTERS := eslint node-typescript python3-venv shellcheck
 SECONDS ?= 600
-# What tests are made of. Built by name: `--build-tests` would build the programs and tests of every
-# package that Package.swift names, more than a thousand files of C++ among them.
-TESTED := control-fixture log-child simulate zone-server pipamPackageTests
+# Products are built by name: `--build-tests` would build the programs and tests of every package that
+# Package.swift names, more than a thousand files of C++ among them.
+PRODUCTS := pipam pipamctl pipam-observer
 # The folder of the programs that tests start. With .build/debug no package is built.
 SHIPPED := .build/shipped
 export PIPAM_PROGRAMS ?= $(SHIPPED)
 PROGRAMS := $(if $(filter $(SHIPPED),$(PIPAM_PROGRAMS)),shipped,build)
 # The consensus engine: etcd's, as an archive that SwiftPM finds through pkg-config.
 ENGINE := .build/etcdraft
+ifeq ($(findstring $(CURDIR)/$(ENGINE),$(PKG_CONFIG_PATH)),)
 export PKG_CONFIG_PATH := $(CURDIR)/$(ENGINE)$(if $(PKG_CONFIG_PATH),:$(PKG_CONFIG_PATH))
+endif
 
 .PHONY: help
 help: ## List the targets
@@ -33,21 +42,22 @@ help: ## List the targets
 
 .PHONY: dependencies
 dependencies:
-	@missing=; for package in $(BUILD_PACKAGES); do \
-	    dpkg-query -W -f '$${db:Status-Status}' $$package 2>/dev/null | grep -qx installed \
-	        || missing="$$missing $$package"; \
-	done; \
-	if [ -n "$$missing" ]; then \
-	    echo "installing from Debian, with what they depend on (needs root):$$missing"; \
-	    as_root=; [ "$$(id -u)" = 0 ] || as_root=sudo; \
-	    $$as_root apt-get update -q && \
-	    $$as_root env DEBIAN_FRONTEND=noninteractive \
-	        apt-get install -y --no-install-recommends $$missing; \
-	fi
+	@tools/check-swift --early
+	@tools/install-packages $(BUILD_PACKAGES)
+	@tools/check-swift
+	@mkdir -p .build/tmp
+
+.PHONY: libraries
+libraries:
+	@tools/install-packages $(LIBRARIES)
 
 .PHONY: servers
-servers: dependencies
+servers: dependencies ## Install the servers that tests start; none is enabled as a service
 	@Tests/Servers/install
+
+.PHONY: fetch
+fetch: dependencies
+	@[ -f .build/workspace-state.json ] || $(SWIFT) package resolve
 
 .PHONY: engine
 engine: dependencies ## Build the consensus engine from Debian's etcd packages
@@ -55,32 +65,24 @@ engine: dependencies ## Build the consensus engine from Debian's etcd packages
 
 .PHONY: build
 build: dependencies engine ## Build the programs (debug)
-	swift build --product pipam
-	swift build --product pipamctl
-	swift build --product pipam-observer
+	@for product in $(PRODUCTS); do $(DEBUG) --product $$product || exit 1; done
 
 .PHONY: release
 release: dependencies engine ## Build the programs as they are shipped
-	$(RELEASE) --product pipam
-	$(RELEASE) --product pipamctl
-	$(RELEASE) --product pipam-observer
+	@for product in $(PRODUCTS); do $(RELEASE) --product $$product || exit 1; done
 
 .PHONY: deb
 deb: BUILD_PACKAGES += debhelper
-deb: release ## Build the Debian package into .build/packages
+deb: release ## Build the Debian package into .build/packages (FINAL=1: smaller, and debug symbols beside it)
 	@packaging/build
 
 .PHONY: shipped
 shipped: deb ## Unpack the programs of the package into .build/shipped, where tests find them
-	@rm -rf $(SHIPPED) && mkdir $(SHIPPED)
-	@dpkg-deb --fsys-tarfile .build/packages/pipam_*.deb | \
-	    tar -x -C $(SHIPPED) --strip-components=3 --wildcards './usr/*bin/pipam*'
-	@dpkg-deb --fsys-tarfile .build/packages/pipam_*.deb | \
-	    tar -x -C $(SHIPPED) --strip-components=4 ./usr/share/pipam/page
+	@packaging/unpack .build/packages/pipam_*.deb $(SHIPPED)
 
 .PHONY: downloads
 downloads: BUILD_PACKAGES += apt-utils gnupg
-downloads: dependencies ## Put the package of make deb, checksums and apt's files into .build/downloads
+downloads: dependencies ## Put the package of make deb, checksums and, with KEY, apt's files into .build/downloads
 	@[ -n "$(URL)" ] || { sed -n '2,4p' packaging/downloads; exit 2; }
 	@packaging/downloads '$(URL)' '$(KEY)' '$(TAG)'
 
@@ -107,14 +109,8 @@ vm-test: servers ## Try the package of make deb under systemd (SUITE=bookworm, O
 	@Tests/Package/run .build/packages/pipam_*.deb $(ONLY)
 
 .PHONY: demo
-demo: ## Show the main job on a made-up cluster (DEMO=keep stays up)
-	@echo "The demo installs what is missing of these, and starts no service:"
-	@echo "  to build pipam, from Debian: $(BUILD_PACKAGES)"
-	@echo "  to show it, from Debian: PowerDNS with SQLite, dig, Python"
-	@echo "  a simulated Proxmox, from PyPI into .build/servers: fakepve"
-	@Tests/Servers/install demo
-	@$(MAKE) --no-print-directory build
-	@.build/servers/bin/python Tests/Demo/demo.py
+demo: ## Show the main job on a made-up cluster (DEMO=keep stays up, PACKAGE=file.deb compiles nothing)
+	@Tests/Demo/run
 
 .PHONY: pictures
 pictures: servers build ## Save pictures of the demo's page in .build/pictures, and the README's in docs/
@@ -125,22 +121,22 @@ include Tests/rules.mk
 
 .PHONY: mixed-test
 mixed-test: servers ## One cluster of etcd 3.4 and 3.5 (OLD=pipam of Debian 12 NEW=of 13)
-	@[ -n "$(OLD)" ] && [ -n "$(NEW)" ] || { sed -n '2,20p' Tests/Servers/mixed_cluster.py; exit 2; }
-	.build/servers/bin/python Tests/Servers/mixed_cluster.py --old '$(OLD)' --new '$(NEW)'
+	@[ -n "$(OLD)" ] && [ -n "$(NEW)" ] || { sed -n '2,20p' Tests/Scenarios/upgrades/mixed_cluster.py; exit 2; }
+	.build/servers/bin/python Tests/Scenarios/upgrades/mixed_cluster.py --old '$(OLD)' --new '$(NEW)'
 
 .PHONY: upgrade-test
 upgrade-test: servers ## Upgrade a cluster under queries (OLD=pipam of the release before NEW=of this one)
-	@[ -n "$(OLD)" ] && [ -n "$(NEW)" ] || { sed -n '2,20p' Tests/Servers/upgrade_cluster.py; exit 2; }
-	.build/servers/bin/python Tests/Servers/upgrade_cluster.py --old '$(OLD)' --new '$(NEW)'
+	@[ -n "$(OLD)" ] && [ -n "$(NEW)" ] || { sed -n '2,20p' Tests/Scenarios/upgrades/upgrade_cluster.py; exit 2; }
+	.build/servers/bin/python Tests/Scenarios/upgrades/upgrade_cluster.py --old '$(OLD)' --new '$(NEW)'
 
 .PHONY: netbox-test
 netbox-test: BUILD_PACKAGES += debhelper
 netbox-test: servers engine $(PROGRAMS) ## Show guests at a real NetBox (ARGS="--guests 60 --rounds 5" for less)
-	PIPAM_TESTS=NetBoxTests swift build --product pipamPackageTests
+	PIPAM_TESTS=NetBoxTests $(DEBUG) --product pipamPackageTests
 	Tests/NetBox/server swift test --skip-build --no-parallel --filter '^NetBoxTests\.'
-	Tests/NetBox/server .build/servers/bin/python Tests/Servers/netbox_guests.py \
+	Tests/NetBox/server .build/servers/bin/python Tests/Scenarios/ipam/netbox_guests.py \
 	    --program $(PIPAM_PROGRAMS)/pipam $(ARGS)
-	.build/servers/bin/python Tests/Servers/ipam_servers.py --program $(PIPAM_PROGRAMS)/pipam
+	.build/servers/bin/python Tests/Scenarios/ipam/ipam_servers.py --program $(PIPAM_PROGRAMS)/pipam
 
 .PHONY: bench
 bench: BENCHED := $(if $(filter netbox,$(ONLY)),netbox-bench,collect-bench powerdns-bench netbox-bench \
@@ -170,7 +166,7 @@ soak: servers engine ## Change a zone a million times under queries and transfer
 .PHONY: simulate
 simulate: engine ## Simulate clusters (SEEDS=n from FIRST=n on, NODES=3|5, KIND=elections, or one SEED=n)
 	$(RELEASE) --product simulate
-	@Tests/Simulate/run .build/release/simulate $(if $(NODES),--nodes $(NODES)) \
+	@Tests/Simulation/simulate/run .build/release/simulate $(if $(NODES),--nodes $(NODES)) \
 	    $(if $(KIND),--kind $(KIND)) \
 	    $(if $(SEED),--first $(SEED) --seeds 1,--first $(or $(FIRST),0) --seeds $(or $(SEEDS),500))
 

@@ -33,10 +33,15 @@ let httpTypes = Target.Dependency.product(name: "HTTPTypes", package: "swift-htt
 let argumentParser = Target.Dependency.product(
     name: "ArgumentParser", package: "swift-argument-parser")
 
+/// A target has the name of its folder.
+func targetName(_ folder: String) -> String {
+    folder.split(separator: "/").suffix(1).joined()
+}
+
 /// A small target in its folder below Sources: "Serve/Control".
 func part(_ folder: String, _ dependencies: Target.Dependency...) -> Target {
     .target(
-        name: String(folder.drop { $0 != "/" }.dropFirst()), dependencies: dependencies,
+        name: targetName(folder), dependencies: dependencies,
         path: "Sources/\(folder)", swiftSettings: small)
 }
 
@@ -265,27 +270,27 @@ let programs: [Target] = [
         path: "Sources/Programs/pipam-observer", swiftSettings: small),
 ]
 
-/// Tests in the folder of their name below Tests.
+/// Tests in their folder below Tests: "Core/ZonesTests".
 func suite(
-    _ name: String, _ dependencies: Target.Dependency..., exclude: [String] = []
+    _ folder: String, _ dependencies: Target.Dependency..., exclude: [String] = []
 ) -> Target {
     .testTarget(
-        name: name, dependencies: dependencies, exclude: exclude, swiftSettings: strict)
+        name: targetName(folder), dependencies: dependencies, path: "Tests/\(folder)",
+        exclude: exclude, swiftSettings: strict)
 }
 
 let tests: [Target] = [
     .target(
         name: "TestSupport", dependencies: ["Inventory", "Planning", "Records", "Zones"],
-        path: "Tests/Support", swiftSettings: strict),
-    suite("ProblemsTests", "Problems"),
-    suite("InventoryTests", "Inventory", "TestSupport"),
-    suite("PlanningTests", "Inventory", "Planning", "Records", "ClusterState", "TestSupport"),
-    suite("WebServingTests", "WebServing", "Control"),
-    suite("PageTests", "TestServers"),
-    suite("RecordsTests", "Inventory", "Records"),
-    suite("ZonesTests", "Inventory", "Planning", "Records", "Zones", "TestSupport"),
+        path: "Tests/Support/TestSupport", swiftSettings: strict),
+    suite("Core/ProblemsTests", "Problems"),
+    suite("Core/InventoryTests", "Inventory", "TestSupport"),
+    suite("Core/PlanningTests", "Inventory", "Planning", "Records", "ClusterState", "TestSupport"),
+    suite("Serve/WebServingTests", "WebServing", "Control"),
+    suite("Core/RecordsTests", "Inventory", "Records"),
+    suite("Core/ZonesTests", "Inventory", "Planning", "Records", "Zones", "TestSupport"),
     suite(
-        "ClusterStateTests", "Inventory", "Planning", "Records", "Zones", "ClusterState",
+        "Core/ClusterStateTests", "Inventory", "Planning", "Records", "Zones", "ClusterState",
         "TestSupport"),
     // Hosts, a log and a small cluster for the tests of the agent's targets.
     .target(
@@ -293,81 +298,90 @@ let tests: [Target] = [
         dependencies: [
             "Documents", "ConfigurationFiles", "NodeEnrolment", "StateStorage", "GuardedFiles",
             "Inventory", "ClusterState", "Consensus", "OpenSSL",
-        ], path: "Tests/AgentSupport",
+        ], path: "Tests/Support/AgentTestSupport",
         swiftSettings: strict),
     suite(
-        "ConfigurationFilesTests", "Documents", "ConfigurationKeys", "ConfigurationFiles",
+        "Agent/ConfigurationFilesTests", "Documents", "ConfigurationKeys", "ConfigurationFiles",
         "Inventory", "DNSWire", "TestSupport", "AgentTestSupport"),
     suite(
-        "NodeEnrolmentTests", "Documents", "ConfigurationFiles", "NodeEnrolment", "GuardedFiles",
+        "Agent/NodeEnrolmentTests", "Documents", "ConfigurationFiles", "NodeEnrolment",
+        "GuardedFiles",
         "Inventory", "ClusterState", "OpenSSL", "AgentTestSupport"),
     suite(
-        "StateStorageTests", "StateStorage", "GuardedFiles", "Inventory", "Records", "Zones",
+        "Agent/StateStorageTests", "StateStorage", "GuardedFiles", "Inventory", "Records", "Zones",
         "ClusterState", "Consensus", "Control", "ControlText", "ControlServing", "OpenSSL",
         "AgentTestSupport", log),
     suite(
-        "AddressAllocationTests", "StateStorage", "AddressAllocation", "Inventory", "Planning",
+        "Agent/AddressAllocationTests", "StateStorage", "AddressAllocation", "Inventory",
+        "Planning",
         "ClusterState", "Threads", "AgentTestSupport", log),
     suite(
-        "AgentStatusTests", "Problems", "Control", "ConfigurationFiles", "AgentStatus", "Inventory",
+        "Agent/AgentStatusTests", "Problems", "Control", "ConfigurationFiles", "AgentStatus",
+        "Inventory",
         "Planning", "Records", "Zones", "ClusterState", "PeerConnections", "Nameserver", "OpenSSL",
         "AgentTestSupport", "TestServers"),
     suite(
-        "ClusterMembershipTests", "Problems", "ConfigurationFiles", "NodeEnrolment", "StateStorage",
+        "Agent/ClusterMembershipTests", "Problems", "ConfigurationFiles", "NodeEnrolment",
+        "StateStorage",
         "ClusterMembership", "Inventory", "ClusterState", "Consensus", "AgentTestSupport", log),
     suite(
-        "ZonePublishingTests", "Documents", "ConfigurationFiles", "StateStorage", "AgentStatus",
+        "Agent/ZonePublishingTests", "Documents", "ConfigurationFiles", "StateStorage",
+        "AgentStatus",
         "ClusterMembership", "ZonePublishing", "Inventory", "Planning", "Records", "Zones",
         "ClusterState", "Consensus", "Nameserver", "PowerDNS", "DynamicUpdate", "HTTPClient",
         "DNSWire", "Threads", "AgentTestSupport", "TestServers", log),
     suite(
-        "GuestObservationTests", "Problems", "ConfigurationFiles", "StateStorage", "AgentStatus",
+        "Agent/GuestObservationTests", "Problems", "ConfigurationFiles", "StateStorage",
+        "AgentStatus",
         "ClusterMembership", "GuestObservation", "ProxmoxGuests", "Inventory", "Records", "Zones",
         "ClusterState", "Proxmox", "HostNetwork", "ControlAnswers", "TestSupport",
         "AgentTestSupport", log),
-    suite("ProvisioningTests", "Provisioning", "Inventory", "ClusterState", "SmartProxy"),
+    suite("Agent/ProvisioningTests", "Provisioning", "Inventory", "ClusterState", "SmartProxy"),
     suite(
-        "ControlAnswersTests", "Problems", "StateStorage", "AgentStatus", "ZonePublishing",
+        "Agent/ControlAnswersTests", "Problems", "StateStorage", "AgentStatus", "ZonePublishing",
         "ControlAnswers", "Inventory", "Planning", "Records", "Zones", "ClusterState", "Proxmox",
         "Consensus", "Nameserver", "Control", "ControlText", "ControlServing", "TerminalText",
         "ControlCommands", "AgentTestSupport", log),
     suite(
-        "ControlCommandsTests", "Problems", "StateStorage", "AgentStatus", "ZonePublishing",
+        "Agent/ControlCommandsTests", "Problems", "StateStorage", "AgentStatus", "ZonePublishing",
         "ControlAnswers", "ControlCommands", "Inventory", "Planning", "Records", "Zones",
         "ClusterState", "Signing", "Control", "ControlText", "ControlServing", "OpenSSL", "Threads",
         "AgentTestSupport", "TestServers", log),
     suite(
-        "PipamAgentTests", "Problems", "Documents", "ConfigurationKeys", "ConfigurationFiles",
+        "Agent/PipamAgentTests", "Problems", "Documents", "ConfigurationKeys", "ConfigurationFiles",
         "StateStorage", "AgentStatus", "ClusterMembership", "GuestObservation", "PipamAgent",
         "Inventory", "Records", "Zones", "ClusterState", "Proxmox", "Nameserver", "HTTPClient",
         "DNSWire", "AgentTestSupport", log, lifecycle),
     suite("TidyTests"),
     // Appends to a log until it is killed.
     .executableTarget(
-        name: "log-child", dependencies: ["Consensus"], path: "Tests/LogChild",
+        name: "log-child", dependencies: ["Consensus"], path: "Tests/Support/log-child",
         swiftSettings: strict),
-    suite("ConsensusTests", "Consensus", "log-child", log),
-    suite("OpenSSLTests", "OpenSSL"),
+    suite("Agree/ConsensusTests", "Consensus", "log-child", log),
+    suite("Platform/OpenSSLTests", "OpenSSL"),
     suite(
-        "PeerConnectionsTests", "Inventory", "Consensus", "PeerConnections", "OpenSSL",
+        "Agree/PeerConnectionsTests", "Inventory", "Consensus", "PeerConnections", "OpenSSL",
         "TestServers", log, nioCore, nioPosix),
     suite(
-        "SigningTests", "Inventory", "Records", "Zones", "Signing", "OpenSSL", "TestServers",
+        "Publish/SigningTests", "Inventory", "Records", "Zones", "Signing", "OpenSSL",
+        "TestServers",
         "TestSupport"),
-    suite("InternationalNamesTests", "InternationalNames"),
-    suite("ThreadsTests", "Threads"),
-    suite("DNSWireTests", "DNSWire", "TestSupport"),
+    suite("Platform/InternationalNamesTests", "InternationalNames"),
+    suite("Platform/ThreadsTests", "Threads"),
+    suite("Platform/DNSWireTests", "DNSWire", "TestSupport"),
     suite(
-        "NameserverTests", "Inventory", "Records", "Zones", "Nameserver", "HTTPClient", "OpenSSL",
+        "Publish/NameserverTests", "Inventory", "Records", "Zones", "Nameserver", "HTTPClient",
+        "OpenSSL",
         "DNSWire", "DnstapMessages", "TestServers", "TestSupport", "zone-server", protobuf),
     // Our zones at other people's servers.
     suite(
-        "TransferTests", "Inventory", "Records", "Zones", "Nameserver", "OpenSSL", "DNSWire",
+        "Publish/TransferTests", "Inventory", "Records", "Zones", "Nameserver", "OpenSSL",
+        "DNSWire",
         "TestServers", "TestSupport"),
     // The name server alone, for comparisons with others.
     .target(
         name: "RecordFiles", dependencies: ["Inventory", "Records", "Zones"],
-        path: "Tests/RecordFiles",
+        path: "Tests/Support/RecordFiles",
         swiftSettings: strict),
     .executableTarget(
         name: "zone-server",
@@ -375,64 +389,67 @@ let tests: [Target] = [
             "Inventory", "Records", "Zones", "Nameserver", "Signing", "DNSWire", "CSystemCalls",
             "RecordFiles", "TestSupport",
         ],
-        path: "Tests/ZoneServer", swiftSettings: strict),
+        path: "Tests/Support/zone-server", swiftSettings: strict),
     // Starts the servers that tests run against: Debian's, and the scripts of Tests/Servers.
     .target(
-        name: "TestServers", dependencies: ["HTTPClient"], path: "Tests/TestServers",
+        name: "TestServers", dependencies: ["HTTPClient"], path: "Tests/Support/TestServers",
         swiftSettings: strict),
-    suite("HTTPClientTests", "HTTPClient", "OpenSSL", "TestServers"),
+    suite("Platform/HTTPClientTests", "HTTPClient", "OpenSSL", "TestServers"),
     suite(
-        "ProxmoxTests", "Problems", "Proxmox", "ProxmoxGuests", "Inventory", "HTTPClient",
+        "Observe/ProxmoxTests", "Problems", "Proxmox", "ProxmoxGuests", "Inventory", "HTTPClient",
         "TestServers",
         exclude: ["Fixtures"]),
     suite(
-        "HostNetworkTests", "ProxmoxGuests", "Inventory", "HostNetwork", "CNetlink", "TestServers",
+        "Observe/HostNetworkTests", "ProxmoxGuests", "Inventory", "HostNetwork", "CNetlink",
+        "TestServers",
         "TestSupport",
         exclude: ["Dumps"]),
     suite(
-        "PowerDNSTests", "ForeignZones", "Inventory", "Planning", "Records", "PowerDNS",
+        "Publish/PowerDNSTests", "ForeignZones", "Inventory", "Planning", "Records", "PowerDNS",
         "HTTPClient", "TestServers", "TestSupport"),
     suite(
-        "NetBoxTests", "NetBox", "ForeignInventory", "Inventory", "Planning", "HTTPClient",
+        "Publish/NetBoxTests", "NetBox", "ForeignInventory", "Inventory", "Planning", "HTTPClient",
         "TestServers"),
-    suite("PHPIPAMTests", "Inventory", "Planning", "PHPIPAM", "HTTPClient", "TestServers"),
-    suite("ForeignZonesTests", "ForeignZones", "Inventory", "Planning", "Records", "TestSupport"),
+    suite("Publish/PHPIPAMTests", "Inventory", "Planning", "PHPIPAM", "HTTPClient", "TestServers"),
     suite(
-        "DynamicUpdateTests", "ForeignZones", "Inventory", "Planning", "Records", "DynamicUpdate",
+        "Publish/ForeignZonesTests", "ForeignZones", "Inventory", "Planning", "Records",
+        "TestSupport"),
+    suite(
+        "Publish/DynamicUpdateTests", "ForeignZones", "Inventory", "Planning", "Records",
+        "DynamicUpdate",
         "HTTPClient", "DNSWire", "TestSupport", "TestServers"),
     suite(
-        "WebhookTests", "Inventory", "Planning", "Records", "Webhook", "HTTPClient", "TestServers"),
+        "Publish/WebhookTests", "Inventory", "Planning", "Records", "Webhook", "HTTPClient",
+        "TestServers"),
     // The control API with a fake agent behind it.
     .executableTarget(
         name: "control-fixture", dependencies: ["Control", "ControlServing", log],
-        path: "Tests/ControlFixture", swiftSettings: strict),
-    suite("ResolverSetupTests", "Control", "ResolverSetup"),
+        path: "Tests/Support/control-fixture", swiftSettings: strict),
+    suite("Serve/ResolverSetupTests", "Control", "ResolverSetup"),
     suite(
-        "ControlTests", "Control", "ControlText", "ControlServing", "HTTPClient", "HTTPServer",
+        "Serve/ControlTests", "Control", "ControlText", "ControlServing", "HTTPClient",
+        "HTTPServer",
         "TerminalText", "CSystemCalls", "TestServers", "control-fixture", log),
     // Foreman's requests, with a made-up cluster behind them.
     suite(
-        "SmartProxyTests", "SmartProxy", "Inventory", "HTTPServer", "HTTPClient", "OpenSSL",
+        "Serve/SmartProxyTests", "SmartProxy", "Inventory", "HTTPServer", "HTTPClient", "OpenSSL",
         "TestServers", log),
     // What `pipamctl setup` does to a host, and the manual against the programs.
     suite(
-        "SetupTests", "Control", "pipamctl", "TestServers", argumentParser,
-        exclude: ["pveum", "proxmox_host.py", "three_hosts"]),
-    // Many agents, and what befalls them.
-    suite("ClusterTests", "HTTPClient", "TestServers"),
+        "Programs/SetupTests", "Control", "pipamctl", "TestServers", argumentParser),
     // The whole cluster in one process, with virtual time and everything that can go wrong.
     .target(
         name: "Simulation",
         dependencies: [
             "Inventory", "Records", "Zones", "ClusterState", "Consensus", "TestSupport",
         ],
-        path: "Tests/Simulation", swiftSettings: strict),
+        path: "Tests/Simulation/Simulation", swiftSettings: strict),
     .executableTarget(
-        name: "simulate", dependencies: ["Simulation"], path: "Tests/Simulate",
+        name: "simulate", dependencies: ["Simulation"], path: "Tests/Simulation/simulate",
         exclude: ["run"], swiftSettings: strict),
-    suite("SimulationTests", "Simulation", "simulate", "TestSupport"),
+    suite("Simulation/SimulationTests", "Simulation", "simulate", "TestSupport"),
     // Whole programs against real ones.
-    suite("IntegrationTests", "HTTPClient", "TestServers"),
+    suite("Programs/IntegrationTests", "HTTPClient", "TestServers"),
 ]
 
 /// `PIPAM_TESTS=ZonesTests,InventoryTests` leaves all other tests out.

@@ -2,10 +2,13 @@
 """Shows the main job: a Proxmox cluster of three nodes with an agent on each, a PowerDNS server
 and dig; then the leader's agent is killed.
 
+The story goes to standard output; what is checked beside it, and all logs, go to the file LOG.
+
 Run by `make demo`. Everything listens on loopback; DEMO=keep leaves it running until Ctrl-C, and
 prints a link to the page. DEMO=pictures saves pictures of that page in .build/pictures.
 """
 
+import contextlib
 import json
 import os
 import pathlib
@@ -16,6 +19,7 @@ import subprocess
 import sys
 import tempfile
 import time
+import traceback
 import urllib.parse
 import urllib.request
 
@@ -30,7 +34,8 @@ HERE = pathlib.Path(__file__).resolve().parent
 PIPAM = pathlib.Path(os.environ.get('PIPAM', ROOT / '.build/debug/pipam'))
 PIPAMCTL = PIPAM.with_name('pipamctl')
 PYTHON = ROOT / '.build/servers/bin/python'
-ANSWER_DEADLINE = 30.0
+LOG = ROOT / '.build/logs/demo-cluster.log'
+ANSWER_DEADLINE = 60.0
 NODES = ['pve1', 'pve2', 'pve3']
 # What an operator has prepared at PowerDNS: the zones, and a record of his own.
 ZONES = ['lab.example.', '0.10.in-addr.arpa.', '2.0.192.in-addr.arpa.', '8.b.d.0.1.0.0.2.ip6.arpa.']
@@ -107,6 +112,15 @@ def wait_until(what, look):
             return seen, time.monotonic() - started
         time.sleep(0.02)
     sys.exit('demo: {0}: not within {1:.0f} s'.format(what, ANSWER_DEADLINE))
+
+
+def aside():
+    """Within this, what is printed goes to the log."""
+    return contextlib.redirect_stdout(sys.stderr)
+
+
+def chapter(title):
+    print('== {0}\n'.format(title), flush=True)
 
 
 # Queries with dig.
@@ -187,7 +201,8 @@ class Processes:
         self.running = []
 
     def start(self, *command, **options):
-        process = subprocess.Popen([str(word) for word in command], **options)
+        process = subprocess.Popen([str(word) for word in command],
+                                   **{'stderr': sys.stderr, **options})
         self.running.append(process)
         return process
 
@@ -236,7 +251,8 @@ class Node:
     def run(self, verb):
         """Runs a verb of pipam that ends by itself."""
         print('{0}$ pipam {1}'.format(self.name, verb), flush=True)
-        subprocess.run([PIPAM, verb, '--config', self.configuration], check=True, timeout=60)
+        subprocess.run([PIPAM, verb, '--config', self.configuration], check=True, timeout=60,
+                       stdout=sys.stderr, stderr=sys.stderr)
 
     def start(self):
         print('{0}$ pipam run'.format(self.name), flush=True)
@@ -329,22 +345,22 @@ def compare_with_powerdns(node, powerdns):
         by_hand |= theirs - ours
     if {line[0] for line in by_hand} != {PRINTER['name']}:
         sys.exit('demo: PowerDNS has {0}'.format(sorted(by_hand)))
-    print('All records of guests in {0} zones are at both servers; only {1} is at PowerDNS '
-          'alone.\n'.format(len(ZONES), PRINTER['name']), flush=True)
+    print("PowerDNS has all guests' records. {0}, made there by hand, is untouched.\n".format(
+        PRINTER['name'].rstrip('.')), flush=True)
 
 
 # The steps of the demonstration.
 
 
 def start_agents(nodes):
-    print('Three agents, one per node, with short timers: heartbeat {0} ms, election {1} s\n'.format(
-        HEARTBEAT_MILLISECONDS, ELECTION_MILLISECONDS // 1000))
     (nodes[0].directory / 'shared').mkdir(0o700)
     for node in nodes:
         node.run('enroll')
         print()
     for node in nodes:
         node.start()
+        # Two guests are called web1; that of the first node is to have the name.
+        wait_for(node.port, 'web1.lab.example', 'A')
     print()
     # Each node reports its own guests, and every node answers for all of them.
     for node in nodes:
@@ -352,44 +368,41 @@ def start_agents(nodes):
             wait_for(node.port, guest, 'A')
     wait_until('three voters', lambda: nodes[0].voters() == len(nodes))
     wait_until_equal(nodes)
-    print(nodes[0].log.read_text())
     nodes[0].control('cluster', 'members')
 
 
 def ask_for_names(nodes):
     first, second, third = nodes
+    first.control('guest', 'list', '--columns', 'vmid,node,status,name,published-name,address')
+    print('Where a guest has no name, as the second web1, pipamctl guest show says why.\n')
     show(first.port, 'web1.lab.example', 'A')
-    show(second.port, 'web1.lab.example', 'AAAA')
     show(third.port, '-x', '10.0.5.11')
-    show(first.port, '-x', '2001:db8:7::53')
-    show(second.port, 'www.lab.example', 'A')
-    show(third.port, 'shop.lab.example', 'A')
+    with aside():
+        show(second.port, 'web1.lab.example', 'AAAA')
+        show(first.port, '-x', '2001:db8:7::53')
+        show(second.port, 'www.lab.example', 'A')
+        show(third.port, 'shop.lab.example', 'A')
 
 
 def show_powerdns(node, powerdns):
-    """Shows the first plan, applies it, and compares both servers."""
+    """Applies the first plan, and compares both servers."""
     wait_until('a plan', lambda: 'create' in node.call('plan', 'show').stdout)
-    print('PowerDNS {0} has the same zones; one has a record made by hand:\n'.format(
-        powerdns.version))
-    show(powerdns.port, 'lab.example', 'AXFR')
-    node.control('plan', 'show', '--zone', 'lab.example.')
+    with aside():
+        show(powerdns.port, 'lab.example', 'AXFR')
+        node.control('plan', 'show', '--zone', 'lab.example.')
     node.control('plan', 'apply')
-    show(powerdns.port, 'lab.example', 'AXFR')
+    show(powerdns.port, 'fresh.lab.example', 'A')
     compare_with_powerdns(node, powerdns)
 
 
-def create_container(api, node, vmid, name, address, nodes, powerdns):
-    print('A container is created on {0} through the Proxmox API ...'.format(node.name), flush=True)
-    domain = name + '.lab.example'
+def create_container(api, node, vmid, name, address, nodes):
+    print('The container "{0}" is created on {1} ...'.format(name, node.name), end=' ', flush=True)
     started = time.monotonic()
     api.create_container(node.name, vmid, name, address)
     for other in nodes:
-        answer, _ = wait_for(other.port, domain, 'A')
-        print('... and {0} answered dig {1:.2f} s later'.format(
-            other.name, time.monotonic() - started))
-    wait_for(powerdns.port, domain, 'A')
-    print('... and PowerDNS {0:.2f} s later:'.format(time.monotonic() - started))
-    print(answer, flush=True)
+        wait_for(other.port, name + '.lab.example', 'A')
+    print('and {0} hosts answer for it {1:.1f} s later.'.format(
+        len(nodes), time.monotonic() - started))
 
 
 def claim(node, key):
@@ -400,34 +413,38 @@ def lose_the_leader(nodes, api, powerdns):
     """Kills the leader's agent, and returns its node."""
     leader = leader_of(nodes)
     left = [node for node in nodes if node is not leader]
-    claim(left[0], 'bc:24:11:00:09:01')
     print('$ kill -9 {0}    # the agent of {1}, which leads'.format(leader.agent.pid, leader.name))
     leader.kill()
     killed = time.monotonic()
-    for node in left:
-        show(node.port, 'web1.lab.example', 'A')
-    print('Both answered within {0:.2f} s of the kill. Addresses are claimed on:\n'.format(
-        time.monotonic() - killed))
-    claim(left[1], 'bc:24:11:00:09:02')
-    print('The claim was there {0:.2f} s after the kill, which includes the election.\n'.format(
-        time.monotonic() - killed))
-    leader_of(left).control('cluster', 'status')
-    create_container(api, left[0], 301, 'later', '10.0.5.98', left, powerdns)
-    compare_with_powerdns(left[0], powerdns)
+    with aside():
+        for node in left:
+            show(node.port, 'web1.lab.example', 'A')
+        answered = time.monotonic() - killed
+        claim(left[1], 'bc:24:11:00:09:02')
+        claimed = time.monotonic() - killed
+        leader_of(left).control('cluster', 'status')
+    print('The other two have answered dig after {0:.2f} s, and given out an address after {1:.1f} s.'
+          .format(answered, claimed))
+    create_container(api, left[0], 301, 'later', '10.0.5.98', left)
+    wait_for(powerdns.port, 'later.lab.example', 'A')
+    wait_for(powerdns.port, '-x', '10.0.5.98')
+    with aside():
+        compare_with_powerdns(left[0], powerdns)
+    print('PowerDNS has it too.\n')
     return leader
 
 
 def bring_back(lost, nodes):
-    print('{0} comes back ...'.format(lost.name))
     started = time.monotonic()
     lost.start()
-    answer, _ = wait_for(lost.port, 'later.lab.example', 'A')
+    wait_for(lost.port, 'later.lab.example', 'A')
     wait_until_equal(nodes)
-    print('... and {0:.2f} s later answers like the others, at the same serials:'.format(
-        time.monotonic() - started))
-    print(answer)
-    lost.control('address', 'list')
-    lost.control('cluster', 'members')
+    print('After {0:.1f} s, {1} has caught up:'.format(time.monotonic() - started, lost.name))
+    show(lost.port, 'later.lab.example', 'A')
+    with aside():
+        lost.control('address', 'list')
+        lost.control('cluster', 'members')
+        lost.control('status')
 
 
 def fill_the_house(node, cluster):
@@ -452,17 +469,27 @@ def run(directory, processes):
     nodes = [Node(name, directory, processes) for name in NODES]
     for node in nodes:
         node.configure(cluster, powerdns)
-    print('A Proxmox cluster of three nodes answers at {0}\n'.format(cluster['url']))
-    nodes[0].run('output')
-    start_agents(nodes)
+    print('\nThree agents run on a simulated Proxmox cluster, with short timers: an election takes '
+          '{0} s.'.format(ELECTION_MILLISECONDS // 1000))
+    print('They poll its API every few seconds; a real host tells them of changes at once.\n',
+          flush=True)
+    with aside():
+        nodes[0].run('output')
+        start_agents(nodes)
+    chapter('Guests have names, forward and reverse, on every host')
     ask_for_names(nodes)
-    show_powerdns(nodes[0], powerdns)
+    chapter('A new guest gets its own')
     api = ProxmoxAPI(cluster)
-    create_container(api, nodes[1], 300, 'fresh', '10.0.5.99', nodes, powerdns)
-    lost = lose_the_leader(nodes, api, powerdns)
-    bring_back(lost, nodes)
-    lost.control('status')
-    fill_the_house(nodes[0], cluster)
+    create_container(api, nodes[1], 300, 'fresh', '10.0.5.99', nodes)
+    show(nodes[2].port, 'fresh.lab.example', 'A')
+    chapter('A claim gets an address that nobody has')
+    claim(next(node for node in nodes if node is not leader_of(nodes)), 'bc:24:11:00:09:01')
+    chapter('PowerDNS {0} follows, once you approve the first plan'.format(powerdns.version))
+    show_powerdns(nodes[0], powerdns)
+    chapter('A host dies, and comes back')
+    bring_back(lose_the_leader(nodes, api, powerdns), nodes)
+    with aside():
+        fill_the_house(nodes[0], cluster)
 
     if os.environ.get('DEMO') == 'pictures':
         household.save_pictures(nodes[0].serve_page(), ROOT / '.build/pictures')
@@ -479,21 +506,31 @@ def run(directory, processes):
         return
     for node in nodes:
         node.stop()
-    print('The agents stopped cleanly.')
+    print('The agents stopped cleanly. make demo DEMO=keep leaves them running, with the page.')
 
 
 def main():
-    with tempfile.TemporaryDirectory(prefix='pipam-demo-') as name:
+    for number in (signal.SIGTERM, signal.SIGHUP):
+        signal.signal(number, signal.default_int_handler)
+    LOG.parent.mkdir(parents=True, exist_ok=True)
+    with (tempfile.TemporaryDirectory(prefix='pipam-demo-') as name,
+          open(LOG, 'w', buffering=1, encoding='utf-8') as file, contextlib.redirect_stderr(file)):
         directory = pathlib.Path(name)
+        # The servers' own temporary files go with it, however they end.
+        os.environ['TMPDIR'] = name
         processes = Processes()
         try:
             run(directory, processes)
-        except BaseException:
-            for log in sorted(directory.glob('*.log')):
-                sys.stderr.write('{0}:\n{1}'.format(log.name, log.read_text()))
-            raise
+        except KeyboardInterrupt:
+            sys.exit(130)
+        except (Exception, SystemExit) as error:
+            traceback.print_exc()
+            sys.exit('{0}\nThe demo has failed. The logs are in {1}.'.format(error, LOG))
         finally:
+            signal.signal(signal.SIGINT, signal.SIG_IGN)
             processes.stop()
+            for log in sorted(directory.glob('*.log')):
+                file.write('{0}:\n{1}'.format(log.name, log.read_text()))
 
 
 main()

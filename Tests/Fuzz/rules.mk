@@ -64,7 +64,7 @@ fuzz-answer: fuzz-wire fuzz-core
 	    -emit-module-path .build/fuzz/modules/Nameserver.swiftmodule -c -o .build/fuzz/modules/Nameserver.o \
 	    $(FUZZ_ANSWER)
 	$(FUZZ) -I .build/fuzz/modules $(FUZZ_C) -I Tests/Fuzz/CKnot -o .build/fuzz/answer Tests/Fuzz/AnswerFuzz.swift \
-	    $(addprefix Tests/NameserverTests/,TestZones.swift MadeSignatures.swift) \
+	    $(addprefix Tests/Publish/NameserverTests/,TestZones.swift MadeSignatures.swift) \
 	    $(patsubst %,.build/fuzz/modules/%.o,$(FUZZ_CORE) DNSWire Nameserver Memory hmac) \
 	    -lldns -lknot -lcrypto
 	.build/fuzz/answer $(FUZZ_RUN) -max_len=600 .build/fuzz/answers Tests/Fuzz/Seeds/answer

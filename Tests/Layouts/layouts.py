@@ -340,10 +340,11 @@ def neighbours(program):
 def listening(program):
     """What is heard behind a VLAN-aware bridge, with the agent that lies beside the observer."""
     socket.sethostname("pve1")
-    script = os.path.join(os.path.dirname(__file__), "../Servers/host_listening.py")
+    script = os.path.join(os.path.dirname(__file__), "../Scenarios/hosts/host_listening.py")
     done = subprocess.run(
         [sys.executable, script, "vlans"], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
-        env=dict(os.environ, TMPDIR="/run", PIPAM_PROGRAMS=os.path.dirname(program)))
+        env=dict(os.environ, TMPDIR="/run", PIPAM_PROGRAMS=os.path.dirname(program),
+                 PYTHONPATH=os.path.join(os.path.dirname(__file__), "../Servers")))
     print(f"{'WRONG' if done.returncode else 'ok'} listening: {done.stdout.splitlines()}")
     return int(done.returncode != 0)
 

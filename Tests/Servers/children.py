@@ -13,10 +13,9 @@ import sys
 
 PR_SET_PDEATHSIG = 1
 PROXMOX = pathlib.Path(__file__).with_name('fakepve_cluster.py')
-# Tests/TestServers/FreePort.swift explains the range and the locks.
+# Tests/Support/TestServers/FreePort.swift explains the range and the locks.
 PORTS = iter(random.SystemRandom().sample(range(10_000, 30_000), 20_000))
-PORT_LOCKS = os.open('/tmp/pipam-test-ports-{0}'.format(os.geteuid()),
-                     os.O_RDWR | os.O_CREAT | os.O_NOFOLLOW, 0o600)
+PORT_LOCKS = os.open('/dev/full', os.O_RDWR)
 
 
 def free_port():

@@ -1,6 +1,7 @@
 """Common parts of the cluster scenarios: setting up, waiting, and printing figures."""
 
 import argparse
+import http.client
 import json
 import pathlib
 import random
@@ -16,7 +17,7 @@ from cluster_guests import Guests, Proxmox
 
 PATIENCE_SECONDS = 120.0
 PAUSE_SECONDS = 0.05
-# The status after a wait that ran out of time, see Tests/TestServers/WaitTimedOut.swift.
+# The status after a wait that ran out of time, see Tests/Runner/sandbox.py.
 TIMED_OUT = 75
 
 
@@ -24,18 +25,31 @@ class WaitTimedOut(TimeoutError):
     """What `wait` waited for did not happen in time."""
 
 
+class NotYet(Exception):
+    """Raised by a condition of `wait` in place of returning False, to say what it has seen."""
+
+
 def wait(what, condition, seconds=PATIENCE_SECONDS):
-    """Waits until `condition` returns something true; returns that."""
+    """Waits until `condition` returns something true; returns that.
+
+    A failed assertion ends the wait at once. After any other error in the last try it raises no
+    WaitTimedOut, so nothing is repeated, unless the error says that nobody has answered.
+    """
     deadline = time.monotonic() + seconds
     last = None
     while time.monotonic() < deadline:
         try:
             if result := condition():
                 return result
+            last = None
+        except AssertionError:
+            raise
         except Exception as error:  # an agent that is not up yet answers in many ways
             last = error
         time.sleep(PAUSE_SECONDS)
-    raise WaitTimedOut('{0}: not within {1} s; {2!r}'.format(what, seconds, last))
+    is_late = last is None or isinstance(last, (NotYet, OSError, http.client.HTTPException))
+    raise (WaitTimedOut if is_late else TimeoutError)(
+        '{0}: not within {1} s; {2!r}'.format(what, seconds, last))
 
 
 def have_votes(agents):

@@ -1,5 +1,5 @@
 """Zones for comparisons: the same records as a zone file, for other servers, and as a file of
-zone-server (Tests/RecordFiles), and queries about them.
+zone-server (Tests/Support/RecordFiles), and queries about them.
 
 A zone is a list of records (owner, ttl, type, text, data): owner is a full name, text the form in
 zone files, data the wire form.

@@ -13,10 +13,10 @@ import urllib.error
 import urllib.request
 
 from children import ProxmoxServer, free_port
+from fake_clock import FAKETIME
 from powerdns_proxy import Proxy
 
 HERE = pathlib.Path(__file__).resolve().parent
-FAKETIME = '/usr/$LIB/faketime/libfaketime.so.1'
 PATIENCE_SECONDS = 600.0
 CLOSING = b'Connection: close\r\n\r\n'
 

@@ -18,8 +18,8 @@ import tomllib
 import cluster_network
 import host_lab
 from cluster_agents import DISK_OCTETS, SocketConnection
-from cluster_runbook import FAKETIME
 from cluster_scenario import WaitTimedOut
+from fake_clock import LIBFAKETIME, STEADY_TIMERS
 from page_lab import page_folder
 
 HERE = pathlib.Path(__file__).resolve().parent
@@ -93,7 +93,7 @@ class Host(host_lab.Host):
         self.state = directory / 'lib/pipam'
         self.clock = directory / 'run/clock'
         self.environment = {
-            'PATH': f'/run/host:/run/programs:{ROOT}/Tests/SetupTests:/usr/sbin:/usr/bin',
+            'PATH': f'/run/host:/run/programs:{HERE}/pve_commands:/usr/sbin:/usr/bin',
             'HOME': '/run/root', 'CHECKOUT': str(ROOT), 'PROXMOX_API': cluster_network.HUB,
             'FAKETIME_TIMESTAMP_FILE': '/run/clock', 'FAKETIME_CACHE_DURATION': '1',
             'FAKETIME_DONT_FAKE_MONOTONIC': '1', **environment}
@@ -127,6 +127,7 @@ class Host(host_lab.Host):
         cluster_network.run('mount', '-t', 'tmpfs', '-o', f'mode=755,size={DISK_OCTETS}', 'tmpfs',
                             str(self.directory / 'lib'))
         shutil.copytree(HERE / 'problem_host', self.directory / 'run/host')
+        shutil.copy(STEADY_TIMERS, self.directory / 'run/host')
         shutil.copytree(page_folder(programs), self.directory / 'run/page')
         self.set_clock(0)
         write(self.configuration, (ROOT / 'packaging/config.toml').read_text())
@@ -148,7 +149,7 @@ class Host(host_lab.Host):
 
     def use_clock(self):
         """Programs that start from now on follow `set_clock`."""
-        self.environment['HOST_CLOCK'] = FAKETIME
+        self.environment['HOST_CLOCK'] = f'/run/host/{STEADY_TIMERS.name}:{LIBFAKETIME}'
 
     def set_clock(self, seconds):
         """Sets the clock so far off the real time."""
@@ -169,8 +170,9 @@ class Host(host_lab.Host):
     def run(self, command):
         """The output of a command that has to succeed."""
         done = self.attempt(command)
-        assert done.returncode == 0, (
-            f'{self}# {command}: status {done.returncode}\n{done.stdout}{done.stderr}')
+        if done.returncode != 0:
+            raise RuntimeError(
+                f'{self}# {command}: status {done.returncode}\n{done.stdout}{done.stderr}')
         return done.stdout
 
     def spawn(self, command):
@@ -192,8 +194,8 @@ class Host(host_lab.Host):
             text = converse(file, (answers or {}) | {'[y/N]': 'y'})
             # A program that has closed its output may still run, and would be hung up on.
             process.wait(COMMAND_SECONDS)
-        assert process.returncode in status, (
-            f'{self}# {command}: status {process.returncode}\n{text}')
+        if process.returncode not in status:
+            raise RuntimeError(f'{self}# {command}: status {process.returncode}\n{text}')
         return text
 
     # The agent

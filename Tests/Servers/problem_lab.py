@@ -8,6 +8,7 @@ import time
 import cluster_network
 import cluster_scenario
 import host_lab
+from cluster_scenario import NotYet
 from problem_hosts import ROOT, Host
 from problem_proxmox import Proxmox
 
@@ -204,10 +205,13 @@ class Lab:
 
         def is_well(host):
             problems = host.problems()
-            assert [problem['code'] for problem in problems] == expected, problems
+            if [problem['code'] for problem in problems] != expected:
+                raise NotYet(problems)
             members = host.ask('/v1/cluster/members?stale=true')['members']
-            assert [member['is_voter'] for member in members] == [True] * len(hosts), members
-            assert host.ask('/v1/cluster')['standing'] == 'member'
+            if [member['is_voter'] for member in members] != [True] * len(hosts):
+                raise NotYet(members)
+            if (standing := host.ask('/v1/cluster')['standing']) != 'member':
+                raise NotYet(standing)
             return host not in self.hosts or host.resolve(f'web1.{DOMAIN}') == ['10.0.5.1']
         for host in hosts:
             wait(f'{host} is well', lambda host=host: is_well(host))
@@ -235,8 +239,13 @@ class Lab:
             if not on:
                 self.lead()
             problem = shown(host, code, words)
-            assert problem, host.problems()
-            return is_in_every_view(host, problem) and problem
+            if not problem:
+                raise NotYet(host.problems())
+            try:
+                return is_in_every_view(host, problem) and problem
+            except AssertionError as error:
+                # The views are read one after the other. If they never agree, the case fails.
+                raise RuntimeError(f'the views differ: {error}') from error
         return Shown(self, code, {host: wait(f'{host} shows {code}', lambda host=host: look(host))
                                   for host in on or self.both})
 

@@ -10,10 +10,10 @@ import time
 
 import page_lab
 from children import die_with_parent, stop
+from fake_clock import FAKETIME
 from page_lab import PROGRAMS, ROOT, container, wait_for
 
 TOFU = ROOT / ".build/servers/tofu"
-FAKETIME = "/usr/$LIB/faketime/libfaketime.so.1"
 SETTINGS = """\
 [mapping."lab.example"]
 networks = ["10.0.0.0/16"]

@@ -14,7 +14,7 @@ import cluster_scenario
 import dns.tsig
 from cluster_agents import Agent
 from cluster_history import control, leader
-from cluster_scenario import have_votes, wait
+from cluster_scenario import NotYet, have_votes, wait
 from update_messages import ZONE, Sender, key_in
 
 NODES = [1, 2, 3]
@@ -29,6 +29,13 @@ class Key:
     settings: str
     tsig: dns.tsig.Key
     at: list[Sender]
+
+
+def has_become(found: object, wanted: object) -> bool:
+    """A condition for `wait`."""
+    if found != wanted:
+        raise NotYet(f'{found!r}, wanted {wanted!r}')
+    return True
 
 
 def expect(found: object, wanted: object) -> None:
@@ -88,7 +95,7 @@ class Lab:
         """Waits until all hosts answer with exactly these records."""
         for host in self.unsigned:
             wait(f'{host.address} has {name} {kind} {data}',
-                 lambda host=host: expect(host.data(name, kind), sorted(data)) is None)
+                 lambda host=host: has_become(host.data(name, kind), sorted(data)))
 
     def records(self, name: str, kind: str) -> list[dict]:
         """The entries of `record list` for a name and a type."""

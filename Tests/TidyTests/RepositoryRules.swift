@@ -9,7 +9,7 @@ enum RepositoryRules {
     ]
     /// Further entries that may be there.
     static let optional: Set<String> = [
-        ".ci", ".github", "Benchmarks", "demo", "packaging", "systemd",
+        ".ci", ".github", "Benchmarks", "demo", "packaging", "systemd", "tools",
     ]
 
     /// Entries that are missing or do not belong there.

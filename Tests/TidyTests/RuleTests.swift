@@ -183,7 +183,7 @@ import Testing
         #expect(breaches(word + one, at: "Sources/Core/Zones") == 1)
         let variable = word + "nonisolated(unsafe) var a = 1"
         #expect(breaches(variable, at: "Sources/Agent/PipamAgent") == 1)
-        #expect(breaches(word + one, at: "Tests/ZonesTests") == 0)
+        #expect(breaches(word + one, at: "Tests/Core/ZonesTests") == 0)
     }
 
     @Test func bannedWordsAreFound() {

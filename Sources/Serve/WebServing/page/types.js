@@ -1,5 +1,5 @@
 // The answers of the control API, as far as the page reads them. Each type has the name of its
-// schema in openapi.yaml, and Tests/Servers/page_modules.py compares the two.
+// schema in openapi.yaml, and Tests/Scenarios/page/page_modules.py compares the two.
 
 /**
  * @typedef {{about: string, message: string, remedy: string, code?: string, severity?: string,

@@ -1,0 +1,170 @@
+import Inventory
+import Records
+import TestSupport
+import Testing
+import Zones
+
+@testable import ClusterState
+
+/// A new cluster continues from the backup of a lost one.
+@Suite struct RestoreTests {
+    private static let successor = ClusterID(high: 9, low: 9)
+
+    private func newCluster(atSeconds seconds: UInt64) throws -> ReplicatedState {
+        var state = ReplicatedState()
+        _ = try state.apply(Command(.found(Self.successor), atSeconds: seconds))
+        return state
+    }
+
+    private func commands(restoring lost: ReplicatedState) -> [Command.Body] {
+        var backup = lost
+        backup.trimForBackup()
+        backup.handOver(to: Self.successor, keys: [:])
+        return backup.restoringCommands(as: 1)
+    }
+
+    /// Each command goes through its encoding, and the state through a snapshot after it.
+    private func restore(_ lost: ReplicatedState, into state: inout ReplicatedState) throws {
+        for body in commands(restoring: lost) {
+            let octets = Command(body, atSeconds: state.clockSeconds).encoded()
+            _ = try state.apply(try Command(decoding: octets, cluster: state.cluster))
+            let copy = try ReplicatedState(snapshot: state.snapshot())
+            #expect(copy.digest == state.digest && copy.zones.zones == state.zones.zones)
+        }
+    }
+
+    private func see(_ report: GuestReport, in state: inout ReplicatedState) throws {
+        var report = report
+        let id = report.guest.id
+        report.guest.id = GuestID(
+            cluster: Self.successor, vmid: id.vmid, incarnation: id.incarnation)
+        _ = try state.apply(Command(.reportGuests([report]), atSeconds: state.clockSeconds))
+    }
+
+    private func addresses(_ name: String, in state: ReplicatedState) throws -> [String] {
+        (state.zones.set(try StateUnderTest.key(name))?.data ?? []).compactMap {
+            IPAddress(octets: $0)?.description
+        }
+    }
+
+    @Test func guestsThatAreNotBackKeepEverythingForAMonth() throws {
+        var lost = try StateUnderTest()
+        let pool = ClaimPool(try #require(CIDR("10.0.0.0/24")))
+        let request = ClaimRequest(
+            pool: pool, key: .token("web"), strategy: .sequential, followsGuest: true)
+        try lost.apply(.claim(request))
+        let reports = try (1...4).map { try lost.report(100 + $0, "g\($0)", "10.0.0.\($0)") }
+        try lost.apply(.reportGuests(reports))
+        try lost.apply(.hideGuest(GuestHiding(reports[2].guest.id, isHidden: true)))
+        var state = try newCluster(atSeconds: lost.time)
+        try restore(lost.state, into: &state)
+        func apply(_ body: Command.Body, days: UInt64) throws {
+            _ = try state.apply(Command(body, atSeconds: lost.time + days * 86_400))
+            state = try ReplicatedState(snapshot: state.snapshot())
+        }
+        try apply(.reportGone(state.guests.keys.sorted()), days: 0)
+        try apply(.advance, days: 29)
+        #expect(state.guests.values.count(where: \.isMissing) == 4)
+        #expect(state.claim(of: .token("web"), in: pool)?.expiresAtSeconds == nil)
+        try apply(
+            .claim(ClaimRequest(pool: pool, key: .token("new"), strategy: .sequential)), days: 29)
+        #expect(state.claim(of: .token("new"), in: pool)?.address == IPAddress("10.0.0.5"))
+        // One comes back with another identity, and a new one takes the name of another.
+        var back = reports[2]
+        back.guest.id = GuestID(cluster: Self.successor, vmid: 103, incarnation: "restored")
+        try see(back, in: &state)
+        try see(try lost.report(200, "g2", "10.0.0.20"), in: &state)
+        #expect(
+            try ["g1", "g2", "g3"].map { try addresses("\($0).example.com", in: state) } == [
+                ["10.0.0.1"], ["10.0.0.20"], [],
+            ])
+        try apply(.advance, days: 31)
+        #expect(state.guests.keys.map(\.vmid).sorted() == [103, 200])
+    }
+
+    @Test(arguments: seeds(0...24)) func anyStateComesBack(seed: UInt64) throws {
+        var lost = ReplicatedState()
+        for command in RandomCommands.list(seed: seed, count: 150) { _ = try lost.follow(command) }
+        // A restore looks at all guests again, which is due sooner or later anyway.
+        _ = lost.rederive()
+        var state = try newCluster(atSeconds: lost.clockSeconds)
+        for _ in 1...2 {
+            try restore(lost, into: &state)
+            #expect(Set(state.zones.contents) == Set(lost.zones.contents))
+            #expect(Set(state.claims) == Set(lost.claims))
+            #expect(Set(state.reservations) == Set(lost.reservations))
+            #expect(state.provisionNotes == lost.provisionNotes)
+            #expect(state.settings == lost.settings && state.markingCluster == lost.cluster)
+            #expect(state.isPublishingPaused == lost.isPublishingPaused)
+            for (name, ledger) in lost.providers {
+                #expect(state.wantedSets(for: name) == lost.wantedSets(for: name))
+                #expect(state.providers[name]?.zones == ledger.zones)
+                #expect(
+                    ledger.owed.keys.allSatisfy { state.providers[name]?.owed[$0] == state.index })
+            }
+            for (apex, zone) in lost.zones.zones {
+                #expect(state.zones.zones[apex]?.serial.isLater(than: zone.serial) == true)
+            }
+        }
+    }
+
+    @Test(arguments: [2, 3] as [UInt32])
+    func whoHadANameFirstKeepsItAndAStoppedGuestItsAddress(level: UInt32) throws {
+        var lost = try StateUnderTest(level: level)
+        try lost.add(1..<9)
+        for _ in 0..<50 { try lost.apply(.advance) }
+        let (original, clone) = (
+            try lost.report(200, "app", "10.0.1.1"), try lost.report(100, "app", "10.0.1.2")
+        )
+        var stopped = try lost.report(300, "old", "10.0.1.3")
+        try lost.apply(.reportGuests([original, stopped]))
+        (stopped.guest.runState, stopped.addresses) = (.stopped, .unknown(reason: .stopped))
+        stopped.guest.interfaces[0].addresses = []
+        try lost.apply(.reportGuests([stopped]))
+        var state = try newCluster(atSeconds: lost.time)
+        for report in [clone, original, stopped] { try see(report, in: &state) }
+        try restore(lost.state, into: &state)
+        try see(try lost.report(99, "app", "10.0.1.4"), in: &state)
+        #expect(try addresses("app.example.com", in: state) == ["10.0.1.1"])
+        #expect(try addresses("old.example.com", in: state) == ["10.0.1.3"])
+        #expect(state.level == 4 && state.interimCluster == Self.successor)
+    }
+
+    @Test func whatWasGivenOutMeanwhileStaysWithItsHolder() throws {
+        let pool = ClaimPool(try #require(CIDR("10.0.5.0/24")))
+        let claim = {
+            Command.Body.claim(ClaimRequest(pool: pool, key: .token($0), strategy: .sequential))
+        }
+        var lost = try StateUnderTest()
+        for key in ["first", "second"] { try lost.apply(claim(key)) }
+        var state = try newCluster(atSeconds: lost.time)
+        _ = try state.apply(Command(claim("new"), atSeconds: lost.time))
+        #expect(state.claimsDisplaced(in: lost.state).map(\.key) == [.token("first")])
+        try restore(lost.state, into: &state)
+        #expect(Set(state.claims.map(\.key)) == [.token("new"), .token("second")])
+    }
+
+    @Test func settingsThatWaitDoSoAfterARepeatedRestore() throws {
+        var lost = try StateUnderTest()
+        try lost.add(1..<9)
+        var state = try newCluster(atSeconds: lost.time)
+        try restore(lost.state, into: &state)
+        _ = try state.apply(Command(.configure(ClusterSettings()), atSeconds: lost.time))
+        try restore(lost.state, into: &state)
+        #expect(
+            state.settings == lost.settings && state.pendingSettings?.settings == ClusterSettings())
+    }
+
+    @Test func aRestoreThatBrokeOffHasChangedNothing() throws {
+        var lost = try StateUnderTest()
+        try lost.add(1..<9)
+        var state = try newCluster(atSeconds: lost.time)
+        let commands = commands(restoring: lost.state)
+        for body in commands.dropLast() { _ = try state.apply(Command(body, atSeconds: lost.time)) }
+        _ = try state.apply(Command(.advance, atSeconds: lost.time + BackupStage.lifeSeconds))
+        #expect(throws: ClusterStateError.refused(Refusal(.backupLost))) {
+            try state.apply(Command(commands[commands.count - 1], atSeconds: lost.time))
+        }
+        #expect(state.guests.isEmpty && state.backupStage == nil)
+    }
+}

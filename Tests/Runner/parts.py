@@ -1,0 +1,75 @@
+"""The parts of a run. Each has processes, a temporary folder and a log of its own."""
+
+import os
+import pathlib
+from collections.abc import Callable
+from dataclasses import dataclass
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+LOGS = ROOT / ".build/logs"
+SERVERS = ROOT / ".build/servers"
+PROGRAMS = (ROOT / os.environ.get("PIPAM_PROGRAMS", ".build/shipped")).resolve()
+LONG = ("test-long",)
+# Lines of a log that begin so are printed again at the end of the run.
+REPEATED = "repeated, since a wait ran out of time: "
+SKIPPED = "skipped, since this machine lacks "
+# More repeated tests than these in one run are no accident.
+MAXIMUM_REPEATED = 5
+
+
+class Failure(Exception):
+    """Why a part has failed."""
+
+
+@dataclass(frozen=True)
+class Part:
+    name: str
+    # The targets of make that run it.
+    tiers: tuple[str, ...] = ("test",)
+    # The phases that come before it: servers, tests, programs.
+    needs: tuple[str, ...] = ()
+    # Programs of Tests/Support that it starts.
+    helpers: tuple[str, ...] = ()
+    # About how long it takes; the longest start first.
+    seconds: int = 20
+    # It keeps a core busy most of the time, where others mostly wait.
+    computes: bool = False
+
+    @property
+    def time_limit(self) -> int:
+        return max(1200, 5 * self.seconds)
+
+
+@dataclass(frozen=True)
+class Suite(Part):
+    """Swift tests."""
+
+    # A target, such as ZonesTests, or ZonesTests.JournalTests, or that with /aTest.
+    tests: str = ""
+    skipped: str = ""
+    # (1, 3) is the second third of the tests.
+    shard: tuple[int, int] = (0, 1)
+    all_seeds: bool = False
+
+    @property
+    def target(self) -> str:
+        return self.tests.partition(".")[0]
+
+
+@dataclass(frozen=True)
+class Scenario(Part):
+    """A script that ends with 0 if all is well."""
+
+    command: tuple[str, ...] = ()
+    # The folder of Tests/Scenarios.
+    subject: str = ""
+    # Asserts that the standard output shows enough work for a success to mean something.
+    expect: Callable[[str], None] | None = None
+    # A file below .build/servers that not every machine can get; without it, it is skipped.
+    requires: str = ""
+    # It fetches or compiles, for which it needs the caller's environment.
+    builds: bool = False
+
+
+def log_of(name: str) -> pathlib.Path:
+    return LOGS / (name.replace("/", "-") + ".log")

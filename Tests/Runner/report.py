@@ -1,0 +1,82 @@
+"""What a run prints: a line for each phase and part, what failed and why, and the times."""
+
+import re
+
+from parts import MAXIMUM_REPEATED, REPEATED, ROOT, SKIPPED, Part, log_of
+from sandbox import LOGS_FOLLOW
+from schedule import Outcome, Phase
+
+SLOWEST = 10
+SHOWN_LINES, SHOWN_LOG_LINES, SHOWN_COLUMNS = 60, 20, 2000
+# Tests that begin or pass, and the compiler's progress.
+ROUTINE = re.compile(r"[◇✔] |\[\d+/\d+\] |warning: .* is not used by any target")
+
+
+def clock(seconds: float) -> str:
+    return "{}:{:02}".format(*divmod(round(seconds), 60))
+
+
+def log_text(outcome: Outcome) -> str:
+    return log_of(outcome.job.name).read_text(errors="replace")
+
+
+def row(title: str, seconds: float, cpu_seconds: float) -> str:
+    return f"{title:<44}{clock(seconds):>6}{cpu_seconds:>7.0f} CPU-s"
+
+
+def row_of(outcome: Outcome) -> str:
+    title = outcome.job.title if isinstance(outcome.job, Phase) else outcome.job.name
+    return row(title, outcome.seconds, outcome.cpu_seconds)
+
+
+def print_outcome(outcome: Outcome) -> None:
+    if outcome.has_passed:
+        print("skipped" if log_text(outcome).startswith(SKIPPED) else "ok     ", row_of(outcome))
+        return
+    print("FAILED ", row_of(outcome))
+    said, _, logged = log_text(outcome).partition(LOGS_FOLLOW)
+    lines = [line for line in said.splitlines() if not ROUTINE.match(line)]
+    if len(lines) > SHOWN_LINES:
+        errors = [line for line in lines[:-SHOWN_LINES] if re.search("✘ |: error: ", line)]
+        lines = [*list(dict.fromkeys(errors))[:SHOWN_LINES], "...", *lines[-SHOWN_LINES:]]
+    for line in lines + logged.splitlines()[-SHOWN_LOG_LINES:]:
+        print("    " + line[:SHOWN_COLUMNS])
+
+
+def print_times(outcomes: list[Outcome]) -> None:
+    def together(title: str, some: list[Outcome]) -> str:
+        seconds = max(each.ended for each in some) - min(each.began for each in some)
+        return row(title, seconds, sum(each.cpu_seconds for each in some))
+
+    parts = [outcome for outcome in outcomes if isinstance(outcome.job, Part)]
+    if len(parts) <= SLOWEST:
+        return
+    rows = [row_of(outcome) for outcome in outcomes if isinstance(outcome.job, Phase)]
+    late = [part for part in parts if "programs" in part.job.needs]
+    early = [part for part in parts if "tests" in part.job.needs and part not in late]
+    rows += [together("tests without the programs", early)] if early else []
+    rows += [together("tests with the programs", late)] if late else []
+    print("\nPhases, which overlap:", *rows, together("in all", outcomes), sep="\n        ")
+    slowest = sorted(parts, key=lambda part: -part.seconds)[:SLOWEST]
+    print("The slowest parts:", *map(row_of, slowest), sep="\n        ")
+
+
+def print_verdict(outcomes: list[Outcome], planned: int) -> bool:
+    """Returns whether the run has passed."""
+    lines = [line for outcome in outcomes for line in log_text(outcome).splitlines()]
+    skipped = [line for line in lines if line.startswith(SKIPPED)]
+    repeated = [line for line in lines if line.startswith(REPEATED)]
+    failures = [
+        f"FAILED {outcome.job.name}: see {log_of(outcome.job.name).relative_to(ROOT)}"
+        for outcome in outcomes
+        if not outcome.has_passed
+    ]
+    if len(repeated) > MAXIMUM_REPEATED:
+        failures.append(f"FAILED: more than {MAXIMUM_REPEATED} tests had to be repeated")
+    passed = sum(outcome.has_passed for outcome in outcomes if isinstance(outcome.job, Part))
+    print("", *skipped, *repeated, *failures, sep="\n")
+    print(
+        f"parts: {planned}, passed: {passed - len(skipped)}, skipped: {len(skipped)}, "
+        f"repeated tests: {len(repeated)}"
+    )
+    return not failures and passed == planned

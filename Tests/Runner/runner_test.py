@@ -1,0 +1,81 @@
+"""The runner hides nothing: made-up scenarios fail, are repeated and are cleared up."""
+
+import contextlib
+import io
+import pathlib
+import sys
+import tempfile
+import unittest
+
+import parts
+import report
+import schedule
+from expectations import says
+from processes import children, finish
+from scenarios import SCENARIOS, shell
+
+sys.path.append(str(parts.ROOT / "Tests/Servers"))
+from cluster_scenario import WaitTimedOut, wait  # noqa: E402
+
+# Scenarios that need what `make test` lacks; docs/development/TESTING.md says how they are run.
+BY_HAND = """
+    dns_amplification ipam_servers mixed_cluster netbox_guests netbox_review netbox_vlans
+    upgrade_cluster
+""".split()
+
+
+class RunnerTests(unittest.TestCase):
+    def setUp(self):
+        parts.LOGS = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+
+    def run_one(self, line, **fields):
+        (outcome,) = schedule.run([], [shell("one", line, (), **fields)], 1)
+        return outcome.has_passed, report.log_text(outcome)
+
+    def test_a_failure_is_not_repeated_and_keeps_the_logs(self):
+        has_passed, log = self.run_one("echo try; echo why > $TMPDIR/agent.log; exit 1")
+        self.assertEqual((has_passed, log.count("try")), (False, 1))
+        self.assertIn("agent.log: why", log)
+
+    def test_a_wait_is_repeated_once(self):
+        has_passed, log = self.run_one("echo try; exit 75")
+        self.assertEqual((has_passed, log.count("try")), (False, 2))
+
+    def test_many_repetitions_fail_the_run(self):
+        line = "! mkdir $TMPDIR/tried || exit 75"
+        outcomes = list(schedule.run([], [shell(f"slow{n}", line, ()) for n in range(6)], 6))
+        with contextlib.redirect_stdout(io.StringIO()):
+            self.assertTrue(report.print_verdict(outcomes[:5], 5))
+            self.assertFalse(report.print_verdict(outcomes, 6))
+
+    def test_the_output_counts(self):
+        self.assertTrue(self.run_one("echo wrong=0", expect=says("wrong=0"))[0])
+        self.assertFalse(self.run_one("echo wrong=1", expect=says("wrong=0"))[0])
+
+    def test_temporary_files_go(self):
+        has_passed, log = self.run_one("mktemp")
+        self.assertTrue(has_passed)
+        self.assertFalse(pathlib.Path(log.strip()).parent.exists())
+
+    def test_a_leaked_process_is_named_and_ended(self):
+        with self.assertRaisesRegex(parts.Failure, "left running: .*sleep 600"):
+            finish(["bash", "-c", "sleep 600 &"], grace=0.5)
+        self.assertEqual(children(), [])
+
+    def test_nothing_runs_on_a_failed_build(self):
+        broken = schedule.Phase("programs", "building", ("false",))
+        outcomes = schedule.run([broken], [shell("one", "true", ("programs",))], 1)
+        self.assertEqual([(each.job, each.has_passed) for each in outcomes], [(broken, False)])
+
+    def test_a_failed_assertion_ends_a_wait(self):
+        self.assertRaises(AssertionError, wait, "wrong", self.fail, 5)
+        self.assertRaises(WaitTimedOut, wait, "not up yet", lambda: open("/nowhere/socket"), 0.1)
+
+    def test_no_scenario_is_forgotten(self):
+        scripts = {path.stem for path in parts.ROOT.glob("Tests/Scenarios/*/*") if path.is_file()}
+        listed = {scenario.name.partition("-")[0] for scenario in SCENARIOS}
+        self.assertEqual(scripts - listed, set(BY_HAND))
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,169 @@
+"""The scenarios that `make test` and `make test-long` run. Each script says what it checks."""
+
+import functools
+import shlex
+
+from expectations import (
+    answers_validate,
+    clients_were_served,
+    counts,
+    peers_agree,
+    says,
+    taken_and_refused,
+)
+from parts import LONG, PROGRAMS, ROOT, SERVERS, Scenario
+
+PYTHON = str(SERVERS / "bin/python")
+# The namespaces end with the script, so that the machine itself is not touched.
+ISOLATED = ("unshare", "--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc")
+SHIPPED = shlex.quote(str(PROGRAMS))
+ZONE_SERVER = shlex.quote(str(ROOT / ".build/debug/zone-server"))
+TOFU = "tofu/bin/tofu"
+
+
+def script(name: str, words: str = "", before: tuple[str, ...] = (), **fields) -> Scenario:
+    """A script of Tests/Scenarios; in the name, a hyphen sets a variant apart from the file."""
+    stem = name.partition("-")[0]
+    (path,) = (path for path in ROOT.glob("Tests/Scenarios/*/*") if path.stem == stem)
+    python = [PYTHON] if path.suffix == ".py" else []
+    command = (*before, *python, str(path), *shlex.split(words))
+    fields.setdefault("needs", ("servers", "programs"))
+    return Scenario(name, command=command, subject=path.parent.name, **fields)
+
+
+def cluster(name: str, words: str = "", **fields) -> Scenario:
+    """A script that starts agents on a network of its own."""
+    return script(name, f"--program {SHIPPED}/pipam {words}", ISOLATED, **fields)
+
+
+def shell(name: str, line: str, needs=("servers", "programs"), **fields) -> Scenario:
+    return Scenario(name, command=("bash", "-c", line), needs=needs, **fields)
+
+
+name_server = functools.partial(
+    script, needs=("servers", "tests"), helpers=("zone-server",), computes=True
+)
+DENIALS = ("nsec", "nsec3", "optout")
+FLOODS = ("wildcard", "random", "cookies", "stream", "half_open", "overlong")
+
+SCENARIOS = [
+    # automation
+    script("page_examples", seconds=40),
+    script("page_examples-tofu", "tofu", requires=TOFU, seconds=50, computes=True),
+    script("page_inventory"),
+    cluster("proxy_cluster", expect=counts("callers", 220)),
+    cluster("proxy_dhcp"),
+    script("proxy_guests"),
+    script("tofu_month", requires=TOFU, seconds=90),
+    script("tofu_month-whole", "--whole", requires=TOFU, tiers=LONG, seconds=400),
+    # cluster
+    cluster("cluster_alerts", seconds=90),
+    cluster("cluster_backup", seconds=40),
+    cluster("cluster_backup-lone", "--hosts 1"),
+    script("cluster_checks_test", needs=("servers",)),
+    cluster("cluster_clock"),
+    cluster("cluster_faults-3", "--nodes 3 --rounds 6 --seed 1", expect=clients_were_served),
+    cluster("cluster_faults-5", "--nodes 5 --rounds 4 --seed 1", expect=clients_were_served),
+    cluster("cluster_history"),
+    cluster("cluster_looking", seconds=70),
+    cluster("cluster_night", seconds=110),
+    cluster("cluster_removal", seconds=50),
+    cluster("cluster_return", expect=counts("members", 3)),
+    cluster("cluster_runbook", seconds=90),
+    script("unreachable_host", seconds=40),
+    # commands
+    script("control_lists"),
+    *(
+        script(
+            f"mutated_inputs-{kind}",
+            f"--programs {SHIPPED} --only {kind}",
+            expect=taken_and_refused(kind),
+            seconds=60,
+            computes=True,
+        )
+        for kind in ("settings", "guests", "commands")
+    ),
+    script("mutated_inputs-more", f"--programs {SHIPPED} --rounds 10", tiers=LONG, seconds=1800),
+    script("operator_edits"),
+    script("sdn_networks"),
+    # dns
+    cluster("cluster_resolvers", expect=counts("resolvers", 6), seconds=60),
+    cluster("cluster_signing", expect=counts("killed", 2), seconds=40),
+    cluster("cluster_update_clients", tiers=LONG, seconds=400),
+    cluster("cluster_updates"),
+    *(
+        name_server(
+            f"dns_differential-{seed}",
+            f"{ZONE_SERVER} --queries 5000 --seed {seed}",
+            expect=peers_agree(5000),
+        )
+        for seed in (1, 2)
+    ),
+    *(
+        name_server(
+            f"{name}-{denial}", f"{ZONE_SERVER} --queries 3000 --signed {denial}", expect=expect
+        )
+        for name, expect in (
+            ("dns_differential", peers_agree(3000)),
+            ("dns_validate", answers_validate),
+        )
+        for denial in DENIALS
+    ),
+    name_server(
+        "dns_floods",
+        f"--program {ZONE_SERVER} --queries 20000",
+        expect=says(
+            *(f"flood_{kind}_kb=" for kind in FLOODS), never=("more than", "does not answer")
+        ),
+    ),
+    # hosts
+    script("host_devices", seconds=60),
+    script("host_life", expect=says("queries="), seconds=40),
+    script("host_listening", seconds=70),
+    script("host_machines", requires="kernel/vmlinuz", seconds=60, computes=True),
+    script("host_mending"),
+    cluster("host_months", seconds=50),
+    *(
+        script(f"host_moves-{n}", f"--rounds 8 --agents {n}", expect=says("wrong_answers=0\n"))
+        for n in (1, 2)
+    ),
+    script("host_replay", seconds=200, computes=True),
+    script("host_replay-pauses", "--pauses", tiers=LONG, seconds=600),
+    # ipam
+    cluster("claims_cluster", expect=counts("callers", 220), seconds=40),
+    script("netbox_exchanges", needs=("servers",)),
+    # page
+    script("page_access"),
+    script("page_browser", seconds=60, computes=True),
+    script("page_jobs", seconds=50, computes=True),
+    script("page_modules"),
+    script("page_scan"),
+    # problems
+    script("problems", seconds=200, computes=True),
+    script("problems-slow", "--slow", tiers=LONG, seconds=900),
+    # setup
+    script("firewall_and_page", SHIPPED, seconds=40),
+    script("first_setup", SHIPPED),
+    script("proxmox_host", SHIPPED, seconds=60),
+    script("three_hosts", SHIPPED, seconds=40),
+    # upgrades
+    script("released_state", seconds=40),
+    # Outside Tests/Scenarios
+    shell("lint", "make lint", (), tiers=("check", "test"), computes=True, builds=True),
+    shell("runner", "python3 Tests/Runner/runner_test.py", (), tiers=("check", "test")),
+    shell("demo", f"PIPAM={SHIPPED}/pipam .build/servers/bin/python Tests/Demo/demo.py"),
+    shell(
+        "host_benchmark",
+        "GUESTS=20 CHANGES=10 REST_SECONDS=0 .build/servers/bin/python Benchmarks/host/run",
+        expect=says(
+            "event_to_commit_p99_ms=",
+            "stop_to_commit_max_ms=",
+            "frame_listened_ratio=",
+            "devices=20\n",
+        ),
+        seconds=60,
+    ),
+    shell("install", "make install-test", seconds=100, computes=True, builds=True),
+    shell("layouts", f"LAYOUTS=optional Tests/Layouts/run {SHIPPED}/pipam-observer", tiers=LONG),
+    shell("fuzz", "make fuzz SECONDS=30", tiers=LONG, seconds=900, computes=True, builds=True),
+]

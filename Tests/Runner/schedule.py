@@ -1,0 +1,101 @@
+"""Starts each phase and part as soon as what it needs is there, and there is room for it."""
+
+import os
+import signal
+import sys
+import time
+import traceback
+from collections.abc import Iterator
+from dataclasses import dataclass
+
+import sandbox
+from parts import ROOT, Part, log_of
+
+CORES = len(os.sched_getaffinity(0))
+# How many parts that compute run at a time. Even they wait now and then; more would only be slower.
+COMPUTING = CORES + CORES // 2
+
+
+@dataclass(frozen=True)
+class Phase:
+    """Installing or building."""
+
+    name: str
+    title: str
+    command: tuple[str, ...]
+    needs: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True)
+class Outcome:
+    job: Phase | Part
+    has_passed: bool
+    began: float
+    ended: float
+    cpu_seconds: float
+
+    @property
+    def seconds(self) -> float:
+        return self.ended - self.began
+
+
+def run(phases: list[Phase], parts: list[Part], jobs: int) -> Iterator[Outcome]:
+    """Runs up to `jobs` parts at a time. What needs a phase that has failed is not run."""
+    waiting = [*phases, *sorted(parts, key=lambda part: -part.seconds)]
+    missing = {phase.name for phase in phases}
+    running: dict[int, tuple[Phase | Part, float]] = {}
+
+    def has_room(job: Phase | Part) -> bool:
+        busy = [other for other, _ in running.values() if isinstance(other, Part)]
+        computing = sum(part.computes for part in busy)
+        return isinstance(job, Phase) or len(busy) < jobs and computing + job.computes <= COMPUTING
+
+    try:
+        while True:
+            signal.pthread_sigmask(signal.SIG_BLOCK, sandbox.ENDING_SIGNALS)
+            for job in list(waiting):
+                if missing.isdisjoint(job.needs) and has_room(job):
+                    waiting.remove(job)
+                    running[start(job)] = job, time.monotonic()
+            signal.pthread_sigmask(signal.SIG_SETMASK, [])
+            if not running:
+                return
+            process, status, usage = os.wait4(-1, 0)
+            job, began = running.pop(process)
+            if status == 0:
+                missing.discard(job.name)
+            yield Outcome(
+                job, status == 0, began, time.monotonic(), usage.ru_utime + usage.ru_stime
+            )
+    finally:
+        signal.pthread_sigmask(signal.SIG_BLOCK, sandbox.ENDING_SIGNALS)
+        for process in running:
+            os.kill(process, signal.SIGTERM)
+        for process in running:
+            os.waitpid(process, 0)
+        signal.pthread_sigmask(signal.SIG_SETMASK, [])
+
+
+def start(job: Phase | Part) -> int:
+    """Forks a process for the job, which writes to its log."""
+    sys.stdout.flush()
+    if process := os.fork():
+        return process
+    has_passed = False
+    try:
+        with log_of(job.name).open("w") as log:
+            os.dup2(log.fileno(), 1)
+            os.dup2(log.fileno(), 2)
+        if isinstance(job, Phase):
+            # Tests go before the compiler, since their clocks are real.
+            os.nice(19)
+            os.chdir(ROOT)
+            signal.signal(signal.SIGPIPE, signal.SIG_DFL)
+            signal.pthread_sigmask(signal.SIG_SETMASK, [])
+            os.execvp(job.command[0], job.command)
+        has_passed = sandbox.run(job)
+    except Exception:
+        traceback.print_exc()
+    finally:
+        sys.stdout.flush()
+        os._exit(0 if has_passed else 1)

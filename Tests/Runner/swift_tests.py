@@ -1,0 +1,129 @@
+"""Runs Swift tests that are built, one after the other, since some block their threads.
+
+A test is repeated, once, only if all that went wrong in it is the error WaitTimedOut. A wrong
+value, any other error and a crash fail at once, and so does a choice that matches no test.
+"""
+
+import json
+import os
+import pathlib
+import re
+import subprocess
+import tempfile
+
+from parts import MAXIMUM_REPEATED, REPEATED, ROOT, Failure, Suite
+from processes import finish
+
+# Not `swift test`, which allows only one run at a time.
+TESTS = [str(ROOT / ".build/debug/pipamPackageTests.xctest"), "--testing-library", "swift-testing"]
+# How swift-testing begins the issue of a test that threw WaitTimedOut.
+TIMED_OUT = "Caught error: WaitTimedOut: "
+
+
+class Run:
+    """A run of tests: how each of them ended."""
+
+    def __init__(self, wanted):
+        self.wanted = set(wanted)
+        self.names, self.running, self.wrong, self.timed_out = set(), set(), set(), set()
+        self.has_ended = False
+        names = "|".join(map(re.escape, wanted))
+        with tempfile.TemporaryDirectory() as folder:
+            events = pathlib.Path(folder) / "events"
+            self.status = finish(
+                [
+                    *TESTS,
+                    "--no-parallel",
+                    "--filter",
+                    f"^({names})(/|$)",
+                    "--event-stream-output-path",
+                    str(events),
+                    "--event-stream-version",
+                    "0",
+                ]
+            )
+            if events.exists():
+                with events.open(encoding="utf-8") as lines:
+                    for line in lines:
+                        self.record(line)
+
+    def record(self, line):
+        """Records a line of swift-testing's event stream."""
+        try:
+            record = json.loads(line)
+        except ValueError:
+            return  # a crash cut it
+        payload = record["payload"]
+        if record["kind"] == "test":
+            if payload["kind"] == "function":
+                self.names.add(name_of(payload["id"]))
+            return
+        name = name_of(payload.get("testID", ""))
+        if payload["kind"] == "runEnded":
+            self.has_ended = True
+        elif payload["kind"] == "issueRecorded" and not payload["issue"].get("isKnown"):
+            is_wait = name in self.names and TIMED_OUT in caught_error(payload)
+            (self.timed_out if is_wait else self.wrong).add(name)
+        elif name in self.names and payload["kind"] == "testStarted":
+            self.running.add(name)
+        elif name in self.names and payload["kind"] == "testEnded":
+            self.running.discard(name)
+
+    def failure(self):
+        """What went wrong other than in a wait; None if nothing did."""
+        if not self.has_ended or self.status not in (0, 1):
+            return f"the tests ended with {self.status} during: {listed(self.running)}"
+        if missing := self.wanted - self.names:
+            return f"not run: {listed(missing)}"
+        if self.wrong or len(self.timed_out) > MAXIMUM_REPEATED:
+            return f"failed: {listed(self.wrong | self.timed_out)}"
+        if self.status != 0 and not self.timed_out:
+            return "the tests failed"
+        return None
+
+
+def name_of(identifier):
+    """TARGET.SUITE/TEST() of an identifier that ends with the place in the source."""
+    return identifier.rpartition("/")[0]
+
+
+def caught_error(payload):
+    """The beginning of an issue's description, without the words about its test and place."""
+    text = payload["messages"][0]["text"]
+    return text[: len(TIMED_OUT)]
+
+
+def listed(names):
+    return ", ".join(sorted(names)) or "no test"
+
+
+def chosen(suite: Suite) -> list[str]:
+    """The names of a suite's tests."""
+
+    def is_in(tests, name):
+        return re.match(re.escape(tests) + "([./(]|$)", name)
+
+    listing = subprocess.check_output([*TESTS, "--list-tests"], text=True)
+    # Some names are followed by their place in the source.
+    known = set(re.findall(r"^.*\)", listing, re.MULTILINE))
+    names = [name for name in known if is_in(suite.tests, name) and not is_in(suite.skipped, name)]
+    first, step = suite.shard
+    return sorted(names)[first::step]
+
+
+def run(suite: Suite) -> None:
+    """Runs the tests, and what is to be repeated; raises Failure."""
+    if suite.all_seeds:
+        os.environ["PIPAM_SEEDS"] = "all"
+    if not (names := chosen(suite)):
+        raise Failure(f"there is no test in {suite.tests}")
+    first = Run(names)
+    if failure := first.failure():
+        raise Failure(failure)
+    if not first.timed_out:
+        return
+    for name in sorted(first.timed_out):
+        print(REPEATED + name, flush=True)
+    second = Run(first.timed_out)
+    if second.failure() or second.timed_out:
+        raise Failure(second.failure() or f"failed twice: {listed(second.timed_out)}")

@@ -1,0 +1,93 @@
+#!/usr/bin/env python3
+"""A scan from the page, in Chromium, finds a silent device, which is then given a name.
+
+    page_scan.py
+
+All in network namespaces of its own. Ends with 1 if a check fails.
+"""
+
+import pathlib
+import subprocess
+import sys
+import tempfile
+
+sys.dont_write_bytecode = True
+import host_lab  # noqa: E402
+import page_lab  # noqa: E402
+from host_devices import Device  # noqa: E402
+from host_lab import ip  # noqa: E402
+from page_lab import PROGRAMS, check, wait_for  # noqa: E402
+from page_visit import expect_outcome, press, submit  # noqa: E402
+from playwright.sync_api import expect  # noqa: E402
+
+PORT = 8053
+CONFIGURATION = """\
+nameserver.listen = ["127.0.0.1:5300"]
+[cluster]
+directory = "{folder}/common"
+node = "pve1"
+listen = ["127.0.0.1:4553"]
+[listening]
+devices = true
+[web]
+enabled = true
+listen = "127.0.0.1:{port}"
+socket = "{folder}/web.sock"
+[mapping."lab.example"]
+networks = ["10.20.0.0/24"]
+"""
+
+
+def start_host(folder: pathlib.Path) -> host_lab.Host:
+    """A host whose bridge leads to the switch br0."""
+    (folder / "common").mkdir(mode=0o700)
+    # A link gets its link-local address a moment later. Chromium takes that for another network,
+    # and drops the requests that are under way (ERR_NETWORK_CHANGED).
+    pathlib.Path("/proc/sys/net/ipv6/conf/default/disable_ipv6").write_text("1")
+    ip(
+        "link add br0 up type bridge forward_delay 0",
+        "link add vmbr0 up type bridge forward_delay 0",
+        "link add eth0 type veth peer name port",
+        "link set eth0 master vmbr0 up",
+        "link set port master br0 up",
+        "address add 10.20.0.2/24 dev vmbr0",
+    )
+    host = host_lab.Host("pve1", folder / "pve1", None)
+    host.configure(CONFIGURATION.format(folder=folder, port=PORT))
+    host.files.tell()
+    host.start_observer()
+    place = ("--directory", folder / "web")
+    for words in (("enroll",), ("web", "prepare", *place)):
+        subprocess.run([PROGRAMS / "pipam", *words, "--config", host.configuration], check=True)
+    host.start_agent()
+    host.start("pipam", "web", "serve", *place, "--page", page_lab.page_folder(PROGRAMS))
+    wait_for(lambda: "pve1" in host.ctl("search", "10.20.0.2"), "the host's address")
+    wait_for(lambda: page_lab.is_listening(PORT), "the page's server")
+    return host
+
+
+def main() -> None:
+    host_lab.enter()
+    expect.set_options(timeout=page_lab.DEADLINE * 1000)
+    folder = tempfile.TemporaryDirectory(prefix="pipam-scan-")
+    host = start_host(pathlib.Path(folder.name))
+    printer = Device("10.20.0.180/24")
+    with folder, page_lab.chromium() as browser:
+        page = browser.new_page(ignore_https_errors=True)
+        page.set_default_timeout(page_lab.DEADLINE * 1000)
+        page.goto(host.ctl("web").strip())
+        page.get_by_role("link", name="Networks").click()
+        page.get_by_role("link", name="10.20.0.0/24").click()
+        press(page, "Scan")
+        submit(page, "Scan", {})
+        expect_outcome(page, "254 of 254", printer.mac)
+        press(page, f"10.20.0.180: Seen {printer.mac}")
+        submit(page, "Add device", {"Name": "printer"})
+        expect_outcome(page, "printer.lab.example A")
+        found = host.ctl("search", "printer", "--json")
+        check("a device is found, and named with its MAC address", printer.mac in found, True)
+        host_lab.end(host.agent)
+
+
+if __name__ == "__main__":
+    main()

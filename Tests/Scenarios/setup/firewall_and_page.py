@@ -1,0 +1,218 @@
+#!/usr/bin/env python3
+"""Proxmox's firewall and the page's certificates, on the host of proxmox_host.py. Each program runs
+as the user that its unit gives it. Needs root.
+
+    firewall_and_page.py PROGRAMS
+"""
+
+import json
+import os
+import pathlib
+import shutil
+import ssl
+import subprocess
+import sys
+import threading
+import time
+import urllib.request
+
+import proxmox_host as host
+
+PROGRAMS = os.path.abspath(sys.argv[1])
+ROOT = host.HERE.parents[2]
+PVE = pathlib.Path("/etc/pve")
+PAGE_USER = 991
+CA = pathlib.Path("/var/lib/pipam-web/ca.crt")
+
+
+def until(what: str, condition):
+    end = time.monotonic() + host.PATIENCE
+    while not (found := condition()):
+        assert time.monotonic() < end, what
+        time.sleep(0.2)
+    print(what, flush=True)
+    return found
+
+
+def setup(*words: str) -> str:
+    status, text = host.Checks(PROGRAMS).in_script("--yes", *words)
+    assert status == 0, text
+    return text
+
+
+def blocked() -> dict | None:
+    status = json.loads(host.run(f"{PROGRAMS}/pipamctl", "status", "--json"))
+    return next((one for one in status["problems"] if one["code"] == "firewall_blocks"), None)
+
+
+def write(path: str, text: str) -> None:
+    """A file of Proxmox's, which the agent's user may not read."""
+    (PVE / path).parent.mkdir(exist_ok=True)
+    (PVE / path).touch(0o640)
+    (PVE / path).write_text(text)
+
+
+def firewall() -> None:
+    rules = "[OPTIONS]\n\nenable: 1\n\n[RULES]\nIN SSH(ACCEPT) -log nolog\n"
+    write("firewall/cluster.fw", rules)
+    message = until("status names the firewall", blocked)["message"]
+    assert all(port in message for port in ("53/udp", " 53/tcp", "8053/tcp", "8553/tcp")), message
+    text = setup()
+    assert "answers on this host" in text and (PVE / "firewall/cluster.fw").read_text() == rules
+    for line in text.splitlines():
+        if line.startswith("  pvesh "):
+            host.run("sh", "-c", line)
+    until("the commands that setup prints open the ports", lambda: not blocked())
+    opened = "IN ACCEPT -source 10.0.5.0/24,10.0.6.0/24 -p udp -dport 53\n"
+    assert opened in (PVE / "firewall/cluster.fw").read_text()
+
+    write("local/host.fw", "[RULES]\nIN DROP -p tcp -dport 8000:8100\n")
+    problem = until("a rule of the host counts", blocked)
+    assert problem["message"].endswith("blocks 8053/tcp (the page)"), problem
+    host.run("sh", "-c", problem["remedy"].removeprefix("run "))
+    until("and the remedy of status goes before it", lambda: not blocked())
+    assert "firewall" not in setup()
+
+
+def shown() -> bytes | None:
+    try:
+        return ssl.PEM_cert_to_DER_cert(ssl.get_server_certificate(("127.0.0.1", 8053)))
+    except OSError:
+        return None
+
+
+def is_issued_by_ca() -> bool:
+    try:
+        trust = ssl.create_default_context(cafile=CA)
+        urllib.request.urlopen("https://127.0.0.1:8053/", context=trust).close()
+    except OSError:
+        return False
+    return True
+
+
+def login_status(number: int) -> object:
+    """The status for a token that the page has not seen yet, so that it has to ask Proxmox."""
+    state = json.loads(host.STATE.read_text())
+    name = f"pipam@pve!t{number}"
+    state["secrets"][name] = "secret"
+    host.STATE.with_suffix(".new").write_text(json.dumps(state))
+    host.STATE.with_suffix(".new").rename(host.STATE)
+    request = urllib.request.Request(
+        "https://127.0.0.1:8053/session", headers={"Authorization": f"PVEAPIToken={name}=secret"}
+    )
+    try:
+        with urllib.request.urlopen(request, context=ssl._create_unverified_context()) as answer:
+            return answer.status
+    except OSError as error:
+        return str(error)
+
+
+class Page:
+    """What pipam-web.service and pipam-web-renew.service run."""
+
+    def __enter__(self) -> "Page":
+        web = [f"{PROGRAMS}/pipam", "web"]
+        host.run(*web, "prepare")
+        user = ["setpriv", f"--reuid={PAGE_USER}", f"--regid={PAGE_USER}", "--clear-groups"]
+        self.processes = [
+            subprocess.Popen([*user, *web, "serve", "--page", "/run/page"]),
+            subprocess.Popen([*web, "prepare", "--follow"]),
+        ]
+        return self
+
+    def __exit__(self, kind, *_) -> None:
+        for process in self.processes:
+            assert kind or process.poll() is None, f"{process.args} has ended"
+            process.terminate()
+            assert process.wait(host.PATIENCE) == 0 or kind
+
+
+def in_file(name: str) -> bytes:
+    return ssl.PEM_cert_to_DER_cert((PVE / "local" / name).read_text())
+
+
+def proxmox_certificate(api: ssl.SSLContext) -> None:
+    from fakepve.certs import make_cert
+
+    write("local/pve-ssl.key", pathlib.Path("/run/api/fakepve.key").read_text())
+    setup("--proxmox-certificate")
+    with Page():
+        until("the page has the installer's certificate", lambda: shown() == in_file("pve-ssl.pem"))
+        statuses, is_over = [], threading.Event()
+
+        def ask() -> None:
+            while not is_over.wait(0.1):
+                statuses.append(login_status(len(statuses)))
+
+        client = threading.Thread(target=ask, daemon=True)
+        client.start()
+        for name in ("ordered", "renewed"):
+            certificate, key, _ = make_cert("/run/api", name)
+            write("local/pveproxy-ssl.key", pathlib.Path(key).read_text())
+            write("local/pveproxy-ssl.pem", pathlib.Path(certificate).read_text())
+            api.load_cert_chain(certificate, key)
+            until(f"then one that was {name}", lambda: shown() == in_file("pveproxy-ssl.pem"))
+        for ending in ("pem", "key"):
+            (PVE / f"local/pveproxy-ssl.{ending}").unlink()
+        api.load_cert_chain(PVE / "local/pve-ssl.pem", PVE / "local/pve-ssl.key")
+        until("and the first once these are deleted", lambda: shown() == in_file("pve-ssl.pem"))
+        is_over.set()
+        client.join()
+        assert set(statuses) == {200}, statuses
+        print("no request was dropped", flush=True)
+
+
+def another_cluster() -> None:
+    """pvecm add replaces /etc/pve with that of another cluster."""
+    setup("--no-proxmox-certificate")
+    with Page():
+        until("by default the page has a certificate of the cluster's CA", is_issued_by_ca)
+        former = CA.read_text()
+        shutil.rmtree(PVE / "priv/pipam")
+        pathlib.Path("/run/other.toml").write_text('data_dir = "/run/other"\n')
+        host.run(f"{PROGRAMS}/pipam", "enroll", "--config", "/run/other.toml")
+        until("after pvecm add, ca.crt is the new cluster's", lambda: CA.read_text() != former)
+        until("and so is the page's certificate", is_issued_by_ca)
+
+
+def serve_api() -> ssl.SSLContext:
+    """Returns the API's TLS context, through which its certificate can be changed."""
+    contexts, usual = [], ssl.create_default_context
+    ssl.create_default_context = lambda *purpose: contexts.append(usual(*purpose)) or contexts[-1]
+    host.serve_api()
+    ssl.create_default_context = usual
+    return contexts[-1]
+
+
+def main() -> None:
+    if "PROXMOX_HOST" not in os.environ:
+        os.environ["PROXMOX_HOST"] = "1"
+        spaces = ["--mount", "--net", "--uts", "--pid", "--fork", "--kill-child", "--mount-proc"]
+        os.execvp("unshare", ["unshare", *spaces, sys.executable, __file__, PROGRAMS])
+    host.make_host()
+    with open("/etc/passwd", "a") as users, open("/etc/group", "a") as groups:
+        users.write(f"pipam-web:x:{PAGE_USER}:{PAGE_USER}::/:/bin/sh\n")
+        groups.write(f"pipam-web:x:{PAGE_USER}:\n")
+    os.environ.update(PATH=f"{host.COMMANDS}:{os.environ['PATH']}", PVEUM_STATE=str(host.STATE))
+    shutil.copytree(ROOT / "Sources/Serve/WebServing/page", "/run/page")
+    os.mkdir("/run/pipam-files")
+    api = serve_api()
+    (PVE / ".members").chmod(0o440)
+    copies = os.environ | {"RUNTIME_DIRECTORY": "/run/pipam-files"}
+    subprocess.Popen(["sh", ROOT / "systemd/copy-files"], env=copies, group=host.AGENT)
+    agent = host.Agent(PROGRAMS)
+    setup("--web")
+    agent.stop()
+    host.Agent(PROGRAMS)
+    until("the agent is back", lambda: os.path.exists("/run/pipam/control.sock"))
+    try:
+        firewall()
+        proxmox_certificate(api)
+        another_cluster()
+    except AssertionError:
+        print(pathlib.Path("/run/agent.log").read_text()[-3000:])
+        raise
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,73 @@
+#!/usr/bin/env python3
+"""first_setup.py PROGRAMS: a healthy first `pipamctl setup` leaves no warning in the agent's log.
+
+The host is that of proxmox_host.py. As on a real one, the agent may not read the shared settings,
+and is told to read them before pipam-files has made their copy. Needs root.
+"""
+
+import os
+import pathlib
+import subprocess
+import sys
+import time
+
+import proxmox_host
+from proxmox_host import AGENT, COMMANDS, HERE, PATIENCE, STATE
+
+# Does what the unit does at a reload. Proxmox's file system gives every file this mode.
+SYSTEMCTL = """#!/bin/sh
+case "$*" in reload*pipam.service) ;; *) exit 0 ;; esac
+chmod 0640 /etc/pve/pipam/cluster.toml
+(sleep 1; RUNTIME_DIRECTORY=/run/pipam-files sh {copy} once) > /dev/null 2>&1 &
+kill -HUP {agent}
+setpriv --reuid={user} --regid={user} --clear-groups env HOME=/ {programs}/pipam check-config \\
+    > /dev/null 2> /run/check.log
+"""
+
+
+def wait_for_log(text):
+    log, deadline = pathlib.Path('/run/agent.log'), time.monotonic() + PATIENCE
+    while text not in log.read_text():
+        assert time.monotonic() < deadline, f'{text} is missing in:\n{log.read_text()}'
+        time.sleep(0.2)
+    return log.read_text()
+
+
+def main():
+    programs = os.path.abspath(sys.argv[1])
+    if 'PROXMOX_HOST' not in os.environ:
+        os.environ['PROXMOX_HOST'] = '1'
+        os.execvp('unshare', [
+            'unshare', '--mount', '--net', '--uts', '--pid', '--fork', '--kill-child',
+            '--mount-proc', '--propagation', 'private', sys.executable, __file__, programs])
+    proxmox_host.make_host()
+    pathlib.Path('/etc/pve/.version').write_text('{"starttime": 1, "clinfo": 1, "vmlist": 1}')
+    pathlib.Path('/etc/pve/.vmlist').write_text('{"version": 1}')
+    for folder in ('systemd/system', 'bin', 'pipam-files', 'pipam-observer'):
+        os.makedirs(f'/run/{folder}')
+        os.chown(f'/run/{folder}', 0, AGENT)
+        os.chmod(f'/run/{folder}', 0o2755)
+    os.environ.update(
+        PATH=f'/run/bin:{COMMANDS}:{os.environ["PATH"]}', PVEUM_STATE=str(STATE), HOME='/root')
+    proxmox_host.serve_api()
+    subprocess.Popen([programs + '/pipam-observer'], group=AGENT, stderr=subprocess.DEVNULL)
+    deadline = time.monotonic() + PATIENCE
+    while not os.path.exists('/run/pipam-observer/socket') and time.monotonic() < deadline:
+        time.sleep(0.1)
+    agent = proxmox_host.Agent(programs)
+    wait_for_log('the cluster has a new secret')
+    systemctl = pathlib.Path('/run/bin/systemctl')
+    systemctl.write_text(SYSTEMCTL.format(
+        copy=HERE.parents[2] / 'systemd/copy-files', agent=agent.process.pid, user=AGENT,
+        programs=programs))
+    systemctl.chmod(0o755)
+    done = subprocess.run([programs + '/pipamctl', 'setup', '--yes'], check=False)
+    assert done.returncode == 0, wait_for_log('')
+    log = wait_for_log('guests changed')
+    assert not [line for line in log.splitlines() if line.startswith(('warning', 'error'))], log
+    check = pathlib.Path('/run/check.log').read_text()
+    assert not check, check
+
+
+if __name__ == '__main__':
+    main()

@@ -1,0 +1,195 @@
+#!/usr/bin/env python3
+"""What each release stored opens whole, also after a restart, and its backups are restored.
+
+The truth is what the release itself showed: expected.json in each archive of Tests/Released. A
+later level may add to that, but nothing of it may be missing.
+"""
+
+import json
+import re
+import time
+import urllib.request
+from collections.abc import Iterable
+from unittest import mock
+
+import dns.message
+import dns.query
+import dns.tsig
+import host_lab
+from page_lab import ROOT, wait_for
+from released_agent import ReleasedAgent
+
+# The data directories and backups of each archive.
+STORED = {
+    "ac1c36e": ["state"],
+    "543b995e": ["state", "plain.backup"],
+    "161026e1": ["state", "plain.backup", "restored", "heard"],
+    "74d62cd2": ["state", "plain.backup", "restored", "heard", "heard.backup"],
+}
+# A table of expected.json: the command that lists it, the list's key, and the table's columns, of
+# which earlier releases have only the first.
+TABLES = {
+    "own": ("record list", "records", "zone name type ttl data comment"),
+    "keyed": ("record list", "records", "key name type ttl data since"),
+    "claims": ("address list", "claims", "address key user follows_guest is_id name vmid"),
+    "table": ("address list", "addresses", "address routing_domain kind"),
+    "entries": ("address list", "addresses", "address routing_domain name mac note since"),
+    "devices": ("network show heard", "rows", "address routing_domain mac since last_seen"),
+    "guests": ("guest list", "guests", "vmid name"),
+    "keys": ("key list", "keys", "name client algorithm zones networks types sets"),
+    "added": ("network list", "networks", "name prefix no_names dhcp"),
+    "networks": (
+        "network list",
+        "networks",
+        "prefix routing_domain name description bridges vlan domain gateway name_servers ranges",
+    ),
+    "history": ("history --limit 1000", "items", "index time subject from to cause user"),
+}
+
+
+def expect_all(what: str, wanted: Iterable, found: list) -> None:
+    missing = [item for item in wanted if item not in found]
+    assert not missing, f"{what}: {len(missing)} are missing, such as {missing[:5]}"
+
+
+def records(zone_file: str) -> list[str]:
+    lines = (line.split() for line in zone_file.splitlines() if line[:1] not in ("", ";"))
+    return [" ".join(words) for words in lines if words[3] != "SOA"]
+
+
+def in_later_form(first: dict) -> dict:
+    """The archive of 0.1.0 has the output of commands, where later ones have tables."""
+    zones, claims, guests = (json.loads(first[key])[key] for key in ("zones", "claims", "guests"))
+    return {
+        "serials": {zone["name"]: zone["serial"] for zone in zones},
+        "zones": {"lab.example.": records(first["lab"]), "example.org.": records(first["org"])},
+        "dnskey": {"example.org": first["dnskey"]},
+        "claims": [[one["address"], one["key"]] for one in claims if one["state"] == "confirmed"],
+        "guests": [[guest["vmid"], guest["name"]] for guest in guests],
+    }
+
+
+def after_restore(expected: dict) -> dict:
+    """In the `restored` of 0.4.0, the operator has told pipam to forget guest 502."""
+
+    def without(rows: list) -> list:
+        its = r"^\[502,|series2|10\.20\.0\.(42|162)\b"
+        return [row for row in rows if not re.search(its, json.dumps(row))]
+
+    zones = {zone: without(lines) for zone, lines in expected["zones"].items()}
+    tables = {name: without(expected[name]) for name in ("guests", "table", "set")}
+    return expected | tables | {"zones": zones}
+
+
+def cell(item: dict, column: str) -> object:
+    # The tables leave out the key of a claim that has an id in its place.
+    return "" if column == "key" and item.get("is_id") else item.get(column)
+
+
+def check_tables(agent: ReleasedAgent, expected: dict, names: set[str]) -> None:
+    for name in sorted(names & expected.keys()):
+        command, key, columns = TABLES[name]
+        columns = columns.split()[: len(expected[name][0])]
+        found = [
+            [cell(item | use, column) for column in columns]
+            for item in agent.ask(*command.split())[key]
+            for use in (item.get("holder", {}), *item.get("others", []))
+        ]
+        expect_all(name, (row[: len(columns)] for row in expected[name]), found)
+
+
+def check_zones(agent: ReleasedAgent, expected: dict) -> None:
+    for zone, lines in expected["zones"].items():
+        expect_all(zone, lines, records(agent.run("zone", "show", zone, "--zonefile").stdout))
+    for zone, keys in expected["dnskey"].items():
+        assert wait_for(lambda zone=zone: agent.dig(zone, "DNSKEY"), zone) == sorted(keys), zone
+    for zone, serial in expected["serials"].items():
+        assert int(agent.dig(zone, "SOA")[0].split()[2]) >= serial, f"{zone}: a lower serial"
+
+
+def check_secrets(agent: ReleasedAgent, expected: dict, label: str) -> None:
+    """The agent can still sign: a new record in each signed zone, and an answer to each key."""
+    for zone in expected["dnskey"]:
+        name = f"{label}.{zone}"
+        agent.run("record", "add", name, "TXT", "new").check_returncode()
+        wait_for(lambda name=name: len(agent.dig("+dnssec", name, "TXT")) > 1, f"signed {name}")
+    for name, _, algorithm, *_ in expected.get("keys", []):
+        query = dns.message.make_query("lab.example", "SOA")
+        query.use_tsig(dns.tsig.Key(name, expected["secrets"][name], algorithm))
+        with mock.patch("time.time", return_value=time.time() + agent.offset):
+            assert dns.query.tcp(query, "127.0.0.1", 30, agent.dns_port).had_tsig, name
+
+
+def check_edits(agent: ReleasedAgent, expected: dict) -> None:
+    guests = agent.ask("guest", "list")["guests"]
+    hidden = [str(guest["vmid"]) for guest in guests if guest.get("is_hidden")]
+    expect_all("hidden guests", expected.get("hidden", {}), hidden)
+    for vmid, *wanted in expected.get("set", []):
+        found = agent.ask("guest", "show", vmid)["overrides"]
+        assert [found["name"], found["aliases"], found["addresses"]] == wanted, found
+    for mac, wanted in expected.get("reservations", {}).items():
+        (proxy,) = agent.settings["smart_proxy"]["http_listen"]
+        with urllib.request.urlopen(f"http://{proxy}/dhcp/10.20.5.0/mac/{mac}") as answer:
+            expect_all(f"the reservation of {mac}", wanted, list(json.load(answer).values()))
+
+
+def check_past(agent: ReleasedAgent, expected: dict) -> None:
+    """What only the data directory has: the history, and what can be undone."""
+    check_tables(agent, expected, {"history"})
+    undoable = agent.ask("history", "--limit", 1000).get("undoable", [])
+    expect_all("changes to undo", (row[0] for row in expected.get("revisions", [])), undoable)
+    for zone, lines in expected.get("undo", {}).items():
+        redo = ["--redo"] * zone.startswith("undone")
+        found = [
+            f"{sign} {change['name']} {change['type']} {data}"
+            for change in agent.ask("zone", "undo", zone, "--dry-run", *redo)["differences"]
+            for sign, side in (("-", "from"), ("+", "to"))
+            for data in change[side]
+        ]
+        expect_all(f"the undo of {zone}", lines, found)
+
+
+def check_heard(agent: ReleasedAgent, expected: dict) -> None:
+    for vmid, (evidence, addresses) in expected["heard"].items():
+        (interface,) = agent.ask("guest", "show", vmid)["interfaces"]
+        found = [[heard["address"], heard["evidence"]] for heard in interface["heard"]]
+        expect_all(f"what was heard of {vmid}", evidence, found)
+        assert agent.dig(f"g{vmid}.heard.example") == addresses, vmid
+    check_tables(agent, expected, {"devices"})
+
+
+def check(agent: ReleasedAgent, stored: str, label: str) -> None:
+    expected = agent.expected if "level" in agent.expected else in_later_form(agent.expected)
+    if stored.startswith("heard"):
+        check_heard(agent, expected)
+        return
+    if stored == "restored" and "awaited" in expected:
+        expected = after_restore(expected)
+    check_zones(agent, expected)
+    check_tables(agent, expected, TABLES.keys() - {"history", "devices"})
+    check_edits(agent, expected)
+    if expected.get("former_provider"):
+        assert "provider_abandoned" in agent.run("status", "--json").stdout
+    if stored == "state":
+        check_past(agent, expected)
+    check_secrets(agent, expected, label)
+
+
+def main() -> None:
+    host_lab.enter()
+    for commit, all_stored in STORED.items():
+        archive = ROOT / f"Tests/Released/state-{commit}.tar.gz"
+        for stored in all_stored:
+            print(f"{archive.name}: {stored}", flush=True)
+            is_backup = stored.endswith(".backup")
+            configuration = "heard.toml" if stored.startswith("heard") else "config.toml"
+            with ReleasedAgent(archive, None if is_backup else stored, configuration) as agent:
+                if is_backup:
+                    agent.restore(stored)
+                check(agent, stored, "opened")
+                agent.restart()
+                check(agent, stored, "restarted")
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,146 @@
+import Control
+import Testing
+
+@testable import ResolverSetup
+
+/// What `pipamctl resolver` prints. Tests/Scenarios/dns/cluster_resolvers.py tries it with real
+/// resolvers.
+@Suite struct ResolverRecipeTests {
+    private let zones = [
+        ForwardedZone(name: "0.10.in-addr.arpa.", isReverse: true),
+        ForwardedZone(name: "64/26.2.0.192.in-addr.arpa.", isReverse: true),
+        ForwardedZone(name: "d.f.ip6.arpa.", isReverse: true),
+        ForwardedZone(name: "lab.internal.", isReverse: false),
+        ForwardedZone(name: "signed.example.", isReverse: false, isSecure: true),
+    ]
+    private let servers = [
+        ForwardingServer(node: "pve1", endpoints: ["10.0.0.1:5300"], isAnswering: false),
+        ForwardingServer(
+            node: "pve2", endpoints: ["10.0.0.2:53", "[fd00::2]:53"], isAnswering: true),
+    ]
+
+    private func recipe(
+        _ kind: ResolverKind, guestsOnly: [AddressBlock] = AddressBlock.all,
+        adding more: [ForwardedZone] = []
+    ) throws -> String {
+        let answer = ForwardingAnswer(index: 1, zones: zones + more, servers: servers)
+        return kind.recipe(try ForwardingPlan(answer, guestsOnly: guestsOnly))
+    }
+
+    private func settings(_ text: String) -> [Substring] {
+        text.split(separator: "\n").filter { !$0.hasPrefix("#") && !$0.hasPrefix("//") }
+    }
+
+    @Test(arguments: ResolverKind.allCases)
+    func phonesKeepTheirReverseNamesByDefault(kind: ResolverKind) throws {
+        let text = try recipe(kind, guestsOnly: [])
+        #expect(!settings(text).contains { $0.contains(".arpa") })
+        #expect(text.contains("usually the router") && text.contains("--guests-only NETWORK"))
+    }
+
+    @Test(
+        arguments: [
+            ([10, 0, 0, 0], 8, ["0.10.in-addr.arpa"]), ([10, 0, 5, 0], 24, []),
+            ([192, 0, 2, 64], 26, ["64/26.2.0.192.in-addr.arpa"]), ([192, 0, 2, 0], 26, []),
+            ([0xFC] + Array(repeating: 0, count: 15), 7, ["d.f.ip6.arpa"]),
+        ] as [([UInt8], Int, [String])])
+    func aReverseZoneHasToLieInANetworkOfGuests(octets: [UInt8], length: Int, wanted: [String])
+        throws
+    {
+        let plan = try ForwardingPlan(
+            .init(index: 1, zones: zones, servers: servers),
+            guestsOnly: [AddressBlock(octets: octets, prefixLength: length)])
+        #expect(plan.zones.filter(\.isReverse).map(\.name) == wanted)
+    }
+
+    @Test func piHoleIsToldToForwardItsOwnDomains() throws {
+        #expect(!(try recipe(.piHole)).contains("revServers"))
+        let text = try recipe(
+            .piHole, adding: [ForwardedZone(name: "home.arpa.", isReverse: false)])
+        #expect(text.contains(#""[$kept"'"true,10.0.0.2/32,10.0.0.2#53,home.arpa"]'"#))
+    }
+
+    @Test(arguments: ResolverKind.allCases)
+    func everyRecipeNamesZonesAndAgents(kind: ResolverKind) throws {
+        let text = try recipe(kind)
+        for word in ["lab.internal", "signed.example", "0.10.in-addr.arpa", "10.0.0.2", "fd00::2"] {
+            #expect(text.contains(word), "\(word)")
+        }
+        #expect(text.contains("pve1 did not answer"))
+        // These forward to port 53 only.
+        #expect(text.contains("5300") == ![.mikroTik, .uniFi, .windows].contains(kind))
+        #expect(text.hasSuffix("\n") && !text.hasSuffix("\n\n"))
+    }
+
+    /// A zone with a DS record at its parent is validated.
+    @Test func onlyWhatCannotBeValidatedIsExempt() throws {
+        let unbound = try recipe(.unbound)
+        #expect(unbound.contains("domain-insecure: \"lab.internal\""))
+        #expect(!unbound.contains("domain-insecure: \"signed.example\""))
+        #expect(unbound.contains("private-domain: \"signed.example\""))
+        #expect(!(try recipe(.powerDNS)).contains("name: 'signed.example'\n      reason"))
+    }
+
+    /// Unbound needs one keyword for a zone that it has built in, and another for a zone below one.
+    @Test func builtInZonesAreOpened() throws {
+        let unbound = try recipe(.unbound)
+        #expect(unbound.contains("local-zone: \"0.10.in-addr.arpa\" transparent\n"))
+        #expect(unbound.contains("local-zone: \"d.f.ip6.arpa\" nodefault\n"))
+        #expect(!unbound.contains("local-zone: \"lab.internal\""))
+        let bind = try recipe(.bind)
+        #expect(bind.contains("disable-empty-zone \"10.in-addr.arpa\";"))
+        #expect(BuiltInZones.below("172.in-addr.arpa").count == 16)
+    }
+
+    /// Servers that answer now come first.
+    @Test func endpointsAreWrittenAsEachResolverWantsThem() throws {
+        let forms: [(ResolverKind, String)] = [
+            (.unbound, "stub-addr: fd00::2@53"), (.dnsmasq, "server=/lab.internal/fd00::2#53\n"),
+            (.bind, "forwarders { 10.0.0.2 port 53; fd00::2 port 53; 10.0.0.1 port 5300; };"),
+            (.powerDNS, "forwarders: ['10.0.0.2:53', '[fd00::2]:53', '10.0.0.1:5300']"),
+            (.adGuardHome, "[/lab.internal/]10.0.0.2:53 [fd00::2]:53 10.0.0.1:5300\n"),
+            (.systemdResolved, "DNS=10.0.0.2:53 [fd00::2]:53 10.0.0.1:5300\n"),
+        ]
+        for (kind, line) in forms { #expect(try recipe(kind).contains(line), "\(kind)") }
+    }
+
+    /// In the files of these resolvers a slash ends the name.
+    @Test func namesThatAResolverCannotWriteAreLeftOut() throws {
+        for kind in [ResolverKind.dnsmasq, .openWrt, .piHole, .adGuardHome] {
+            let lines = try recipe(kind).split(separator: "\n").filter { !$0.hasPrefix("#") }
+            #expect(!lines.contains { $0.contains("64/26") })
+        }
+    }
+
+    /// Names are pasted into files that root's programs read.
+    @Test func namesWithOtherCharactersAreLeftOut() throws {
+        let odd = ForwardedZone(name: #"x"; }.example."#, isReverse: false)
+        for kind in ResolverKind.allCases {
+            let lines = try recipe(kind, adding: [odd]).split(separator: "\n")
+            let mark = kind == .bind ? "//" : "#"
+            #expect(lines.filter { $0.contains(#"x";"#) }.allSatisfy { $0.hasPrefix(mark) })
+        }
+    }
+
+    @Test func withoutZonesOrAgentsThereIsNoRecipe() {
+        #expect(throws: ControlError.self) {
+            try ForwardingPlan(.init(index: 1, zones: [], servers: servers), guestsOnly: [])
+        }
+        #expect(throws: ControlError.self) {
+            try ForwardingPlan(.init(index: 1, zones: zones, servers: []), guestsOnly: [])
+        }
+    }
+
+    @Test func endpointsAreRead() {
+        for (text, wanted) in [
+            ("10.0.0.1", "10.0.0.1:53"), ("10.0.0.1:5300", "10.0.0.1:5300"),
+            ("fd00::1", "[fd00::1]:53"), ("[fd00::1]:5300", "[fd00::1]:5300"),
+            ("[fd00::1]", "[fd00::1]:53"),
+        ] { #expect(NameServerEndpoint(text)?.description == wanted) }
+        for text in [
+            "", "pve1", "10.0.0.1:", "10.0.0.1:0", "10.0.0.1:65536", "[fd00::1", "[pve1]", "10.0.0",
+        ] {
+            #expect(NameServerEndpoint(text) == nil, "\(text)")
+        }
+    }
+}

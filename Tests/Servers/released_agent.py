@@ -1,0 +1,98 @@
+"""Today's agent on an archive of Tests/Released, with no Proxmox and no provider to ask."""
+
+import json
+import os
+import pathlib
+import re
+import shutil
+import subprocess
+import tarfile
+import tempfile
+import time
+import tomllib
+
+from children import stop
+from fake_clock import FAKETIME
+from page_lab import DEADLINE, PROGRAMS, wait_for
+
+
+class ReleasedAgent:
+    """Runs on one data directory of the archive, or on a new one, at the archive's own ports.
+
+    Its clock shows the hour after the archive was made, so that the same has expired in every run.
+    """
+
+    def __init__(self, archive: pathlib.Path, state: str | None, configuration: str):
+        self.folder = pathlib.Path(tempfile.mkdtemp(prefix="pipam-released-"))
+        with tarfile.open(archive) as files:
+            files.extractall(self.folder)
+            made = max(file.mtime for file in files)
+        self.expected = json.loads((self.folder / "expected.json").read_text())
+        self.offset = int(made + 3600 - time.time())
+        self.configuration = self.folder / configuration
+        text = self.configuration.read_text()
+        former = os.path.dirname(tomllib.loads(text)["data_dir"])
+        text = text.replace(f"{former}/state", f"{former}/{state or 'new'}")
+        text = re.sub("ca_file = .*\n", "", text.replace(former, str(self.folder)))
+        self.configuration.write_text(text)
+        self.settings = tomllib.loads(text)
+        self.dns_port = int(self.settings["nameserver"]["listen"][0].rpartition(":")[2])
+        shutil.copy(self.folder / "token", self.folder / "netbox-token")
+
+    def __enter__(self) -> "ReleasedAgent":
+        self.start()
+        return self
+
+    def __exit__(self, failure, *_) -> None:
+        stop(self.process, DEADLINE)
+        if not failure:
+            shutil.rmtree(self.folder)
+
+    def start(self) -> None:
+        clock = {
+            "LD_PRELOAD": FAKETIME,
+            "FAKETIME": f"{self.offset:+d}",
+            "FAKETIME_DONT_FAKE_MONOTONIC": "1",
+        }
+        with open(self.folder / "log", "ab") as log:
+            # libfaketime disturbs the first program that it is in.
+            self.process = subprocess.Popen(
+                ["env", PROGRAMS / "pipam", "run", "--config", self.configuration],
+                env=os.environ | clock,
+                stderr=log,
+            )
+        wait_for(self.is_upgraded, "the cluster at the agent's level")
+
+    def is_upgraded(self) -> bool:
+        assert self.process.poll() is None, (self.folder / "log").read_text()
+        level = self.ask("cluster", "status").get("level")
+        members = self.ask("cluster", "members").get("members", [])
+        version = self.ask("status").get("version")
+        return [(member["version"], member["level"]) for member in members] == [(version, level)]
+
+    def restart(self) -> None:
+        stop(self.process, DEADLINE)
+        assert self.process.returncode == 0, f"the agent ended with {self.process.returncode}"
+        self.start()
+
+    def restore(self, backup: str) -> None:
+        def is_restored() -> bool:
+            done = self.run("restore", self.folder / backup)
+            # A new cluster takes a moment to make its secret.
+            assert done.returncode == 0 or "the cluster's secret yet" in done.stderr, done
+            return done.returncode == 0
+
+        wait_for(is_restored, backup)
+
+    def run(self, *words: object) -> subprocess.CompletedProcess:
+        command = [PROGRAMS / "pipamctl", *words, "--socket", self.folder / "control.sock"]
+        return subprocess.run(
+            list(map(str, command)), capture_output=True, text=True, timeout=DEADLINE
+        )
+
+    def ask(self, *words: object) -> dict:
+        return json.loads(self.run(*words, "--json").stdout or "{}")
+
+    def dig(self, *words: str) -> list[str]:
+        command = ["dig", "@127.0.0.1", "-p", str(self.dns_port), "+short", *words]
+        return sorted(subprocess.check_output(command, text=True).splitlines())
