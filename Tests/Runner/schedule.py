@@ -10,9 +10,10 @@ from dataclasses import dataclass
 
 import sandbox
 from parts import ROOT, Part, log_of
+from processes import children
 
 CORES = len(os.sched_getaffinity(0))
-# How many parts that compute run at a time. Even they wait now and then; more would only be slower.
+# How many phases and parts that compute run at a time. Even they wait now and then.
 COMPUTING = CORES + CORES // 2
 
 
@@ -46,9 +47,11 @@ def run(phases: list[Phase], parts: list[Part], jobs: int) -> Iterator[Outcome]:
     running: dict[int, tuple[Phase | Part, float]] = {}
 
     def has_room(job: Phase | Part) -> bool:
-        busy = [other for other, _ in running.values() if isinstance(other, Part)]
-        computing = sum(part.computes for part in busy)
-        return isinstance(job, Phase) or len(busy) < jobs and computing + job.computes <= COMPUTING
+        if isinstance(job, Phase):
+            return True
+        busy = [other for other, _ in running.values()]
+        computing = sum(isinstance(other, Phase) or other.computes for other in busy)
+        return len(busy) < jobs and not (job.computes and computing >= COMPUTING)
 
     try:
         while True:
@@ -69,9 +72,9 @@ def run(phases: list[Phase], parts: list[Part], jobs: int) -> Iterator[Outcome]:
             )
     finally:
         signal.pthread_sigmask(signal.SIG_BLOCK, sandbox.ENDING_SIGNALS)
-        for process in running:
+        for process in (left := children()):
             os.kill(process, signal.SIGTERM)
-        for process in running:
+        for process in left:
             os.waitpid(process, 0)
         signal.pthread_sigmask(signal.SIG_SETMASK, [])
 
@@ -87,8 +90,6 @@ def start(job: Phase | Part) -> int:
             os.dup2(log.fileno(), 1)
             os.dup2(log.fileno(), 2)
         if isinstance(job, Phase):
-            # Tests go before the compiler, since their clocks are real.
-            os.nice(19)
             os.chdir(ROOT)
             signal.signal(signal.SIGPIPE, signal.SIG_DFL)
             signal.pthread_sigmask(signal.SIG_SETMASK, [])
