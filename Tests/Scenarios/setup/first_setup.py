@@ -20,7 +20,7 @@ case "$*" in reload*pipam.service) ;; *) exit 0 ;; esac
 chmod 0640 /etc/pve/pipam/cluster.toml
 (sleep 1; RUNTIME_DIRECTORY=/run/pipam-files sh {copy} once) > /dev/null 2>&1 &
 kill -HUP {agent}
-setpriv --reuid={user} --regid={user} --clear-groups env HOME=/ {programs}/pipam check-config \\
+HOME=/ setpriv --reuid={user} --regid={user} --clear-groups {programs}/pipam check-config \\
     > /dev/null 2> /run/check.log
 """
 
