@@ -72,6 +72,7 @@ class Client:
         environment = {
             "PATH": f"{PROGRAMS}:/usr/bin:/bin",
             "HOME": str(self.folder),
+            "ANSIBLE_REMOTE_TMP": str(self.folder / "tmp"),
             "LANG": "C.UTF-8",
             "PIPAM_URL": self.node.url,
             "PIPAM_TOKEN": self.token,
