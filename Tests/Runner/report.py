@@ -1,5 +1,6 @@
 """What a run prints: a line for each phase and part, what failed and why, and the times."""
 
+import itertools
 import re
 
 from parts import MAXIMUM_REPEATED, REPEATED, ROOT, SKIPPED, Part, log_of
@@ -7,7 +8,7 @@ from sandbox import LOGS_FOLLOW
 from schedule import Outcome, Phase
 
 SLOWEST = 10
-SHOWN_LINES, SHOWN_LOG_LINES, SHOWN_COLUMNS = 60, 20, 2000
+SHOWN_LINES, SHOWN_LOG_LINES, SHOWN_COLUMNS = 60, 5, 2000
 # Tests that begin or pass, and the compiler's progress.
 ROUTINE = re.compile(r"[◇✔] |\[\d+/\d+\] |warning: .* is not used by any target")
 
@@ -39,7 +40,9 @@ def print_outcome(outcome: Outcome) -> None:
     if len(lines) > SHOWN_LINES:
         errors = [line for line in lines[:-SHOWN_LINES] if re.search("✘ |: error: ", line)]
         lines = [*list(dict.fromkeys(errors))[:SHOWN_LINES], "...", *lines[-SHOWN_LINES:]]
-    for line in lines + logged.splitlines()[-SHOWN_LOG_LINES:]:
+    for _, log in itertools.groupby(logged.splitlines(), lambda line: line.partition(":")[0]):
+        lines += list(log)[-SHOWN_LOG_LINES:]
+    for line in lines:
         print("    " + line[:SHOWN_COLUMNS])
 
 
