@@ -7,6 +7,23 @@ import Testing
         #expect([34, 35].contains(Engine.version))
     }
 
+    /// etcd forgets who has answered at each check of the quorum.
+    @Test func aFollowerIsActiveForAnElectionTimeoutAfterItsAnswer() throws {
+        let cluster = try Cluster(voters: 3)
+        let id = try cluster.elect()
+        let leader = try #require(cluster.replicas[id])
+        let followers = cluster.ids.filter { $0 != id }
+        let timeout = ReplicaSettings(id: id).electionTicks
+        cluster.unreachable = [followers[1]]
+        for tick in 1...3 * timeout {
+            try leader.tick()
+            let progress = try leader.status().progress
+            #expect(progress[followers[0]]?.isRecentlyActive == true, "tick \(tick)")
+            #expect(progress[followers[1]]?.isRecentlyActive == (tick < timeout), "tick \(tick)")
+            try cluster.settle()
+        }
+    }
+
     @Test func threeReplicasElectAndCommit() throws {
         let cluster = try Cluster(voters: 3)
         let leader = try cluster.elect()

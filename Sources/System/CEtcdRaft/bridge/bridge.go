@@ -154,7 +154,7 @@ func pipam_raft_close(handle C.uint64_t) {
 
 //export pipam_raft_tick
 func pipam_raft_tick(handle C.uint64_t) C.int32_t {
-	return guard(handle, func(n *node) C.int32_t { n.raw.Tick(); return codeDone })
+	return guard(handle, func(n *node) C.int32_t { n.tick(); return codeDone })
 }
 
 //export pipam_raft_campaign

@@ -47,11 +47,13 @@ const (
 	addLearner = raftpb.ConfChangeAddLearnerNode
 	removeNode = raftpb.ConfChangeRemoveNode
 
-	messageProposal  = raftpb.MsgProp
-	messageSnapshot  = raftpb.MsgSnap
-	messageHeartbeat = raftpb.MsgHeartbeat
-	messageBeatReply = raftpb.MsgHeartbeatResp
-	messageTransfer  = raftpb.MsgTransferLeader
+	messageProposal        = raftpb.MsgProp
+	messageSnapshot        = raftpb.MsgSnap
+	messageHeartbeat       = raftpb.MsgHeartbeat
+	messageBeatReply       = raftpb.MsgHeartbeatResp
+	messageTransfer        = raftpb.MsgTransferLeader
+	messageAppendAnswer    = raftpb.MsgAppResp
+	messageHeartbeatAnswer = raftpb.MsgHeartbeatResp
 )
 
 var (

@@ -24,13 +24,18 @@ type node struct {
 	written hardState
 	taken   *ready
 	failure string
+	// For how many more ticks each peer counts as active. etcd's own flag does not say that: it is
+	// cleared for all peers at each check of the quorum, until their next answer.
+	activeTicks   map[uint64]int
+	electionTicks int
 }
 
 func startNode(r *reader) (*node, error) {
-	n := &node{storage: newMemoryStorage()}
+	n := &node{storage: newMemoryStorage(), activeTicks: map[uint64]int{}}
 	c := &config{PreVote: true, CheckQuorum: true, Storage: n.storage}
 	c.ID = r.u64()
 	c.ElectionTick = int(r.u32())
+	n.electionTicks = c.ElectionTick
 	c.HeartbeatTick = int(r.u32())
 	c.MaxInflightMsgs = int(r.u32())
 	c.MaxSizePerMsg = r.u64()
@@ -110,7 +115,19 @@ func (n *node) step(from uint64, isSnapshot bool, octets []byte) C.int32_t {
 			}
 		}
 	}
+	if m.Type == messageAppendAnswer || m.Type == messageHeartbeatAnswer {
+		n.activeTicks[from] = n.electionTicks
+	}
 	return coded(n.raw.Step(m))
+}
+
+func (n *node) tick() {
+	for id := range n.activeTicks {
+		if n.activeTicks[id]--; n.activeTicks[id] <= 0 {
+			delete(n.activeTicks, id)
+		}
+	}
+	n.raw.Tick()
 }
 
 // describeSnapshot writes the position, members and data in a snapshot's message. It returns false
@@ -359,7 +376,7 @@ func (n *node) status(w *writer) {
 		p := s.Progress[id]
 		w.u64(id)
 		w.u64(p.Match)
-		w.flag(p.RecentActive)
+		w.flag(p.RecentActive || n.activeTicks[id] > 0)
 		w.flag(p.State == stateSnapshot)
 	}
 }
