@@ -11,7 +11,7 @@ import ssl
 import subprocess
 
 from cluster_network import HUB, NAMESPACES, Network, run
-from cluster_scenario import wait
+from cluster_scenario import NotYet, wait
 from forwarding_resolvers import Server
 
 TRAEFIK = pathlib.Path(__file__).resolve().parents[2] / '.build/servers/traefik/bin/traefik'
@@ -27,7 +27,8 @@ def names_in(certificate: bytes) -> list[str]:
     """The DNS names of a certificate in PEM that pebble issued."""
     text = run('openssl', 'x509', '-noout', '-issuer', '-ext', 'subjectAltName',
                text=certificate.decode())
-    assert 'Pebble' in text, text
+    if 'Pebble' not in text:
+        raise NotYet(text)
     return sorted(word.strip(',')[4:] for word in text.split() if word.startswith('DNS:'))
 
 
