@@ -12,8 +12,8 @@ from parts import ROOT, Failure
 
 # See prctl(2): processes whose parent has ended become children of this one.
 PR_SET_CHILD_SUBREAPER = 36
-# Test servers end by themselves when their test has.
-GRACE_SECONDS = 15.0
+# Test servers end by themselves when their test has, on a busy machine not at once.
+GRACE_SECONDS = 60.0
 
 
 def finish(command: Sequence[str], grace: float = GRACE_SECONDS, **options) -> int:

@@ -10,7 +10,7 @@ from schedule import Outcome, Phase
 SLOWEST = 10
 SHOWN_LINES, SHOWN_LOG_LINES, SHOWN_COLUMNS = 60, 5, 2000
 # Tests that begin or pass, and the compiler's progress.
-ROUTINE = re.compile(r"[◇✔] |\[\d+/\d+\] |warning: .* is not used by any target")
+ROUTINE = re.compile(r"[◇✔] |.*\) started\.$|\[\d+/\d+\] |warning: .* is not used by any target")
 
 
 def clock(seconds: float) -> str:

@@ -271,7 +271,8 @@ async def main():
         serving.say(url=pve.url, fingerprint=fingerprint, authority=certificate, token=TOKEN,
                     secret=SECRET)
         await serving.obey(Driver(pve, certificate, key))
-        await pve.stop()
+        # It would wait a minute for requests that a test has made hang.
+        await asyncio.wait([asyncio.create_task(pve.stop())], timeout=1)
 
 
 if __name__ == '__main__':
