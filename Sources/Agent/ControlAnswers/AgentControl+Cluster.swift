@@ -113,9 +113,7 @@ extension AgentControl {
         guard status.role == .leader else {
             return .init(voters: voters.count, isHeld: status.leader != nil)
         }
-        let reachable = voters.count {
-            $0 == status.id || status.progress[$0]?.isRecentlyActive == true
-        }
+        let reachable = status.activeVoters.count
         return .init(
             voters: voters.count, reachable: reachable, isHeld: reachable > voters.count / 2)
     }

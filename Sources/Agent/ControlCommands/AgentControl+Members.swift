@@ -11,6 +11,12 @@ import Threads
 
 /// Changes of the members and of the leader.
 extension AgentControl {
+    /// How long voters have to answer a new leader, before it refuses a removal for lack of them.
+    private static let removalPatience = Duration.seconds(5)
+    private static let leadLost = ControlError.unavailable(
+        "this host is no longer the leader",
+        remedy: "try again; if no majority is left, pipamctl status says what to do")
+
     package func remove(
         _ request: ClusterRemoveRequest
     ) async throws(ControlError) -> MembershipAnswer {
@@ -155,9 +161,18 @@ extension AgentControl {
         _ member: Member, isForced: Bool
     ) async throws(ControlError) -> MembershipAnswer {
         let (_, membership) = try self.member()
-        guard let status = await membership.host.currentStatus(),
-            let id = ReplicaID(member.replica)
-        else { throw .unavailable("the cluster's log is not open", remedy: "try again") }
+        func remaining(_ voters: [ReplicaID]) -> Int {
+            voters.count { $0.number != member.replica }
+        }
+        func isAllowed(_ status: ReplicaStatus) -> Bool {
+            isForced || remaining(status.activeVoters) > remaining(status.configuration.voters) / 2
+        }
+        let status = await membership.host.currentStatus(
+            patience: Self.removalPatience, hasHeardEnough: isAllowed)
+        guard let status, let id = ReplicaID(member.replica) else {
+            throw .unavailable("the cluster's log is not open", remedy: "try again")
+        }
+        guard status.role == .leader else { throw Self.leadLost }
         guard id != status.id else {
             throw .conflict(
                 "\(member.name) leads; it cannot take itself out",
@@ -165,12 +180,12 @@ extension AgentControl {
                     run pipamctl cluster leave on that host, or pipamctl cluster transfer first
                     """)
         }
-        let left = status.configuration.voters.filter { $0 != id }
-        let alive = left.count { $0 == status.id || status.progress[$0]?.isRecentlyActive == true }
-        guard isForced || alive > left.count / 2 else {
+        guard isAllowed(status) else {
+            let alive = remaining(status.activeVoters)
+            let left = remaining(status.configuration.voters)
             throw .conflict(
                 """
-                only \(alive) of the \(left.count) remaining voters answer, so the cluster would \
+                only \(alive) of the \(left) remaining voters answer, so the cluster would \
                 lose its quorum
                 """, remedy: "bring one back first, or add --force")
         }
@@ -196,10 +211,7 @@ extension AgentControl {
                 timeSeconds: WallClock.nowSeconds(), author: keepsHistory ? author : nil)
             switch await host.change(change, context: context.encoded()) {
             case .accepted, .busy: break
-            case .notLeader:
-                throw .unavailable(
-                    "this host is no longer the leader",
-                    remedy: "try again; if no majority is left, pipamctl status says what to do")
+            case .notLeader: throw Self.leadLost
             case .impossible:
                 throw .conflict(
                     "no voter would be left", remedy: "add another host to the pipam cluster first")

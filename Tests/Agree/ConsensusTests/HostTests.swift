@@ -5,107 +5,6 @@ import Testing
 
 @testable import Consensus
 
-/// Carries messages between hosts in this process.
-final class LocalNetwork: Sendable {
-    private struct State {
-        var hosts: [ReplicaID: ReplicaHost] = [:]
-        var cut: Set<ReplicaID> = []
-    }
-    private let state = Mutex(State())
-
-    func add(_ host: ReplicaHost, as id: ReplicaID) { state.withLock { $0.hosts[id] = host } }
-    func remove(_ id: ReplicaID) { state.withLock { $0.hosts[id] = nil } }
-    func cut(_ id: ReplicaID, _ isCut: Bool) {
-        state.withLock { state in
-            if isCut { state.cut.insert(id) } else { state.cut.remove(id) }
-        }
-    }
-
-    func host(_ id: ReplicaID, from sender: ReplicaID) -> ReplicaHost? {
-        state.withLock { state in
-            state.cut.contains(id) || state.cut.contains(sender) ? nil : state.hosts[id]
-        }
-    }
-}
-
-struct LocalTransport: PeerTransport {
-    let id: ReplicaID
-    let network: LocalNetwork
-
-    func send(_ messages: [OutgoingMessage]) {
-        for message in messages {
-            network.host(message.receiver, from: id)?.received(message.octets, from: id)
-        }
-    }
-
-    func sendSnapshot(
-        to replica: ReplicaID, message: [UInt8], descriptor: SnapshotDescriptor, path: String
-    ) async -> Bool {
-        do {
-            guard let host = network.host(replica, from: id) else { return false }
-            let incoming = try host.receiveSnapshot(descriptor)
-            let octets = try Scratch.octets(path)
-            for start in stride(from: 0, to: octets.count, by: 1000) {
-                try incoming.write(Array(octets[start..<min(start + 1000, octets.count)]))
-            }
-            try incoming.finish(message: message, from: id)
-            return true
-        } catch {
-            return false
-        }
-    }
-
-    func update(peers: [Peer]) {}
-}
-
-/// All commands that were ever applied, in order.
-actor Journal: StateMachine {
-    private(set) var commands: [[UInt8]] = []
-    private(set) var index: UInt64 = 0
-    private(set) var restored: [UInt64] = []
-    private var waiting: [(count: Int, CheckedContinuation<Void, Never>)] = []
-
-    func apply(_ entries: [CommittedEntry]) {
-        for entry in entries {
-            precondition(entry.index == index + 1, "entry \(entry.index) after \(index)")
-            index = entry.index
-            if case .command(let octets) = entry.content { commands.append(octets) }
-        }
-        wake()
-    }
-
-    func capture() -> SnapshotCapture {
-        let chunks = Mutex(commands.map { [UInt8($0.count)] + $0 }[...])
-        return SnapshotCapture(appliedIndex: index) { chunks.withLock { $0.popFirst() } }
-    }
-
-    func restore(
-        _ descriptor: SnapshotDescriptor, nextChunk: @escaping @Sendable () throws -> [UInt8]?
-    ) throws {
-        var octets: [UInt8] = []
-        while let chunk = try nextChunk() { octets += chunk }
-        commands = []
-        var rest = octets[...]
-        while let count = rest.popFirst() {
-            commands.append(Array(rest.prefix(Int(count))))
-            rest = rest.dropFirst(Int(count))
-        }
-        index = descriptor.index
-        restored.append(index)
-        wake()
-    }
-
-    private func wake() {
-        for (count, waiter) in waiting where commands.count >= count { waiter.resume() }
-        waiting.removeAll { commands.count >= $0.count }
-    }
-
-    func wait(for count: Int) async {
-        guard commands.count < count else { return }
-        await withCheckedContinuation { waiting.append((count, $0)) }
-    }
-}
-
 @Suite(.timeLimit(.minutes(2))) struct HostTests {
     private struct Node {
         let id: ReplicaID
@@ -253,14 +152,33 @@ actor Journal: StateMachine {
         }
     }
 
-    @Test func theLeadIsHandedOver() async throws {
-        let nodes = try (1...3).map { try node($0, of: 3) }
+    /// Each has heard from nobody at the moment when it begins to lead.
+    @Test func theLeadIsHandedOverAsSoonAsItIsWon() async throws {
+        let nodes = try (1...3).map { try node($0, of: 3) { $0.tick = .milliseconds(200) } }
         try await running(nodes) {
-            let leader = try await leader(of: nodes)
-            await propose(0..<10, at: leader)
-            // The leader knows its active followers after their first answers.
-            while await !leader.host.handOver(within: .seconds(5)) {}
-            #expect(await leader.host.currentStatus()?.role == .follower)
+            var handovers = 0
+            while handovers < 10, !Task.isCancelled {
+                for node in nodes where node.host.status?.role == .leader {
+                    #expect(await node.host.handOver(within: .seconds(30)))
+                    #expect(await node.host.currentStatus()?.role == .follower)
+                    handovers += 1
+                }
+                await Task.yield()
+            }
+        }
+    }
+
+    @Test func aNewLeaderWaitsForAnswersUntilItsPatienceEnds() async throws {
+        let nodes = try (1...3).map { try node($0, of: 3) { $0.tick = .milliseconds(200) } }
+        let late = nodes[2].id
+        network.cut(late, true)
+        try await running(nodes) {
+            let host = try await leader(of: nodes).host
+            async let patient = host.currentStatus(patience: .seconds(60)) { $0.isActive(late) }
+            let hasty = await host.currentStatus(patience: .seconds(1)) { $0.isActive(late) }
+            #expect(hasty?.isActive(late) == false)
+            network.cut(late, false)
+            #expect(await patient?.isActive(late) == true)
         }
     }
 

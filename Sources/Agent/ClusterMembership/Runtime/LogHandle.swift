@@ -74,8 +74,14 @@ final class LogHandle: CommandLog, ReplicaControl {
 
     // MARK: ReplicaControl
 
+    /// How long members have to answer a new leader, before it shows and treats them as down.
+    private static let firstAnswerPatience = Duration.seconds(1)
+
     func status() async throws(ConsensusError) -> ReplicaStatus {
-        guard let status = await current?.currentStatus() else { throw Self.missing }
+        let status = await current?.currentStatus(patience: Self.firstAnswerPatience) {
+            $0.progress.keys.allSatisfy($0.isActive)
+        }
+        guard let status else { throw Self.missing }
         return isFenced ? status.withoutLead : status
     }
 

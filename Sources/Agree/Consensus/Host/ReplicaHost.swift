@@ -138,6 +138,20 @@ extension ReplicaHost {
         await ask(urgent: true) { .status($0) }
     }
 
+    /// The status for whoever asks which members answer. A new leader has heard from nobody yet, so
+    /// it waits until it has heard enough, or has led for `patience`. Other replicas do not wait.
+    package func currentStatus(
+        patience: Duration, hasHeardEnough: (ReplicaStatus) -> Bool
+    ) async -> ReplicaStatus? {
+        while let status = await currentStatus() {
+            guard status.role == .leader, !hasHeardEnough(status), outlet.timeInLead < patience,
+                !Task.isCancelled
+            else { return status }
+            await Task.pause(for: .milliseconds(20))
+        }
+        return nil
+    }
+
     /// The newest snapshot on the disk, and when it was written, in seconds since 1970; `nil`
     /// before the first, or where it cannot be read.
     package func lastSnapshot() -> (descriptor: SnapshotDescriptor, writtenSeconds: UInt64?)? {
@@ -186,9 +200,12 @@ extension ReplicaHost {
     /// On the leader: passes leadership to the most up-to-date voter, and waits for it. Returns
     /// `true` if this replica is not the leader any more. Call it before a stop.
     package func handOver(within wait: Duration) async -> Bool {
-        guard let status = await currentStatus(), status.role == .leader else { return true }
-        let voters = status.configuration.voters.filter { $0 != status.id }
-        let successor = voters.filter { status.progress[$0]?.isRecentlyActive == true }
+        let deadline = ContinuousClock.now + wait
+        let status = await currentStatus(patience: wait) {
+            $0.activeVoters.count > $0.configuration.voters.count / 2
+        }
+        guard let status, status.role == .leader else { return true }
+        let successor = status.activeVoters.filter { $0 != status.id }
             .max { (status.progress[$0]?.match ?? 0) < (status.progress[$1]?.match ?? 0) }
         guard let successor else { return false }
         transfer(to: successor)
@@ -200,7 +217,7 @@ extension ReplicaHost {
                 return false
             }
             group.addTask {
-                try? await Task.sleep(for: wait)
+                try? await Task.sleep(until: deadline)
                 return false
             }
             defer { group.cancelAll() }

@@ -18,6 +18,7 @@ final class ReplicaOutput: Sendable {
     private struct State {
         var store: SnapshotStore?
         var status: ReplicaStatus?
+        var leadsSince: ContinuousClock.Instant?
         var watchers: [UInt64: AsyncStream<ReplicaStatus>.Continuation] = [:]
         var lastWatcher: UInt64 = 0
         var isOver = false
@@ -102,6 +103,9 @@ final class ReplicaOutput: Sendable {
 
     var status: ReplicaStatus? { state.withLock { $0.status } }
 
+    /// For how long this replica has been leading; zero if it does not lead.
+    var timeInLead: Duration { state.withLock { $0.leadsSince?.duration(to: .now) ?? .zero } }
+
     var store: SnapshotStore? { state.withLock { $0.store } }
 
     /// Publishes a status, and notifies watchers if role, leader, term or members changed.
@@ -109,6 +113,7 @@ final class ReplicaOutput: Sendable {
         let watchers = state.withLock { state in
             let isChanged = state.status.map { !$0.isAlike(status) } ?? true
             state.status = status
+            state.leadsSince = status.role == .leader ? state.leadsSince ?? .now : nil
             return isChanged ? Array(state.watchers.values) : []
         }
         for watcher in watchers { watcher.yield(status) }

@@ -42,4 +42,12 @@ package struct ReplicaStatus: Hashable, Sendable {
     package let configuration: ReplicaConfiguration
     /// On a leader, one entry for each member; otherwise empty.
     package let progress: [ReplicaID: Progress]
+
+    /// On a leader: the voters that answer, with the leader itself.
+    package var activeVoters: [ReplicaID] { configuration.voters.filter(isActive) }
+
+    /// On a leader: whether this is the leader itself, or a member that has recently answered it.
+    package func isActive(_ member: ReplicaID) -> Bool {
+        member == id || progress[member]?.isRecentlyActive == true
+    }
 }

@@ -48,13 +48,12 @@ const (
 	addLearner = raftpb.ConfChangeAddLearnerNode
 	removeNode = raftpb.ConfChangeRemoveNode
 
-	messageProposal        = raftpb.MsgProp
-	messageSnapshot        = raftpb.MsgSnap
-	messageHeartbeat       = raftpb.MsgHeartbeat
-	messageBeatReply       = raftpb.MsgHeartbeatResp
-	messageTransfer        = raftpb.MsgTransferLeader
-	messageAppendAnswer    = raftpb.MsgAppResp
-	messageHeartbeatAnswer = raftpb.MsgHeartbeatResp
+	messageProposal    = raftpb.MsgProp
+	messageSnapshot    = raftpb.MsgSnap
+	messageHeartbeat   = raftpb.MsgHeartbeat
+	messageBeatReply   = raftpb.MsgHeartbeatResp
+	messageTransfer    = raftpb.MsgTransferLeader
+	messageAppendReply = raftpb.MsgAppResp
 )
 
 var (

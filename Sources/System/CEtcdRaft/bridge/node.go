@@ -115,7 +115,7 @@ func (n *node) step(from uint64, isSnapshot bool, octets []byte) C.int32_t {
 			}
 		}
 	}
-	if m.Type == messageAppendAnswer || m.Type == messageHeartbeatAnswer {
+	if m.Type == messageAppendReply || m.Type == messageBeatReply {
 		n.activeTicks[from] = n.electionTicks
 	}
 	return coded(n.raw.Step(m))

@@ -2,6 +2,7 @@
 
 import signal
 import subprocess
+import threading
 
 import cluster_agents
 import problem_services as services
@@ -74,6 +75,25 @@ def a_removed_host_joins_again(lab):
         problem.type(ANEW, host)
         problem.ends()
         lab.settle()
+
+
+@case()
+def a_new_leader_tells_a_late_voter_from_a_dead_one(lab):
+    third = lab.hosts[2]
+    third.signal(signal.SIGSTOP)
+    # By then no other host remembers its last answer.
+    wait('it is missed', lambda: lab.leader.ask('/v1/cluster')['quorum']['reachable'] == 2)
+    refusal = lab.leader.attempt('pipamctl cluster leave')
+    assert refusal.returncode == 1 and 'would lose its quorum' in refusal.stderr, refusal
+    third.signal(signal.SIGCONT)
+    lab.settle()
+    lab.change(third, 'back')
+
+    lab.follower.signal(signal.SIGSTOP)
+    lab.leader.run(f'pipamctl cluster transfer {third}')
+    threading.Timer(1, lab.follower.signal, [signal.SIGCONT]).start()
+    lab.leader.run('pipamctl cluster leave')
+    lab.leader.run(ANEW)
 
 
 @case('leader_silent', slow=True)
