@@ -1,6 +1,7 @@
 """What a run prints: a line for each phase and part, what failed and why, and the times."""
 
 import itertools
+import os
 import re
 
 from parts import MAXIMUM_REPEATED, REPEATED, ROOT, SKIPPED, Part, log_of
@@ -9,8 +10,13 @@ from schedule import Outcome, Phase
 
 SLOWEST = 10
 SHOWN_LINES, SHOWN_LOG_LINES, SHOWN_COLUMNS = 60, 5, 2000
+# The verdict repeats so many, since a CI service may show only the end of the output.
+VERDICT_LINES = 10
 # Tests that begin or pass, and the compiler's progress.
-ROUTINE = re.compile(r"[◇✔] |.*\) started\.$|\[\d+/\d+\] |warning: .* is not used by any target")
+ROUTINE = re.compile(
+    r"(?:[◇✔]|ok) |.*\) started\.$|\[\d+/\d+\] |warning: .* is not used by any target"
+)
+ERROR = re.compile("✘ |: error: |^FAILED ")
 
 
 def clock(seconds: float) -> str:
@@ -30,20 +36,30 @@ def row_of(outcome: Outcome) -> str:
     return row(title, outcome.seconds, outcome.cpu_seconds)
 
 
+def said_by(outcome: Outcome, count: int) -> list[str]:
+    """The last lines that are no routine, after as many earlier errors."""
+    said = log_text(outcome).partition(LOGS_FOLLOW)[0]
+    lines = [line for line in said.splitlines() if line and not ROUTINE.match(line)]
+    if len(lines) <= count:
+        return lines
+    errors = dict.fromkeys(filter(ERROR.search, lines[:-count]))
+    return [*list(errors)[:count], "...", *lines[-count:]]
+
+
+def indented(lines: list[str]) -> list[str]:
+    return ["    " + line[:SHOWN_COLUMNS] for line in lines]
+
+
 def print_outcome(outcome: Outcome) -> None:
     if outcome.has_passed:
         print("skipped" if log_text(outcome).startswith(SKIPPED) else "ok     ", row_of(outcome))
         return
     print("FAILED ", row_of(outcome))
-    said, _, logged = log_text(outcome).partition(LOGS_FOLLOW)
-    lines = [line for line in said.splitlines() if not ROUTINE.match(line)]
-    if len(lines) > SHOWN_LINES:
-        errors = [line for line in lines[:-SHOWN_LINES] if re.search("✘ |: error: ", line)]
-        lines = [*list(dict.fromkeys(errors))[:SHOWN_LINES], "...", *lines[-SHOWN_LINES:]]
+    lines = said_by(outcome, SHOWN_LINES)
+    logged = log_text(outcome).partition(LOGS_FOLLOW)[2]
     for _, log in itertools.groupby(logged.splitlines(), lambda line: line.partition(":")[0]):
         lines += list(log)[-SHOWN_LOG_LINES:]
-    for line in lines:
-        print("    " + line[:SHOWN_COLUMNS])
+    print(*indented(lines), sep="\n")
 
 
 def print_times(outcomes: list[Outcome]) -> None:
@@ -69,11 +85,12 @@ def print_verdict(outcomes: list[Outcome], planned: int) -> bool:
     lines = [line for outcome in outcomes for line in log_text(outcome).splitlines()]
     skipped = [line for line in lines if line.startswith(SKIPPED)]
     repeated = [line for line in lines if line.startswith(REPEATED)]
-    failures = [
-        f"FAILED {outcome.job.name}: see {log_of(outcome.job.name).relative_to(ROOT)}"
-        for outcome in outcomes
-        if not outcome.has_passed
-    ]
+    failures = []
+    for outcome in outcomes:
+        if not outcome.has_passed:
+            log = os.path.relpath(log_of(outcome.job.name), ROOT)
+            failures.append(f"FAILED {outcome.job.name}: see {log}")
+            failures += indented(said_by(outcome, VERDICT_LINES))
     if len(repeated) > MAXIMUM_REPEATED:
         failures.append(f"FAILED: more than {MAXIMUM_REPEATED} tests had to be repeated")
     passed = sum(outcome.has_passed for outcome in outcomes if isinstance(outcome.job, Part))

@@ -37,6 +37,13 @@ class RunnerTests(unittest.TestCase):
         self.assertEqual((has_passed, log.count("try")), (False, 1))
         self.assertIn("agent.log: why", log)
 
+    def test_the_verdict_says_why(self):
+        line = "seq 100; echo the cause; seq -f 'ok case %g' 100; exit 1"
+        outcomes = list(schedule.run([], [shell("one", line, ())], 1))
+        with contextlib.redirect_stdout(io.StringIO()) as output:
+            self.assertFalse(report.print_verdict(outcomes, 1))
+        self.assertIn("    the cause", output.getvalue().splitlines()[-5:])
+
     def test_a_wait_is_repeated_once(self):
         has_passed, log = self.run_one("echo try; exit 75")
         self.assertEqual((has_passed, log.count("try")), (False, 2))

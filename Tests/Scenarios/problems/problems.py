@@ -35,6 +35,7 @@ FOLDER = pathlib.Path(__file__).with_name('problem_cases')
 # A cluster waits most of the time, so several run beside each other.
 CLUSTERS = 4
 LOG_LINES = 8
+TRACEBACK = 'Traceback (most recent call last):'
 # Each repetition of a case takes one, in whichever cluster.
 REPETITIONS = threading.Semaphore(3)
 
@@ -67,16 +68,16 @@ def run_inside(cases, options):
                 lab.settle()
             print(f'ok {case.name} ({time.monotonic() - begun:.0f} s)', flush=True)
     except Exception as error:
-        traceback.print_exc()
         for host in lab.machines:
             for line in host.log().splitlines()[-LOG_LINES:]:
                 print(f'{host}: {line}', file=sys.stderr)
+        traceback.print_exc()
         return TIMED_OUT if isinstance(error, WaitTimedOut) else 1
     return 0
 
 
 def run_cluster(cases, options):
-    """Runs cases that share a cluster, with a new one after a failure; returns those that fail."""
+    """Runs cases that share a cluster, with a new one after a failure; returns the failures."""
     failed, repeated = [], set()
     while cases:
         directory = tempfile.mkdtemp(prefix='pp')
@@ -103,7 +104,7 @@ def run_cluster(cases, options):
             print(f'{report}\nrepeated, since a wait ran out of time: {name}', flush=True)
         else:
             print(f'{report}FAILED {name}', flush=True)
-            failed.append(cases.pop(0))
+            failed.append(f'FAILED {cases.pop(0).name}: {report.rpartition(TRACEBACK)[2]}')
     return failed
 
 
@@ -148,6 +149,7 @@ def main():
     with concurrent.futures.ThreadPoolExecutor(CLUSTERS) as pool:
         failed = sum(pool.map(lambda group: run_cluster(group, options),
                               sorted(groups, key=len, reverse=True)), [])
+    print(*failed, sep='', end='')
     print(f'problems: {len(cases) - len(failed)} of {len(cases)} cases pass')
     sys.exit(bool(failed))
 
