@@ -73,13 +73,13 @@ def wait_for(condition, what, pause=0.0005):
     return time.monotonic() - started
 
 
-def ask(name, server='127.0.0.1', kind=1):
+def ask(name, server='127.0.0.1', kind=1, seconds=0.5):
     """The addresses that DNS answers with, sorted; None if there is no answer. The query is built
     by hand, since dig takes longer to start."""
     labels = b''.join(bytes([len(label)]) + label.encode() for label in name.split('.'))
     query = bytes([1, 2, 0, 0, 0, 1, 0, 0, 0, 0, 0, 0]) + labels + bytes([0, 0, kind, 0, 1])
     with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as client:
-        client.settimeout(0.5)
+        client.settimeout(seconds)
         client.connect((server, PORT))
         try:
             client.send(query)
@@ -113,7 +113,8 @@ class Watcher:
         while not self.is_over:
             for name in list(self.allowed):
                 before = self.allowed[name]
-                answer = ask(name, server)
+                # On a busy machine an answer may be late; one that never comes is wrong.
+                answer = ask(name, server, seconds=5)
                 # What is allowed may change while the answer is on its way.
                 if answer not in before and answer not in self.allowed[name]:
                     self.wrong.append('{0} answered {1} for {2}, not one of {3}'.format(
