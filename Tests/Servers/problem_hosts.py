@@ -220,8 +220,11 @@ class Host(host_lab.Host):
     def role(self):
         return self.ask('/v1/cluster')['role']
 
+    def agent_process(self):
+        return int((self.directory / 'run/units/pipam.pid').read_text())
+
     def signal(self, number):
-        os.kill(int((self.directory / 'run/units/pipam.pid').read_text()), number)
+        os.kill(self.agent_process(), number)
 
     def log(self):
         """What pipam's units have logged."""

@@ -178,10 +178,10 @@ class Lab:
                                   {'PVEUM_STATE': str(self.proxmox.accounts)}))
         return self.machines[-1]
 
-    def start(self):
+    def start(self, timers=TIMERS):
         """Installs pipam on each host, which has one container."""
         for host in self.hosts:
-            host.configure(TIMERS)
+            host.configure(timers)
             self.proxmox.add_container(
                 host, 100 + host.node, f'web{host.node}', f'10.0.5.{host.node}')
             host.run(f'systemctl start {UNITS}')

@@ -106,6 +106,7 @@ extension StateStore: StateMachine {
     }
 
     private func wakeFollowers() {
+        for signal in changeSignals { signal.send() }
         followers.removeAll { follower in
             if case .terminated = follower.yield() { true } else { false }
         }

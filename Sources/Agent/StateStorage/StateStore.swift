@@ -43,6 +43,8 @@ package actor StateStore {
     /// The time since a fixed moment, by which submissions are repeated and given up.
     private let elapsed: @Sendable () -> Duration
     let ticking = Signal()
+    /// Sent whenever entries were applied.
+    var changeSignals: [Signal] = []
     let outbox: AsyncStream<[UInt8]>.Continuation
     private let outgoing: AsyncStream<[UInt8]>
     let keepJournals: JournalReader

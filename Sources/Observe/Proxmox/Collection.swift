@@ -99,6 +99,10 @@ package struct Collection: Sendable {
     /// Guests whose agent or interfaces are still being asked; their reports follow in a later
     /// collection.
     package var pendingGuests = 0
+    /// No call about a guest becomes due within `Collection.outlook`, unless a guest changes.
+    package var isIdle = false
+    /// How far `isIdle` looks ahead.
+    package static let outlook = Duration.seconds(5)
     /// Octets of the list of guests; 0 if it was not asked for.
     package var listOctets = 0
     /// By node, a number that changes with the list of its guests. Empty if the scope has no hosts,

@@ -16,11 +16,15 @@ package enum Beat {
         first + interval * (Int((.now - first) / interval) + 1)
     }
 
-    /// Sleeps until the next multiple, with one timer for all who do, or until it is cancelled.
-    static func wait(every interval: Duration) async {
-        let (instant, signal) = (next(every: interval), Signal())
-        moments.withLock { $0[instant, default: (timer(for: instant), [])].sleepers.append(signal) }
-        await signal.wait()
+    /// Sends a signal at the next multiple, with one timer for all signals.
+    static func schedule(_ signal: Signal, every interval: Duration) {
+        let instant = next(every: interval)
+        moments.withLock { moments in
+            guard moments[instant]?.sleepers.contains(where: { $0 === signal }) != true else {
+                return
+            }
+            moments[instant, default: (timer(for: instant), [])].sleepers.append(signal)
+        }
     }
 
     private static func timer(for instant: ContinuousClock.Instant) -> Task<Void, Never> {

@@ -7,6 +7,6 @@ extension Task where Success == Never, Failure == Never {
 
     /// Sleeps until `Beat.next`, and returns early when the task is cancelled.
     package static func pause(untilBeat interval: Duration) async {
-        await Beat.wait(every: interval)
+        await Signal().wait(untilBeat: interval)
     }
 }

@@ -35,6 +35,13 @@ package final class Signal: Sendable {
         }
     }
 
+    /// Returns when the signal is sent, at `Beat.next`, or when the task is cancelled. The beat
+    /// sends the signal even if this wait has ended before.
+    package func wait(untilBeat interval: Duration) async {
+        Beat.schedule(self, every: interval)
+        await wait()
+    }
+
     func wait() async {
         await withTaskCancellationHandler {
             await withCheckedContinuation { continuation in

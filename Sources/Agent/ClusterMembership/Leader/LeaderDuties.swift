@@ -7,8 +7,6 @@ import Threads
 /// The leader's tasks for the whole cluster: it advances the state's time, keeps enough voters, and
 /// raises the level once every member supports the next one.
 struct LeaderDuties: Sendable {
-    /// The time between two rounds.
-    private static let interval = Duration.seconds(1)
     /// A learner that lacks at most this many entries may vote, since they are on their way.
     private static let tolerableLag: UInt64 = 1_000
     /// How long most clocks have to be behind the state's time before they are believed, if it did
@@ -35,9 +33,13 @@ struct LeaderDuties: Sendable {
         var keeping = VoterSelection(patience: patience, wanted: voters)
         var term: UInt64 = 0
         var aheadSince: ContinuousClock.Instant?
+        let timer = await DutyTimer(stateStore)
+        var isIdle = false
         while !Task.isCancelled {
-            await stateStore.pauseDuty(for: Self.interval)
+            await timer.pause(isIdle: isIdle)
             let lead = await stateStore.lead
+            // A new leader's first entry ends the pause.
+            isIdle = !lead.isOurs
             guard lead.isOurs else { continue }
             if lead.term != term {
                 (term, aheadSince) = (lead.term, nil)
@@ -46,8 +48,10 @@ struct LeaderDuties: Sendable {
             do {
                 try await turnClockBack(&aheadSince, under: term)
                 try await proposeTime(under: term)
-                try await keepVoters(&keeping, at: clock.now - started)
+                let isSettled = try await keepVoters(&keeping, at: clock.now - started)
                 try await raiseLevel(under: term)
+                let nextBeat = WallClock.nowSeconds() + UInt64(Beat.interval.components.seconds)
+                isIdle = await stateStore.read(\.nextAdvanceSeconds) >= nextBeat && isSettled
             } catch {
                 // The next round, in a second, tries again.
                 logger.debug("leader tasks failed: \(error), trying again")
@@ -93,11 +97,12 @@ struct LeaderDuties: Sendable {
 
     // MARK: Members
 
+    /// Returns whether every member votes and answers, with no change under way.
     private func keepVoters(
         _ keeping: inout VoterSelection, at now: Duration
-    ) async throws(ConsensusError) {
+    ) async throws(ConsensusError) -> Bool {
         let status = try await replica.status()
-        guard status.role == .leader else { return }
+        guard status.role == .leader else { return false }
         let (members, strangers) = await stateStore.read { ($0.memberList, $0.strangers) }
         // A member that was replaced is about to be removed, so it does not count.
         let memberStates = members.filter { $0.successor == nil }.map {
@@ -105,14 +110,17 @@ struct LeaderDuties: Sendable {
         }
         let step = keeping.step(memberStates, leader: status.id.number, at: now)
         report(silent(members, keeping, at: now))
-        if handOver(members, status) { return }
+        if handOver(members, status) { return false }
         if let gone = departed(members, strangers, status) {
             await change(.remove(gone), "a member goes")
         } else if case .promote(let number) = step, let id = ReplicaID(number) {
             await change(.addVoter(id), "a member becomes a voter")
         } else if case .demote(let number) = step, let id = ReplicaID(number) {
             await change(.addLearner(id), "a voter becomes a learner")
+        } else {
+            return memberStates.allSatisfy { $0.isVoter && $0.isActive && $0.isCaughtUp }
         }
+        return false
     }
 
     private func memberState(of member: Member, in status: ReplicaStatus)

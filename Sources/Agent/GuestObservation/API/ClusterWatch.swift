@@ -66,7 +66,7 @@ package struct ClusterWatch: Sendable {
 
     /// Collects until the task is cancelled.
     package func run() async {
-        host.whenRenumbered.withLock { [requests] in $0 = { requests.wake() } }
+        host.whenPollIsDue.withLock { [requests] in $0 = { requests.wake() } }
         await withTaskGroup { group in
             group.addTask { await notifier.run() }
             await collectRepeatedly()
@@ -108,13 +108,22 @@ package struct ClusterWatch: Sendable {
                 await progress.findings.report(on: stateStore, lookingAt: restored)
                 restored = []
             }
-            await requests.wait(
-                until: progress.schedule.nextLook(
-                    after: started, renumberedAt: host.withValues { $0.renumberedAt }))
+            await pause(after: started, in: duty.scope, progress.schedule)
         }
         (progress.waiting + requests.take()).forEach {
             $0.resume(returning: "the agent is stopping or reloading")
         }
+    }
+
+    private func pause(
+        after started: ContinuousClock.Instant, in scope: CollectionScope, _ schedule: LookSchedule
+    ) async {
+        if schedule.mayRest, host.isQuiet(in: scope, at: .now) {
+            return await requests.wait(untilBeat: Collection.outlook)
+        }
+        await requests.wait(
+            until: schedule.nextLook(
+                after: started, renumberedAt: host.withValues { $0.renumberedAt }))
     }
 
     /// Checks the token's privileges, and reports what changed about them.

@@ -39,6 +39,9 @@ package final class CollectionRequests: Sendable {
         await signal.wait(until: instant)
     }
 
+    /// Returns at the beat, at the next request, or when the task is cancelled.
+    func wait(untilBeat interval: Duration) async { await signal.wait(untilBeat: interval) }
+
     /// Ends the wait, without asking for a full collection.
     func wake() { signal.send() }
 

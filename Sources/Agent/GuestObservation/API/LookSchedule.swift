@@ -29,6 +29,7 @@ struct LookSchedule {
     private var fullBegan: ContinuousClock.Instant?
     private var listOctets = 0
     private var isBusy = false
+    private var isIdle = false
     /// A guest is missing in the list, and its successor may wait for proof that it is gone.
     private var missesGuests = false
     /// The API has a problem that fails `pipam health`.
@@ -44,6 +45,9 @@ struct LookSchedule {
 
     /// Whether a full collection is under way.
     var isCollectingInFull: Bool { fullBegan != nil }
+
+    /// Whether collections would find nothing to do for `Collection.outlook`, if the host is quiet.
+    var mayRest: Bool { isIdle && !isCollectingInFull && !missesGuests && !hasProblem }
 
     /// How long to wait after the list of guests was read before it is read again.
     var listInterval: Duration {
@@ -86,6 +90,7 @@ struct LookSchedule {
     mutating func take(_ collection: Collection) {
         if collection.listOctets > 0 { listOctets = collection.listOctets }
         isBusy = collection.pendingGuests > 0
+        isIdle = collection.isIdle
         if collection.missesGuests { missesGuests = true }
         guard collection.endsFullCollection, let began = fullBegan else { return }
         nextFull = began + fullInterval
@@ -95,7 +100,7 @@ struct LookSchedule {
     /// Called after a collection that failed, or whose results were lost: everything is read again.
     mutating func fail() {
         fullBegan = nil
-        isBusy = false
+        (isBusy, isIdle) = (false, false)
     }
 
     /// When to begin the next collection after one that began at `time`.

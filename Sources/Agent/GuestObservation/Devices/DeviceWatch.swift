@@ -47,7 +47,7 @@ package actor DeviceWatch {
         while !Task.isCancelled {
             await turn()
             await propose()
-            await view.bridges.signal.wait(until: Beat.next(every: Self.idleInterval))
+            await view.bridges.signal.wait(untilBeat: Self.idleInterval)
         }
     }
 

@@ -51,12 +51,15 @@ package final class HostView: Sendable {
 
         /// Whether the host reports all guests in the scope, and nothing happened to them lately.
         func isQuiet(in scope: CollectionScope, at now: ContinuousClock.Instant) -> Bool {
-            guard isAuthority(at: now), let changedAt, now - changedAt >= Self.quietAfter else {
-                return false
-            }
-            return Set(picture.places.nodes.values).allSatisfy {
-                $0 == picture.node || !scope.contains($0)
-            }
+            isQuiet(at: now)
+                && Set(picture.places.nodes.values).allSatisfy {
+                    $0 == picture.node || !scope.contains($0)
+                }
+        }
+
+        /// Whether the host reports its own guests, and nothing happened to them lately.
+        func isQuiet(at now: ContinuousClock.Instant) -> Bool {
+            isAuthority(at: now) && changedAt.map { now - $0 >= Self.quietAfter } ?? false
         }
 
         mutating func take(_ event: ObserverConnection.Event, at now: ContinuousClock.Instant) {
@@ -123,8 +126,8 @@ package final class HostView: Sendable {
     /// Sent when there is something new.
     let signal = Signal()
     let bridges = BridgeChannel()
-    /// Called when a guest agent has to be asked at once.
-    let whenRenumbered = Mutex<(@Sendable () -> Void)?>(nil)
+    /// Called when a guest agent has to be asked at once, and when a quiet time ends.
+    let whenPollIsDue = Mutex<(@Sendable () -> Void)?>(nil)
 
     package init() {}
 
@@ -134,12 +137,13 @@ package final class HostView: Sendable {
             return
         }
         let now = ContinuousClock.now
-        let isRenumbered = values.withLock { values in
+        let isPollDue = values.withLock { values in
+            let wasQuiet = values.isQuiet(at: now)
             values.take(event, at: now)
-            return values.renumberedAt == now
+            return values.renumberedAt == now || wasQuiet && !values.isQuiet(at: now)
         }
         signal.send()
-        if isRenumbered { whenRenumbered.withLock { $0 }?() }
+        if isPollDue { whenPollIsDue.withLock { $0 }?() }
     }
 
     /// Containers that need not be read through the API, since the host knows their addresses.

@@ -94,7 +94,7 @@ package struct HostWatch: Sendable {
     }
 
     private func nextTurn(_ progress: Progress) -> ContinuousClock.Instant {
-        let idle = ContinuousClock.now + Self.idleInterval
+        let idle = Beat.next(every: Self.idleInterval)
         let ends = progress.hadAuthority ? view.withValues { $0.authorityEnds } : nil
         return min(idle, ends ?? idle)
     }

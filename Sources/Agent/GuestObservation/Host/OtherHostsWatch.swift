@@ -50,7 +50,7 @@ package struct OtherHostsWatch: Sendable {
         var progress = Progress()
         while !Task.isCancelled {
             await turn(told, &progress)
-            await told.signal.wait(until: Beat.next(every: Self.interval))
+            await told.signal.wait(untilBeat: Self.interval)
         }
     }
 

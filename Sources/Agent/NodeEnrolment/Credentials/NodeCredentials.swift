@@ -1,6 +1,7 @@
 package import GuardedFiles
 import OpenSSL
 import Synchronization
+import Threads
 
 /// The present credentials of this node. `pipam enroll` renews the files while the agent runs, and
 /// new connections use the new ones without a restart.
@@ -89,7 +90,7 @@ package final class NodeCredentials: Sendable {
     ) async {
         while !Task.isCancelled {
             // Cancellation ends the wait, and the loop with it.
-            try? await Task.sleep(for: interval)
+            await Task.pause(untilBeat: interval)
             guard !Task.isCancelled else { return }
             let change = refresh()
             if change != .none { await tell(change) }

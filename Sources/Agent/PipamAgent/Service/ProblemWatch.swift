@@ -18,7 +18,7 @@ struct ProblemWatch: Service {
             var nextRound = Beat.next(every: Self.interval)
             var restEnd = ContinuousClock.now
             while !Task.isCancelled {
-                await changed.wait(until: nextRound)
+                await changed.wait(untilBeat: Self.interval)
                 if .now < restEnd { try? await Task.sleep(until: restEnd) }
                 guard !Task.isCancelled else { return }
                 if .now >= nextRound {

@@ -8,8 +8,6 @@ import Threads
 /// Any member that has one can make copies: the leader does so at once, and others if it does not,
 /// since a new leader may have no copy itself.
 package struct SecretDuty: Sendable {
-    /// The time between two checks.
-    private static let interval = Duration.seconds(1)
     /// How many checks another member waits before it makes missing copies in place of the leader.
     private static let patience = 10
 
@@ -40,14 +38,17 @@ package struct SecretDuty: Sendable {
     /// Runs until the task is cancelled.
     package func run() async {
         var duty = self
+        let timer = await DutyTimer(stateStore)
         while !Task.isCancelled {
+            var isIdle = false
             do {
                 try await duty.perform()
+                isIdle = duty.misses == 0
             } catch {
                 // The next check, in a second, tries again.
                 logger.debug("cannot share the cluster's secret: \(error), retrying")
             }
-            await stateStore.pauseDuty(for: Self.interval)
+            await timer.pause(isIdle: isIdle)
         }
     }
 

@@ -11,6 +11,10 @@ final class HostLoop {
     private var nextTick: ContinuousClock.Instant
     /// The engine has made progress that the published status lacks.
     private var hasNews = false
+    /// When another replica last sent a message.
+    private var heardAt = ContinuousClock.now
+    /// When the last input came that may need answers of others.
+    private var busyAt = ContinuousClock.now
 
     /// After a longer pause, for example of a stopped process, the missed ticks are skipped.
     private static let maximumTicksAtOnce = 2
@@ -50,7 +54,8 @@ final class HostLoop {
             try replica.campaign()
         }
         while true {
-            let inputs = mailbox.take(within: isAloneAtRest ? Self.lonePause : nextTick - .now)
+            let wake = nextWake
+            let inputs = mailbox.take(within: wake - .now, defersResponses: isLeadingAtRest)
             for case .stop(let cause) in inputs {
                 // This snapshot only makes the next start faster, so an error does not matter.
                 for case .wroteSnapshot(let descriptor) in inputs { try? note(descriptor) }
@@ -59,16 +64,31 @@ final class HostLoop {
                 if let cause { throw cause }
                 return
             }
+            // Ticks that were put off come before the message that resets the election timer.
+            let wasDue = wake > nextTick ? try passTime() : false
             try handle(inputs)
-            try carryOut(isDue: try passTime())
+            try carryOut(isDue: try passTime() || wasDue)
         }
     }
 
-    private var isAloneAtRest: Bool {
-        guard !hasNews, reads.isEmpty, !replica.wantsSnapshot, let status = outlet.status,
+    /// When to go on without an input. A follower at rest ticks when a heartbeat wakes it anyway;
+    /// once one is missing, it ticks on time again.
+    private var nextWake: ContinuousClock.Instant {
+        guard reads.isEmpty, !replica.wantsSnapshot, let status = outlet.status else {
+            return nextTick
+        }
+        if status.role == .follower { return max(nextTick, heardAt + settings.tick * 1.5) }
+        let members = status.configuration
+        let isAlone = members.voters == [status.id] && members.learners.isEmpty
+        return status.role == .leader && isAlone && !hasNews ? .now + Self.lonePause : nextTick
+    }
+
+    /// Nothing waits for the answers to heartbeats, so they are read just before the next tick.
+    private var isLeadingAtRest: Bool {
+        guard reads.isEmpty, .now - busyAt > settings.tick * 3, let status = outlet.status,
             status.role == .leader
         else { return false }
-        return status.configuration.voters == [status.id] && status.configuration.learners.isEmpty
+        return status.progress.allSatisfy { status.isActive($0) && $1.match == status.last }
     }
 
     /// Does what the engine asks for. With `isDue` the status is published even if nothing changed.
@@ -117,6 +137,7 @@ final class HostLoop {
         var readers: [PendingReads.Waiter] = []
         var failure: ConsensusError?
         for input in inputs {
+            if !input.isRoutine { busyAt = .now }
             do throws(ConsensusError) {
                 try handle(input, &proposals, &readers)
             } catch {
@@ -144,6 +165,7 @@ final class HostLoop {
         case .propose(let command, let waiter): proposals.append((command, waiter))
         case .read(let waiter): readers.append(waiter)
         case .message(let octets, let sender):
+            heardAt = .now
             try tolerant { () throws(ConsensusError) in
                 try replica.step(octets, from: sender)
             }

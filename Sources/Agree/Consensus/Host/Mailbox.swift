@@ -28,6 +28,17 @@ enum Input: Sendable {
         }
     }
 
+    /// A follower's answer to a heartbeat: a message's first field is its type, and that is 9
+    /// (MsgHeartbeatResp in etcd's raft.proto).
+    var isHeartbeatResponse: Bool {
+        if case .message(let octets, _) = self { octets.starts(with: [0x08, 9]) } else { false }
+    }
+
+    /// It comes to a leader at rest too.
+    var isRoutine: Bool {
+        if case .status = self { true } else { isHeartbeatResponse }
+    }
+
     /// Answers the caller that waits for this input's outcome: there will be none.
     func abandon() {
         switch self {
@@ -47,6 +58,9 @@ final class Mailbox: Sendable {
         var inputs: [Input] = []
         var octets = 0
         var isClosed = false
+        /// The reader was woken, and has not taken the inputs yet.
+        var isAnnounced = false
+        var defersResponses = false
     }
 
     private let state = Mutex(State())
@@ -54,7 +68,7 @@ final class Mailbox: Sendable {
     let reader = ThreadProgress()
     private let maximumInputs: Int
     private let maximumOctets: Int
-    /// A pipe: an octet in it means that the queue is not empty.
+    /// A pipe: an octet in it means that the reader should take the inputs.
     private let readEnd: Int32
     private let writeEnd: Int32
 
@@ -77,16 +91,17 @@ final class Mailbox: Sendable {
 
     /// `false` if it is full or closed. `isUrgent` inputs always fit, since there are few.
     func put(_ input: Input, isUrgent: Bool = false) -> Bool {
-        let (isTaken, wasEmpty) = state.withLock { state in
+        let (isTaken, wakes) = state.withLock { state in
             let isFull =
                 state.inputs.count >= maximumInputs || state.octets + input.octets > maximumOctets
             guard !state.isClosed, isUrgent || !isFull else { return (false, false) }
-            let wasEmpty = state.inputs.isEmpty
+            let wakes = !state.isAnnounced && !(state.defersResponses && input.isHeartbeatResponse)
+            if wakes { state.isAnnounced = true }
             state.inputs.append(input)
             state.octets += input.octets
-            return (true, wasEmpty)
+            return (true, wakes)
         }
-        if wasEmpty {
+        if wakes {
             var octet: UInt8 = 1
             _ = write(writeEnd, &octet, 1)
         }
@@ -96,8 +111,15 @@ final class Mailbox: Sendable {
     var isClosed: Bool { state.withLock { $0.isClosed } }
 
     /// Takes all inputs from the queue. Waits for the first one for at most this long.
-    func take(within wait: Duration) -> [Input] {
+    ///
+    /// - `defersResponses`: answers to heartbeats do not end the wait.
+    func take(within wait: Duration, defersResponses: Bool = false) -> [Input] {
         reader.note()
+        let hasDeferred = state.withLock { state in
+            state.defersResponses = defersResponses
+            return !state.inputs.isEmpty
+        }
+        let wait = hasDeferred && !defersResponses ? .zero : wait
         var event = pollfd(fd: readEnd, events: Int16(POLLIN), revents: 0)
         let (seconds, attoseconds) = wait.components
         let milliseconds =
@@ -109,6 +131,7 @@ final class Mailbox: Sendable {
             defer {
                 state.inputs = []
                 state.octets = 0
+                state.isAnnounced = false
             }
             return state.inputs
         }

@@ -305,6 +305,9 @@ struct Collector {
         if isLate { cycle.problems.insert(lateProblem) }
         endSurvey(isLate: isLate, &collection)
         collection.pendingGuests = queue.guestCount
+        if let soon = now?.advanced(by: Collection.outlook), queue.guestCount == 0 {
+            collection.isIdle = !guests.values.contains { $0.isDue(now: soon) }
+        }
         cycle.touched = awaited
         cycle.gone = []
         cycle.missesGuests = false

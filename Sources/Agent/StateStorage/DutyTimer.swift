@@ -1,0 +1,28 @@
+import Threads
+
+/// Paces a task that checks the state again and again: once a second while it has work or the state
+/// changes, and otherwise at the beat.
+package struct DutyTimer: Sendable {
+    private let stateChanged = Signal()
+
+    /// The store keeps the timer's signal for good, so make one for each task, and not per round.
+    package init(_ stateStore: StateStore) async {
+        await stateStore.sendAtEachChange(stateChanged)
+    }
+
+    /// Returns when the next check is due, or when the task is cancelled.
+    ///
+    /// - `isIdle`: the last check found nothing to do, and nothing to wait for.
+    package func pause(isIdle: Bool) async {
+        if isIdle {
+            let beat = Beat.next()
+            await stateChanged.wait(untilBeat: Beat.interval)
+            guard .now < beat else { return }
+        }
+        await Task.pause(untilBeat: .seconds(1))
+    }
+}
+
+extension StateStore {
+    fileprivate func sendAtEachChange(_ signal: Signal) { changeSignals.append(signal) }
+}
