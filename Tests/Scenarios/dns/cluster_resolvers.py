@@ -109,11 +109,35 @@ def look(servers):
     for server in servers:
         wait(server.name + ' validates', lambda: ' ad;' in dig(
             server.address, resolvers.SIGNED_NAME), 20)
+        deny_parent(server)
         expect(server.name, data(server.address, 'app100.' + ZONE), '10.0.1.1')
         expect(server.name, data(server.address, '-x', '10.0.1.1'), 'app100.' + ZONE + '.')
         answer = dig(server.address, 'www.' + SIGNED)
         expect(server.name, '10.0.0.9' in answer, True)
         expect(server.name, ' ad;' in answer, server.validates_forwarded)
+
+
+def deny_parent(server):
+    """Lets a resolver learn from the root that the parent of our zone does not exist."""
+    for name in ('printer.com', 'com'):
+        dig(server.address, name)
+
+
+def outlast_denied_parent(agent, directory, anchor, servers):
+    """Checks that names that no cache has are still found then, and that a loss is explained."""
+    for server in servers:
+        deny_parent(server)
+        expect(server.name + ' after a denial', data(server.address, 'app200.' + ZONE), '10.0.2.1')
+    former = resolvers.Unbound(directory, anchor, recipe(agent, 'unbound').replace(
+        'stub-no-cache: yes', '') + 'server:\n  cache-min-ttl: 60\n', 25)
+    try:
+        wait('it answers at first', lambda: data(former.address, 'app100.' + ZONE), 20)
+        deny_parent(former)
+        expect('without stub-no-cache', states(agent, former.address)[:2], [2, 'denies_parent'])
+        text = pipamctl(agent, 'check', '--server', former.address, 'app200')[1]
+        expect(text, 'has cached that com does not exist' in ' '.join(text.split()), True)
+    finally:
+        former.stop()
 
 
 def change(cluster, servers):
@@ -204,6 +228,7 @@ def carry_out(cluster):
         for server in servers:
             expect(server.name, states(cluster.agents[0], server.address),
                    [0, 'answers', 'answers'])
+        outlast_denied_parent(cluster.agents[0], directory, root.anchor, servers)
         find_faults(cluster.agents[0], directory, root.anchor)
         find_lost_names(cluster.agents[0], directory, root.anchor)
         seconds = change(cluster, servers)

@@ -85,12 +85,21 @@ extension ResolverCheckAnswer.Step {
         case .remembersNothing:
             let rest = findings.rememberedSeconds.map { " for \($0) s more" } ?? ""
             return "it remembers\(rest) that there was no \(findings.wanted.text)"
-        case .notForwarded: return "it does not ask the agents about \(findings.wanted.zone)"
+        case .notForwarded:
+            // With nothing of the zone in its cache, the two causes give the same answers.
+            return "it does not ask the agents about \(findings.wanted.zone)"
+                + (findings.deniedParent.map { ": it lacks the zone, or \(denial(of: $0))" } ?? "")
+        case .deniesParent: return findings.deniedParent.map { "it \(denial(of: $0))" }
         case .rebindingProtection: return "it removes private addresses (rebinding protection)"
         case .notValidated:
             return "it expects DNSSEC signatures in \(findings.wanted.zone), which has none"
         case .agentsUnreachable: return "it asks the agents and gets no answer"
         }
+    }
+
+    private static func denial(of parent: String) -> String {
+        "has cached that \(parent) does not exist, and denies the names below it, as Unbound does "
+            + "without stub-no-cache"
     }
 
     private static func remedy(
@@ -109,7 +118,7 @@ extension ResolverCheckAnswer.Step {
             wait until the TTL has passed, or restart it; if it stays, the resolver has a record \
             of its own
             """
-        case .notForwarded, .rebindingProtection, .notValidated: recipe
+        case .notForwarded, .deniesParent, .rebindingProtection, .notValidated: recipe
         case .agentsUnreachable:
             "let it reach the agents' port, UDP and TCP; if it has old addresses, \(recipe)"
         }

@@ -91,6 +91,11 @@ package struct ResolverCheck: Sendable {
             findings.unchecked = further[0]
             findings.authority = further[1]
         }
+        // Never for the parent itself: that query would bring the fault about.
+        if findings.outcome.reply != nil, record.type != .ptr {
+            let name = "check-\(UInt32.random(in: 0 ... .max)).\(record.zone)"
+            findings.uncached = await DNSExchange.ask([(resolver, .init(name: name, type: .a))])[0]
+        }
         return findings
     }
 }

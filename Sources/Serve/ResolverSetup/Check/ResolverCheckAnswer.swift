@@ -40,6 +40,9 @@ extension ResolverCheckAnswer {
         case remembersNothing = "remembers_nothing"
         /// The resolver does not ask the agents for the zone.
         case notForwarded = "not_forwarded"
+        /// The resolver asks the agents, but denies all names that it has not cached, since it has
+        /// learnt that the zone's parent does not exist (RFC 8020).
+        case deniesParent = "denies_parent"
         /// The resolver removes private addresses from answers.
         case rebindingProtection = "rebinding_protection"
         /// The resolver rejects unsigned answers, because the public DNS does not delegate the zone

@@ -8,6 +8,8 @@ struct ResolverFindings: Hashable, Sendable {
     /// The result of a query for the zone's SOA record, without validation.
     var authority: DNSExchange.Outcome?
     var version: DNSExchange.Outcome?
+    /// The result of a query for a name in the zone that no cache can have.
+    var uncached: DNSExchange.Outcome?
     /// The primary server in the agents' SOA record of the zone; `nil` if no agent answered. A
     /// resolver that names another one has the zone from elsewhere.
     var primary: String?
@@ -29,7 +31,20 @@ struct ResolverFindings: Hashable, Sendable {
     /// For how many seconds the resolver keeps a negative answer, if it says so.
     var rememberedSeconds: UInt32? { outcome.reply?.authorities.map(\.ttlSeconds).min() }
 
+    /// The zone's parent, if a zone further up denies the uncached name: "internal" for
+    /// "vm.internal", which the root denies.
+    var deniedParent: String? {
+        let parent = wanted.zone.split(separator: ".").dropFirst()
+        guard let reply = uncached?.reply, reply.code == DNSReply.Code.nameError,
+            let denier = reply.authorities.first(where: {
+                $0.type == DNSQuestion.RecordType.soa.rawValue
+            }), denier.owner.split(separator: ".").count < parent.count
+        else { return nil }
+        return parent.joined(separator: ".")
+    }
+
     private func state(of reply: DNSReply) -> ResolverCheckAnswer.State {
+        if deniedParent != nil, wanted.isGiven(by: reply) || isForwarded { return .deniesParent }
         if wanted.isGiven(by: reply) { return .answers }
         if !WantedRecord.data(of: wanted.type, in: reply).isEmpty { return .different }
         switch reply.code {

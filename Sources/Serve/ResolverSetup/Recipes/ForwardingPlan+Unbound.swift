@@ -13,7 +13,8 @@ extension ForwardingPlan {
         # Write this to /usr/local/etc/unbound.opnsense.d/pipam.conf, then:
         #   configctl unbound check && configctl unbound restart
         # Or by hand: Services > Unbound DNS > Query Forwarding, one entry for each zone and address
-        # below, and Advanced > Private Domains and Insecure Domains.
+        # below, and Advanced > Private Domains and Insecure Domains. For a zone in a private
+        # top-level domain, such as "internal", add that domain to Insecure Domains too.
 
         """ + unboundClauses
     }
@@ -40,6 +41,11 @@ extension ForwardingPlan {
         for zone in zones {
             lines += ["stub-zone:", "    name: \"\(zone.name)\""]
             lines += endpoints.map { "    stub-addr: \($0.text(separator: "@"))" }
+            guard !zone.isSecure else { continue }
+            lines += [
+                "    # Without this, a cached denial of the parent domain hides the zone.",
+                "    stub-no-cache: yes",
+            ]
         }
         return Self.lines(lines)
     }
