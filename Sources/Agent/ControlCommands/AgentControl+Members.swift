@@ -20,9 +20,13 @@ extension AgentControl {
     package func remove(
         _ request: ClusterRemoveRequest
     ) async throws(ControlError) -> MembershipAnswer {
-        try await onLeader(try .remove(request)) { () throws(ControlError) in
-            let member = try await self.member(called: request.node)
-            return try await remove(member, isForced: request.force)
+        do {
+            return try await onLeader(try .remove(request)) { () throws(ControlError) in
+                let member = try await self.member(called: request.node)
+                return try await remove(member, isForced: request.force)
+            }
+        } catch {
+            throw await withRecoveryRemedy(error, lost: request.node)
         }
     }
 
@@ -77,8 +81,14 @@ extension AgentControl {
                 "no member is called \(request.node)",
                 remedy: "pipamctl cluster members lists the names")
         }
-        let receipt = try await submit(.allowReplacement(name: request.node))
-        if let refusal = receipt.outcomes.first?.refusal {
+        let refusal: Refusal?
+        do {
+            refusal = try await submit(.allowReplacement(name: request.node)).outcomes.first?
+                .refusal
+        } catch {
+            throw await withRecoveryRemedy(error, lost: request.node)
+        }
+        if let refusal {
             throw .conflict(
                 "\(refusal)", remedy: "check the name with pipamctl cluster members, and try again")
         }
@@ -156,6 +166,22 @@ extension AgentControl {
     }
 
     // MARK: Helpers
+
+    /// The error with recovery as its remedy, if no majority is possible without the lost member.
+    private func withRecoveryRemedy(_ error: ControlError, lost: String) async -> ControlError {
+        let facts = await stateStore.read { ClusterFacts($0) }
+        guard let member = facts.members(called: lost).first, member.isVoter,
+            member.node != cluster?.identity.node, facts.list.count(where: \.isVoter) <= 2,
+            await stateStore.obstacle == nil
+        else { return error }
+        let remedy =
+            "start \(member.name) if it is only down. If its data_dir is lost, run pipamctl "
+            + "cluster recover --yes-i-lost-the-majority on this host instead; a reinstalled host "
+            + "then joins by itself, see A lost host in /usr/share/doc/pipam/CLUSTER.md"
+        if case .unavailable(let reason, _) = error { return .unavailable(reason, remedy: remedy) }
+        guard case .unknownOutcome(let reason, _) = error else { return error }
+        return .unknownOutcome(reason, remedy: remedy)
+    }
 
     private func remove(
         _ member: Member, isForced: Bool

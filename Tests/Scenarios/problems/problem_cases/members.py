@@ -6,7 +6,7 @@ import threading
 
 import cluster_agents
 import problem_services as services
-from problem_lab import ANEW, DOMAIN, UNITS, case, wait
+from problem_lab import ANEW, DOMAIN, UNITS, Text, case, wait
 
 
 @case('no_quorum', 'guests_not_recorded', slow=True)
@@ -65,6 +65,19 @@ def a_reinstalled_host_takes_its_place(lab):
     problem = lab.see('join_waiting')
     assert former in problem.type('pipamctl cluster replace pve3', lab.follower)
     problem.ends()
+
+
+@case(hosts=2, bare=True)
+def one_of_two_hosts_is_reinstalled(lab):
+    lab.start()
+    lab.set_up()
+    lab.follower.run(f'systemctl crash pipam; {ANEW}')
+    lab.see('no_quorum', on=[lab.leader])
+    for verb in ('remove', 'replace'):
+        refusal = Text(lab, lab.leader.type(f'pipamctl cluster {verb} pve2', status=[1]))
+        refusal.says('pipamctl cluster recover')
+    refusal.type('pipamctl cluster recover --yes-i-lost-the-majority', lab.leader)
+    lab.settle()
 
 
 @case('host_removed')
