@@ -26,8 +26,9 @@ extension TopologyAnswer.Host {
         let nodes = links.map { "\(node($0.name)) [label=\(TopologyAnswer.quoted($0.name))]" }
         let names = Set(links.map(\.name))
         let edges = links.flatMap { link in
-            // The two ends of a pair name each other; only a VLAN is below the other link.
-            let below = link.type == .vlan ? link.below : nil
+            // The two ends of a pair name each other; neither is on top of the other.
+            let isPaired = links.contains { $0.name == link.below && $0.below == link.name }
+            let below = isPaired ? nil : link.below
             return [link.master, below].compactMap(\.self).filter(names.contains).map { other in
                 "\(node(other)) -- \(node(link.name))"
             }

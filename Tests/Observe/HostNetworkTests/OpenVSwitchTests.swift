@@ -71,7 +71,12 @@ import Testing
 
     @Test func itsLinksAreShownAsAnyOthers() throws {
         let found = try Self.table().hostLinks.map { "\($0.name) \($0.master ?? "-")" }
-        #expect(found == ["bond0 vmbr0", "eno1 bond0", "eno2 bond0", "vlan9 vmbr0", "vmbr0 -"])
+        #expect(found == ["bond0 vmbr0", "eno1 bond0", "eno2 bond0", "vlan9 -", "vmbr0 -"])
+    }
+
+    @Test func anInternalPortIsAVLANOnItsBridge() throws {
+        let port = HostLink(name: "vlan9", kind: .vlan(try #require(VLANID(9))), below: "vmbr0")
+        #expect(try Self.table().hostLinks.contains(port))
     }
 
     /// Proxmox's QinQ zones: frames from `sv_zone` get another tag around their own.

@@ -48,7 +48,7 @@ package struct HostLink: Hashable, Sendable {
     package let kind: Kind
     /// The bridge or bond that it is a port of; `nil` for none.
     package let master: String?
-    /// The link that carries a VLAN, or the other end of a veth pair; `nil` for none.
+    /// The link that carries a VLAN or an internal port, or the other end of a veth pair.
     package let below: String?
     /// The host's own addresses on it, sorted. Empty before level 3.
     package var addresses: [InterfaceAddress] = []

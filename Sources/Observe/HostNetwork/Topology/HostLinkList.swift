@@ -10,12 +10,21 @@ extension LinkTable {
         let carriers = Set(own.filter(\.liesOnAnother).map(\.below))
         return own.filter { $0.joinsOthers || $0.master != 0 || carriers.contains($0.index) }
             .map { link in
-                HostLink(
+                guard link.kind != .port else { return internalPort(link) }
+                return HostLink(
                     name: link.name, kind: HostLink.Kind(link.kind),
                     master: self[link.master]?.name,
                     below: link.namespaceBelow == nil ? self[link.below]?.name : nil)
             }
             .sorted { $0.name < $1.name }
+    }
+
+    /// An internal port of Open vSwitch is the host's own interface on top of its bridge, as
+    /// `vmbr0.9` is on a Linux bridge, and no way out of it.
+    private func internalPort(_ link: Link) -> HostLink {
+        let vlan = vlans(of: link)?.native.flatMap { VLANID(Int($0)) }
+        return HostLink(
+            name: link.name, kind: vlan.map { .vlan($0) } ?? .other, below: self[link.master]?.name)
     }
 }
 

@@ -31,7 +31,10 @@ struct HostInterfaces {
                 next = entry.ifa_next
             }
         }
-        return HostInterfaces(entries: entries, isGuestBridge: Self.isBridge)
+        let switched = switchInterfaces()
+        return HostInterfaces(entries: entries) { name in
+            isBridge(name) || switched.contains(name) || name.hasPrefix("vmbr")
+        }
     }
 
     /// Addresses that others can reach, in the kernel's order.
@@ -40,8 +43,7 @@ struct HostInterfaces {
         return entries.map(\.address).filter { seen.insert($0).inserted }
     }
 
-    /// The networks on bridges that guests can be on. If there are none, as with Open vSwitch, the
-    /// networks of all interfaces.
+    /// The networks on bridges that guests can be on. If there are none, those of all interfaces.
     var candidates: [GuestNetwork] {
         let wide = entries.filter { $0.network.prefixLength < 8 * $0.address.octets.count }
         let bridged = wide.filter { isGuestBridge($0.interface) }
@@ -58,6 +60,15 @@ struct HostInterfaces {
         return !isForeign(name)
             && ([folder, "/sys/class/net/\(lower)"] + lowerInterfaces(folder))
                 .contains { access("\($0)/bridge", F_OK) == 0 }
+    }
+
+    /// The bridges of Open vSwitch and their internal ports, which sysfs does not show as such.
+    private static func switchInterfaces() -> [String] {
+        let result = try? ChildProgram(named: "ovs-vsctl")?.execute(
+            ["--bare", "--columns=name", "find", "Interface", "type=internal"],
+            deadline: .seconds(5))
+        return String(decoding: result?.output ?? [], as: UTF8.self).split(separator: "\n")
+            .map(String.init)
     }
 
     private static func lowerInterfaces(_ folder: String) -> [String] {
