@@ -39,21 +39,21 @@ package struct PrivilegeCheck: Hashable, Sendable {
             + gaps.filter { !$0.hidesGuests }.map(problem).sorted()
     }
 
-    /// What an operator should know once, and may have chosen on purpose.
+    /// What an operator should know once, and may have chosen on purpose. What the token of
+    /// `pipamctl setup` lacks for such a reason was declined there.
     package var cautions: [Problem] {
-        (gaps.filter { $0.objection != nil }.map(problem) + notes).sorted()
+        (gaps.filter { $0.objection != nil && !isTokenOfSetup }.map(problem) + notes).sorted()
     }
 
     private func problem(_ gap: Gap) -> Problem {
         let wanted = gap.privileges.joined(separator: " or ")
-        let command = gap.objection == nil ? "pipamctl setup" : "pipamctl setup --guest-agents"
         let grant =
             "grant \(gap.privileges[0]) on \(gap.path) to the token and to its user, with "
             + "propagation"
         return Problem(
             gap.objection == nil ? .tokenLacksPrivilege : .apiCaution, .api,
             "the token lacks \(wanted) on \(gap.path): \(gap.unseen)",
-            remedy: (isTokenOfSetup ? "run \(command), or " : "") + grant
+            remedy: (isTokenOfSetup ? "run pipamctl setup, or " : "") + grant
                 + (gap.objection.map { "; \($0)" } ?? ""))
     }
 }

@@ -119,7 +119,8 @@ import Testing
         let accounts = accounts(8)
         #expect(accounts.needsMonitor && !self.accounts(9).needsMonitor)
         // An existing role keeps the choice that somebody made.
-        #expect(accounts.readsAgents && !self.accounts(8, role: Self.reading).readsAgents)
+        #expect(accounts.readsAgents == nil)
+        #expect(self.accounts(8, role: Self.reading).readsAgents == false)
         let role = accounts.missing(.init(readsAgents: false)).first
         #expect(role?.description == "pveum role add Pipam --privs \(Self.reading)")
     }

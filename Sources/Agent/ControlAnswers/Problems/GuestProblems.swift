@@ -41,7 +41,7 @@ struct NamelessGuests: Sendable {
                 Problem(
                     code, .guests,
                     "\(ids.count) without a name, \(cause.words): \(state.label(of: ids))",
-                    remedy: listening.advice(for: cause, count: ids.count) + code.remedy
+                    remedy: listening.advice(for: cause, count: ids.count) + cause.remedy
                         + "; if it needs no name, run pipamctl guest hide VMID"))
         }
     }
@@ -53,7 +53,7 @@ enum ListeningChoice: Sendable {
 
     /// The beginning of the remedy for machines without a name; empty if listening cannot help.
     fileprivate func advice(for cause: Namelessness.Cause, count: Int) -> String {
-        guard cause == .noAgent || cause == .agentNotRunning else { return "" }
+        guard [.noAgent, .agentNotRunning, .agentForbidden].contains(cause) else { return "" }
         switch self {
         case .declined: return ""
         case .chosen:
@@ -107,8 +107,8 @@ extension Namelessness {
                 "if no task runs for it, run \(guest.kind == .lxc ? "pct" : "qm") unlock VMID"
             case .other: "correct that"
             case .chosen, .unmapped, .refused, .noAgent, .agentNotRunning, .noAddress,
-                .noUsableName, .taken:
-                code.remedy
+                .agentForbidden, .noUsableName, .taken:
+                cause.remedy
             }
         return Problem(
             code, .guest(guest.id.vmid), "\(reason)",
@@ -120,7 +120,7 @@ extension Namelessness {
     /// The reason in a few words, for a list.
     var words: String {
         switch cause {
-        case .noAgent, .agentNotRunning, .locked: cause.words
+        case .noAgent, .agentNotRunning, .agentForbidden, .locked: cause.words
         case .chosen, .unmapped, .refused, .noAddress, .noUsableName, .taken, .other: "\(reason)"
         }
     }
@@ -135,11 +135,17 @@ extension Namelessness.Cause {
         case .noAgent: .guestNoAgent
         case .agentNotRunning: .guestAgentNotRunning
         case .locked: .guestLocked
-        case .noAddress: .guestNoAddress
+        case .noAddress, .agentForbidden: .guestNoAddress
         case .noUsableName: .guestNoUsableName
         case .taken: .guestNameTaken
         case .other: .guestNameWithheld
         }
+    }
+
+    fileprivate var remedy: String {
+        guard self == .agentForbidden else { return code?.remedy ?? "" }
+        return "run pipamctl setup --guest-agents, with which the token can also run commands in "
+            + "VMs"
     }
 
     fileprivate var words: String {
@@ -149,6 +155,7 @@ extension Namelessness.Cause {
         case .refused: "its address does not count"
         case .noAgent: "no guest agent"
         case .agentNotRunning: "guest agent not running"
+        case .agentForbidden: "the token may not ask its guest agent"
         case .locked: "locked by Proxmox"
         case .noAddress: "no address known"
         case .noUsableName: "no usable name"

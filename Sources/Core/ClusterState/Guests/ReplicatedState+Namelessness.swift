@@ -12,6 +12,8 @@ package struct Namelessness: Hashable, Sendable {
         /// The address that it was heard to use does not count.
         case refused
         case noAgent, agentNotRunning, locked, noAddress, noUsableName
+        /// The token may not ask its guest agent.
+        case agentForbidden
         /// Another guest, or a record of the operator's, has its name or address.
         case taken
         case other
@@ -88,6 +90,7 @@ extension Guest {
     fileprivate var causeOfNoAddress: Namelessness.Cause {
         if addressProblem == .agentDisabled { return .noAgent }
         if addressProblem == .agentNotRunning { return .agentNotRunning }
+        if addressProblem?.isAgentForbidden == true { return .agentForbidden }
         return addressProblem == .locked || isInTransition ? .locked : .noAddress
     }
 }

@@ -18,6 +18,9 @@ package struct AddressSilence: Hashable, Sendable {
     package static let prelaunch = Self("prelaunch")
     /// What Proxmox answers when the guest agent does not.
     package static let agentNotRunning = Self("QEMU guest agent is not running")
+
+    /// Proxmox VE 8 does not let the token ask the guest agent.
+    package var isAgentForbidden: Bool { text.contains("VM.Monitor") }
 }
 
 extension AddressSilence: ExpressibleByStringInterpolation, CustomStringConvertible {

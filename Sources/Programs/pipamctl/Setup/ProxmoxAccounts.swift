@@ -63,10 +63,9 @@ struct ProxmoxAccounts {
         known.contains("VM.Monitor") && !known.contains("VM.GuestAgent.Audit")
     }
 
-    /// Whether our role has `VM.Monitor`; true if the role does not exist yet.
-    var readsAgents: Bool {
-        let role = roles.first { $0.roleid == Self.role }
-        return role?.privileges.contains("VM.Monitor") ?? true
+    /// Whether our role has `VM.Monitor`; `nil` if the role does not exist yet.
+    var readsAgents: Bool? {
+        roles.first { $0.roleid == Self.role }?.privileges.contains("VM.Monitor")
     }
 
     /// The privileges that this version of Proxmox has: administrators have all.

@@ -270,7 +270,7 @@ struct Setup: AsyncParsableCommand {
         var token: String?
         if !settings.hasOwnAccess || url != nil {
             if let program {
-                commands = try missing(program, host, questions)
+                commands = try missing(program, host, questions, settings)
             } else {
                 let access = try questions.remoteAccess()
                 try settings.read(from: access, tokenFile: host.tokenFile)
@@ -288,11 +288,13 @@ struct Setup: AsyncParsableCommand {
     }
 
     private func missing(
-        _ program: AccountProgram, _ host: SetupHost, _ questions: SetupQuestions
+        _ program: AccountProgram, _ host: SetupHost, _ questions: SetupQuestions,
+        _ settings: SetupSettings
     ) throws -> [AccountCommand] {
         let accounts = try program.accounts()
         var wish = ProxmoxAccounts.Wish()
-        wish.readsAgents = try questions.readsAgents(accounts)
+        wish.readsAgents = try questions.readsAgents(
+            accounts, listens: settings.listensToGuests ?? false)
         wish.hasSecret = try !newToken && SettingsFile.read(host.tokenFile) != nil
         wish.nowSeconds = Int64(time(nil))
         let commands = accounts.missing(wish)

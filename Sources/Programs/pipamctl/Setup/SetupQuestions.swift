@@ -102,22 +102,31 @@ struct SetupQuestions {
     }
 
     /// Whether addresses inside virtual machines are read. This is only asked on Proxmox VE 8.
-    func readsAgents(_ accounts: ProxmoxAccounts) throws -> Bool {
+    ///
+    /// - `listens`: hosts listen on the ports of VMs, which names them without that.
+    func readsAgents(_ accounts: ProxmoxAccounts, listens: Bool) throws -> Bool {
         guard accounts.needsMonitor else { return true }
         if let answer = given.readsAgents { return answer }
-        guard isAsked else { return accounts.readsAgents }
+        guard isAsked else { return accounts.readsAgents ?? true }
+        let otherwise =
+            listens
+            ? """
+            You can do without it: VMs get their names from listening. pipam then misses only
+            what a VM never sends through its port, such as its host name or an unused address.
+            """
+            : """
+            Without it, VMs get names only where cloud-init or you set their address, or after
+            pipamctl setup --listen-to-guests.
+            """
         try StandardStreams.emit(
             """
 
-            On Proxmox VE 8 the addresses inside VMs are read with the privilege
-            VM.Monitor. Whoever has the token can then also run commands in them. Without it,
-            VMs get names only where cloud-init sets their address.
+            On Proxmox VE 8, reading addresses from VMs' guest agents needs the privilege
+            VM.Monitor. Whoever has the token can then also run commands in these VMs.
+            \(otherwise)
 
             """)
-        let present = accounts.readsAgents ? "yes" : "no"
-        return try ask("Read them", present) { answer throws(ControlError) in
-            try Self.isYes(answer)
-        }
+        return try ask("Read them", accounts.readsAgents ?? !listens ? "yes" : "no", Self.isYes)
     }
 
     /// Whether hosts listen on machines' ports; `nil` to leave it as it is. It is asked once.
