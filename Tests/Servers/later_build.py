@@ -15,7 +15,7 @@ import subprocess
 import sys
 
 CHANGES = {
-    'Inventory': ('DerivationRules.swift', r'(ClosedRange<UInt32> = 1\.\.\.)\d+', r'\g<1>4'),
+    'Inventory': ('DerivationRules.swift', r'(ClosedRange<UInt32> = 1\.\.\.)(\d+)', r'\1(\2 + 1)'),
     'Control': ('PipamVersion.swift', r'(text = )"[^"]*"', r'\1"9.0.0"')}
 # Options of the build's compiler calls that are dropped, with the number of words after each.
 DROPPED = {

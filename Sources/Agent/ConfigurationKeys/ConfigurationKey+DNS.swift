@@ -31,7 +31,7 @@ extension ConfigurationKey {
             "dns.contact", .text, default: "\"hostmaster\"",
             "The SOA's mailbox: a name in each zone, or user@example.com."),
         ConfigurationKey(
-            "dns.name_servers.<name>", .texts, default: "(the Proxmox hosts)",
+            "dns.name_servers.<name>", .texts, default: "(the Proxmox hosts with pipam)",
             "A name server for the NS records, with its addresses."),
         ConfigurationKey(
             "dns.reserved_names", .texts, default: "[]",

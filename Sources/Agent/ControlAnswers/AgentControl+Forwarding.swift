@@ -19,7 +19,9 @@ extension AgentControl {
         let (index, zones, members) = await stateStore.read { state in
             (
                 state.index, ForwardedZone.all(in: state.zones),
-                state.memberList.filter { $0.kind == .full && $0.successor == nil }
+                state.memberList.filter {
+                    $0.kind == .full && $0.successor == nil && !$0.isUninstalled
+                }
             )
         }
         return ForwardingAnswer(index: index, zones: zones, servers: await servers(members))

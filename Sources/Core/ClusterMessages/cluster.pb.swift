@@ -1434,42 +1434,33 @@ package nonisolated struct MessageRevision: Sendable {
 }
 
 /// The parts of a backup that no other command carries. From level 2 on.
-package nonisolated struct MessageRestoreState: @unchecked Sendable {
+package nonisolated struct MessageRestoreState: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
   /// The cluster whose marks at providers count as ours from now on.
   package var marks: MessageFound {
-    get {_storage._marks ?? MessageFound()}
-    set {_uniqueStorage()._marks = newValue}
+    get {_marks ?? MessageFound()}
+    set {_marks = newValue}
   }
   /// Returns true if `marks` has been explicitly set.
-  package var hasMarks: Bool {_storage._marks != nil}
+  package var hasMarks: Bool {self._marks != nil}
   /// Clears the value of `marks`. Subsequent reads from it will return its default value.
-  package mutating func clearMarks() {_uniqueStorage()._marks = nil}
+  package mutating func clearMarks() {self._marks = nil}
 
-  package var serials: [MessageZoneSerial] {
-    get {_storage._serials}
-    set {_uniqueStorage()._serials = newValue}
-  }
+  package var serials: [MessageZoneSerial] = []
 
-  package var claims: [MessageClaim] {
-    get {_storage._claims}
-    set {_uniqueStorage()._claims = newValue}
-  }
+  package var claims: [MessageClaim] = []
 
   /// What IPAM servers made for claims.
-  package var allocations: [MessageAllocation] {
-    get {_storage._allocations}
-    set {_uniqueStorage()._allocations = newValue}
-  }
+  package var allocations: [MessageAllocation] = []
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
 
-  fileprivate var _storage = _StorageClass.defaultInstance
+  fileprivate var _marks: MessageFound? = nil
 }
 
 /// A part of the snapshot in a backup. From level 3 on.
@@ -2853,6 +2844,9 @@ package nonisolated struct MessageReportMember: Sendable {
   /// The public key that secrets are encrypted with for the member; absent from a witness.
   package var sealingKey: Data = Data()
 
+  /// Its package is being removed. From level 5 on.
+  package var isUninstalled: Bool = false
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -2949,6 +2943,9 @@ package nonisolated struct MessageMember: Sendable {
 
   /// As in ReportMember.
   package var sealingKey: Data = Data()
+
+  /// As in ReportMember.
+  package var isUninstalled: Bool = false
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -3786,30 +3783,36 @@ package nonisolated struct MessagePendingJoin: Sendable {
 
 /// The first command of a cluster, which gives it its id. Other messages use this one for the id
 /// alone.
-package nonisolated struct MessageFound: Sendable {
+package nonisolated struct MessageFound: @unchecked Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
-  package var clusterHigh: UInt64 = 0
+  package var clusterHigh: UInt64 {
+    get {_storage._clusterHigh}
+    set {_uniqueStorage()._clusterHigh = newValue}
+  }
 
-  package var clusterLow: UInt64 = 0
+  package var clusterLow: UInt64 {
+    get {_storage._clusterLow}
+    set {_uniqueStorage()._clusterLow = newValue}
+  }
 
   /// The first member.
   package var founder: MessageMember {
-    get {_founder ?? MessageMember()}
-    set {_founder = newValue}
+    get {_storage._founder ?? MessageMember()}
+    set {_uniqueStorage()._founder = newValue}
   }
   /// Returns true if `founder` has been explicitly set.
-  package var hasFounder: Bool {self._founder != nil}
+  package var hasFounder: Bool {_storage._founder != nil}
   /// Clears the value of `founder`. Subsequent reads from it will return its default value.
-  package mutating func clearFounder() {self._founder = nil}
+  package mutating func clearFounder() {_uniqueStorage()._founder = nil}
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
 
-  fileprivate var _founder: MessageMember? = nil
+  fileprivate var _storage = _StorageClass.defaultInstance
 }
 
 package nonisolated struct MessageReportGuests: Sendable {
@@ -4182,6 +4185,9 @@ package nonisolated struct MessageHost: Sendable {
   package var name: String = String()
 
   package var addresses: [String] = []
+
+  /// NS records leave it out. From level 5 on.
+  package var isNoNameServer: Bool = false
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -8787,88 +8793,46 @@ nonisolated extension MessageRestoreState: SwiftProtobuf.Message, SwiftProtobuf.
   package static let protoMessageName: String = _protobuf_package + ".RestoreState"
   package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}marks\0\u{1}serials\0\u{1}claims\0\u{2}}\u{4}allocations\0")
 
-  fileprivate class _StorageClass {
-    var _marks: MessageFound? = nil
-    var _serials: [MessageZoneSerial] = []
-    var _claims: [MessageClaim] = []
-    var _allocations: [MessageAllocation] = []
-
-      // This property is used as the initial default value for new instances of the type.
-      // The type itself is protecting the reference to its storage via CoW semantics.
-      // This will force a copy to be made of this reference when the first mutation occurs;
-      // hence, it is safe to mark this as `nonisolated(unsafe)`.
-      static nonisolated(unsafe) let defaultInstance = _StorageClass()
-
-    private init() {}
-
-    init(copying source: _StorageClass) {
-      _marks = source._marks
-      _serials = source._serials
-      _claims = source._claims
-      _allocations = source._allocations
-    }
-  }
-
-  fileprivate mutating func _uniqueStorage() -> _StorageClass {
-    if !isKnownUniquelyReferenced(&_storage) {
-      _storage = _StorageClass(copying: _storage)
-    }
-    return _storage
-  }
-
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
-    _ = _uniqueStorage()
-    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
-      while let fieldNumber = try decoder.nextFieldNumber() {
-        // The use of inline closures is to circumvent an issue where the compiler
-        // allocates stack space for every case branch when no optimizations are
-        // enabled. https://github.com/apple/swift-protobuf/issues/1034
-        switch fieldNumber {
-        case 1: try { try decoder.decodeSingularMessageField(value: &_storage._marks) }()
-        case 2: try { try decoder.decodeRepeatedMessageField(value: &_storage._serials) }()
-        case 3: try { try decoder.decodeRepeatedMessageField(value: &_storage._claims) }()
-        case 320: try { try decoder.decodeRepeatedMessageField(value: &_storage._allocations) }()
-        default: break
-        }
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularMessageField(value: &self._marks) }()
+      case 2: try { try decoder.decodeRepeatedMessageField(value: &self.serials) }()
+      case 3: try { try decoder.decodeRepeatedMessageField(value: &self.claims) }()
+      case 320: try { try decoder.decodeRepeatedMessageField(value: &self.allocations) }()
+      default: break
       }
     }
   }
 
   package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
-    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
-      // The use of inline closures is to circumvent an issue where the compiler
-      // allocates stack space for every if/case branch local when no optimizations
-      // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
-      // https://github.com/apple/swift-protobuf/issues/1182
-      try { if let v = _storage._marks {
-        try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
-      } }()
-      if !_storage._serials.isEmpty {
-        try visitor.visitRepeatedMessageField(value: _storage._serials, fieldNumber: 2)
-      }
-      if !_storage._claims.isEmpty {
-        try visitor.visitRepeatedMessageField(value: _storage._claims, fieldNumber: 3)
-      }
-      if !_storage._allocations.isEmpty {
-        try visitor.visitRepeatedMessageField(value: _storage._allocations, fieldNumber: 320)
-      }
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    try { if let v = self._marks {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
+    } }()
+    if !self.serials.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.serials, fieldNumber: 2)
+    }
+    if !self.claims.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.claims, fieldNumber: 3)
+    }
+    if !self.allocations.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.allocations, fieldNumber: 320)
     }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: MessageRestoreState, rhs: MessageRestoreState) -> Bool {
-    if lhs._storage !== rhs._storage {
-      let storagesAreEqual: Bool = withExtendedLifetime((lhs._storage, rhs._storage)) { (_args: (_StorageClass, _StorageClass)) in
-        let _storage = _args.0
-        let rhs_storage = _args.1
-        if _storage._marks != rhs_storage._marks {return false}
-        if _storage._serials != rhs_storage._serials {return false}
-        if _storage._claims != rhs_storage._claims {return false}
-        if _storage._allocations != rhs_storage._allocations {return false}
-        return true
-      }
-      if !storagesAreEqual {return false}
-    }
+    if lhs._marks != rhs._marks {return false}
+    if lhs.serials != rhs.serials {return false}
+    if lhs.claims != rhs.claims {return false}
+    if lhs.allocations != rhs.allocations {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -11238,7 +11202,7 @@ nonisolated extension MessageRaiseLevel: SwiftProtobuf.Message, SwiftProtobuf._M
 
 nonisolated extension MessageReportMember: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".ReportMember"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}node\0\u{1}version\0\u{1}level\0\u{1}addresses\0\u{3}sealing_key\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}node\0\u{1}version\0\u{1}level\0\u{1}addresses\0\u{3}sealing_key\0\u{3}is_uninstalled\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -11251,6 +11215,7 @@ nonisolated extension MessageReportMember: SwiftProtobuf.Message, SwiftProtobuf.
       case 3: try { try decoder.decodeSingularUInt32Field(value: &self.level) }()
       case 4: try { try decoder.decodeRepeatedStringField(value: &self.addresses) }()
       case 5: try { try decoder.decodeSingularBytesField(value: &self.sealingKey) }()
+      case 6: try { try decoder.decodeSingularBoolField(value: &self.isUninstalled) }()
       default: break
       }
     }
@@ -11276,6 +11241,9 @@ nonisolated extension MessageReportMember: SwiftProtobuf.Message, SwiftProtobuf.
     if !self.sealingKey.isEmpty {
       try visitor.visitSingularBytesField(value: self.sealingKey, fieldNumber: 5)
     }
+    if self.isUninstalled != false {
+      try visitor.visitSingularBoolField(value: self.isUninstalled, fieldNumber: 6)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -11285,6 +11253,7 @@ nonisolated extension MessageReportMember: SwiftProtobuf.Message, SwiftProtobuf.
     if lhs.level != rhs.level {return false}
     if lhs.addresses != rhs.addresses {return false}
     if lhs.sealingKey != rhs.sealingKey {return false}
+    if lhs.isUninstalled != rhs.isUninstalled {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -11381,7 +11350,7 @@ nonisolated extension MessageAllowReplacement: SwiftProtobuf.Message, SwiftProto
 
 nonisolated extension MessageMember: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Member"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}node\0\u{1}replica\0\u{1}name\0\u{1}addresses\0\u{3}is_witness\0\u{3}is_voter\0\u{1}version\0\u{1}level\0\u{3}joined_at_seconds\0\u{1}successor\0\u{3}heard_seconds\0\u{3}sealing_key\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}node\0\u{1}replica\0\u{1}name\0\u{1}addresses\0\u{3}is_witness\0\u{3}is_voter\0\u{1}version\0\u{1}level\0\u{3}joined_at_seconds\0\u{1}successor\0\u{3}heard_seconds\0\u{3}sealing_key\0\u{3}is_uninstalled\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -11401,6 +11370,7 @@ nonisolated extension MessageMember: SwiftProtobuf.Message, SwiftProtobuf._Messa
       case 10: try { try decoder.decodeSingularMessageField(value: &self._successor) }()
       case 11: try { try decoder.decodeSingularUInt64Field(value: &self.heardSeconds) }()
       case 12: try { try decoder.decodeSingularBytesField(value: &self.sealingKey) }()
+      case 13: try { try decoder.decodeSingularBoolField(value: &self.isUninstalled) }()
       default: break
       }
     }
@@ -11447,6 +11417,9 @@ nonisolated extension MessageMember: SwiftProtobuf.Message, SwiftProtobuf._Messa
     if !self.sealingKey.isEmpty {
       try visitor.visitSingularBytesField(value: self.sealingKey, fieldNumber: 12)
     }
+    if self.isUninstalled != false {
+      try visitor.visitSingularBoolField(value: self.isUninstalled, fieldNumber: 13)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -11463,6 +11436,7 @@ nonisolated extension MessageMember: SwiftProtobuf.Message, SwiftProtobuf._Messa
     if lhs._successor != rhs._successor {return false}
     if lhs.heardSeconds != rhs.heardSeconds {return false}
     if lhs.sealingKey != rhs.sealingKey {return false}
+    if lhs.isUninstalled != rhs.isUninstalled {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -12805,41 +12779,81 @@ nonisolated extension MessageFound: SwiftProtobuf.Message, SwiftProtobuf._Messag
   package static let protoMessageName: String = _protobuf_package + ".Found"
   package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_high\0\u{3}cluster_low\0\u{1}founder\0")
 
+  fileprivate class _StorageClass {
+    var _clusterHigh: UInt64 = 0
+    var _clusterLow: UInt64 = 0
+    var _founder: MessageMember? = nil
+
+      // This property is used as the initial default value for new instances of the type.
+      // The type itself is protecting the reference to its storage via CoW semantics.
+      // This will force a copy to be made of this reference when the first mutation occurs;
+      // hence, it is safe to mark this as `nonisolated(unsafe)`.
+      static nonisolated(unsafe) let defaultInstance = _StorageClass()
+
+    private init() {}
+
+    init(copying source: _StorageClass) {
+      _clusterHigh = source._clusterHigh
+      _clusterLow = source._clusterLow
+      _founder = source._founder
+    }
+  }
+
+  fileprivate mutating func _uniqueStorage() -> _StorageClass {
+    if !isKnownUniquelyReferenced(&_storage) {
+      _storage = _StorageClass(copying: _storage)
+    }
+    return _storage
+  }
+
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
-    while let fieldNumber = try decoder.nextFieldNumber() {
-      // The use of inline closures is to circumvent an issue where the compiler
-      // allocates stack space for every case branch when no optimizations are
-      // enabled. https://github.com/apple/swift-protobuf/issues/1034
-      switch fieldNumber {
-      case 1: try { try decoder.decodeSingularFixed64Field(value: &self.clusterHigh) }()
-      case 2: try { try decoder.decodeSingularFixed64Field(value: &self.clusterLow) }()
-      case 3: try { try decoder.decodeSingularMessageField(value: &self._founder) }()
-      default: break
+    _ = _uniqueStorage()
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      while let fieldNumber = try decoder.nextFieldNumber() {
+        // The use of inline closures is to circumvent an issue where the compiler
+        // allocates stack space for every case branch when no optimizations are
+        // enabled. https://github.com/apple/swift-protobuf/issues/1034
+        switch fieldNumber {
+        case 1: try { try decoder.decodeSingularFixed64Field(value: &_storage._clusterHigh) }()
+        case 2: try { try decoder.decodeSingularFixed64Field(value: &_storage._clusterLow) }()
+        case 3: try { try decoder.decodeSingularMessageField(value: &_storage._founder) }()
+        default: break
+        }
       }
     }
   }
 
   package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
-    // The use of inline closures is to circumvent an issue where the compiler
-    // allocates stack space for every if/case branch local when no optimizations
-    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
-    // https://github.com/apple/swift-protobuf/issues/1182
-    if self.clusterHigh != 0 {
-      try visitor.visitSingularFixed64Field(value: self.clusterHigh, fieldNumber: 1)
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every if/case branch local when no optimizations
+      // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+      // https://github.com/apple/swift-protobuf/issues/1182
+      if _storage._clusterHigh != 0 {
+        try visitor.visitSingularFixed64Field(value: _storage._clusterHigh, fieldNumber: 1)
+      }
+      if _storage._clusterLow != 0 {
+        try visitor.visitSingularFixed64Field(value: _storage._clusterLow, fieldNumber: 2)
+      }
+      try { if let v = _storage._founder {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 3)
+      } }()
     }
-    if self.clusterLow != 0 {
-      try visitor.visitSingularFixed64Field(value: self.clusterLow, fieldNumber: 2)
-    }
-    try { if let v = self._founder {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 3)
-    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: MessageFound, rhs: MessageFound) -> Bool {
-    if lhs.clusterHigh != rhs.clusterHigh {return false}
-    if lhs.clusterLow != rhs.clusterLow {return false}
-    if lhs._founder != rhs._founder {return false}
+    if lhs._storage !== rhs._storage {
+      let storagesAreEqual: Bool = withExtendedLifetime((lhs._storage, rhs._storage)) { (_args: (_StorageClass, _StorageClass)) in
+        let _storage = _args.0
+        let rhs_storage = _args.1
+        if _storage._clusterHigh != rhs_storage._clusterHigh {return false}
+        if _storage._clusterLow != rhs_storage._clusterLow {return false}
+        if _storage._founder != rhs_storage._founder {return false}
+        return true
+      }
+      if !storagesAreEqual {return false}
+    }
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -13635,7 +13649,7 @@ nonisolated extension MessageGuestReport: SwiftProtobuf.Message, SwiftProtobuf._
 
 nonisolated extension MessageHost: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Host"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{1}addresses\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{1}addresses\0\u{3}is_no_name_server\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -13645,6 +13659,7 @@ nonisolated extension MessageHost: SwiftProtobuf.Message, SwiftProtobuf._Message
       switch fieldNumber {
       case 1: try { try decoder.decodeSingularStringField(value: &self.name) }()
       case 2: try { try decoder.decodeRepeatedStringField(value: &self.addresses) }()
+      case 3: try { try decoder.decodeSingularBoolField(value: &self.isNoNameServer) }()
       default: break
       }
     }
@@ -13657,12 +13672,16 @@ nonisolated extension MessageHost: SwiftProtobuf.Message, SwiftProtobuf._Message
     if !self.addresses.isEmpty {
       try visitor.visitRepeatedStringField(value: self.addresses, fieldNumber: 2)
     }
+    if self.isNoNameServer != false {
+      try visitor.visitSingularBoolField(value: self.isNoNameServer, fieldNumber: 3)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: MessageHost, rhs: MessageHost) -> Bool {
     if lhs.name != rhs.name {return false}
     if lhs.addresses != rhs.addresses {return false}
+    if lhs.isNoNameServer != rhs.isNoNameServer {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -200,9 +200,14 @@ package struct ReplicatedState: Sendable {
     /// The new list of hosts. Hosts that were reported without addresses keep those that were
     /// known.
     func merged(_ reported: [Host]) -> [Host] {
-        reported.map { host in
-            let known = hosts.first { $0.name == host.name }
-            return host.addresses.isEmpty ? known ?? host : host
+        let agents = members.values.filter { $0.kind == .full && !$0.isUninstalled }.map(\.name)
+        // A zone needs a name server, even if all agents run outside Proxmox.
+        let namesAll = !rules.delegatesToMembers || !reported.contains { agents.contains($0.name) }
+        return reported.map { report in
+            var host = report
+            if host.addresses.isEmpty { host = hosts.first { $0.name == report.name } ?? report }
+            host.isNameServer = namesAll || agents.contains(host.name)
+            return host
         }
         .sorted { $0.name < $1.name }
     }

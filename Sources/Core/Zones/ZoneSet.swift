@@ -285,7 +285,7 @@ extension ZoneSet {
     private mutating func rebuild(
         _ settings: ZoneSettings, hosts: [ZoneSettings.NameServer]
     ) {
-        let standIns = settings.publishesHosts ? hosts : []
+        let standIns = settings.publishesHosts ? hosts.filter(\.isAnswering) : []
         let servers = settings.nameServers.isEmpty ? standIns : settings.nameServers
         self.settings = settings
         reverseZones = ReverseIndex(settings.reverse)

@@ -9,8 +9,11 @@ package struct ZoneSettings: Hashable, Sendable {
         package var name: DomainName
         /// Its addresses; published when the name lies in one of our zones.
         package var addresses: [IPAddress]
+        /// `false` for a host that has its name and addresses, but answers no queries.
+        package var isAnswering: Bool
 
-        package init(name: DomainName, addresses: [IPAddress]) {
+        package init(name: DomainName, addresses: [IPAddress], isAnswering: Bool = true) {
+            self.isAnswering = isAnswering
             self.name = name
             self.addresses = addresses
         }

@@ -29,6 +29,29 @@ import Zones
         #expect(again.refusal == Refusal(.levelNotHigher, "2"))
     }
 
+    @Test func fromLevelFiveOnOnlyMembersAreNameServers() throws {
+        var cluster = try ClusterUnderTest(["pve1", "pve2"], level: 4)
+        let apex = try StateUnderTest.name("example.com")
+        func servers(among names: [String]) throws -> Int? {
+            try cluster.apply(.reportHosts(names.map { Host(name: $0, addresses: []) }), by: 1)
+            try cluster.restart()
+            return cluster.state.zones.zones[apex]?.allSets.first { $0.key.type == .ns }?.data.count
+        }
+        let hosts = ["pve1", "pve2", "pve3"]
+        #expect(try servers(among: hosts) == 3)
+        for number in 1...2 { try cluster.apply(report(number, 5), by: number) }
+        try cluster.apply(.raiseLevel(5), by: 1, term: 1)
+        #expect(cluster.state.isChange(cluster.state.hosts))
+        #expect(try servers(among: hosts) == 2)
+        var leaving = MemberReport(
+            node: ClusterUnderTest.node(2), version: "2", level: 5, addresses: [])
+        leaving.isUninstalled = true
+        try cluster.apply(.reportMember(leaving), by: 2)
+        try cluster.restart()
+        #expect(try servers(among: hosts) == 1)
+        #expect(try servers(among: ["other1", "other2", "other3"]) == 3)
+    }
+
     @Test func aProgramThatCannotFollowStops() throws {
         var cluster = try ClusterUnderTest(level: 1, knownLevels: 1...1)
         for number in 1...3 { try cluster.apply(report(number, 2), by: number) }

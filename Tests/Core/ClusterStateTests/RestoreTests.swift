@@ -127,7 +127,7 @@ import Zones
         try see(try lost.report(99, "app", "10.0.1.4"), in: &state)
         #expect(try addresses("app.example.com", in: state) == ["10.0.1.1"])
         #expect(try addresses("old.example.com", in: state) == ["10.0.1.3"])
-        #expect(state.level == 4 && state.interimCluster == Self.successor)
+        #expect(state.rules == .latest && state.interimCluster == Self.successor)
     }
 
     @Test func whatWasGivenOutMeanwhileStaysWithItsHolder() throws {

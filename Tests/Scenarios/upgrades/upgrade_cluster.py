@@ -116,7 +116,7 @@ def upgrade(lab, name, first_levels, last):
             answer = agent.ask('POST', '/v1/addresses/add', {'address': '10.0.9.30'})
         except Refused as refusal:
             answer = refusal
-        if 'wait for the upgrade' not in str(answer):
+        if max(first_levels) < 4 and 'wait for the upgrade' not in str(answer):
             fail('an entry did not wait for the upgrade: {0}'.format(answer), lab)
         lab.compare()
         lab.lead(NAMES[-1])

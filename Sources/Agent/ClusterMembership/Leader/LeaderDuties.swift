@@ -1,5 +1,6 @@
 import ClusterState
 import Consensus
+import Inventory
 import Logging
 import StateStorage
 import Threads
@@ -50,6 +51,7 @@ struct LeaderDuties: Sendable {
                 try await proposeTime(under: term)
                 let isSettled = try await keepVoters(&keeping, at: clock.now - started)
                 try await raiseLevel(under: term)
+                try await updateNameServers(under: term)
                 let nextBeat = WallClock.nowSeconds() + UInt64(Beat.interval.components.seconds)
                 isIdle = await stateStore.read(\.nextAdvanceSeconds) >= nextBeat && isSettled
             } catch {
@@ -96,6 +98,16 @@ struct LeaderDuties: Sendable {
     }
 
     // MARK: Members
+
+    /// Lets the NS records follow the members, also while nobody reads the hosts from Proxmox.
+    private func updateNameServers(under term: UInt64) async throws(StateStoreError) {
+        let hosts = await stateStore.read { $0.isChange($0.hosts) ? $0.hosts : [] }
+        guard !hosts.isEmpty else { return }
+        // Without addresses, a host keeps those of the latest report.
+        try await stateStore.propose(
+            [.reportHosts(hosts.map { Host(name: $0.name, addresses: []) })],
+            atSeconds: WallClock.nowSeconds(), underTerm: term)
+    }
 
     /// Returns whether every member votes and answers, with no change under way.
     private func keepVoters(

@@ -172,11 +172,13 @@ extension ClusterRuntime {
         let sealingKey = sealingKey?.publicKey ?? []
         // Voters also report their time: the leader cannot advance the state's time alone.
         let now = WallClock.nowSeconds()
+        let isUninstalled = await stateStore.read(\.rules.delegatesToMembers) && isBeingUninstalled
         let isTold = await stateStore.read { state in
             guard let known = state.members[node] else { return true }
             if state.isReportDue(from: node, atSeconds: now) { return false }
             return known.version == member.version && known.level == member.level
                 && known.addresses == member.addresses && known.sealingKey == sealingKey
+                && known.isUninstalled == isUninstalled
         }
         guard !isTold else { return }
         // A leader that does not reach this node at its new address takes it from this question.
@@ -185,9 +187,10 @@ extension ClusterRuntime {
         {
             return await askToJoin(view)
         }
-        let report = MemberReport(
+        var report = MemberReport(
             node: node, version: member.version, level: member.level, addresses: member.addresses,
             sealingKey: sealingKey)
+        report.isUninstalled = isUninstalled
         // The next round tries again.
         try? await stateStore.propose([.reportMember(report)], atSeconds: WallClock.nowSeconds())
     }

@@ -21,9 +21,14 @@ extension ClusterRuntime {
 
     /// The unit and the package's removal make this folder before they stop the agent for longer
     /// than a restart. It lies beside the control socket.
-    private var shutdownMark: String {
+    private var shutdownMark: String { mark("going-away") }
+
+    /// The package's removal makes this folder too. It goes with the unit's runtime directory.
+    var isBeingUninstalled: Bool { FileContent.presence(of: mark("uninstalling")) == .there }
+
+    private func mark(_ name: Substring) -> String {
         let folder = configuration.control.socket.split(separator: "/").dropLast()
-        return "/" + (folder + ["going-away"]).joined(separator: "/")
+        return "/" + (folder + [name]).joined(separator: "/")
     }
 
     // MARK: The member that leaves
@@ -37,6 +42,14 @@ extension ClusterRuntime {
         let node = identity.node
         let count = await stateStore.read { $0.members.values.count { $0.successor == nil } }
         guard count > 1 else { return }
+        if isBeingUninstalled {
+            // A child task would be waited for, and a proposal does not end when it is cancelled.
+            let report = Task { await reportMyself() }
+            _ = await stateStore.wait(within: .seconds(2)) {
+                $0.members[node]?.isUninstalled ?? true
+            }
+            report.cancel()
+        }
         departures.withLock { $0[identity.replica.number] = .now }
         let presence: Presence = handsOver ?? (count == 2) ? .leavingWithoutVote : .leaving
         let isHeard = await firstOf(within: Self.shutdownPatience) { [self] in

@@ -117,11 +117,13 @@ extension Host {
             addresses.append(try FieldReading.address(text, "host.addresses"))
         }
         self.init(name: message.name, addresses: addresses)
+        isNameServer = !message.isNoNameServer
     }
 
     var message: MessageHost {
         var message = MessageHost()
         message.name = name
+        message.isNoNameServer = !isNameServer
         message.addresses = addresses.map(\.description)
         return message
     }

@@ -28,6 +28,7 @@ extension Member {
             throw .meaningless(field: "member.sealing_key")
         }
         sealingKey = Array(message.sealingKey)
+        isUninstalled = message.isUninstalled
     }
 
     var message: MessageMember {
@@ -44,6 +45,7 @@ extension Member {
         if let successor { message.successor = successor.message }
         message.heardSeconds = heardSeconds
         message.sealingKey = FieldReading.bytes(sealingKey)
+        message.isUninstalled = isUninstalled
         return message
     }
 }
@@ -53,6 +55,7 @@ extension MemberReport {
         self.init(
             node: NodeID(message.node), version: message.version, level: message.level,
             addresses: message.addresses, sealingKey: Array(message.sealingKey))
+        isUninstalled = message.isUninstalled
     }
 
     var message: MessageReportMember {
@@ -62,6 +65,7 @@ extension MemberReport {
         message.level = level
         message.addresses = addresses
         message.sealingKey = FieldReading.bytes(sealingKey)
+        message.isUninstalled = isUninstalled
         return message
     }
 }

@@ -188,7 +188,8 @@ extension ReplicatedState {
             guard let domain = mapped.first ?? policy.zones.first,
                 let name = HostLabel(host.name)?.name(in: domain)
             else { return nil }
-            return ZoneSettings.NameServer(name: name, addresses: host.addresses)
+            return ZoneSettings.NameServer(
+                name: name, addresses: host.addresses, isAnswering: host.isNameServer)
         }
     }
 }

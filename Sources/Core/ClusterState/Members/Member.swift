@@ -32,6 +32,8 @@ package struct Member: Hashable, Sendable {
     /// The public key that secrets are encrypted with for it: 32 octets (RFC 7748). Empty for a
     /// witness, and until the member has reported one.
     package internal(set) var sealingKey: [UInt8] = []
+    /// Its package was removed, and its agent has not run since. `false` before level 5.
+    package internal(set) var isUninstalled = false
 
     /// The longest name, version and address; the rest of a longer one is cut off.
     package static let textLimitOctets = 253
@@ -72,6 +74,8 @@ package struct MemberReport: Hashable, Sendable {
     package let addresses: [String]
     /// The public key that secrets are encrypted with for it; empty for none.
     package let sealingKey: [UInt8]
+    /// Its package is being removed. From level 5 on.
+    package var isUninstalled = false
 
     package init(
         node: NodeID, version: String, level: UInt32, addresses: [String],

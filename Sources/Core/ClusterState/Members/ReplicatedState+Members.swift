@@ -147,6 +147,7 @@ extension ReplicatedState {
         members[report.node]?.version = report.version
         members[report.node]?.level = report.level
         members[report.node]?.addresses = report.addresses
+        members[report.node]?.isUninstalled = report.isUninstalled
         // A member's key is accepted only from the member itself.
         if node == nil || node == report.node {
             take(sealingKey: report.sealingKey, of: report.node)

@@ -75,6 +75,8 @@ package struct Host: Hashable, Sendable {
     package var name: String
     /// Its addresses on the cluster's network, sorted.
     package var addresses: [IPAddress]
+    /// Whether NS records may name it. The replicated state decides that, and no report.
+    package var isNameServer = true
 
     package init(name: String, addresses: [IPAddress]) {
         self.name = name
