@@ -49,6 +49,8 @@ package final class PartStatus: Sendable {
         package var endpoints: [String] = []
         /// The address that an unknown program has taken, if that keeps it from listening.
         package var taken: StatusAnswer.TakenEndpoint?
+        /// It leaves its port to another program, so nobody should wait for it.
+        package var hasYielded = false
 
         /// Without endpoints, it does not listen.
         package init(endpoints: [String] = [], taken: StatusAnswer.TakenEndpoint? = nil) {

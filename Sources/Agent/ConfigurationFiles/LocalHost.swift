@@ -1,3 +1,4 @@
+import CSystemCalls
 import Glibc
 package import Inventory
 
@@ -44,6 +45,18 @@ package enum LocalHost {
         }
         guard !addresses.isEmpty else { throw ManagementAddressError(hostName: name) }
         return addresses.sorted()
+    }
+
+    /// Whether the kernel refuses to listen at the address, since no interface has it.
+    package static func lacks(_ address: IPAddress) -> Bool {
+        var port: UInt16 = 0
+        let result = address.octets.withUnsafeBufferPointer { octets in
+            var options = pipam_datagram_options()
+            (options.address, options.address_octets) = (octets.baseAddress, octets.count)
+            return pipam_datagram_socket(&options, &port)
+        }
+        if result >= 0 { pipam_datagram_close(result) }
+        return result == -EADDRNOTAVAIL
     }
 }
 

@@ -17,11 +17,11 @@ package final class WebLinks: Sendable {
     /// The oldest link gives way to one more.
     private static let limit = 32
 
-    private let page: String
+    private let page: @Sendable () -> String
     private let links = Mutex<[Link]>([])
 
-    /// - `page`: the page's URL, with the slash at the end.
-    package init(page: String) {
+    /// - `page`: the page's URL, with the slash at the end. The host's address may change.
+    package init(page: @escaping @Sendable () -> String) {
         self.page = page
     }
 
@@ -33,7 +33,7 @@ package final class WebLinks: Sendable {
         links.withLock { $0 = $0.suffix(Self.limit - 1) + [link] }
         // In the fragment, which neither servers nor programs that preview links get to see.
         return LinkAnswer(
-            url: "\(page)#link=\(code)", expiresAt: WallClock.nowSeconds() + Self.lifeSeconds)
+            url: "\(page())#link=\(code)", expiresAt: WallClock.nowSeconds() + Self.lifeSeconds)
     }
 
     fileprivate func redeem(_ code: String) -> String? {

@@ -225,8 +225,9 @@ package struct Agent: Sendable {
         // First, so that the certificate is there when the name server starts.
         return (certificate.map { [$0] } ?? []) + [
             NameserverService(
-                settings: settings, store: store, identity: identity, parts: parts,
-                statistics: statistics, logger: logger, restored: restored),
+                configuration: configuration, firstSettings: settings, store: store,
+                identity: identity, parts: parts, statistics: statistics, logger: logger,
+                restored: restored),
             CookieService(
                 secretStore: cluster.secrets, changed: cluster.secretsChanged, store: store),
             updates,

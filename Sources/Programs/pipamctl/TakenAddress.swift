@@ -19,7 +19,8 @@ extension StatusAnswer.TakenEndpoint {
         guard let place = NameServerEndpoint(endpoint) else { return nil }
         var octets = [UInt8](repeating: 0, count: place.isIPv6 ? 16 : 4)
         _ = inet_pton(place.isIPv6 ? AF_INET6 : AF_INET, place.address, &octets)
-        return ListeningProgram.name(at: octets, port: place.port, isUDP: transport == "udp")
+        return [transport == "udp", transport != "udp"].lazy
+            .compactMap { ListeningProgram.name(at: octets, port: place.port, isUDP: $0) }.first
             .map { "\(place) is taken by \($0)." }
     }
 }

@@ -1,3 +1,4 @@
+import ConfigurationFiles
 package import Control
 package import Inventory
 package import Nameserver
@@ -27,5 +28,36 @@ package struct NameserverListening {
         problem = Problem(
             .nameServerDown, .agent, "\(endpoint) \(transport) is taken by \(holder)",
             remedy: "stop that program, or set another address in \(key)")
+    }
+
+    /// The endpoint is left to the program that had it first.
+    ///
+    /// - `record`: the file that says so.
+    package init(yielding endpoint: Endpoint, record: String) {
+        let holder =
+            PortHolder.name(of: endpoint, over: .udp) ?? PortHolder.name(of: endpoint, over: .tcp)
+        if holder == nil { taken = .init(endpoint: "\(endpoint)", transport: "udp") }
+        problem = Problem(
+            .nameServerDown, .agent,
+            "\(endpoint) " + (holder.map { "is taken by \($0)" } ?? "was taken by another program")
+                + ", which had it first, so pipam leaves it alone even while it is free",
+            remedy: "while that program runs, pipamctl setup proposes another port for "
+                + "nameserver.listen; if pipam should have this one, stop that program for good "
+                + "and run rm \(record)")
+    }
+
+    /// The host does not have an address at which it should answer.
+    ///
+    /// - `followsHost`: `nameserver.listen` is not set.
+    package init(lacking endpoint: Endpoint, followsHost: Bool) {
+        let correction =
+            followsHost
+            ? "write the new address of \(LocalHost.name()) into /etc/hosts, which pipam follows"
+            : "correct nameserver.listen and run systemctl restart pipam"
+        problem = Problem(
+            .nameServerDown, .agent,
+            "DNS is not answered at \(endpoint): no interface of this host has the address",
+            remedy: "bring the interface up; if the address has changed, \(correction), or run "
+                + "pipamctl setup --listen ADDRESS")
     }
 }

@@ -94,7 +94,9 @@ extension ClusterRuntime {
     func listen(_ network: PeerNetwork) async {
         while !Task.isCancelled {
             do {
-                for address in try await network.start() {
+                let addresses = try await network.start()
+                listeningEndpoints.withLock { $0 = addresses }
+                for address in addresses {
                     logger.notice(
                         "listening for cluster members", metadata: ["endpoint": "\(address)"])
                 }

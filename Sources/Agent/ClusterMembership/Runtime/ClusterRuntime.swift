@@ -63,6 +63,8 @@ package final class ClusterRuntime: Sendable {
     let membership = Mutex<Membership?>(nil)
     /// Why other members cannot reach this one; `nil` if they can.
     package let listeningProblem = Mutex<Problem?>(nil)
+    /// Where this node listens for other members.
+    package let listeningEndpoints = Mutex<[String]>([])
     let silent = Mutex<[NodeID: Duration]>([:])
     /// When members said that their hosts are being shut down, by their numbers in the log.
     let departures = Mutex<[UInt64: ContinuousClock.Instant]>([:])

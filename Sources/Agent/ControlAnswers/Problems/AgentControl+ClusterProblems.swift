@@ -28,7 +28,8 @@ extension AgentControl {
         return [
             await obstacle(facts), certificateProblem(nowSeconds), settings, firewallProblem(facts),
         ].compactMap(\.self)
-            + facts.problems + (cluster?.removals.returnedHosts.map(\.problem) ?? [])
+            + lostAddressProblems(facts) + facts.problems
+            + (cluster?.removals.returnedHosts.map(\.problem) ?? [])
     }
 
     /// The members that do not answer the leader.

@@ -5,6 +5,7 @@ import ConfigurationFiles
 import Inventory
 import NodeEnrolment
 import Problems
+import Synchronization
 
 /// Problems of the network between this host and others.
 extension AgentControl {
@@ -18,6 +19,27 @@ extension AgentControl {
         return FirewallCheck.problem(
             node: cluster.nodeName, configuration: cluster.configuration, parts: parts.current,
             clients: mappings.flatMap(\.networks), peers: peers)
+    }
+
+    /// The servers that listen at an address which the host no longer has. Unlike the name server,
+    /// they move only with a restart.
+    func lostAddressProblems(_ facts: ClusterFacts) -> [Problem] {
+        let isAlone = facts.list.count < 2 && ProxmoxFileSystem.hosts()?.count ?? 0 < 2
+        let members = isAlone ? nil : cluster?.listeningEndpoints.withLock { $0 }
+        let servers: [(ProblemCode, String, String, [String]?)] = [
+            (.memberPortClosed, "the other members", "cluster", members),
+            (.smartProxyDown, "Foreman", "smart_proxy", parts.current.smartProxy?.endpoints),
+            (.metricsDown, "readers of metrics", "metrics", parts.current.metrics?.endpoints),
+        ]
+        return servers.compactMap { code, clients, section, texts in
+            texts?.compactMap(Endpoint.init(listener:)).first { LocalHost.lacks($0.address) }.map {
+                Problem(
+                    code, .agent,
+                    "\(clients) cannot reach this host at \($0): it no longer has that address",
+                    remedy: "write the new address into /etc/hosts, or into \(section).listen if "
+                        + "that is set, and run systemctl restart pipam")
+            }
+        }
     }
 
     /// The remedy for members that do not answer although Proxmox sees their hosts online.

@@ -1,4 +1,5 @@
 package import ConfigurationFiles
+import Control
 import GuardedFiles
 package import Inventory
 
@@ -58,8 +59,9 @@ package enum FormerCluster {
                 waitedSeconds: 0)
         }
         let aside = try data.makeSubdirectory(folder).makeSubdirectory("\(identity.node)")
+        let staying = [folder, lockName, "lost+found", DNSPortFiles.tried, DNSPortFiles.inUse]
         let names = try data.names(maximum: maximumFiles).filter {
-            ![folder, lockName, NodeIdentity.fileName, "lost+found"].contains($0)
+            !staying.contains($0) && $0 != NodeIdentity.fileName
         }
         for name in names + [NodeIdentity.fileName] { try data.move(name, into: aside) }
         return line

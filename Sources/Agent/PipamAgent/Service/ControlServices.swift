@@ -42,7 +42,7 @@ extension AgentControl {
     /// The services for the control socket, for that of the page, and for metrics.
     func services(_ configuration: Configuration, logger: Logger) -> [any Service] {
         var control = self
-        control.webLinks = configuration.web.map { WebLinks(page: $0.url) }
+        control.webLinks = configuration.web.map { web in WebLinks { web.url } }
         var settings = ControlSettings()
         settings.socketPath = configuration.control.socket
         settings.group = configuration.control.group ?? ControlSettings.packageGroup

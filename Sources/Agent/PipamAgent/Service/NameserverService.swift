@@ -1,4 +1,6 @@
 import AgentStatus
+import ConfigurationFiles
+import GuardedFiles
 import Inventory
 import Logging
 import Nameserver
@@ -11,9 +13,11 @@ import Threads
 /// agent works without it.
 struct NameserverService: Service {
     private static let retryInterval = Duration.seconds(5)
-    private static let sampleInterval = Duration.seconds(1)
 
-    let settings: NameserverSettings
+    /// The one that the agent was started with.
+    let configuration: Configuration
+    /// With the addresses that the host had then.
+    let firstSettings: NameserverSettings
     let store: ZoneStore
     /// The certificate of DNS over TLS.
     let identity: ServedIdentity
@@ -23,144 +27,121 @@ struct NameserverService: Service {
     /// Returns when there are zones to answer from.
     var restored: @Sendable () async -> Void = {}
 
+    private var followsHost: Bool { configuration.nameserver.listen == nil }
+
     func run() async throws {
         await cancelWhenGracefulShutdown {
             await restored()
+            var settings = firstSettings
+            var record = DNSPortRecord(
+                dataDirectory: configuration.dataDirectory, followsHost: followsHost)
             while !Task.isCancelled {
-                await serve()
-                await Task.pause(for: Self.retryInterval)
+                if await !attempt(settings, &record) { await Task.pause(for: Self.retryInterval) }
+                if !Task.isCancelled { settings = presentSettings() ?? settings }
             }
         }
     }
 
-    private func serve() async {
+    /// `nil` while the host's name has no address.
+    private func presentSettings() -> NameserverSettings? {
+        try? NameserverSettings(configuration)
+    }
+
+    /// Serves as long as it can. Returns `false` after it has reported a problem.
+    private func attempt(_ settings: NameserverSettings, _ record: inout DNSPortRecord) async
+        -> Bool
+    {
+        if let endpoint = record.yielded(among: settings.endpoints) {
+            report(NameserverListening(yielding: endpoint, record: record.path), hasYielded: true)
+            return false
+        }
+        guard let error = await serve(settings, &record) else { return true }
+        if case .endpointInUse(let endpoint, _) = error { record.recordInUse(endpoint) }
+        guard record.yielded(among: settings.endpoints) == nil else { return true }
+        if case .addressNotHere(let endpoint, let transport) = error, transport != .tls {
+            report(NameserverListening(lacking: endpoint, followsHost: followsHost))
+        } else {
+            report(NameserverListening(error))
+        }
+        return false
+    }
+
+    private func report(_ listening: NameserverListening, hasYielded: Bool = false) {
+        let (problem, taken) = (listening.problem, listening.taken)
+        if parts.set([problem], of: .nameServer) {
+            logger.error(
+                "\(problem)\(hasYielded ? "" : ", retrying every \(Self.retryInterval)")")
+        }
+        parts.update {
+            $0.nameserver = .init(taken: taken)
+            $0.nameserver?.hasYielded = hasYielded
+        }
+    }
+
+    /// Returns `nil` when the task is cancelled, or the host has other addresses.
+    private func serve(
+        _ settings: NameserverSettings, _ record: inout DNSPortRecord
+    ) async -> NameserverError? {
+        let (bound, announce) = AsyncStream.makeStream(of: [Endpoint].self)
         let server = DNSServer(settings: settings, store: store, identity: identity) { endpoints in
-            let plain = settings.endpoints.count
-            let names = endpoints.enumerated().map { index, endpoint in
-                index < plain ? "\(endpoint)" : "\(endpoint) TLS"
-            }
-            parts.update { $0.nameserver = .init(endpoints: names) }
-            parts.set([], of: .nameServer)
-            for endpoint in names {
-                logger.notice("DNS answers", metadata: ["endpoint": "\(endpoint)"])
-            }
+            show(endpoints, of: settings, lacking: [])
+            announce.yield(endpoints)
         }
         statistics.replace(with: server)
         // Cancelled when the server ends and this scope is left.
-        async let _ = logSamples(of: server)
-        async let _ = logTransfers(of: server)
-        async let _ = logDnstap(of: server)
-        do throws(NameserverError) {
-            try await server.run()
-        } catch {
-            let listening = NameserverListening(error)
-            let problem = listening.problem
-            parts.update { $0.nameserver = .init(taken: listening.taken) }
-            guard parts.set([problem], of: .nameServer) else { return }
-            logger.error("\(problem), retrying every \(Self.retryInterval)")
-        }
-    }
-
-    /// Logs sampled queries once a second. They are fetched, since notifying this task would slow
-    /// down every query.
-    private func logSamples(of server: DNSServer) async {
-        guard settings.answers.sampleInterval > 0 else { return }
-        while !Task.isCancelled {
-            await Task.pause(for: Self.sampleInterval)
-            for sample in server.takeSamples() {
-                logger.info(
-                    "DNS query",
-                    metadata: [
-                        "client": "\(sample.client.map { "\($0)" } ?? "-")",
-                        "name": "\(sample.name.map { "\($0)" } ?? "-")",
-                        "type": "\(sample.type)", "transport": "\(sample.transport)",
-                        "rcode": "\(sample.code.map { "\($0)" } ?? "-")",
-                        "bytes": "\(sample.sizeOctets)",
-                    ])
-            }
-        }
-    }
-}
-
-extension NameserverService {
-    /// Logs when a program begins to read dnstap, and when it stops.
-    private func logDnstap(of server: DNSServer) async {
-        guard let socket = settings.dnstap?.socketPath else { return }
-        var told: DnstapStatus?
-        while !Task.isCancelled {
-            await Task.pause(for: Self.sampleInterval)
-            guard let status = server.dnstap.flatMap(DnstapStatus.init), status != told
-            else { continue }
-            told = status
-            switch status {
-            case .isRead: logger.notice("dnstap is read", metadata: ["socket": "\(socket)"])
-            case .isNotRead(let problem):
-                logger.warning(
-                    "nobody reads dnstap: \(problem), trying every second",
-                    metadata: ["socket": "\(socket)"])
-            }
-        }
-    }
-
-    /// Whether dnstap is read, without the counts.
-    private enum DnstapStatus: Equatable {
-        case isRead
-        case isNotRead(problem: String)
-
-        /// `nil` before the first attempt.
-        init?(_ statistics: DnstapStatistics) {
-            if statistics.isRead {
-                self = .isRead
-            } else if let problem = statistics.problem {
-                self = .isNotRead(problem: problem)
-            } else {
+        async let _ = NameserverLog(settings: settings, logger: logger).follow(server)
+        return await withTaskGroup(of: NameserverError?.self) { group in
+            group.addTask {
+                defer { announce.finish() }
+                do throws(NameserverError) { try await server.run() } catch { return error }
                 return nil
             }
-        }
-    }
-
-    /// Logs transfers, and secondaries that do not get notices.
-    private func logTransfers(of server: DNSServer) async {
-        var told: [Endpoint: String] = [:]
-        var isUsed = false
-        while !Task.isCancelled {
-            await Task.pause(untilBeat: isUsed ? Self.sampleInterval : Beat.interval)
-            let (notes, secondaries) = (
-                server.takeTransferNotes(), server.transferStatistics.secondaries
-            )
-            isUsed = !notes.isEmpty || !secondaries.isEmpty
-            for note in notes { log(note) }
-            for secondary in secondaries {
-                // The remedy identifies the problem; the message has the changing number of zones.
-                let problem = secondary.problem?.remedy
-                guard problem != told[secondary.endpoint] else { continue }
-                told[secondary.endpoint] = problem
-                log(secondary)
+            if let endpoints = await bound.first(where: { _ in true }) {
+                record.recordAnswering(at: settings.endpoints)
+                group.addTask {
+                    await watchAddresses(endpoints, of: settings)
+                    return nil
+                }
             }
+            defer { group.cancelAll() }
+            return await group.next() ?? nil
         }
     }
 
-    private func log(_ note: TransferNote) {
-        let metadata: Logger.Metadata = [
-            "zone": "\(note.zone.map { "\($0)" } ?? "-")",
-            "client": "\(note.client.map { "\($0)" } ?? "-")",
-        ]
-        switch note.event {
-        case .wholeZone: logger.info("zone transferred", metadata: metadata)
-        case .changes: logger.info("changes of a zone transferred", metadata: metadata)
-        case .refused: logger.notice("transfer of a zone refused", metadata: metadata)
-        case .badSignature: logger.notice("signature of a request refused", metadata: metadata)
-        case .onlySerial, .notice, .noticeHeard, .noticeLost, .noticeRefused: break
+    /// Reports addresses that the host loses: their sockets stay open without an error, and work
+    /// again if the address returns. Returns when the server should move to other addresses.
+    private func watchAddresses(_ endpoints: [Endpoint], of settings: NameserverSettings) async {
+        var wanted = settings.endpoints
+        var last: (lacking: [Endpoint], hosts: [UInt8]?) = ([], nil)
+        while true {
+            await Task.pause(untilBeat: Beat.interval)
+            guard !Task.isCancelled else { return }
+            let lacking = endpoints.filter { LocalHost.lacks($0.address) }
+            let hosts = try? FileContent(path: "/etc/hosts", maximumOctets: 1 << 20).octets
+            // Only then, since outside Proxmox the lookup may wait for a resolver.
+            if (lacking, hosts) != last { wanted = presentSettings()?.endpoints ?? wanted }
+            if wanted != settings.endpoints,
+                !wanted.contains(where: { LocalHost.lacks($0.address) })
+            {
+                return
+            }
+            if lacking != last.lacking { show(endpoints, of: settings, lacking: lacking) }
+            last = (lacking, hosts)
         }
     }
 
-    private func log(_ secondary: SecondaryStatus) {
-        let metadata: Logger.Metadata = ["secondary": "\(secondary.endpoint)"]
-        if let problem = secondary.problem {
-            logger.warning(
-                "a secondary \(problem.message); \(problem.remedy)", metadata: metadata)
-        } else {
-            logger.notice("a secondary answers NOTIFY again", metadata: metadata)
+    /// Updates the status and the log with the endpoints that are bound, those for TLS last.
+    private func show(_ endpoints: [Endpoint], of settings: NameserverSettings, lacking: [Endpoint])
+    {
+        let names = endpoints.enumerated().filter { !lacking.contains($0.element) }.map {
+            $0.offset < settings.endpoints.count ? "\($0.element)" : "\($0.element) TLS"
         }
+        let problems = lacking.prefix(1).map {
+            NameserverListening(lacking: $0, followsHost: followsHost).problem
+        }
+        parts.update { $0.nameserver = .init(endpoints: names) }
+        parts.set(problems, of: .nameServer)
+        for problem in problems { logger.error("\(problem)") }
+        for name in names { logger.notice("DNS answers", metadata: ["endpoint": "\(name)"]) }
     }
 }

@@ -42,7 +42,8 @@ struct ReadinessService: Service {
     private func waitForNameServer() async {
         let deadline = ContinuousClock.now + patience
         while !Task.isCancelled, .now < deadline,
-            let nameserver = parts.current.nameserver, nameserver.endpoints.isEmpty
+            let nameserver = parts.current.nameserver, nameserver.endpoints.isEmpty,
+            !nameserver.hasYielded
         {
             await parts.changed.wait(until: deadline)
         }

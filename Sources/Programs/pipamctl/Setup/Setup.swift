@@ -12,7 +12,8 @@ struct Setup: AsyncParsableCommand {
             Run it as root on one host; the agent need not be running. It asks for the domain, the \
             networks, the address for DNS and a few choices, shows all changes, and makes them \
             once you confirm. Then it tests a guest's name, and prints the commands for any port \
-            that Proxmox's firewall blocks. Run it again to change something. Without a terminal \
+            that Proxmox's firewall blocks. If another program has port 53, it proposes \
+            another port. Run it again to change something. Without a terminal \
             it uses the options and what it finds, and changes nothing without --yes.
 
             On Proxmox VE it creates the user pipam@pve, the role Pipam and the read-only token \
@@ -252,7 +253,7 @@ struct Setup: AsyncParsableCommand {
         let isFirst = host.isProxmox && settings.domains.isEmpty && self.networks.isEmpty
         let decided: [Network]? = isFirst ? networks + found.map(\.network) : nil
         let listen = try questions.listen(settings, host, interfaces)
-        if let warning = SetupWarnings.about(listen: listen ?? settings.listen, on: host) {
+        if let warning = SetupWarnings.about(listen: listen.places ?? settings.listen, on: host) {
             StandardStreams.complain(warning)
         }
         let listens = host.isProxmox ? try questions.listensToGuests(settings) : nil
@@ -265,7 +266,7 @@ struct Setup: AsyncParsableCommand {
         if let shows = try questions.showsProxmoxCertificate(settings, host) {
             try settings.showProxmoxCertificate(shows)
         }
-        if let listen { try settings.answer(at: listen) }
+        if let places = listen.places { try settings.answer(at: places) }
         var commands: [AccountCommand] = []
         var token: String?
         if !settings.hasOwnAccess || url != nil {
@@ -277,14 +278,14 @@ struct Setup: AsyncParsableCommand {
                 token = access.token
             }
         }
-        let resolver = try questions.resolver(.known())
+        let resolver = try questions.resolver(.known(), found: listen.resolver)
         let answers = SetupQuestions.Answers(
             domain: domain, resolver: resolver,
             guestsOnly: resolver == nil ? [] : try questions.guestsOnly(among: networks),
             decided: decided)
-        return (
-            SetupPlan(host: host, accounts: commands, settings: settings, token: token), answers
-        )
+        var plan = SetupPlan(host: host, accounts: commands, settings: settings, token: token)
+        if listen.takesPort { plan.portRecord = settings.portRecord }
+        return (plan, answers)
     }
 
     private func missing(
@@ -423,7 +424,7 @@ struct Setup: AsyncParsableCommand {
 
 extension String {
     /// Each line without control characters, which could affect the terminal.
-    fileprivate var printableLines: String {
+    var printableLines: String {
         split(separator: "\n", omittingEmptySubsequences: false).map { String($0).printable }
             .joined(separator: "\n")
     }

@@ -9,11 +9,16 @@ struct SetupPlan {
     let settings: SetupSettings
     /// On other hosts than Proxmox's, the token that was given; `nil` if there is none to save.
     var token: String?
+    /// The file to remove, so that the agent takes port 53.
+    var portRecord: String?
 
-    var isEmpty: Bool { accounts.isEmpty && settings.changed.isEmpty && token == nil }
+    var isEmpty: Bool {
+        accounts.isEmpty && settings.changed.isEmpty && token == nil && portRecord == nil
+    }
 
-    /// Whether every line stays that somebody wrote, so that Enter may confirm the plan.
-    var isHarmless: Bool { settings.changed.allSatisfy(\.onlyAdds) }
+    /// Whether every line that somebody wrote stays, and every program keeps its port, so that
+    /// Enter may confirm the plan.
+    var isHarmless: Bool { portRecord == nil && settings.changed.allSatisfy(\.onlyAdds) }
 
     /// The plan as it is shown before the question.
     var text: String {
@@ -30,6 +35,11 @@ struct SetupPlan {
             let isNew = document.file.before == nil
             text += "\n\(document.file.path)\(isNew ? ", a new file" : ""):\n"
             text += document.difference
+        }
+        if portRecord != nil {
+            text +=
+                "\nAnother program had port 53 first. pipam takes the port as soon as it is free, "
+            text += "and that program\ncan then not start there.\n"
         }
         return text + (settings.domainChange?.text ?? "")
     }
@@ -52,6 +62,11 @@ struct SetupPlan {
         for document in settings.changed {
             try makeFolder(of: document.file.path)
             try document.file.replace(with: document.text.octets)
+        }
+        if let portRecord, unlink(portRecord) != 0, errno != ENOENT {
+            throw .unavailable(
+                "removing \(portRecord): \(String(cString: strerror(errno)))",
+                remedy: "check that root can write there")
         }
     }
 

@@ -15,6 +15,16 @@ struct SetupQuestions {
         let decided: [Network]?
     }
 
+    /// Where this host is to answer DNS.
+    struct ListenChoice {
+        /// `nil` to leave them as they are.
+        let places: [ListenPlace]?
+        /// The operator has chosen port 53, whoever had it before.
+        let takesPort: Bool
+        /// The recipe for the program that keeps port 53.
+        let resolver: String?
+    }
+
     /// Values from the command line.
     struct Given {
         var domain: String?
@@ -78,27 +88,39 @@ struct SetupQuestions {
         }
     }
 
-    /// The addresses to answer DNS at; `nil` to leave them as they are.
+    /// Where to answer DNS. It looks first whether another program does so there.
     func listen(
         _ settings: SetupSettings, _ host: SetupHost, _ interfaces: HostInterfaces
-    ) throws -> [ListenPlace]? {
-        guard given.listen.isEmpty else { return given.listen }
+    ) throws -> ListenChoice {
         let present =
             settings.listen.isEmpty
             ? host.namedAddresses.map { ListenPlace($0) } : settings.listen
-        guard isAsked else {
-            guard !present.isEmpty else { throw Self.noAddress(host) }
-            return nil
+        var places = given.listen.isEmpty ? present : given.listen
+        let conflict = PortConflict(at: places, on: host)
+        if let conflict {
+            try StandardStreams.emit("\n" + conflict.text.printableLines)
+            if given.listen.isEmpty, settings.canChangeOwn, !settings.ownsPort {
+                places = conflict.proposal
+            }
         }
-        let gateways = host.sdnGateways
-        let addresses = interfaces.addresses.filter { !gateways.contains($0) }.map(\.description)
-            .joined(separator: ", ")
-        try StandardStreams.emit("\nAddresses of this host: \(addresses)\n")
-        let places = try ask("Answer DNS at", Self.words(present)) {
-            answer throws(ControlError) in
-            try Self.places(answer)
+        if given.listen.isEmpty, isAsked {
+            let gateways = host.sdnGateways
+            let addresses = interfaces.addresses.filter { !gateways.contains($0) }
+                .map(\.description).joined(separator: ", ")
+            try StandardStreams.emit("\nAddresses of this host: \(addresses)\n")
+            places = try ask("Answer DNS at", Self.words(places), Self.places)
         }
-        return places == present ? nil : places
+        guard !places.isEmpty else { throw Self.noAddress(host) }
+        let hasUsualPort = places.contains { $0.port == 53 }
+        // Whoever moves away from a taken address does not ask for its port.
+        let contested = present.filter { $0.port == 53 }
+        let staysThere =
+            contested.isEmpty
+            || contested.contains { places.contains($0) && !PortConflict.isOurs($0) }
+        return ListenChoice(
+            places: places == present && given.listen.isEmpty ? nil : places,
+            takesPort: hasUsualPort && staysThere && (isAsked || !given.listen.isEmpty),
+            resolver: hasUsualPort ? nil : conflict?.recipe)
     }
 
     /// Whether addresses inside virtual machines are read. This is only asked on Proxmox VE 8.
@@ -213,13 +235,15 @@ struct SetupQuestions {
     }
 
     /// The resolver to print a configuration for; `nil` for none.
-    func resolver(_ recipes: ResolverRecipes) throws -> String? {
+    ///
+    /// - `found`: the one that runs on this host.
+    func resolver(_ recipes: ResolverRecipes, found: String? = nil) throws -> String? {
         if let name = given.resolver { return try recipes.name(name) }
-        guard isAsked, !recipes.names.isEmpty else { return nil }
+        guard isAsked, !recipes.names.isEmpty else { return found }
         try StandardStreams.emit(
             "\nResolvers that pipam can configure: \(recipes.names.joined(separator: ", "))\n"
         )
-        return try ask("Your resolver", "none") { answer throws(ControlError) in
+        return try ask("Your resolver", found ?? "none") { answer throws(ControlError) in
             answer == "none" ? nil : try recipes.name(answer)
         }
     }

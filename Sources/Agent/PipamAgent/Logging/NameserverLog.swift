@@ -1,0 +1,122 @@
+import AgentStatus
+import Inventory
+import Logging
+import Nameserver
+import Problems
+import Threads
+
+/// Logs what a running name server does: sampled queries, transfers, and who reads dnstap.
+struct NameserverLog {
+    private static let sampleInterval = Duration.seconds(1)
+
+    let settings: NameserverSettings
+    let logger: Logger
+
+    /// Runs until the task is cancelled.
+    func follow(_ server: DNSServer) async {
+        async let _ = logSamples(of: server)
+        async let _ = logDnstap(of: server)
+        await logTransfers(of: server)
+    }
+
+    /// Logs sampled queries once a second. They are fetched, since notifying this task would slow
+    /// down every query.
+    private func logSamples(of server: DNSServer) async {
+        guard settings.answers.sampleInterval > 0 else { return }
+        while !Task.isCancelled {
+            await Task.pause(for: Self.sampleInterval)
+            for sample in server.takeSamples() {
+                logger.info(
+                    "DNS query",
+                    metadata: [
+                        "client": "\(sample.client.map { "\($0)" } ?? "-")",
+                        "name": "\(sample.name.map { "\($0)" } ?? "-")",
+                        "type": "\(sample.type)", "transport": "\(sample.transport)",
+                        "rcode": "\(sample.code.map { "\($0)" } ?? "-")",
+                        "bytes": "\(sample.sizeOctets)",
+                    ])
+            }
+        }
+    }
+
+    /// Logs when a program begins to read dnstap, and when it stops.
+    private func logDnstap(of server: DNSServer) async {
+        guard let socket = settings.dnstap?.socketPath else { return }
+        var told: DnstapStatus?
+        while !Task.isCancelled {
+            await Task.pause(for: Self.sampleInterval)
+            guard let status = server.dnstap.flatMap(DnstapStatus.init), status != told
+            else { continue }
+            told = status
+            switch status {
+            case .isRead: logger.notice("dnstap is read", metadata: ["socket": "\(socket)"])
+            case .isNotRead(let problem):
+                logger.warning(
+                    "nobody reads dnstap: \(problem), trying every second",
+                    metadata: ["socket": "\(socket)"])
+            }
+        }
+    }
+
+    /// Whether dnstap is read, without the counts.
+    private enum DnstapStatus: Equatable {
+        case isRead
+        case isNotRead(problem: String)
+
+        /// `nil` before the first attempt.
+        init?(_ statistics: DnstapStatistics) {
+            if statistics.isRead {
+                self = .isRead
+            } else if let problem = statistics.problem {
+                self = .isNotRead(problem: problem)
+            } else {
+                return nil
+            }
+        }
+    }
+
+    /// Logs transfers, and secondaries that do not get notices.
+    private func logTransfers(of server: DNSServer) async {
+        var told: [Endpoint: String] = [:]
+        var isUsed = false
+        while !Task.isCancelled {
+            await Task.pause(untilBeat: isUsed ? Self.sampleInterval : Beat.interval)
+            let (notes, secondaries) = (
+                server.takeTransferNotes(), server.transferStatistics.secondaries
+            )
+            isUsed = !notes.isEmpty || !secondaries.isEmpty
+            for note in notes { log(note) }
+            for secondary in secondaries {
+                // The remedy identifies the problem; the message has the changing number of zones.
+                let problem = secondary.problem?.remedy
+                guard problem != told[secondary.endpoint] else { continue }
+                told[secondary.endpoint] = problem
+                log(secondary)
+            }
+        }
+    }
+
+    private func log(_ note: TransferNote) {
+        let metadata: Logger.Metadata = [
+            "zone": "\(note.zone.map { "\($0)" } ?? "-")",
+            "client": "\(note.client.map { "\($0)" } ?? "-")",
+        ]
+        switch note.event {
+        case .wholeZone: logger.info("zone transferred", metadata: metadata)
+        case .changes: logger.info("changes of a zone transferred", metadata: metadata)
+        case .refused: logger.notice("transfer of a zone refused", metadata: metadata)
+        case .badSignature: logger.notice("signature of a request refused", metadata: metadata)
+        case .onlySerial, .notice, .noticeHeard, .noticeLost, .noticeRefused: break
+        }
+    }
+
+    private func log(_ secondary: SecondaryStatus) {
+        let metadata: Logger.Metadata = ["secondary": "\(secondary.endpoint)"]
+        if let problem = secondary.problem {
+            logger.warning(
+                "a secondary \(problem.message); \(problem.remedy)", metadata: metadata)
+        } else {
+            logger.notice("a secondary answers NOTIFY again", metadata: metadata)
+        }
+    }
+}

@@ -1,0 +1,9 @@
+/// The files in the data directory with which a host remembers whose port 53 is. The agent writes
+/// them, and `pipamctl setup` goes by them.
+package enum DNSPortFiles {
+    /// Lists where the agent has answered, or has found the port in use.
+    package static let tried = "port-53-tried"
+    /// Lists where another program had the port at the first attempt. The operator removes it to
+    /// let the agent have the port.
+    package static let inUse = "port-53-in-use"
+}
