@@ -4,6 +4,7 @@ import HummingbirdCore
 package import Logging
 import NIOCore
 import NIOPosix
+import Synchronization
 
 /// Accepts connections and has their requests answered. Hummingbird speaks HTTP on each connection.
 /// We accept them ourselves, since a listening unix socket is handed to us with its mode set, and
@@ -188,8 +189,9 @@ package struct HTTPListener: Sendable {
                     client.commonName = shown.commonName
                 }
                 let served = ServedRequest(request, from: client)
-                let response = await respond(served).response(to: served)
-                try await write(response, to: writer, of: request, on: channel)
+                let isPlain = peer.tls.map { $0.isPlain.load(ordering: .acquiring) } ?? false
+                let answer = isPlain ? ServedResponse(redirecting: served) : await respond(served)
+                try await write(answer.response(to: served), to: writer, of: request, on: channel)
             },
             configuration: .init(
                 idleTimeout: TimeAmount(limits.idleTimeout),

@@ -10,13 +10,17 @@ package struct ListenerTLS: Sendable {
 
     let context: @Sendable () -> TLSContext?
     let handshakeTimeout: Duration
+    private let redirectsPlainHTTP: Bool
     private let failures = HandshakeFailures()
 
     /// - `context`: the context for a new connection; `nil` closes the connection.
     /// - `handshakeTimeout`: how long a handshake may take before the connection is closed.
+    /// - `redirectsPlainHTTP`: requests without TLS are sent on to HTTPS at the same port.
     package init(
-        handshakeTimeout: Duration, context: @escaping @Sendable () -> TLSContext?
+        handshakeTimeout: Duration, redirectsPlainHTTP: Bool = false,
+        context: @escaping @Sendable () -> TLSContext?
     ) {
+        self.redirectsPlainHTTP = redirectsPlainHTTP
         self.context = context
         self.handshakeTimeout = handshakeTimeout
     }
@@ -31,10 +35,12 @@ package struct ListenerTLS: Sendable {
         guard let context = context() else { throw Missing() }
         let client = TLSClient()
         let address = channel.remoteAddress?.ipAddress ?? "-"
-        try channel.pipeline.syncOperations.addHandlers([
+        let handlers: [any ChannelHandler] = [
             try TLSHandler(context, handshakeTimeout: TimeAmount(handshakeTimeout)),
             TLSClientHandler(client) { [failures] in failures.log($0, by: address, logger) },
-        ])
+        ]
+        try channel.pipeline.syncOperations.addHandlers(
+            redirectsPlainHTTP ? [PlainHTTPDetector(tls: handlers, client: client)] : handlers)
         return client
     }
 }
@@ -47,6 +53,8 @@ final class TLSClient: Sendable {
     }
 
     private let state = Mutex<Shown?>(nil)
+    /// The client speaks plain HTTP instead.
+    let isPlain = Atomic(false)
 
     /// `nil` if the client showed no certificate.
     var shown: Shown? { state.withLock { $0 } }

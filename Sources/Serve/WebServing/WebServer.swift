@@ -47,7 +47,9 @@ package struct WebServer: Service {
     private func listen() async throws {
         let listener = HTTPListener(
             limits: Self.limits,
-            tls: ListenerTLS(handshakeTimeout: .seconds(10)) { prepared.current.context },
+            tls: ListenerTLS(handshakeTimeout: .seconds(10), redirectsPlainHTTP: true) {
+                prepared.current.context
+            },
             // Every browser breaks off handshakes until its user has accepted the certificate.
             logger: Logger(label: "web") { _ in SwiftLogNoOpLogHandler() },
             respond: responder.respond)

@@ -163,8 +163,8 @@ struct Setup: AsyncParsableCommand {
         if plan.settings.servesPage == true {
             try StandardStreams.emit(
                 """
-                \nThe web page is at port 8053 for anyone who is logged in to Proxmox; pipamctl \
-                web prints a link.\n
+                \nThe web page is at \(plan.settings.pageURL(on: host).printable)
+                Log in to Proxmox under the same host name, or open a link from pipamctl web.\n
                 """
             )
         }

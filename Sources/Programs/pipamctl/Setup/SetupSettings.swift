@@ -185,6 +185,15 @@ struct SetupSettings {
         try setForPage("enabled", to: isWanted)
     }
 
+    /// The URL at which this host serves the page.
+    func pageURL(on host: SetupHost) -> String {
+        let listen = own.text.texts(["web", "listen"])?.first ?? ""
+        let place = HostAddress(listen).map { ListenPlace($0, port: 8053) } ?? ListenPlace(listen)
+        let address = ([place?.address].compactMap(\.self) + host.namedAddresses).first { !$0.isWildcard }
+        let name = own.text.texts(["web", "names"])?.first ?? address?.description ?? host.name
+        return "https://\(name.contains(":") ? "[\(name)]" : name):\(place?.port ?? 8053)/"
+    }
+
     /// Whether the operator has named files with a certificate for the page.
     var hasPageCertificate: Bool { own.text.has(["web", "certificate_file"]) }
 
