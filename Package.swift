@@ -102,8 +102,8 @@ let edges: [Target] = [
     .target(
         name: "WebServing",
         dependencies: [
-            "Control", "HTTPClient", "HTTPServer", "OpenSSL", "GuardedFiles", "Threads", log,
-            lifecycle,
+            "Control", "HTTPClient", "HTTPServer", "OpenSSL", "GuardedFiles", "Inventory",
+            "Threads", log, lifecycle,
         ],
         path: "Sources/Serve/WebServing", exclude: ["page"], swiftSettings: small),
     // What providers of DNS have in common.

@@ -70,8 +70,8 @@ enum ImportRules {
         Target(
             .serve, "WebServing",
             [
-                "Control", "HTTPClient", "HTTPServer", "OpenSSL", "GuardedFiles", "Threads",
-                "Logging", "ServiceLifecycle",
+                "Control", "HTTPClient", "HTTPServer", "OpenSSL", "GuardedFiles", "Inventory",
+                "Threads", "Logging", "ServiceLifecycle",
             ]),
         Target(.publish, "ForeignZones", ["Inventory", "Planning", "Records", "OpenSSL"]),
         Target(

@@ -21,8 +21,8 @@ package struct ClusterAccess: Equatable {
     package static let maximumOctets = 1 << 20
     /// The certificates in `/etc/pve/local`, in the order in which pveproxy prefers them.
     package static let hostCertificateNames = ["pveproxy-ssl.pem", "pve-ssl.pem"]
-    /// The host itself, also by its name for an API that listens at one address only.
-    package static let urls = ["https://localhost:8006", "https://\(LocalHost.name()):8006"]
+    /// The URLs of this host's own API.
+    package static var urls: [String] { ((try? PVEProxySettings.current()) ?? .init()).urls }
 
     /// The absolute path of the token.
     package let tokenFile: String

@@ -13,6 +13,8 @@ extension Configuration {
         package var keyFile: String?
         /// The page shows the certificate that Proxmox's own page shows.
         package var showsProxmoxCertificate = false
+        /// The page bars the addresses that Proxmox's own page bars; `nil` if nobody has decided.
+        package var followsAccessList: Bool?
         /// The agent's socket for `pipam web serve`.
         package var socket = "/run/pipam-web/agent.sock"
 

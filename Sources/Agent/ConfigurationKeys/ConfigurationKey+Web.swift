@@ -12,6 +12,9 @@ extension ConfigurationKey {
             "web.proxmox_certificate", .boolean, default: "false",
             "Use Proxmox's certificate, and follow its renewals."),
         ConfigurationKey(
+            "web.proxmox_access_list", .boolean, default: "(true, unless set up before 0.5.0)",
+            "Bar the addresses that /etc/default/pveproxy bars."),
+        ConfigurationKey(
             "web.certificate_file", .text, default: "(issued by the cluster's CA)",
             "Your own certificate (PEM); reloaded when it changes."),
         ConfigurationKey("web.key_file", .text, default: "(none)", "Its private key (PEM)."),

@@ -11,7 +11,7 @@ extension ProblemCode {
         settingsWaiting, joinWaiting, zoneWithheld, zoneDisputed, zoneDiffersElsewhere,
         configurationUnusable, apiNotConfigured, apiFailing, apiNotReadYet, tokenLacksPrivilege,
         apiCallFailed, proxmoxNoQuorum, proxmoxHostOffline, guestNotListed, guestTooLarge, noDomain,
-        observerDown, unitDown, nameServersUnreachable, sdnGatewayTaken, tlsCertificateUnusable,
+        observerDown, pageUnusable, unitDown, nameServersUnreachable, sdnGatewayTaken, tlsCertificateUnusable,
         tlsCertificateDates, metricsDown, smartProxyDown, smartProxyFiles, secondaryBehind,
         updateRefused,
         controlSocketDown, providerFailing, providerZoneBlocked, providerZoneUnapproved,
@@ -24,7 +24,7 @@ extension ProblemCode {
         guestAddressDoubted, guestAddressRefused, networkUnmapped, guestNoAgent,
         guestAgentNotRunning, guestLocked, guestNoAddress, guestNoUsableName, guestNameTaken,
         guestNameWithheld, memberSilent, leaderSilent, versionsDiffer, twoHosts, recordsLeftBehind,
-        apiCaution, providerLacksPermission,
+        accessListIgnored, apiCaution, providerLacksPermission,
     ]
 }
 
@@ -215,6 +215,10 @@ extension ProblemCode {
         "The certificate expires soon, has expired, or is not valid yet.",
         remedy: "renew its files; the agent reloads them",
         see: "The certificate for DNS over TLS")
+    package static let pageUnusable = Self(
+        "page_unusable", .error, .agent,
+        "The page's certificate or access list is missing or unusable.",
+        remedy: "correct that, then run systemctl restart pipam pipam-web")
     package static let metricsDown = Self(
         "metrics_down", .error, .metrics, "The metrics cannot be served.",
         remedy: "free the port, or correct metrics.listen")
@@ -432,6 +436,11 @@ extension ProblemCode {
         "records_left_behind", .notice, .cluster,
         "This host had records of your own before it joined its Proxmox cluster.",
         remedy: "import those that you need, then delete the file that lists them")
+    package static let accessListIgnored = Self(
+        "access_list_ignored", .notice, .agent,
+        "After an upgrade, the page is open to addresses that Proxmox bars.",
+        remedy: "check that the list admits your scripts, then run pipamctl setup "
+            + "--proxmox-access-list; to keep the page open, use --no-proxmox-access-list")
     package static let apiCaution = Self(
         "api_caution", .notice, .proxmox,
         "A Proxmox setting works, but may not be what you want.",

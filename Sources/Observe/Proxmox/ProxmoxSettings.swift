@@ -12,6 +12,8 @@ package struct ProxmoxSettings: Sendable {
     package var trust = HTTPTrust()
     /// `trust` follows this host's certificate by itself, so that a pin by hand would only harm.
     package var isCertificateFollowed = false
+    /// The remedy if no URL is reached, where the cause is known beforehand.
+    package var unreachableRemedy: String?
 
     /// How often changes of the whole cluster are requested, with one call each time. Default 2 s.
     package var quickPoll: Duration = .seconds(2)

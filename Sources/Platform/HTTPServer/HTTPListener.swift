@@ -42,6 +42,9 @@ package struct HTTPListener: Sendable {
     private let identify: @Sendable (Int32) -> SocketPeer?
     private let respond: @Sendable (ServedRequest) async -> ServedResponse
     private let accepted = AcceptedConnections()
+    /// Whether a client with this IP address is served. It is asked for each connection and each
+    /// request, and the connection is closed if not.
+    package var admits: @Sendable (String) -> Bool = { _ in true }
 
     /// `run` starts to listen.
     ///
@@ -140,7 +143,8 @@ package struct HTTPListener: Sendable {
     }
 
     private func accept(_ channel: any Channel) -> EventLoopFuture<Connection> {
-        guard accepted.admit() else {
+        let address = channel.remoteAddress?.ipAddress.map(Self.unmapped)
+        guard address.map(admits) ?? true, accepted.admit() else {
             return refuse(channel, ChannelError.ioOnClosedChannel)
         }
         var peer: Peer = (ServedRequest.Client(), nil)
@@ -151,7 +155,7 @@ package struct HTTPListener: Sendable {
             return refuse(channel, error)
         }
         peer.client.isOverTLS = tls != nil
-        peer.client.address = channel.remoteAddress?.ipAddress.map(Self.unmapped)
+        peer.client.address = address
         if peer.client.address == nil {
             peer.client.process =
                 (try? channel.pipeline.syncOperations.withUnsafeTransportIfAvailable(
@@ -184,6 +188,7 @@ package struct HTTPListener: Sendable {
         HTTP1Channel(
             responder: { request, writer, channel in
                 var client = peer.client
+                guard client.address.map(admits) ?? true else { throw ChannelError.outputClosed }
                 if let shown = peer.tls?.shown {
                     client.hasCertificate = true
                     client.commonName = shown.commonName

@@ -1,18 +1,20 @@
 import GuardedFiles
 import HTTPClient
 import HTTPServer
+import Inventory
 import OpenSSL
 import Synchronization
 
-/// The page's certificate, and what is trusted of Proxmox's API, as root prepared them last. The
-/// files are read again when they are needed, so a renewal takes no restart and drops no request.
+/// The page's certificate, its clients and the way to Proxmox's API, as root prepared them last.
+/// The files are read again when needed, so a change takes no restart and drops no request.
 final class PreparedFiles: Sendable {
     /// What is made of the files.
     struct Content: Sendable {
         let context: TLSContext
         /// For Proxmox's API.
         let client: HTTPClient
-        fileprivate let fingerprints: [String]
+        let proxmox: WebSettings.Proxmox
+        let access: AccessList
         fileprivate let formerFingerprints: [String]
         fileprivate let octets: [[UInt8]?]
     }
@@ -44,10 +46,12 @@ final class PreparedFiles: Sendable {
             try? FileContent(path: "\(directory)/\($0)", maximumOctets: 1 << 20).octets
         }
         if let former, former.octets == octets { return former }
-        let proxmox = try WebSettings(in: directory).proxmox ?? .init(urls: [])
+        let prepared = try WebSettings(in: directory)
+        let proxmox = prepared.proxmox ?? .init(urls: [])
         // pveproxy shows its former certificate until it is restarted.
         let kept = former.map {
-            $0.fingerprints == proxmox.fingerprints ? $0.formerFingerprints : $0.fingerprints
+            $0.proxmox.fingerprints == proxmox.fingerprints
+                ? $0.formerFingerprints : $0.proxmox.fingerprints
         }
         let formerFingerprints = proxmox.isOnThisHost ? kept ?? [] : []
         var settings = HTTPClient.Settings()
@@ -60,7 +64,8 @@ final class PreparedFiles: Sendable {
         return Content(
             context: try WebSettings.identity(in: directory).context(
                 protocols: [ListenerTLS.httpProtocol], asksForCertificates: false),
-            client: try HTTPClient(settings), fingerprints: proxmox.fingerprints,
+            client: try HTTPClient(settings), proxmox: proxmox,
+            access: prepared.clients?.list ?? AccessList(),
             formerFingerprints: formerFingerprints, octets: octets)
     }
 }

@@ -1,5 +1,6 @@
 import Glibc
 import HTTPServer
+import Inventory
 package import Logging
 import ServiceLifecycle
 
@@ -26,7 +27,7 @@ package struct WebServer: Service {
         let prepared = try PreparedFiles(in: directory)
         self.prepared = prepared
         self.logger = logger
-        let proxmox = settings.proxmox.map { ProxmoxPermissions(urls: $0.urls, files: prepared) }
+        let proxmox = settings.proxmox.map { _ in ProxmoxPermissions(files: prepared) }
         let agent = try AgentProxy(socket: settings.agentSocket)
         responder = WebResponder(
             files: try PageFiles(in: page), logins: Logins(asking: proxmox),
@@ -45,7 +46,7 @@ package struct WebServer: Service {
     }
 
     private func listen() async throws {
-        let listener = HTTPListener(
+        var listener = HTTPListener(
             limits: Self.limits,
             tls: ListenerTLS(handshakeTimeout: .seconds(10), redirectsPlainHTTP: true) {
                 prepared.current.context
@@ -53,6 +54,9 @@ package struct WebServer: Service {
             // Every browser breaks off handshakes until its user has accepted the certificate.
             logger: Logger(label: "web") { _ in SwiftLogNoOpLogHandler() },
             respond: responder.respond)
+        listener.admits = { address in
+            IPAddress(address.prefix { $0 != "%" }).map(prepared.current.access.admits) ?? false
+        }
         let announce: @Sendable (Int) -> Void = {
             logger.notice("the page is served", metadata: ["port": "\($0)"])
         }

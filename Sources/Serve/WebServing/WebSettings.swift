@@ -1,5 +1,6 @@
 import Control
 import GuardedFiles
+package import Inventory
 package import OpenSSL
 
 /// All that the page's server knows of the configuration. Root writes it, beside the certificate.
@@ -15,9 +16,29 @@ package struct WebSettings: Codable, Hashable, Sendable {
         package var isInsecure = false
         /// Proxmox's own page is on port 8006 of the host that the browser asked.
         package var isOnThisHost = false
+        /// The remedy if no URL is reached, where the cause is known beforehand.
+        package var unreachableRemedy: String?
 
         package init(urls: [String]) {
             self.urls = urls
+        }
+    }
+
+    /// An `AccessList` as the file has it.
+    package struct Clients: Codable, Hashable, Sendable {
+        private let allowed: [String]
+        private let denied: [String]
+        private let allowsByPolicy: Bool
+
+        package init(_ list: AccessList) {
+            (allowed, denied) = (list.allowed.map(\.description), list.denied.map(\.description))
+            allowsByPolicy = list.allowsByPolicy
+        }
+
+        var list: AccessList {
+            AccessList(
+                allowed: allowed.compactMap(AddressRange.init(text:)),
+                denied: denied.compactMap(AddressRange.init(text:)), allowsByPolicy: allowsByPolicy)
         }
     }
 
@@ -27,6 +48,8 @@ package struct WebSettings: Codable, Hashable, Sendable {
     package let agentSocket: String
     /// `nil` if only links let people in.
     package var proxmox: Proxmox?
+    /// Who may connect; `nil` for everybody.
+    package var clients: Clients?
     /// The path of the configuration that these settings were made from.
     package var configuration: String?
 

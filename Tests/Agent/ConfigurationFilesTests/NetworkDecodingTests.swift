@@ -47,6 +47,12 @@ import Testing
         #expect(try sample.load(line).configuration.web?.showsProxmoxCertificate == true)
     }
 
+    @Test func theAccessListIsUndecidedUnlessItIsSet() throws {
+        #expect(try sample.load("web.enabled = true").configuration.web?.followsAccessList == nil)
+        let line = "web = { enabled = true, proxmox_access_list = false }"
+        #expect(try sample.load(line).configuration.web?.followsAccessList == false)
+    }
+
     @Test(arguments: [
         (#"network.lab = { gateway = "10.0.5.1" }"#, "prefix"),
         (#"network.lab = { prefix = "10.0.5.0/24", ranges = "10.0.6.1-10.0.6.9" }"#, "ranges"),

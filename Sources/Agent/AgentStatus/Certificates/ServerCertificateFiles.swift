@@ -31,6 +31,8 @@ package struct ServerCertificateFiles: Equatable, Sendable {
     let certificate: String
     /// PEM without a passphrase.
     let key: String
+    /// `false` for a key that another server already uses as it is.
+    package var checksKeyMode = true
 
     /// Takes absolute paths.
     package init(certificate: String, key: String) {
@@ -55,7 +57,7 @@ package struct ServerCertificateFiles: Equatable, Sendable {
     package func read() throws(Failure) -> Content {
         let key = try read(key)
         // The agent reads a file of root's through its group, so that may read the key: 0640.
-        guard key.mode & 0o027 == 0 else {
+        guard key.mode & 0o027 == 0 || !checksKeyMode else {
             throw Failure(
                 "\(self.key) is accessible to other users, who could impersonate this server",
                 remedy: "chmod o=,g-w \(self.key), and have a new key made if others use this "

@@ -38,6 +38,7 @@ extension ConfigurationDecoder {
                 section, "proxmox_certificate",
                 "found true beside web.certificate_file, wanted only one of them")
         }
+        web.followsAccessList = section.boolean("proxmox_access_list")
         web.socket = absolutePath(section, "socket") ?? web.socket
         return section.boolean("enabled") ?? false ? web : nil
     }

@@ -28,7 +28,7 @@ extension AgentControl {
         return [
             await obstacle(facts), certificateProblem(nowSeconds), settings, firewallProblem(facts),
         ].compactMap(\.self)
-            + lostAddressProblems(facts) + facts.problems
+            + lostAddressProblems(facts) + pageProblems + facts.problems
             + (cluster?.removals.returnedHosts.map(\.problem) ?? [])
     }
 

@@ -21,6 +21,18 @@ extension AgentControl {
             clients: mappings.flatMap(\.networks), peers: peers)
     }
 
+    /// What keeps the page from being served, or from being as closed as Proxmox's.
+    var pageProblems: [Problem] {
+        guard let web = files?.loaded.configuration.web else { return [] }
+        let failures = [PageFailure.problem(web)].compactMap(\.self)
+        guard web.followsAccessList == nil, cluster?.start.view?.isUpgraded == true,
+            (try? PVEProxySettings.current())?.access.isRestrictive == true
+        else { return failures }
+        let path = PVEProxySettings.path
+        let message = "the page is open to the addresses that \(path) bars from Proxmox"
+        return failures + [Problem(.accessListIgnored, .file(path), message)]
+    }
+
     /// The servers that listen at an address which the host no longer has. Unlike the name server,
     /// they move only with a restart.
     func lostAddressProblems(_ facts: ClusterFacts) -> [Problem] {

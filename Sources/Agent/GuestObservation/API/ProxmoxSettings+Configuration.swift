@@ -25,6 +25,7 @@ extension ProxmoxSettings {
         self.init(baseURLs: proxmox.urls, token: token)
         trust = Self.trust(proxmox)
         isCertificateFollowed = !proxmox.hostFingerprints.isEmpty
+        unreachableRemedy = try? PVEProxySettings.current().remedy(forBarred: proxmox.urls)
         quickPoll = configuration.quickInterval
         collectInterval = configuration.collectInterval
         agentInterval = configuration.agentInterval

@@ -42,6 +42,8 @@ package struct ClusterDocument: Equatable, Sendable {
     package let bootstrapNode: NodeID
     /// In seconds since 1970.
     package let createdSeconds: Int64
+    /// The level of the founder's program; `nil` before level 5.
+    package let firstLevel: UInt32?
     /// The issuing one first, then the others, oldest first.
     package private(set) var authorities: [Authority]
     package let version: Int
@@ -58,6 +60,7 @@ package struct ClusterDocument: Equatable, Sendable {
             cluster: ClusterID(high: half(0..<8), low: half(8..<16)),
             name: String(decoding: name.utf8.prefix(maximumNameOctets), as: UTF8.self),
             bootstrapNode: node, createdSeconds: nowSeconds,
+            firstLevel: DerivationRules.latest.level,
             authorities: [try entry(authority, .issuing)], version: version)
     }
 
@@ -131,7 +134,7 @@ extension ClusterDocument: VersionedDocument {
         + "every host"
 
     enum CodingKeys: String, CodingKey {
-        case version, cluster, name, bootstrapNode, authorities
+        case version, cluster, name, bootstrapNode, firstLevel, authorities
         case createdSeconds = "created"
     }
 

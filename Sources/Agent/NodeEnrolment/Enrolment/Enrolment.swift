@@ -110,7 +110,8 @@ package struct Enrolment: Sendable {
         guard let old = survey.document else { return }
         let document = ClusterDocument(
             cluster: old.cluster, name: old.name, bootstrapNode: node,
-            createdSeconds: old.createdSeconds, authorities: old.authorities, version: old.version)
+            createdSeconds: old.createdSeconds, firstLevel: old.firstLevel,
+            authorities: old.authorities, version: old.version)
         try shared.replace(ClusterDocument.fileName, with: document.octets)
         let folder = try shared.makeSubdirectory(PublishedNode.folder)
         for former in survey.nodes where former.node != node {

@@ -228,6 +228,6 @@ struct EnrolmentPlan {
     package func view(_ document: ClusterDocument) -> ClusterView {
         ClusterView(
             cluster: document.cluster, name: document.name, bootstrapNode: document.bootstrapNode,
-            nodes: survey.nodes)
+            nodes: survey.nodes, firstLevel: document.firstLevel)
     }
 }

@@ -75,6 +75,8 @@ package struct ClusterView: Equatable, Sendable {
     package let bootstrapNode: NodeID
     /// All published nodes, this one included, sorted; nodes that are gone may be among them.
     package let nodes: [PublishedNode]
+    /// As in `ClusterDocument`; `nil` also on a host that joined by token.
+    package let firstLevel: UInt32?
     package let version: Int
 }
 
@@ -86,12 +88,16 @@ extension ClusterView: VersionedDocument {
     package var objection: String? { nodes.lazy.compactMap(\.objection).first }
 
     init(
-        cluster: ClusterID, name: String, bootstrapNode: NodeID, nodes: [PublishedNode]
+        cluster: ClusterID, name: String, bootstrapNode: NodeID, nodes: [PublishedNode],
+        firstLevel: UInt32? = nil
     ) {
         self.init(
             cluster: cluster, name: name, bootstrapNode: bootstrapNode, nodes: nodes,
-            version: Self.version)
+            firstLevel: firstLevel, version: Self.version)
     }
+
+    /// The cluster may be older than 0.5.0, so its scripts may rely on the defaults of then.
+    package var isUpgraded: Bool { firstLevel == nil }
 
     /// Reads it; `nil` on a node that was never enrolled.
     package static func read(

@@ -104,6 +104,9 @@ package enum OneShot {
                 "\(loaded.path): control.group: this host has no group \(group); make it with "
                     + "groupadd --system \(group)")
         }
+        if let failure = loaded.configuration.web.flatMap(PageFailure.ofOwnFiles) {
+            warnings.append("\(loaded.path): web.certificate_file: \(failure)")
+        }
         // A host whose name has no address gets this error where an address is needed.
         let addresses = (try? LocalHost.managementAddresses()) ?? []
         let host = Host(name: LocalHost.name(), addresses: addresses)

@@ -28,8 +28,16 @@ package enum WebPreparation {
     {
         let loaded = try ConfigurationFile.load(
             path: path, environment: environment, for: .enrolment)
-        guard let web = loaded.configuration.web else { return false }
-        try write(web, loaded, into: folder)
+        guard let web = loaded.configuration.web else {
+            PageFailure.clear(in: folder)
+            return false
+        }
+        do {
+            try write(web, loaded, into: folder)
+        } catch {
+            PageFailure.record(error, in: folder)
+            throw error
+        }
         return true
     }
 
@@ -67,6 +75,9 @@ package enum WebPreparation {
             address: web.address?.description, port: web.port, agentSocket: web.socket)
         settings.proxmox = try proxmox(configuration.proxmox, in: open)
         settings.configuration = loaded.path
+        if web.followsAccessList ?? !isUpgraded(configuration) {
+            settings.clients = .init(try PVEProxySettings.current().access)
+        }
         try open.replace(WebSettings.fileName, with: try JSONText.encode(settings), mode: 0o644)
         if !FileContent.exists("\(folder)/\(WebSettings.sessionSecretName)") {
             try own.replace(WebSettings.sessionSecretName, with: RandomOctets.make(32), mode: 0o400)
@@ -77,6 +88,12 @@ package enum WebPreparation {
                 WebSettings.identityName, with: Array((identity.key.pem + chain).utf8),
                 mode: 0o400)
         }
+        PageFailure.clear(in: folder)
+    }
+
+    private static func isUpgraded(_ configuration: Configuration) -> Bool {
+        let data = try? GuardedDirectory(path: configuration.dataDirectory)
+        return data.flatMap { try? ClusterView.read(in: $0) }?.isUpgraded ?? false
     }
 
     /// The files with the certificate that the page is to show; `nil` for one of the cluster's CA.
@@ -87,9 +104,10 @@ package enum WebPreparation {
         guard web.showsProxmoxCertificate else { return nil }
         // As pveproxy chooses: the operator's or ACME's if both files are there.
         let local = "\(Configuration.Cluster.proxmoxRoot)/local"
-        let hasOwn = ["pem", "key"].allSatisfy { FileContent.exists("\(local)/pveproxy-ssl.\($0)") }
-        let stem = "\(local)/\(hasOwn ? "pveproxy-ssl" : "pve-ssl")"
-        return ("\(stem).pem", "\(stem).key")
+        let key = (try? PVEProxySettings.current().keyFile) ?? "\(local)/pveproxy-ssl.key"
+        let certificate = "\(local)/pveproxy-ssl.pem"
+        return [certificate, key].allSatisfy(FileContent.exists)
+            ? (certificate, key) : ("\(local)/pve-ssl.pem", "\(local)/pve-ssl.key")
     }
 
     /// `nil` if the certificate that is there will do.
@@ -99,16 +117,13 @@ package enum WebPreparation {
         let note = "names"
         if let (certificate, key) = certificateFiles(web) {
             if let missing = [certificate, key].first(where: { !FileContent.exists($0) }) {
-                throw OperationError.refused(
-                    reason: "there is no \(missing) for the page",
-                    remedy: web.showsProxmoxCertificate
-                        ? "see systemctl status pve-cluster; pvecm updatecerts makes it"
-                        : "correct web.certificate_file and web.key_file; for the certificate "
-                            + "that Proxmox shows, set web.proxmox_certificate = true instead"
-                )
+                throw PageFailure.missing(missing, of: web)
             }
             try directory.remove(note)
-            return try ServerCertificateFiles(certificate: certificate, key: key).load()
+            var files = ServerCertificateFiles(certificate: certificate, key: key)
+            files.checksKeyMode =
+                !web.showsProxmoxCertificate || key != (try? PVEProxySettings.current().keyFile)
+            return try files.load()
         }
         guard let authority = try Enrolment.authority(configuration) else {
             throw OperationError.refused(
@@ -154,6 +169,7 @@ package enum WebPreparation {
             access.authorityFile = "\(directory.path)/\(WebSettings.authorityName)"
         }
         access.isOnThisHost = proxmox.urls.isEmpty
+        access.unreachableRemedy = try? PVEProxySettings.current().remedy(forBarred: access.urls)
         return access
     }
 
@@ -208,7 +224,9 @@ extension Configuration.Web {
         let usable = (full + [host]).filter {
             $0.split(separator: ".").allSatisfy { HostLabel(String($0)) != nil }
         }
-        let addresses = ((try? LocalHost.managementAddresses()) ?? []).map(\.description)
+        // Browsers send Proxmox's ticket only to the address that they got it from.
+        let proxy = [try? PVEProxySettings.current().listen].compactMap(\.self)
+        let addresses = (((try? LocalHost.managementAddresses()) ?? []) + proxy).map(\.description)
         var seen: Set<String> = []
         return
             (names + usable + [ownAddress].compactMap(\.self) + addresses + [

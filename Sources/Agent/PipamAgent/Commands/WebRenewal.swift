@@ -1,3 +1,4 @@
+import AgentStatus
 import ConfigurationFiles
 import GuardedFiles
 import NodeEnrolment
@@ -6,7 +7,7 @@ import Threads
 
 /// Prepares the page's server again when a certificate has changed: its own, that of Proxmox's API,
 /// or the cluster's CA, as after `pvecm add`. Only root can read these. Proxmox's file system tells
-/// nobody of changes, so the files are polled.
+/// nobody of changes, so the files are polled, and with them pveproxy's settings and /etc/hosts.
 struct WebRenewal: Service {
     private static let interval = Duration.milliseconds(2_500)
     /// A certificate of the cluster's CA is due by its date, with no change of any file.
@@ -40,7 +41,10 @@ struct WebRenewal: Service {
                     }
                     deadline = .now + Self.failureTimeout
                 } catch {
-                    guard .now < deadline else { throw error }
+                    guard .now < deadline else {
+                        PageFailure.record(error, in: folder)
+                        throw error
+                    }
                     known = []
                 }
                 await Task.pause(untilBeat: Self.interval)
@@ -60,6 +64,7 @@ struct WebRenewal: Service {
         var paths = ClusterAccess.hostCertificateNames.map { "\(root)/local/\($0)" }
         paths.append(configuration.proxmox.certificateAuthorityFile ?? "\(root)/pve-root-ca.pem")
         paths.append("\(cluster)/\(ClusterDocument.fileName)")
+        paths += [PVEProxySettings.path, "/etc/hosts"]
         if let files = WebPreparation.certificateFiles(web) {
             paths += [files.certificate, files.key]
         }

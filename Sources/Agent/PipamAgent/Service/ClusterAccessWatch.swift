@@ -4,8 +4,8 @@ import Logging
 import ServiceLifecycle
 import Threads
 
-/// Reads the configuration again when root has written new secrets or certificates, so
-/// that no host needs a reload by hand.
+/// Reads the configuration again when root has written new secrets, certificates or settings of
+/// pveproxy, so that no host needs a reload by hand.
 struct ClusterAccessWatch: Service {
     let dataDirectory: String
     let logger: Logger
@@ -34,7 +34,10 @@ struct ClusterAccessWatch: Service {
     /// The contents of the files; `nil` for one that cannot be read.
     static func readFiles(_ dataDirectory: String) -> [[UInt8]?] {
         let paths =
-            ["\(dataDirectory)/\(ClusterAccess.authorityName)"]
+            [
+                "\(dataDirectory)/\(ClusterAccess.authorityName)",
+                FileCopies.readable(PVEProxySettings.path),
+            ]
             + ClusterAccess.certificateFiles(dataDirectory)
             + ClusterSecrets.files(dataDirectory: dataDirectory)
         return (paths + [ClusterAccess.tokenFile(dataDirectory)].compactMap(\.self)).map { path in

@@ -5,6 +5,8 @@ import ProxmoxGuests
 struct APIHosts {
     /// In the order in which they are tried.
     let urls: [String]
+    /// See `ProxmoxSettings.unreachableRemedy`.
+    var knownRemedy: String?
 
     /// Where Proxmox's API listens.
     private static let port = 8006
@@ -17,7 +19,8 @@ struct APIHosts {
         let failures = errors.sorted { $0.key < $1.key }
         var remedies: [String] = []
         for (index, error) in failures {
-            let remedy = portHint(for: index) ?? multicastHint(for: index) ?? error.remedy
+            let remedy =
+                knownRemedy ?? portHint(for: index) ?? multicastHint(for: index) ?? error.remedy
             if !remedy.isEmpty, !remedies.contains(remedy) { remedies.append(remedy) }
         }
         let reason = failures.map(\.value.problem).joined(separator: "; ")

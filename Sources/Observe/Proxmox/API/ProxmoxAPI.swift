@@ -21,7 +21,7 @@ final class ProxmoxAPI: Sendable {
             throw .unusableSettings(reason: "\"\(url)\" is not a https:// URL")
         }
         self.settings = settings
-        hosts = APIHosts(urls: settings.baseURLs)
+        hosts = APIHosts(urls: settings.baseURLs, knownRemedy: settings.unreachableRemedy)
         var http = HTTPClient.Settings()
         http.trust = settings.trust
         http.maximumConnections = settings.maximumCalls + settings.maximumAgentCalls

@@ -71,6 +71,11 @@ struct Setup: AsyncParsableCommand {
     @Flag(inversion: .prefixedNo, help: "Use Proxmox's TLS certificate for the web page.")
     var proxmoxCertificate: Bool?
 
+    @Flag(
+        inversion: .prefixedNo,
+        help: "Bar those addresses from the web page that /etc/default/pveproxy bars.")
+    var proxmoxAccessList: Bool?
+
     @Option(
         help: "On a host without Proxmox VE: the URL of the Proxmox API, such as https://pve1:8006."
     )
@@ -266,6 +271,7 @@ struct Setup: AsyncParsableCommand {
         if let shows = try questions.showsProxmoxCertificate(settings, host) {
             try settings.showProxmoxCertificate(shows)
         }
+        if let proxmoxAccessList { try settings.followAccessList(proxmoxAccessList) }
         if let places = listen.places { try settings.answer(at: places) }
         var commands: [AccountCommand] = []
         var token: String?

@@ -189,7 +189,9 @@ struct SetupSettings {
     func pageURL(on host: SetupHost) -> String {
         let listen = own.text.texts(["web", "listen"])?.first ?? ""
         let place = HostAddress(listen).map { ListenPlace($0, port: 8053) } ?? ListenPlace(listen)
-        let address = ([place?.address].compactMap(\.self) + host.namedAddresses).first { !$0.isWildcard }
+        let address = ([place?.address].compactMap(\.self) + host.namedAddresses).first {
+            !$0.isWildcard
+        }
         let name = own.text.texts(["web", "names"])?.first ?? address?.description ?? host.name
         return "https://\(name.contains(":") ? "[\(name)]" : name):\(place?.port ?? 8053)/"
     }
@@ -207,6 +209,11 @@ struct SetupSettings {
                 remedy: "remove web.certificate_file and web.key_file from \(path) first")
         }
         try setForPage("proxmox_certificate", to: isWanted)
+    }
+
+    mutating func followAccessList(_ isWanted: Bool) throws(ControlError) {
+        guard isWanted != own.text.flag(["web", "proxmox_access_list"]) else { return }
+        try setForPage("proxmox_access_list", to: isWanted)
     }
 
     private mutating func setForPage(_ key: String, to value: Bool) throws(ControlError) {

@@ -21,7 +21,6 @@ struct ProxmoxPermissions: PermissionSource {
     /// How long root may take to hand over a certificate that Proxmox has begun to show.
     private static let renewalTime = Duration.seconds(8)
 
-    let urls: [String]
     let files: PreparedFiles
 
     func privileges(of credential: Credential, on path: String) async throws(WebRefusal) -> Set<
@@ -61,7 +60,7 @@ struct ProxmoxPermissions: PermissionSource {
         repeat {
             if isUntrusted { await Task.pause(for: PreparedFiles.interval) }
             (reasons, isUntrusted) = ([], false)
-            for url in urls {
+            for url in files.current.proxmox.urls {
                 let request = HTTPRequest(
                     .get, "\(url)/api2/json\(target)", headers: [credential.header],
                     deadline: Self.deadline, maximumResponseOctets: limitOctets)
@@ -78,6 +77,7 @@ struct ProxmoxPermissions: PermissionSource {
         } while isUntrusted && .now < end && !Task.isCancelled
         throw .unavailable(
             "Proxmox cannot check the login: \(reasons.first ?? "")",
-            remedy: "try again, or open a link from pipamctl web")
+            remedy: files.current.proxmox.unreachableRemedy
+                ?? "try again, or open a link from pipamctl web")
     }
 }
