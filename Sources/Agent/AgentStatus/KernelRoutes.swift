@@ -13,28 +13,42 @@ package enum KernelRoutes {
         Set(routers(ipv4: table("route")) + routers(ipv6: table("ipv6_route"))).sorted()
     }
 
-    /// The networks that this host reaches without a router.
-    static func attachedNetworks() -> [CIDR] {
+    /// One line of the routing table.
+    struct Route {
+        let network: CIDR
+        let interface: String
+        /// The network is reached without a router.
+        let isAttached: Bool
+    }
+
+    /// The routes that lead out of this host, the narrowest first.
+    static func all() -> [Route] {
         let rows = { (name: String) in
             table(name).split(separator: "\n").map { $0.split(whereSeparator: \.isWhitespace) }
         }
-        let ipv4 = rows("route").compactMap { fields -> CIDR? in
-            guard fields.count > 7, !leadsOverRouter(fields[3]),
-                let memory = UInt32(fields[1], radix: 16), let mask = UInt32(fields[7], radix: 16)
-            else { return nil }
-            return CIDR(
-                .v4(IPv4Address(bits: UInt32(bigEndian: memory))),
-                prefixLength: mask.nonzeroBitCount)
+        let route = { (address: IPAddress, length: Int, interface: Substring, flags: Substring) in
+            CIDR(address, prefixLength: length).map {
+                Route(
+                    network: $0, interface: String(interface),
+                    isAttached: !leadsOverRouter(flags) && (1..<address.bitWidth).contains(length))
+            }
         }
-        let ipv6 = rows("ipv6_route").compactMap { fields -> CIDR? in
-            guard fields.count > 8, !leadsOverRouter(fields[8]),
-                let high = UInt64(fields[0].prefix(16), radix: 16),
+        let ipv4 = rows("route").compactMap { fields -> Route? in
+            guard fields.count > 7, let memory = UInt32(fields[1], radix: 16),
+                let mask = UInt32(fields[7], radix: 16)
+            else { return nil }
+            let address = IPv4Address(bits: UInt32(bigEndian: memory))
+            return route(.v4(address), mask.nonzeroBitCount, fields[0], fields[3])
+        }
+        let ipv6 = rows("ipv6_route").compactMap { fields -> Route? in
+            guard fields.count > 9, let high = UInt64(fields[0].prefix(16), radix: 16),
                 let low = UInt64(fields[0].suffix(16), radix: 16),
                 let length = Int(fields[1], radix: 16)
             else { return nil }
-            return CIDR(.v6(IPv6Address(high: high, low: low)), prefixLength: length)
+            return route(.v6(IPv6Address(high: high, low: low)), length, fields[9], fields[8])
         }
-        return (ipv4 + ipv6).filter { (1..<$0.network.bitWidth).contains($0.prefixLength) }
+        return (ipv4 + ipv6).filter { $0.interface != "lo" }
+            .sorted { $0.network.prefixLength > $1.network.prefixLength }
     }
 
     private static func table(_ name: String) -> String {

@@ -11,7 +11,8 @@ extension ProblemCode {
         settingsWaiting, joinWaiting, zoneWithheld, zoneDisputed, zoneDiffersElsewhere,
         configurationUnusable, apiNotConfigured, apiFailing, apiNotReadYet, tokenLacksPrivilege,
         apiCallFailed, proxmoxNoQuorum, proxmoxHostOffline, guestNotListed, guestTooLarge, noDomain,
-        observerDown, pageUnusable, unitDown, nameServersUnreachable, sdnGatewayTaken, tlsCertificateUnusable,
+        observerDown, pageUnusable, unitDown, nameServersUnreachable, sdnGatewayTaken,
+        tlsCertificateUnusable,
         tlsCertificateDates, metricsDown, smartProxyDown, smartProxyFiles, secondaryBehind,
         updateRefused,
         controlSocketDown, providerFailing, providerZoneBlocked, providerZoneUnapproved,
@@ -19,7 +20,7 @@ extension ProblemCode {
         providerAbandoned, leaderProblem, zoneBrake, zoneNotSigned, keyWaitsForParent,
         signaturesEnding, keysOnTooFewHosts, keysNotReadable, networkNotApplied, networkDrift,
         addressInUseTwice, tokenMissing, listeningFailed, publishingPaused, guestsNotRecorded,
-        addressContested, guestsNotBack,
+        firewallLimits, addressContested, guestsNotBack,
         addressUsedByDevice, tooManyDevices, guestAddressContradicted,
         guestAddressDoubted, guestAddressRefused, networkUnmapped, guestNoAgent,
         guestAgentNotRunning, guestLocked, guestNoAddress, guestNoUsableName, guestNameTaken,
@@ -188,6 +189,10 @@ extension ProblemCode {
             "run systemctl restart pipam-observer; journalctl -u pipam-observer says why it "
             + "stopped",
         see: "Guests are not read")
+    package static let pageUnusable = Self(
+        "page_unusable", .error, .agent,
+        "The page's certificate or access list is missing or unusable.",
+        remedy: "correct that, then run systemctl restart pipam pipam-web")
     package static let unitDown = Self(
         "unit_down", .error, .agent, "One of pipam's systemd units has stopped or failed.",
         remedy: "run systemctl restart UNIT; journalctl -u UNIT says why it stopped")
@@ -215,10 +220,6 @@ extension ProblemCode {
         "The certificate expires soon, has expired, or is not valid yet.",
         remedy: "renew its files; the agent reloads them",
         see: "The certificate for DNS over TLS")
-    package static let pageUnusable = Self(
-        "page_unusable", .error, .agent,
-        "The page's certificate or access list is missing or unusable.",
-        remedy: "correct that, then run systemctl restart pipam pipam-web")
     package static let metricsDown = Self(
         "metrics_down", .error, .metrics, "The metrics cannot be served.",
         remedy: "free the port, or correct metrics.listen")
@@ -351,6 +352,10 @@ extension ProblemCode {
 // MARK: - Notices
 
 extension ProblemCode {
+    package static let firewallLimits = Self(
+        "firewall_limits", .notice, .network,
+        "Proxmox's firewall opens a port to others, but not to this host's network or resolver.",
+        remedy: "run the pvesh commands that pipamctl status prints")
     package static let addressContested = Self(
         "address_contested", .notice, .guests,
         "A running guest's address is reserved, or is also a stopped guest's.",

@@ -65,6 +65,7 @@ def firewall() -> None:
     until("the commands that setup prints open the ports", lambda: not blocked())
     opened = "IN ACCEPT -source 10.0.5.0/24,10.0.6.0/24 -p udp -dport 53\n"
     assert opened in (PVE / "firewall/cluster.fw").read_text()
+    assert "-source 10.0.5.0/24 -p tcp -dport 8053\n" in (PVE / "firewall/cluster.fw").read_text()
 
     write("local/host.fw", "[RULES]\nIN DROP -p tcp -dport 8000:8100\n")
     problem = until("a rule of the host counts", blocked)
@@ -160,6 +161,11 @@ def proxmox_certificate(api: ssl.SSLContext) -> None:
         client.join()
         assert set(statuses) == {200}, statuses
         print("no request was dropped", flush=True)
+        certificate, key, _ = make_cert("/run/api", "apart")
+        write("local/pveproxy-ssl.pem", pathlib.Path(certificate).read_text())
+        os.mkdir("/etc/default")
+        pathlib.Path("/etc/default/pveproxy").write_text(f'TLS_KEY_FILE="{key}"\n')
+        until("a key may be in TLS_KEY_FILE", lambda: shown() == in_file("pveproxy-ssl.pem"))
 
 
 def another_cluster() -> None:

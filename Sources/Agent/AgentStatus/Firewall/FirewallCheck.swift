@@ -5,185 +5,240 @@ package import Problems
 /// Finds the ports of this host that Proxmox's firewall blocks, and words the commands that open
 /// them. pipam writes no rule itself.
 package struct FirewallCheck {
-    /// A port that others need.
-    private struct Port {
-        let purpose: String
-        let transports: [String]
-        let endpoints: [Endpoint]
-        /// The other members are its clients.
-        var isForMembers = false
-    }
-
-    /// A rule that is missing.
+    /// Rules that are missing.
     private struct Gap {
+        let code: ProblemCode
         let name: String
         let commands: [String]
     }
 
-    /// More would not fit into a rule.
-    private static let networkLimit = 8
+    /// More networks would not fit into a rule.
+    private static let networksPerRule = 8
+    /// Further networks are left to the operator.
+    private static let networkLimit = 32
 
-    private let firewall: ProxmoxFirewall
-    private let node: String
-    private let configuration: Configuration
-    private let peers: [[Endpoint]]
-    private let ownAddresses = (try? LocalHost.managementAddresses()) ?? []
-    private let attached = KernelRoutes.attachedNetworks()
+    let firewall: ProxmoxFirewall
+    let host: HostSurroundings
+    let node: String
+    /// The networks of the guests.
+    let guests: [CIDR]
+    /// The addresses of each other member.
+    let peers: [[Endpoint]]
 
-    /// The problem, if there is one.
+    /// An error for the ports that nobody may reach, or not every member, and a notice for those
+    /// that only others than the usual clients may reach.
     ///
     /// - `configuration`: the one that the agent was started with.
-    /// - `clients`: the networks of the guests.
-    /// - `peers`: the addresses of each other member.
-    package static func problem(
-        node: String, configuration: Configuration, parts: PartStatus.Values, clients: [CIDR],
+    package static func problems(
+        node: String, configuration: Configuration, parts: PartStatus.Values, guests: [CIDR],
         peers: [[Endpoint]]
-    ) -> Problem? {
-        guard let firewall = ProxmoxFirewall.current() else { return nil }
-        let check = Self(firewall: firewall, node: node, configuration: configuration, peers: peers)
-        var gaps = check.ports(parts).compactMap { check.gap(at: $0, clients: clients) }
-        // A lone host does not need the members' port, but may as well open it with the others.
-        if !peers.isEmpty || !gaps.isEmpty || ProxmoxFileSystem.hosts()?.count ?? 0 > 1 {
-            gaps += [check.gap(at: check.memberPort, clients: []), check.outboundGap].compactMap(
-                \.self)
-        }
-        guard !gaps.isEmpty else { return nil }
-        return Problem(
-            .firewallBlocks, .agent,
-            "Proxmox's firewall is on, and blocks " + gaps.map(\.name).joined(separator: ", "),
-            remedy: "run " + gaps.flatMap(\.commands).joined(separator: " && "))
+    ) -> [Problem] {
+        lazy var host = HostSurroundings.current()
+        let firewall = ProxmoxFirewall.current { host.addresses.first.flatMap(host.network) }
+        guard let firewall else { return [] }
+        return Self(firewall: firewall, host: host, node: node, guests: guests, peers: peers)
+            .problems(
+                at: FirewallPort.all(configuration, parts, own: host.addresses),
+                isAlone: peers.isEmpty && ProxmoxFileSystem.hosts()?.count ?? 0 < 2)
     }
 
-    // MARK: Ports
-
-    private func ports(_ parts: PartStatus.Values) -> [Port] {
-        let endpoints = { (texts: [String]) in
-            texts.compactMap { text in
-                let place = text.split(separator: "/").last?.prefix { $0 != " " }
-                return place.flatMap { Endpoint(String($0), defaultPort: 0) }
+    func problems(at ports: [FirewallPort], isAlone: Bool) -> [Problem] {
+        var all: [Gap] = []
+        for port in ports {
+            // A lone host does not need the members' port, but may as well open it with the others.
+            let codes = all.map(\.code)
+            all += gaps(at: port).filter {
+                port.clients != .members || !isAlone || codes.contains($0.code)
             }
         }
-        let dns = parts.nameserver?.endpoints ?? []
-        let page = configuration.web.map { web in
-            (web.address.map { [$0] } ?? ownAddresses).map { Endpoint(address: $0, port: web.port) }
-        }
-        let services: [(String, [String], [Endpoint])] = [
-            ("DNS", ["udp", "tcp"], endpoints(dns.filter { !$0.hasSuffix("TLS") })),
-            ("DNS over TLS", ["tcp"], endpoints(dns.filter { $0.hasSuffix("TLS") })),
-            ("the page", ["tcp"], page ?? []),
-            ("the Smart Proxy", ["tcp"], endpoints(parts.smartProxy?.endpoints ?? [])),
-            ("metrics", ["tcp"], endpoints(parts.metrics?.endpoints ?? [])),
-        ]
-        return services.flatMap { purpose, transports, endpoints in
-            Dictionary(grouping: endpoints, by: \.port).sorted { $0.key < $1.key }.map {
-                Port(purpose: purpose, transports: transports, endpoints: $0.value)
-            }
-        }
+        all += [outboundGap].compactMap(\.self)
+        return Dictionary(grouping: all, by: \.code).map { code, gaps in
+            let names = gaps.map(\.name).joined(separator: ", ")
+            return Problem(
+                code, .agent,
+                code == .firewallBlocks
+                    ? "Proxmox's firewall is on, and blocks \(names)"
+                    : "Proxmox's firewall lets others reach \(names), but neither this host's "
+                        + "network nor its resolver",
+                remedy: "run " + gaps.flatMap(\.commands).joined(separator: " && "))
+        }.sorted()
     }
 
-    private var memberPort: Port {
-        let endpoints =
-            configuration.cluster.listen
-            ?? ownAddresses.map { Endpoint(address: $0, port: Configuration.Cluster.port) }
-        return Port(
-            purpose: "pipam's cluster", transports: ["tcp"], endpoints: endpoints,
-            isForMembers: true)
-    }
+    // MARK: Who is blocked
 
-    /// Those that other machines can reach, with this host's own addresses for a wildcard.
-    private func reachable(_ endpoints: [Endpoint]) -> [Endpoint] {
-        endpoints.flatMap { endpoint -> [Endpoint] in
-            guard !endpoint.isWildcard else {
-                return ownAddresses.filter { endpoint.isIPv6 || $0.bitWidth == 32 }
-                    .map { Endpoint(address: $0, port: endpoint.port) }
-            }
-            let isLoopback =
-                endpoint.isIPv6 ? "\(endpoint.address)" == "::1" : endpoint.address.octets[0] == 127
-            return isLoopback ? [] : [endpoint]
+    private func gaps(at port: FirewallPort) -> [Gap] {
+        guard let number = host.reachable(port.endpoints).first?.port else { return [] }
+        return Dictionary(grouping: port.transports) { judge(port, $0) }.compactMap {
+            code, transports in
+            guard let code else { return nil }
+            let names = transports.map { "\(number)/\($0)" }.joined(separator: " and ")
+            return Gap(
+                code: code, name: "\(names) (\(port.purpose))",
+                commands: transports.flatMap { commands(opening: port, $0) })
         }
     }
 
-    // MARK: Missing rules
-
-    private func gap(at port: Port, clients: [CIDR]) -> Gap? {
-        let endpoints = reachable(port.endpoints)
-        guard let number = endpoints.first?.port else { return nil }
+    /// `nil` if the port is open enough.
+    private func judge(_ port: FirewallPort, _ transport: String) -> ProblemCode? {
+        let endpoints = host.reachable(port.endpoints)
         let isAnywhere = port.endpoints.contains(where: \.isWildcard)
-        let senders: [[IPAddress?]] =
-            port.isForMembers && !peers.isEmpty ? peers.map { $0.map(\.address) } : [[nil]]
-        let others = port.isForMembers ? peers.joined().map(\.address) : []
-        let networks = (endpoints.map(\.address) + others).compactMap(network) + clients
-        var gap = (transports: [String](), commands: [String]())
-        for transport in port.transports {
-            let obstacles = senders.compactMap { sources in
-                let packets = sources.flatMap { source in
-                    endpoints.filter { source == nil || source?.bitWidth == $0.address.bitWidth }
-                        .map {
-                            ProxmoxFirewall.Packet(
-                                transport: transport, port: $0.port, isIPv6: $0.isIPv6,
-                                source: source,
-                                destination: isAnywhere ? nil : $0.address)
-                        }
-                }
-                return obstacle(toAll: packets)
-            }
-            guard !obstacles.isEmpty else { continue }
-            gap.transports.append(transport)
-            gap.commands += commands(
-                "--type in --proto \(transport) --dport \(number) --source",
-                networks.filter { network in
-                    endpoints.contains { $0.address.bitWidth == network.network.bitWidth }
-                }, obstacles)
+        if port.clients == .members, !peers.isEmpty {
+            let blocksOne = peers.contains { isBlocked($0, at: endpoints, isAnywhere: isAnywhere) }
+            return blocksOne ? .firewallBlocks : nil
         }
-        guard !gap.commands.isEmpty else { return nil }
-        let names = gap.transports.map { "\(number)/\($0)" }.joined(separator: " and ")
-        return Gap(name: "\(names) (\(port.purpose))", commands: gap.commands)
+        let open = endpoints.flatMap { endpoint in
+            interfaces.map { verdict(transport, endpoint, on: $0, isAnywhere: isAnywhere) }
+                .filter { !$0.possible.isSubset(of: AddressSet(addresses: [endpoint.address])) }
+        }
+        guard !open.isEmpty else { return .firewallBlocks }
+        guard !endpoints.contains(where: { admitsNeighbour(transport, $0) }) else { return nil }
+        guard port.clients != .resolvers else { return .firewallLimits }
+        let isLikeProxmox =
+            port.clients == .operators
+            && !endpoints.contains { admitsNeighbour("tcp", $0.ofProxmox) }
+        return isLikeProxmox || open.contains(where: \.isDeliberate) ? nil : .firewallLimits
+    }
+
+    private func isBlocked(_ peer: [Endpoint], at endpoints: [Endpoint], isAnywhere: Bool) -> Bool {
+        let passes = peer.map(\.address).flatMap { source in
+            endpoints.filter { $0.address.bitWidth == source.bitWidth }.map {
+                verdict("tcp", $0, on: host.interface(to: source), isAnywhere: isAnywhere)
+                    .possible.contains(source.number)
+            }
+        }
+        return !passes.isEmpty && !passes.contains(true)
+    }
+
+    /// Whether the host's private resolver, or any other machine in its network, may connect.
+    private func admitsNeighbour(_ transport: String, _ endpoint: Endpoint) -> Bool {
+        let own = AddressSet(addresses: [endpoint.address])
+        let neighbours = neighbours(of: endpoint).filter {
+            AddressSet(numbers: [$0.numbers]) != own
+        }
+        // A host with a /32 and a public resolver has none that could be shut out.
+        return neighbours.isEmpty
+            || neighbours.contains { network in
+                !verdict(transport, endpoint, on: host.interface(to: network.network)).admitted
+                    .intersection(AddressSet(numbers: [network.hostNumbers])).isSubset(of: own)
+            }
+    }
+
+    private func neighbours(of endpoint: Endpoint) -> [CIDR] {
+        let width = endpoint.address.bitWidth
+        let resolvers = host.resolvers.filter { AddressClass.isPrivate($0) && $0.bitWidth == width }
+        return
+            ([host.network(of: endpoint.address)] + resolvers.map { CIDR($0, prefixLength: width) })
+            .compactMap(\.self)
     }
 
     private var outboundGap: Gap? {
-        let obstacles = peers.compactMap { peer in
-            obstacle(
-                toAll: reachable(peer).map {
-                    .init(
-                        isInbound: false, transport: "tcp", port: $0.port, isIPv6: $0.isIPv6,
-                        destination: $0.address)
-                })
+        let blocked = peers.flatMap {
+            peer -> [(number: UInt128, verdict: ProxmoxFirewall.Verdict)] in
+            let verdicts = host.reachable(peer).map { endpoint in
+                let flow = ProxmoxFirewall.Flow(
+                    isInbound: false, transport: "tcp", port: endpoint.port,
+                    bitWidth: endpoint.address.bitWidth,
+                    interface: host.interface(to: endpoint.address))
+                return (number: endpoint.address.number, verdict: firewall.verdict(on: flow))
+            }
+            return verdicts.contains { $1.possible.contains($0) } ? [] : verdicts
         }
-        guard !obstacles.isEmpty else { return nil }
+        guard !blocked.isEmpty else { return nil }
         let ports = Set(peers.joined().map(\.port)).sorted().map { "\($0)" }.joined(separator: ",")
         return Gap(
-            name: "connections to the other members at \(ports)/tcp",
+            code: .firewallBlocks, name: "connections to the other members at \(ports)/tcp",
             commands: commands(
-                "--type out --proto tcp --dport \(ports) --dest",
-                peers.joined().compactMap { network(of: $0.address) }, obstacles))
+                "--type out --proto tcp --dport \(ports) --dest", peerNetworks,
+                isForHost: blocked.contains { $1.stoppedByHost.contains($0) }))
     }
 
-    /// `nil` if one of the packets passes, or there is none.
-    private func obstacle(toAll packets: [ProxmoxFirewall.Packet]) -> ProxmoxFirewall.Obstacle? {
-        let obstacles = packets.map(firewall.obstacle)
-        return obstacles.contains(nil) ? nil : obstacles.first ?? nil
+    /// The interfaces that rules name, and "" for all others if the host has any.
+    private var interfaces: [String] {
+        let named = firewall.interfaces
+        let hasOthers = named.isEmpty || host.routes.contains { !named.contains($0.interface) }
+        return (hasOthers ? [""] : []) + named.sorted()
     }
 
-    /// The network of this host that has the address, else the address alone.
-    private func network(of address: IPAddress) -> CIDR? {
-        attached.filter { $0.contains(address) }.max { $0.prefixLength < $1.prefixLength }
-            ?? CIDR(address, prefixLength: address.bitWidth)
+    /// - `isAnywhere`: the server also listens at the host's other addresses.
+    private func verdict(
+        _ transport: String, _ endpoint: Endpoint, on interface: String, isAnywhere: Bool = false
+    ) -> ProxmoxFirewall.Verdict {
+        firewall.verdict(
+            on: .init(
+                transport: transport, port: endpoint.port, bitWidth: endpoint.address.bitWidth,
+                interface: interface, local: isAnywhere ? nil : endpoint.address))
+    }
+
+    // MARK: Commands
+
+    private var peerNetworks: [CIDR] { peers.joined().compactMap { host.network(of: $0.address) } }
+
+    private func commands(opening port: FirewallPort, _ transport: String) -> [String] {
+        var seen: Set<String> = []
+        return host.reachable(port.endpoints).flatMap { endpoint in
+            let stopped = interfaces.map { verdict(transport, endpoint, on: $0).stoppedByHost }
+            return sources(for: port.clients, at: endpoint).flatMap { interface, networks in
+                let wanted = AddressSet(numbers: networks.map(\.numbers))
+                return commands(
+                    "--type in \(interface.map { "--iface \($0) " } ?? "")--proto \(transport) "
+                        + "--dport \(endpoint.port) --source", networks,
+                    isForHost: stopped.contains { !$0.isDisjoint(wanted) }
+                        || port.clients == .operators && !firewall.host.rules.isEmpty)
+            }
+        }.filter { seen.insert($0).inserted }
+    }
+
+    private typealias Sources = (interface: String?, networks: [CIDR])
+
+    private func sources(for clients: FirewallPort.Clients, at endpoint: Endpoint) -> [Sources] {
+        var networks = [host.network(of: endpoint.address)].compactMap(\.self)
+        switch clients {
+        case .resolvers: networks += guests + neighbours(of: endpoint)
+        case .others: networks += guests
+        case .members: networks += peerNetworks
+        case .operators:
+            let operators = operators(at: endpoint.ofProxmox)
+            if !operators.isEmpty { return operators }
+        }
+        return [(nil, networks.filter { $0.network.bitWidth == endpoint.address.bitWidth })]
+    }
+
+    /// Who may reach Proxmox's page: through every interface, and beyond that through single ones.
+    private func operators(at endpoint: Endpoint) -> [Sources] {
+        let width = endpoint.address.bitWidth
+        let names = firewall.interfaces.union([host.interface(to: endpoint.address)]).sorted()
+        let admitted = { verdict("tcp", endpoint, on: $0).admitted }
+        let common = names.reduce(admitted("")) { $0.intersection(admitted($1)) }
+        let further = names.filter { !$0.isEmpty && admitted($0) != common }
+        let all: [Sources] =
+            [(nil, common.networks(bitWidth: width))]
+            + further.map { ($0, admitted($0).networks(bitWidth: width)) }
+        return all.filter { !$0.networks.isEmpty }
     }
 
     /// A new rule comes first in its file, and has addresses of one family.
     ///
     /// - `options`: they end with the one that takes the networks.
-    private func commands(
-        _ options: String, _ networks: [CIDR], _ obstacles: [ProxmoxFirewall.Obstacle]
-    ) -> [String] {
-        let place = obstacles.contains(.host) ? "/nodes/\(node)" : "/cluster"
-        var seen: Set<CIDR> = []
-        let distinct = networks.filter { seen.insert($0).inserted }
-        return [32, 128].compactMap { width in
-            let list = distinct.filter { $0.network.bitWidth == width }.prefix(Self.networkLimit)
-            guard !list.isEmpty else { return nil }
-            return "pvesh create \(place)/firewall/rules --action ACCEPT --enable 1 \(options) "
-                + list.map(\.description).joined(separator: ",")
+    private func commands(_ options: String, _ networks: [CIDR], isForHost: Bool) -> [String] {
+        let place = isForHost ? "/nodes/\(node)" : "/cluster"
+        return [32, 128].flatMap { width in
+            var list: [CIDR] = []
+            for network in networks
+            where network.network.bitWidth == width && list.count < Self.networkLimit {
+                if !list.contains(where: { $0.contains(network) }) { list.append(network) }
+            }
+            return stride(from: 0, to: list.count, by: Self.networksPerRule).map { start in
+                "pvesh create \(place)/firewall/rules --action ACCEPT --enable 1 \(options) "
+                    + list[start...].prefix(Self.networksPerRule).map(\.description).joined(
+                        separator: ",")
+            }
         }
+    }
+}
+
+extension Endpoint {
+    /// Proxmox's own page at the same address.
+    fileprivate var ofProxmox: Endpoint {
+        Endpoint(address: address, port: ProxmoxFirewall.proxmoxPort)
     }
 }

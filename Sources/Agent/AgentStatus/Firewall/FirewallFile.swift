@@ -59,6 +59,11 @@ extension FirewallFile.Rule {
             let name = String(words[index].drop { $0 == "-" })
             options[name == "p" ? "proto" : name] = words[index + 1]
         }
+        // Proxmox allows no other name, and this one may be printed in a command.
+        let interface = options["i"] ?? ""
+        guard interface.allSatisfy({ $0.isLetter || $0.isNumber || "_.:-".contains($0) }) else {
+            return nil
+        }
         self.init(
             kind: words[0].lowercased(), action: String(action),
             macro: parts.count == 2 ? parts[0].lowercased() : nil, options: options)

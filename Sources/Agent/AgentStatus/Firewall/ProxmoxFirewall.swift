@@ -2,79 +2,119 @@ import ConfigurationFiles
 import GuardedFiles
 import Inventory
 
-/// What Proxmox's firewall does with a new connection to or from this host. Where that depends on
-/// something unknown, such as the client's address, the connection counts as allowed.
+/// Whom Proxmox's firewall lets connect to this host, and whom this host may connect to.
 struct ProxmoxFirewall {
-    /// The first packet of a connection.
-    struct Packet {
+    /// New connections between this host and any other machine.
+    struct Flow {
         var isInbound = true
         /// "tcp" or "udp".
         let transport: String
+        /// The server's.
         let port: UInt16
-        let isIPv6: Bool
-        /// `nil` for any address.
-        var source: IPAddress?
-        var destination: IPAddress?
+        let bitWidth: Int
+        let interface: String
+        /// This host's address; `nil` for any.
+        var local: IPAddress?
     }
 
-    /// What stops a packet. The host's rules go before the cluster's.
-    enum Obstacle {
-        case host, cluster
+    /// The other machines of a flow, by what happens to their connections.
+    struct Verdict {
+        var admitted = AddressSet()
+        /// These, and those for whom it depends on something unknown, such as an IP set of SDN.
+        var possible = AddressSet()
+        /// Stopped by a rule of the host, which goes before any of the cluster.
+        var stoppedByHost = AddressSet()
+        /// A rule that names the port admits somebody.
+        var isDeliberate = false
     }
 
-    private enum Match: Comparable {
-        case no, maybe, yes
-    }
+    /// The port of Proxmox's own page.
+    static let proxmoxPort: UInt16 = 8006
 
     /// Proxmox's macros and the names in /etc/services, for ports that pipam is likely to have.
     private static let macros: [String: [String: [UInt16]]] = [
         "dns": ["udp": [53], "tcp": [53]], "http": ["tcp": [80]], "https": ["tcp": [443]],
-        "web": ["tcp": [80, 443]],
+        "web": ["tcp": [80, 443]], "pmg": ["tcp": [8006]],
     ]
     private static let services: [Substring: UInt16] = [
         "domain": 53, "domain-s": 853, "http": 80, "https": 443,
     ]
 
-    let cluster: FirewallFile
+    private let cluster: FirewallFile
     let host: FirewallFile
+    private var aliases: [String: String]
+    /// The IP sets, keyed by name and bit width.
+    private var sets: [String: [Int: AddressSet]] = [:]
 
-    /// `nil` if the packet passes.
-    func obstacle(to packet: Packet) -> Obstacle? {
+    /// `nil` if the firewall is off.
+    ///
+    /// - `localNetwork`: that of the host's name, which Proxmox adds to the IP set "management".
+    init?(cluster: FirewallFile, host: FirewallFile, localNetwork: () -> CIDR?) {
         // A higher number is a time, with which Proxmox turns the firewall on for one minute.
         guard cluster.options["enable"] == "1", host.options["enable"] != "0" else { return nil }
-        if let passes = decide(host.rules, packet) { return passes ? nil : .host }
-        let policy =
-            packet.isInbound
-            ? cluster.options["policy_in"] ?? "drop" : cluster.options["policy_out"] ?? "accept"
-        return decide(cluster.rules, packet) ?? (policy == "accept") ? nil : .cluster
+        (self.cluster, self.host, aliases) = (cluster, host, cluster.aliases)
+        aliases["local_network"] = aliases["local_network"] ?? localNetwork()?.description
+        sets = cluster.sets.merging(["management": ["local_network"]], uniquingKeysWith: +)
+            .mapValues { [32: members($0, bitWidth: 32), 128: members($0, bitWidth: 128)] }
     }
 
-    /// Whether the rules let the packet pass; `nil` if they leave it to later ones.
-    private func decide(_ rules: [FirewallFile.Rule], _ packet: Packet) -> Bool? {
-        for outer in rules {
-            let members =
-                outer.kind == "group" ? cluster.groups[outer.action.lowercased()] : [outer]
-            for rule in members ?? [] where rule.kind == (packet.isInbound ? "in" : "out") {
-                let match = min(match(rule, packet), outer.options["i"] == nil ? .yes : .maybe)
-                if rule.action == "ACCEPT", match != .no { return true }
-                if ["DROP", "REJECT"].contains(rule.action), match == .yes { return false }
+    /// The interfaces that rules are limited to.
+    var interfaces: Set<String> { Set((host.rules + cluster.rules).compactMap { $0.options["i"] }) }
+
+    /// For each address, the first rule that matches decides.
+    func verdict(on flow: Flow) -> Verdict {
+        var (verdict, undecided) = (Verdict(), AddressSet.all(bitWidth: flow.bitWidth))
+        let (far, near) = flow.isInbound ? ("source", "dest") : ("dest", "source")
+        let own = rules(in: host, for: flow)
+        for (place, rule) in (own + rules(in: cluster, for: flow)).enumerated() {
+            let (others, locals) = (
+                addresses(rule.options[far], flow), addresses(rule.options[near], flow)
+            )
+            let isLocal =
+                rule.options[near] == nil
+                ? true : flow.local.flatMap { locals?.contains($0.number) }
+            guard isLocal != false, locals?.isEmpty != true else { continue }
+            let matched = others?.intersection(undecided) ?? undecided
+            if rule.action == "ACCEPT", !matched.isEmpty {
+                verdict.possible.formUnion(matched)
+                if rule.options["dport"] ?? rule.macro != nil { verdict.isDeliberate = true }
+            }
+            guard others != nil, isLocal != nil, rule.options["sport"] == nil else { continue }
+            undecided.subtract(matched)
+            if rule.action == "ACCEPT" {
+                verdict.admitted.formUnion(matched)
+            } else if place < own.count {
+                verdict.stoppedByHost.formUnion(matched)
             }
         }
-        return nil
+        verdict.admitted.formUnion(undecided.intersection(admittedByDefault(flow)))
+        verdict.possible.formUnion(verdict.admitted)
+        return verdict
     }
 
-    private func match(_ rule: FirewallFile.Rule, _ packet: Packet) -> Match {
-        let options = rule.options
-        let names = [packet.transport, packet.transport == "tcp" ? "6" : "17"]
-        guard options["proto"].map({ names.contains($0.lowercased()) }) ?? true,
-            options["dport"].map({ Self.includes($0, packet.port) }) ?? true,
-            rule.macro.map({ Self.macros[$0]?[packet.transport]?.contains(packet.port) == true })
-                ?? true
-        else { return .no }
-        return min(
-            options["i"] == nil && options["sport"] == nil ? .yes : .maybe,
-            match(options["source"], packet.source, isIPv6: packet.isIPv6),
-            match(options["dest"], packet.destination, isIPv6: packet.isIPv6))
+    private func admittedByDefault(_ flow: Flow) -> AddressSet {
+        let policy =
+            flow.isInbound
+            ? cluster.options["policy_in"] ?? "drop" : cluster.options["policy_out"] ?? "accept"
+        if policy == "accept" { return .all(bitWidth: flow.bitWidth) }
+        guard flow.isInbound, flow.port == Self.proxmoxPort else { return AddressSet() }
+        return sets["management"]?[flow.bitWidth] ?? AddressSet()
+    }
+
+    /// The rules for the flow's direction, interface and port, with groups replaced by theirs.
+    private func rules(in file: FirewallFile, for flow: Flow) -> [FirewallFile.Rule] {
+        let names = [flow.transport, flow.transport == "tcp" ? "6" : "17"]
+        return file.rules.filter { $0.options["i"] ?? flow.interface == flow.interface }
+            .flatMap { $0.kind == "group" ? cluster.groups[$0.action.lowercased()] ?? [] : [$0] }
+            .filter { rule in
+                guard rule.kind == (flow.isInbound ? "in" : "out"),
+                    ["ACCEPT", "DROP", "REJECT"].contains(rule.action),
+                    rule.options["proto"].map({ names.contains($0.lowercased()) }) ?? true,
+                    rule.options["dport"].map({ Self.includes($0, flow.port) }) ?? true
+                else { return false }
+                guard let macro = rule.macro else { return true }
+                return Self.macros[macro]?[flow.transport]?.contains(flow.port) == true
+            }
     }
 
     /// - `ports`: such as "22,53,8000:8999".
@@ -88,39 +128,46 @@ struct ProxmoxFirewall {
 
     // MARK: Addresses
 
-    /// - `addresses`: a list, an alias, or an IP set after "+"; `nil` for all.
-    private func match(_ addresses: String?, _ address: IPAddress?, isIPv6: Bool) -> Match {
-        guard let addresses = addresses?.lowercased() else { return .yes }
-        let best = { (items: [String]) in
-            items.map { match(item: $0, address, isIPv6: isIPv6) }.max() ?? .no
+    /// `nil` for an IP set of SDN, such as `vnet1-all`. Proxmox skips a rule with any other name
+    /// that is not defined.
+    ///
+    /// - `text`: a list, an alias, or an IP set after "+"; `nil` for all.
+    private func addresses(_ text: String?, _ flow: Flow) -> AddressSet? {
+        guard let text = text?.lowercased() else { return .all(bitWidth: flow.bitWidth) }
+        guard text.hasPrefix("+") else {
+            return members(text.split(separator: ",").map(String.init), bitWidth: flow.bitWidth)
         }
-        guard addresses.hasPrefix("+") else {
-            return best(addresses.split(separator: ",").map(String.init))
-        }
-        let name = String(addresses.dropFirst().trimmingPrefix("dc/"))
-        guard let entries = cluster.sets[name] else { return .maybe }
-        let included = best(entries.filter { !$0.hasPrefix("!") })
-        let excepted = best(entries.filter { $0.hasPrefix("!") }.map { String($0.dropFirst()) })
-        if excepted == .yes { return min(included, .maybe) }
-        // Proxmox adds the hosts' own network to this set.
-        return name == "management" ? max(included, .maybe) : included
+        let isOfSDN =
+            text.hasPrefix("+sdn/")
+            || ["-all", "-gateway", "-dhcp"].contains(where: text.hasSuffix)
+        return sets[String(text.dropFirst().trimmingPrefix("dc/"))]?[flow.bitWidth]
+            ?? (isOfSDN ? nil : AddressSet())
     }
 
-    private func match(item: String, _ address: IPAddress?, isIPv6: Bool) -> Match {
-        let text = cluster.aliases[String(item.lowercased().trimmingPrefix("dc/"))] ?? item
-        let network = CIDR(text)
-        let ends =
-            network.map { [$0.network] } ?? text.split(separator: "-").compactMap { IPAddress($0) }
-        guard let low = ends.first, let high = ends.last else { return .maybe }
-        guard (low.bitWidth == 128) == isIPv6 else { return .no }
-        guard let address else { return network?.prefixLength == 0 ? .yes : .maybe }
-        return network?.contains(address) ?? (low <= address && address <= high) ? .yes : .no
+    /// The narrowest entry decides whether an address is a member, or excepted by "!".
+    private func members(_ entries: [String], bitWidth: Int) -> AddressSet {
+        var bySize: [UInt128: [Bool: [ClosedRange<UInt128>]]] = [:]
+        for entry in entries {
+            let name = String(entry.lowercased().trimmingPrefix("!").trimmingPrefix("dc/"))
+            let text = aliases[name] ?? name
+            guard
+                let range = AddressRange(text: InterfaceAddress(text)?.network.description ?? text),
+                range.first.bitWidth == bitWidth
+            else { continue }
+            let size = range.last.number - range.first.number
+            bySize[size, default: [:]][entry.hasPrefix("!"), default: []].append(range.numbers)
+        }
+        return bySize.sorted { $0.key > $1.key }.reduce(into: AddressSet()) { members, group in
+            members.formUnion(AddressSet(numbers: group.value[false] ?? []))
+            members.subtract(AddressSet(numbers: group.value[true] ?? []))
+        }
     }
 }
 
 extension ProxmoxFirewall {
-    /// This host's firewall; `nil` if it was never set up, or a file cannot be read just now.
-    static func current(root: String = Configuration.Cluster.proxmoxRoot) -> Self? {
+    /// This host's firewall; `nil` if it is off, or a file cannot be read just now.
+    static func current(localNetwork: () -> CIDR?) -> Self? {
+        let root = Configuration.Cluster.proxmoxRoot
         let read = { (path: String) -> FirewallFile? in
             let file = try? FileContent(
                 path: FileCopies.readable(path), maximumOctets: ProxmoxFileSystem.maximumOctets)
@@ -130,6 +177,6 @@ extension ProxmoxFirewall {
         guard let cluster = read("\(root)/firewall/cluster.fw"),
             let host = FileContent.exists(own) ? read(own) : FirewallFile("")
         else { return nil }
-        return Self(cluster: cluster, host: host)
+        return Self(cluster: cluster, host: host, localNetwork: localNetwork)
     }
 }

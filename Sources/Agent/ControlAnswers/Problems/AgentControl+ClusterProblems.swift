@@ -25,10 +25,10 @@ extension AgentControl {
                 )
             }
         }
-        return [
-            await obstacle(facts), certificateProblem(nowSeconds), settings, firewallProblem(facts),
-        ].compactMap(\.self)
-            + lostAddressProblems(facts) + pageProblems + facts.problems
+        let own = [await obstacle(facts), certificateProblem(nowSeconds), settings].compactMap(
+            \.self)
+        let network = firewallProblems(facts) + lostAddressProblems(facts) + pageProblems
+        return own + network + facts.problems
             + (cluster?.removals.returnedHosts.map(\.problem) ?? [])
     }
 

@@ -10,15 +10,15 @@ import Synchronization
 /// Problems of the network between this host and others.
 extension AgentControl {
     /// The ports of this host that Proxmox's firewall blocks.
-    func firewallProblem(_ facts: ClusterFacts) -> Problem? {
-        guard let cluster else { return nil }
+    func firewallProblems(_ facts: ClusterFacts) -> [Problem] {
+        guard let cluster else { return [] }
         let peers = facts.list.filter { $0.node != cluster.identity.node }.map { member in
             member.addresses.compactMap { Endpoint($0, defaultPort: MemberAddress.usualPort) }
         }
         let mappings = (files?.loaded.configuration ?? cluster.configuration).mappings
-        return FirewallCheck.problem(
+        return FirewallCheck.problems(
             node: cluster.nodeName, configuration: cluster.configuration, parts: parts.current,
-            clients: mappings.flatMap(\.networks), peers: peers)
+            guests: mappings.flatMap(\.networks), peers: peers)
     }
 
     /// What keeps the page from being served, or from being as closed as Proxmox's.

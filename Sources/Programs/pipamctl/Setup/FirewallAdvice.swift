@@ -4,14 +4,20 @@ import TerminalText
 /// Shows the ports that Proxmox's firewall blocks, as the agent finds them. A query from the host
 /// itself passes the firewall, so setup's own test does not notice them.
 enum FirewallAdvice {
-    static func isAbout(_ problem: ReportedProblem) -> Bool { problem.code == "firewall_blocks" }
+    static func isAbout(_ problem: ReportedProblem) -> Bool {
+        problem.code == "firewall_blocks" || problem.code == "firewall_limits"
+    }
 
-    /// The problem and its commands, one in each line; empty if there is none, or no agent runs.
+    /// The problems and their commands, one in each line; empty if there is none, or no agent runs.
     static func text(from client: ControlClient) async -> String {
-        guard let problem = try? await client.answer(to: .status).problems.first(where: isAbout)
-        else { return "" }
-        let commands = problem.remedy.trimmingPrefix("run ").split(separator: " && ")
-        return "\n\(problem.message.printable).\nSetup writes no rule. To add them, run:\n"
+        guard let status = try? await client.answer(to: .status) else { return "" }
+        let problems = (status.problems + (status.notices ?? [])).filter(isAbout)
+        guard !problems.isEmpty else { return "" }
+        let commands = problems.flatMap {
+            $0.remedy.trimmingPrefix("run ").split(separator: " && ")
+        }
+        return problems.map { "\n\($0.message.printable)." }.joined()
+            + "\nSetup writes no rule. To add them, run:\n"
             + commands.map { "  \(String($0).printable)\n" }.joined()
             + "If clients are in other networks, add those to --source.\n\n"
     }

@@ -153,14 +153,17 @@ def a_key_gets_the_rights_that_its_client_needs(lab):
     lab.leader.run('pipamctl key remove script')
 
 
-@case('firewall_blocks')
+@case('firewall_blocks', 'firewall_limits')
 def the_firewall_gets_its_rules(lab):
-    write(lab.proxmox.files.root / 'firewall/cluster.fw', '[OPTIONS]\nenable: 1\n', mode=0o640)
-    problem = lab.see('firewall_blocks')
-    for host in lab.both:
-        own = problem.on(host)
-        own.type(own.find('pvesh create [^;]*'), host)
-    problem.ends()
+    vpn = '[RULES]\nIN ACCEPT -source 10.66.0.0/24\nIN ACCEPT -p tcp -dport 8553\n'
+    for code, rules in (('firewall_blocks', ''), ('firewall_limits', vpn)):
+        write(lab.proxmox.files.root / 'firewall/cluster.fw', f'[OPTIONS]\nenable: 1\n{rules}',
+              mode=0o640)
+        problem = lab.see(code)
+        for host in lab.both:
+            own = problem.on(host)
+            own.type(own.find('pvesh create [^;]*'), host)
+        problem.ends()
     (lab.proxmox.files.root / 'firewall/cluster.fw').unlink()
 
 

@@ -5,6 +5,8 @@ import Testing
 
 /// What Proxmox's firewall does with a TCP connection from 10.0.1.12 to port 53 of 10.0.1.11.
 @Suite struct FirewallTests {
+    private enum Obstacle { case host, cluster }
+
     private static let definitions = """
         [ALIASES]
         Lan 10.0.1.0/24 # the hosts
@@ -13,18 +15,24 @@ import Testing
         dc/lan
         [IPSET others]
         far
+        [IPSET most]
+        10.0.0.0/8
+        !10.0.1.0/24
         [group Names]
         IN DNS(ACCEPT)
         """
 
     private func obstacle(
         _ rules: String, options: String = "enable: 1", host: String = "", isInbound: Bool = true
-    ) -> ProxmoxFirewall.Obstacle? {
-        let cluster = "[OPTIONS]\n\(options)\n\(Self.definitions)\n[RULES]\n\(rules)\n"
-        return ProxmoxFirewall(cluster: FirewallFile(cluster), host: FirewallFile(host)).obstacle(
-            to: .init(
-                isInbound: isInbound, transport: "tcp", port: 53, isIPv6: false,
-                source: IPAddress("10.0.1.12"), destination: IPAddress("10.0.1.11")))
+    ) -> Obstacle? {
+        let cluster = FirewallFile(
+            "[OPTIONS]\n\(options)\n\(Self.definitions)\n[RULES]\n\(rules)\n")
+        let verdict = ProxmoxFirewall(cluster: cluster, host: FirewallFile(host)) { nil }?.verdict(
+            on: .init(
+                isInbound: isInbound, transport: "tcp", port: 53, bitWidth: 32, interface: "vmbr0",
+                local: IPAddress("10.0.1.11")))
+        guard let verdict, !verdict.possible.contains(0x0A00_010C) else { return nil }
+        return verdict.stoppedByHost.contains(0x0A00_010C) ? .host : .cluster
     }
 
     @Test(arguments: [
@@ -41,6 +49,8 @@ import Testing
         "FORWARD DNS(ACCEPT)", "IN ACCEPT -p udp -dport 53", "IN ACCEPT -p tcp -dport 530,8053",
         "IN DNS(REJECT)\nIN ACCEPT", "IN ACCEPT -source +others", "IN ACCEPT -source fd00::/8",
         "IN ACCEPT -dest 10.0.1.99", "|GROUP names", "GROUP missing", "IN ACCEPT -p",
+        "IN ACCEPT -i wg0", "GROUP names -i wg0", "IN DROP -i vmbr0\nIN ACCEPT",
+        "IN ACCEPT -source +most", "IN ACCEPT -source +missing", "IN ACCEPT -source missing",
     ])
     func theseDoNot(rules: String) { #expect(obstacle(rules) == .cluster) }
 

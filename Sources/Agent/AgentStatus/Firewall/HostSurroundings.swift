@@ -1,0 +1,47 @@
+import ConfigurationFiles
+import GuardedFiles
+import Inventory
+
+/// The facts about this host's network by which firewall rules are judged.
+struct HostSurroundings {
+    /// Those of the host's name.
+    var addresses: [IPAddress]
+    /// The narrowest first.
+    var routes: [KernelRoutes.Route]
+    /// The name servers in /etc/resolv.conf.
+    var resolvers: [IPAddress]
+
+    static func current() -> Self {
+        let file = try? FileContent(path: "/etc/resolv.conf", maximumOctets: 1 << 16)
+        let lines = String(decoding: file?.octets ?? [], as: UTF8.self)
+            .split(whereSeparator: \.isNewline).map { $0.split(whereSeparator: \.isWhitespace) }
+        return Self(
+            addresses: (try? LocalHost.managementAddresses()) ?? [], routes: KernelRoutes.all(),
+            resolvers: lines.filter { $0.count > 1 && $0[0] == "nameserver" }
+                .compactMap { IPAddress($0[1]) })
+    }
+
+    /// The network of this host that has the address, else the address alone.
+    func network(of address: IPAddress) -> CIDR? {
+        routes.first { $0.isAttached && $0.network.contains(address) }?.network
+            ?? CIDR(address, prefixLength: address.bitWidth)
+    }
+
+    /// The interface through which the address is reached; empty if there is no route.
+    func interface(to address: IPAddress) -> String {
+        routes.first { $0.network.contains(address) }?.interface ?? ""
+    }
+
+    /// The endpoints that other machines can reach, with this host's own addresses for a wildcard.
+    func reachable(_ endpoints: [Endpoint]) -> [Endpoint] {
+        endpoints.flatMap { endpoint -> [Endpoint] in
+            guard !endpoint.isWildcard else {
+                return addresses.filter { endpoint.isIPv6 || $0.bitWidth == 32 }
+                    .map { Endpoint(address: $0, port: endpoint.port) }
+            }
+            let isLoopback =
+                endpoint.isIPv6 ? "\(endpoint.address)" == "::1" : endpoint.address.octets[0] == 127
+            return isLoopback ? [] : [endpoint]
+        }
+    }
+}
