@@ -31,7 +31,7 @@ test-dependencies:
 
 .PHONY: reference
 reference: ## Write the configuration keys, problem codes and commands into docs/ and man/
-	@PIPAM_WRITE_REFERENCE=1 $(MAKE) --no-print-directory check \
+	@PIPAM_WRITE_REFERENCE=1 PIPAM_PROGRAMS=.build/debug $(MAKE) --no-print-directory check \
 	    ONLY="PipamAgentTests.ReferencePageTests SetupTests.ManPageTests"
 
 .PHONY: layout-test
