@@ -52,13 +52,21 @@ class API(Cluster):
         state = json.loads(self.accounts.read_text())
         self.apitokens, self.acl = dict(state.get('secrets', {})), {}
         for entry in state.get('acl', []):
-            self.grant(entry['ugid'], entry['path'], *state['roles'][entry['roleid']])
+            held = state['roles'][entry['roleid']]
+            # fakepve checks the privileges of version 9.
+            implied = ['VM.GuestAgent.Audit'] if 'VM.Monitor' in held else []
+            self.grant(entry['ugid'], entry['path'], *held, *implied)
         return super()._authenticate(request)
 
     async def _answer(self, request, handler, generic, path_node):
         self.paths.clear()
         if request.path.endswith(tuple(self.broken)):
             return web.json_response({'data': None}, status=500, reason='Internal Server Error')
+        if self.version.startswith('8.') and '/agent/' in request.path and (
+                'VM.Monitor' not in json.loads(self.accounts.read_text())['roles']['Pipam']):
+            vmid = request.path.split('/')[-3]
+            return web.json_response({'data': None}, status=403,
+                                     reason=f'Permission check failed (/vms/{vmid}, VM.Monitor)')
         response = await super()._answer(request, handler, generic, path_node)
         if response.status != 200 or '/cluster/' not in request.path:
             return response
