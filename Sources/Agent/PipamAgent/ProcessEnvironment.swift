@@ -1,7 +1,11 @@
 import Glibc
+import OpenSSL
 
 /// The environment of this process.
 package enum ProcessEnvironment {
+    /// Sets up the system's libraries. Call it before anything else.
+    package static func prepareLibraries() { OpenSSLLibrary.keepUntilExit() }
+
     /// All variables. Invalid UTF-8 is replaced by U+FFFD.
     package static var all: [String: String] {
         var variables: [String: String] = [:]

@@ -25,6 +25,7 @@ struct Pipam: AsyncParsableCommand {
 
     /// First reports a command that is misspelt or belongs to `pipamctl`.
     static func main() async {
+        ProcessEnvironment.prepareLibraries()
         let arguments = EarlyOptions(["--config": true, "-c": true])
             .behindCommand(Array(CommandLine.arguments.dropFirst()))
         let names = configuration.subcommands.map { $0._commandName }
