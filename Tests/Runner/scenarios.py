@@ -147,6 +147,7 @@ SCENARIOS = [
     script("proxmox_host", SHIPPED, seconds=60),
     script("three_hosts", SHIPPED, seconds=40),
     # upgrades
+    script("released_answers", before=ISOLATED),
     script("released_state", seconds=40),
     # Outside Tests/Scenarios
     shell("lint", "make lint", (), tiers=("check", "test"), computes=True, builds=True),
