@@ -32,7 +32,7 @@ struct BenchReplica {
         let relay = Relay()
         let network = try PeerNetwork(
             settings: PeerSettings(
-                cluster: "bench", identity: BenchAuthority.identity(number), replica: id,
+                cluster: "bench", identity: BenchCA.identity(number), replica: id,
                 incarnation: Self.incarnation,
                 listen: [
                     Endpoint(
@@ -73,7 +73,7 @@ struct BenchReplica {
         zip(1..., peerPorts).map { number, port in
             Peer(
                 replica: Self.replica(UInt64(number)),
-                identity: BenchAuthority.identity(UInt64(number)),
+                identity: BenchCA.identity(UInt64(number)),
                 addresses: ["127.0.0.1:\(port)"])
         }
     }

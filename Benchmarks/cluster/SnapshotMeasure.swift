@@ -50,7 +50,7 @@ enum SnapshotMeasure {
             while true {
                 let count = read(file, &chunk, chunk.count)
                 guard count > 0 else { break }
-                try reader.take(Array(chunk.prefix(count)))
+                try reader.append(Array(chunk.prefix(count)))
             }
             state = try reader.finish()
         }

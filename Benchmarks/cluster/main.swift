@@ -15,8 +15,8 @@ let arguments = CommandLine.arguments.dropFirst()
 let numbers = arguments.compactMap(Int.init)
 switch (arguments.first, arguments.dropFirst().first) {
 case ("authority", let directory?):
-    try BenchAuthority.write(to: directory)
-case ("replica", let directory?) where numbers.count == 1 + BenchAuthority.nodes + 1:
+    try BenchCA.write(to: directory)
+case ("replica", let directory?) where numbers.count == 1 + BenchCA.nodes + 1:
     try await BenchReplica(
         directory: directory, number: UInt64(numbers[0]),
         peerPorts: Array(numbers.dropFirst().dropLast()), clientPort: numbers[numbers.count - 1]

@@ -26,7 +26,7 @@ settings.collectInterval /= speed
 settings.configurationInterval /= speed
 settings.agentInterval /= speed
 settings.containerInterval /= speed
-settings.agentPatience /= speed
+settings.agentTimeout /= speed
 settings.maximumRoutineCalls *= Double(speed)
 
 let source = try ProxmoxSource(settings: settings, cluster: ClusterID(high: 0, low: 1))

@@ -78,7 +78,7 @@ func writeOneByOne(
     var made: [Int] = []
     let start = ContinuousClock.now
     for number in numbers {
-        let machine = try await call(
+        let vm = try await call(
             .post, "virtualization/virtual-machines/",
             .object([
                 "name": .string("plain\(number)"), "cluster": .integer(cluster),
@@ -86,7 +86,7 @@ func writeOneByOne(
             ]))
         let interface = try await call(
             .post, "virtualization/interfaces/",
-            .object(["virtual_machine": .integer(machine), "name": .string("net0")]))
+            .object(["virtual_machine": .integer(vm), "name": .string("net0")]))
         let address = try await call(
             .post, "ipam/ip-addresses/",
             .object([
@@ -95,9 +95,9 @@ func writeOneByOne(
                 "assigned_object_id": .integer(interface),
             ]))
         _ = try await call(
-            .patch, "virtualization/virtual-machines/\(machine)/",
+            .patch, "virtualization/virtual-machines/\(vm)/",
             .object(["primary_ip4": .integer(address)]))
-        made.append(machine)
+        made.append(vm)
     }
     return (seconds(since: start) / Double(numbers.count), made)
 }
@@ -107,14 +107,14 @@ func seconds(since start: ContinuousClock.Instant) -> Double {
     return Double(time.seconds) + Double(time.attoseconds) / 1e18
 }
 
-func tell(_ name: String, _ value: Double, digits: Double = 100) {
+func report(_ name: String, _ value: Double, digits: Double = 100) {
     print("\(name)=\((value * digits).rounded() / digits)")
 }
 
 // MARK: The provider
 
-func run(_ question: IPAMQuestion) async throws -> Int {
-    let plan = try await provider.plan(question)
+func run(_ request: IPAMPlanRequest) async throws -> Int {
+    let plan = try await provider.plan(request)
     precondition(plan.conflicts.isEmpty, "in the way: \(plan.conflicts[0])")
     let outcome = await provider.carryOut(plan.steps) { () throws(ProviderError) in }
     if let failure = outcome.failure { throw failure }
@@ -141,26 +141,26 @@ let cluster = try await call(
 
 let before = try await writeOneByOne(0..<plain, cluster: cluster)
 let start = ContinuousClock.now
-_ = try await run(IPAMQuestion(.bringIntoStep, guests: guests))
+_ = try await run(IPAMPlanRequest(.bringIntoStep, guests: guests))
 let filled = seconds(since: start)
 let after = try await writeOneByOne(plain..<2 * plain, cluster: cluster)
-tell("netbox_fill_seconds", filled)
+report("netbox_fill_seconds", filled)
 let each = (before.seconds + after.seconds) / 2
-tell("netbox_plain_seconds_per_vm", each, digits: 1_000)
-tell("netbox_speedup", each * Double(count) / filled)
+report("netbox_plain_seconds_per_vm", each, digits: 1_000)
+report("netbox_speedup", each * Double(count) / filled)
 
 var requests = provider.requests
-let writes = try await run(IPAMQuestion(.bringIntoStep, guests: guests))
+let writes = try await run(IPAMPlanRequest(.bringIntoStep, guests: guests))
 print("netbox_steady_requests=\(provider.requests - requests)")
 print("netbox_steady_writes=\(writes)")
 
 guests[all[0].id]?.virtualCPUs = 4
 requests = provider.requests
-_ = try await run(IPAMQuestion(.bringIntoStep, guests: guests, only: [all[0].id]))
+_ = try await run(IPAMPlanRequest(.bringIntoStep, guests: guests, only: [all[0].id]))
 print("netbox_one_change_requests=\(provider.requests - requests)")
 
-for machine in before.made + after.made {
-    _ = try await call(.delete, "virtualization/virtual-machines/\(machine)/", nil)
+for vm in before.made + after.made {
+    _ = try await call(.delete, "virtualization/virtual-machines/\(vm)/", nil)
 }
 _ = try await call(.delete, "virtualization/clusters/\(cluster)/", nil)
 _ = try await call(.delete, "virtualization/cluster-types/\(type)/", nil)

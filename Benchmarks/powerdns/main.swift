@@ -54,7 +54,8 @@ let provider = try PowerDNSProvider(settings())
 func publish(_ sets: [RecordSet], places: Set<DomainName>?) async throws -> Int {
     let desired = Dictionary(uniqueKeysWithValues: sets.map { ($0.key, $0) })
     let survey = try await provider.survey(desired.keys)
-    precondition(survey.homeless.isEmpty, "homeless: \(survey.homeless.first.debugDescription)")
+    precondition(
+        survey.withoutZone.isEmpty, "homeless: \(survey.withoutZone.first.debugDescription)")
     let reading = try await provider.read("\(zone)", places: places)
     var context = Planner<RecordSetKey, RecordSet>.ZoneContext()
     context.isForced = true

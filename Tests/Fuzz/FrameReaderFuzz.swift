@@ -21,7 +21,7 @@ private func read(_ parts: [[UInt8]]) -> (frames: [Frame], error: FrameError?) {
     var reader = FrameReader()
     var frames: [Frame] = []
     for part in parts {
-        part.withUnsafeBytes { reader.take($0) }
+        part.withUnsafeBytes { reader.append($0) }
         do throws(FrameError) {
             while let frame = try reader.next() { frames.append(frame) }
         } catch {

@@ -92,11 +92,11 @@ private func readFrames(_ octets: [UInt8]) {
         precondition(AddressClass.rejection(of: scan.sender) == nil)
     }
     var decoder = FrameDecoder()
-    decoder.take(octets)
+    decoder.append(octets)
     var number: UInt32 = 0
     while let frame = try? decoder.next() {
         var again = FrameDecoder()
-        again.take(frame.encoded(number: 0))
+        again.append(frame.encoded(number: 0))
         let repeated = try? again.next()
         precondition(repeated == frame)
         number += 1
@@ -138,7 +138,7 @@ private func hearOnBridge(_ octets: [UInt8]) {
         "vmbr0": [BridgeSighting(frame.sender, mac: frame.mac, isReply: frame.asker != nil)]
     ])
     var decoder = FrameDecoder()
-    decoder.take(heard.encoded(number: 0))
+    decoder.append(heard.encoded(number: 0))
     let read = try? decoder.next()
     precondition(read == heard)
 }

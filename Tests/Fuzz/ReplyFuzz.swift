@@ -73,9 +73,9 @@ private struct Exchange {
     }
 
     /// Returns whether the message is accepted.
-    mutating func take(_ octets: [UInt8], _ message: ServerMessage) -> Bool {
+    mutating func verify(_ octets: [UInt8], _ message: ServerMessage) -> Bool {
         do throws(TSIGFailure) {
-            try answers.take(
+            try answers.verify(
                 octets.span, signatureOffset: message.signatureOffset, atSeconds: time)
             precondition(server != nil || !answers.isComplete)
             return true
@@ -98,11 +98,11 @@ private func read(
         exchange?.sign(&octets)
         guard let message = try? ServerMessage(octets.span) else { return nil }
         check(message)
-        guard exchange?.take(octets, message) ?? true else { return nil }
+        guard exchange?.verify(octets, message) ?? true else { return nil }
         guard message.code == 0, !message.answers.isEmpty else { return nil }
         let outcome: TransferReader.Outcome?
         do throws(TransferReader.Disorder) {
-            outcome = try reader.take(message.answers)
+            outcome = try reader.parse(message.answers)
         } catch {
             return nil
         }

@@ -140,7 +140,7 @@ fuzz-frame:
 # kernel's lists, 1 guests' configurations, 2 Proxmox's lists, 6 ARP on bridges.
 fuzz-host: export PART := $(PART)
 FUZZ_HOST := $(addprefix Sources/Observe/HostNetwork/,HostNetworkError.swift Netlink/NetlinkMessages.swift \
-    Netlink/NetlinkSocket.swift Netlink/LinkQuestion.swift Links/*.swift Neighbours/Neighbour.swift \
+    Netlink/NetlinkSocket.swift Netlink/LinkRequest.swift Links/*.swift Neighbours/Neighbour.swift \
     OpenVSwitch/OpenVSwitch.swift OpenVSwitch/SwitchedLinks.swift Topology/HostLinkList.swift \
     Topology/FramePath.swift Topology/ContainerNamespace.swift Files/JSONText.swift Files/ProxmoxLists.swift \
     Guests/HostGuest.swift Stream/HostFrame.swift Stream/FrameCoding.swift \

@@ -46,7 +46,7 @@ struct SwiftCode {
             case .code, .interpolation: scanCode()
             case .lineComment:
                 if starts("\n") { contexts.removeLast() }
-                take(blank: true)
+                consume(blank: true)
             case .blockComment: scanBlockComment()
             case .string(let quotes, let signs): scanString(quotes: quotes, signs: signs)
             }
@@ -58,13 +58,13 @@ struct SwiftCode {
             contexts.append(.lineComment)
         } else if starts("/*") {
             contexts.append(.blockComment)
-            take(2, blank: true)
+            consume(2, blank: true)
         } else if let (quotes, signs) = stringOpening() {
             contexts.append(.string(quotes: quotes, signs: signs))
-            take(quotes + signs, blank: false)
+            consume(quotes + signs, blank: false)
         } else {
             countParentheses()
-            take(blank: false)
+            consume(blank: false)
         }
     }
 
@@ -81,12 +81,12 @@ struct SwiftCode {
     private mutating func scanBlockComment() {
         if starts("*/") {
             contexts.removeLast()
-            take(2, blank: true)
+            consume(2, blank: true)
         } else if starts("/*") {
             contexts.append(.blockComment)
-            take(2, blank: true)
+            consume(2, blank: true)
         } else {
-            take(blank: true)
+            consume(blank: true)
         }
     }
 
@@ -95,14 +95,14 @@ struct SwiftCode {
         let isOverAtLineEnd = quotes == 1 && starts("\n")
         if isOverAtLineEnd || starts(String(repeating: "\"", count: quotes) + marks) {
             contexts.removeLast()
-            take(isOverAtLineEnd ? 1 : quotes + signs, blank: false)
+            consume(isOverAtLineEnd ? 1 : quotes + signs, blank: false)
         } else if starts("\\" + marks + "(") {
             contexts.append(.interpolation(1))
-            take(2 + signs, blank: true)
+            consume(2 + signs, blank: true)
         } else if starts("\\" + marks) {
-            take(2 + signs, blank: true)
+            consume(2 + signs, blank: true)
         } else {
-            take(blank: true)
+            consume(blank: true)
         }
     }
 
@@ -119,7 +119,7 @@ struct SwiftCode {
         text[offset...].starts(with: prefix.utf8)
     }
 
-    private mutating func take(_ count: Int = 1, blank: Bool) {
+    private mutating func consume(_ count: Int = 1, blank: Bool) {
         for byte in text[offset...].prefix(count) {
             result.append(blank && byte != UInt8(ascii: "\n") ? UInt8(ascii: " ") : byte)
             if case .string = contexts.last {

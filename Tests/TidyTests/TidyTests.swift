@@ -82,7 +82,7 @@ import Testing
             })
     }
 
-    @Test func whatOperatorsAreToldHasAnEntry() throws {
+    @Test func whatIsReportedToOperatorsHasAnEntry() throws {
         let document = try #require(SourceTree.read("docs/TROUBLESHOOTING.md"))
         let lines = TroubleshootingRules.explained(document, below: "## Lines of the log")
         #expect(lines.count > 30)

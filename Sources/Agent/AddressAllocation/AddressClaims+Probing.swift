@@ -8,7 +8,7 @@ package typealias DeviceProbe = @Sendable (IPAddress) async -> Bool
 
 extension ClaimKey {
     /// The key under which an address in use by an unknown device is claimed.
-    package static func stranger(at address: IPAddress) -> ClaimKey {
+    package static func foreignDevice(at address: IPAddress) -> ClaimKey {
         .token("answers at \(address)")
     }
 }
@@ -17,7 +17,7 @@ extension AddressClaims {
     /// After so many addresses in use without a claim, a person should look at the network.
     private static let maximumProbes = 16
     /// How long an address at which a device answered is given to nobody.
-    private static let strangerSeconds: UInt64 = 1_800
+    private static let foreignDeviceSeconds: UInt64 = 1_800
 
     /// Claims an address for Foreman at which no unknown device answers.
     ///
@@ -45,8 +45,9 @@ extension AddressClaims {
         let release = ClaimSettlement(
             .release, pool: claim.pool, key: claim.key, grantedAtIndex: claim.grantedAtIndex)
         let holder = ClaimRequest(
-            pool: claim.pool, key: .stranger(at: claim.address), strategy: .exactly(claim.address),
-            lifeSeconds: Self.strangerSeconds)
+            pool: claim.pool, key: .foreignDevice(at: claim.address),
+            strategy: .exactly(claim.address),
+            lifeSeconds: Self.foreignDeviceSeconds)
         _ = try await submit(.settleClaim(release), .claim(holder))
     }
 }

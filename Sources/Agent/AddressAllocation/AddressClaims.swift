@@ -20,7 +20,7 @@ package struct AddressClaims: Sendable {
     /// After so many addresses that turned out to be taken, a person should look at the network.
     private static let attempts = 8
     /// How many interrupted allocations of one key are looked up at a server before a new one.
-    private static let openLooks = 4
+    private static let maximumOpenLookups = 4
 
     /// Claims an address. The first outcome of the receipt is the claim, or the reason why it was
     /// refused.
@@ -43,9 +43,9 @@ package struct AddressClaims: Sendable {
         let isWhole = await stateStore.read { [request] state in
             state.innerNumbers(of: request.pool).isEmpty
         }
-        if request.takesNext, !hasRanges, isWhole,
+        if request.wantsNextFree, !hasRanges, isWhole,
             try await choosesFreeAddress(giver, in: request.pool),
-            let receipt = try await takeNext(request, giver)
+            let receipt = try await allocateNext(request, giver)
         {
             return receipt
         }
@@ -179,7 +179,7 @@ package struct AddressClaims: Sendable {
 
     /// Lets the server create the next free address. `nil` if the key has an address already, or
     /// cannot have the new one.
-    private func takeNext(
+    private func allocateNext(
         _ request: ClaimRequest, _ giver: any AddressServer
     ) async throws(ClaimFailure) -> Receipt? {
         let isHolding = await stateStore.read { state in
@@ -199,7 +199,7 @@ package struct AddressClaims: Sendable {
         _ request: ClaimRequest, _ giver: any AddressServer
     ) async throws(ClaimFailure) -> Receipt? {
         let open = await stateStore.read { $0.openAllocations(of: request.key, in: request.pool) }
-        for allocation in open.filter({ $0.server == giver.name }).suffix(Self.openLooks) {
+        for allocation in open.filter({ $0.server == giver.name }).suffix(Self.maximumOpenLookups) {
             let found: AllocatedAddress?
             do throws(ProviderError) { found = try await giver.find(allocation.number) } catch {
                 throw .server(error)
@@ -261,7 +261,7 @@ package struct AddressClaims: Sendable {
                 address, in: AddressPlace(request.pool),
                 as: AddressLabel(allocation.number, for: request.holder))
         } catch {
-            // `AllocationDuty` finds out later whether the server created the address.
+            // `AllocationService` finds out later whether the server created the address.
             throw .server(error)
         }
         guard let made else {

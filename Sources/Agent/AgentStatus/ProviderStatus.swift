@@ -81,7 +81,7 @@ package struct ProviderStatus: Sendable {
     }
 
     /// Updates the status with a report.
-    package mutating func take(
+    package mutating func record(
         _ report: PublishingReport, for request: PublishingRequest, atSeconds seconds: UInt64
     ) {
         written += UInt64(report.written)
@@ -108,8 +108,8 @@ package struct ProviderStatus: Sendable {
             openObjects = [:]
         }
         forget(report)
-        for zone in report.zones { take(zone, of: request) }
-        for (key, reason) in report.homeless {
+        for zone in report.zones { record(zone, of: request) }
+        for (key, reason) in report.withoutZone {
             open[key] = OpenEntry(zone: nil, cause: .conflict, reason: reason)
         }
     }
@@ -118,12 +118,12 @@ package struct ProviderStatus: Sendable {
     private mutating func forget(_ report: PublishingReport) {
         let seen = Set(
             report.zones.filter { $0.plan != nil || $0.obstacle != nil }.map(\.zone))
-        for key in report.lookedAt where open[key]?.zone.map(seen.contains) ?? true {
+        for key in report.checked where open[key]?.zone.map(seen.contains) ?? true {
             open[key] = nil
         }
     }
 
-    private mutating func take(
+    private mutating func record(
         _ report: PublishingReport.ZoneReport, of request: PublishingRequest
     ) {
         var zone = Zone()
@@ -138,14 +138,14 @@ package struct ProviderStatus: Sendable {
             let others = (plan.groups + plan.held).flatMap(\.steps).count(where: \.isCounted)
             zone.entries = plan.settled.count + others + report.growth
         }
-        if let objects = report.objects { take(objects, report, request, &zone) }
+        if let objects = report.objects { record(objects, report, request, &zone) }
         zones[report.zone] = zone
         note(
             report.unread.filter { open[$0] == nil }.map { ($0, Self.unapproved) }, .unapproved,
             report.zone)
         guard let plan = report.plan else { return }
         let steps = plan.groups.flatMap(\.steps)
-        // Record sets that exist only at the provider are not in `lookedAt`.
+        // Record sets that exist only at the provider are not in `checked`.
         for step in steps { open[step.key] = nil }
         for conflict in plan.conflicts {
             let (current, wanted) = conflict.lines
@@ -184,12 +184,12 @@ package struct ProviderStatus: Sendable {
 
 extension ProviderStatus {
     /// Updates the status with the objects of an IPAM server.
-    private mutating func take(
+    private mutating func record(
         _ objects: PublishingReport.Objects, _ report: PublishingReport.ZoneReport,
         _ request: PublishingRequest, _ zone: inout Zone
     ) {
         zone.brake = objects.brake
-        if let guests = objects.lookedAt {
+        if let guests = objects.checked {
             openObjects = openObjects.filter { !($0.value.guest.map(guests.contains) ?? false) }
         }
         if request.depth == .everything {

@@ -18,7 +18,7 @@ extension PublishingReport {
         /// Notes for a person who reads the plan.
         package var notes: [String]
         /// The guests that were compared; `nil` for all.
-        package var lookedAt: Set<GuestID>?
+        package var checked: Set<GuestID>?
         /// The steps that were carried out.
         package var done: Set<IPAMStep> = []
         /// Objects that differ although no change was due: somebody else changed them.

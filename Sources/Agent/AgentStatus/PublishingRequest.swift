@@ -23,7 +23,7 @@ package struct PublishingRequest: Hashable, Sendable {
     /// How much is compared.
     package enum Depth: Hashable, Sendable {
         /// Only the record sets that are owed.
-        case owed
+        case pending
         /// All zones completely.
         case everything
     }
@@ -104,9 +104,9 @@ package struct PublishingReport: Sendable {
     /// The zones, sorted by name.
     package var zones: [ZoneReport] = []
     /// Record sets for which the provider has no zone, with the reason.
-    package var homeless: [RecordSetKey: String] = [:]
+    package var withoutZone: [RecordSetKey: String] = [:]
     /// All record sets that were compared.
-    package var lookedAt: Set<RecordSetKey> = []
+    package var checked: Set<RecordSetKey> = []
     /// Why the request ended early. What it did before is in `zones`.
     package var failure: ProviderError?
 

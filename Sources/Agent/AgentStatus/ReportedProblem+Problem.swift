@@ -51,11 +51,12 @@ extension Problem {
     /// A problem that the leader reported; `nil` if this version does not know its code.
     package init?(_ reported: ReportedProblem) {
         guard let code = reported.code.flatMap(ProblemCode.init(named:)) else { return nil }
-        let told = reported.subject ?? .init()
+        let reportedSubject = reported.subject ?? .init()
         let subject: Subject? =
-            told.provider.map { .provider($0, zone: told.zone ?? "") } ?? told.zone.map(
+            reportedSubject.provider.map { .provider($0, zone: reportedSubject.zone ?? "") }
+            ?? reportedSubject.zone.map(
                 Subject.zone)
-            ?? told.host.map(Subject.host)
+            ?? reportedSubject.host.map(Subject.host)
         self.init(code, subject ?? .agent, reported.message, remedy: reported.remedy)
         sinceSeconds = reported.since
     }

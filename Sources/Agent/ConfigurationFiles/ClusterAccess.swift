@@ -13,7 +13,7 @@ package struct ClusterAccess: Equatable {
     /// The file with `user@realm!name=secret`, in the cluster's and in the data directory.
     package static let tokenName = "proxmox-token"
     /// The file with the authorities of the cluster's hosts.
-    package static let authorityName = "proxmox-ca.crt"
+    package static let caName = "proxmox-ca.crt"
     /// The file with the certificate of this host's API; its authority and name may be others.
     package static let certificateName = "proxmox.crt"
 
@@ -27,7 +27,7 @@ package struct ClusterAccess: Equatable {
     /// The absolute path of the token.
     package let tokenFile: String
     /// An absolute path; `nil`: the system's authorities are trusted.
-    package let authorityFile: String?
+    package let caFile: String?
     /// Those of the certificates that this host's API may show, the latest first: pveproxy keeps
     /// the former one until it is restarted.
     package let fingerprints: [CertificateFingerprint]
@@ -37,8 +37,8 @@ package struct ClusterAccess: Equatable {
         let path = { (name: String) in "\(dataDirectory)/\(name)" }
         guard let tokenFile = Self.tokenFile(dataDirectory) else { return nil }
         self.tokenFile = tokenFile
-        let hasAuthority = FileContent.presence(of: path(Self.authorityName)) == .there
-        authorityFile = hasAuthority ? path(Self.authorityName) : nil
+        let hasCA = FileContent.presence(of: path(Self.caName)) == .there
+        caFile = hasCA ? path(Self.caName) : nil
         fingerprints = Self.certificateFiles(dataDirectory).compactMap { path in
             guard let file = try? FileContent(path: path, maximumOctets: Self.maximumOctets)
             else { return nil }
@@ -62,7 +62,7 @@ package struct ClusterAccess: Equatable {
     /// The same settings as keys of `[proxmox]`.
     package var entries: [DocumentEntry] {
         let texts = [
-            ("token_uuid_file", tokenFile), ("ca_file", authorityFile),
+            ("token_uuid_file", tokenFile), ("ca_file", caFile),
             ("fingerprint", fingerprints.first?.description),
         ]
         let urls = Self.urls.map { DocumentNode(.string($0), line: 0) }

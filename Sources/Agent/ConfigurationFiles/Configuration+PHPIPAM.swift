@@ -25,7 +25,7 @@ extension Configuration {
         /// The fields that are written; `nil` for all.
         package var fields: [String]?
         /// PEM file of the certificate authorities to trust; `nil`: the system's.
-        package var certificateAuthorityFile: String?
+        package var caFile: String?
         /// SHA-256 of the server's certificate, 32 octets: the only one that is accepted.
         package var fingerprint: [UInt8]?
         /// The server's certificate is not checked at all.

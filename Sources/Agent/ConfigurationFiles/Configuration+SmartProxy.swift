@@ -10,7 +10,7 @@ extension Configuration {
             /// PEM file of its key, an absolute path.
             package var key: String
             /// PEM file of the authorities that clients' certificates have to be from.
-            package var authorities: String
+            package var caCertificates: String
         }
 
         /// Where it listens with TLS; `nil`: at the node's management address.

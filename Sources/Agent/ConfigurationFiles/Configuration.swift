@@ -52,7 +52,7 @@ package struct Configuration: Equatable, Sendable {
     /// host.
     package var observerSocket: String?
     /// Addresses from hosts' neighbour tables are used for guests without a guest agent.
-    package var takesNeighbours = false
+    package var usesNeighbours = false
     /// Hosts listen on the ports of virtual machines; `nil` if nobody has decided, which means no.
     package var listensToGuests: Bool?
     /// A host that listens may ask a VM which of two addresses it has; `nil` if nobody has decided.
@@ -124,7 +124,7 @@ extension Configuration {
         /// The token's secret.
         package var tokenSecret: Secret?
         /// PEM file of the certificate authorities to trust; `nil`: the agent chooses them.
-        package var certificateAuthorityFile: String?
+        package var caFile: String?
         /// SHA-256 of the server's certificate, 32 octets: the only one that is accepted.
         package var fingerprint: [UInt8]?
         /// The same of all certificates that this host's API may show, where pipam follows them.
@@ -289,7 +289,7 @@ extension Configuration {
         /// The server's name in its own API.
         package var serverID = "localhost"
         /// PEM file of the certificate authorities to trust; `nil`: the system's.
-        package var certificateAuthorityFile: String?
+        package var caFile: String?
         /// SHA-256 of the server's certificate, 32 octets: the only one that is accepted.
         package var fingerprint: [UInt8]?
         /// The server's certificate is not checked at all.
@@ -365,7 +365,7 @@ extension Configuration {
         /// Values for other fields of new objects, by field.
         package var defaults: [String: String] = [:]
         /// PEM file of the certificate authorities to trust; `nil`: the system's.
-        package var certificateAuthorityFile: String?
+        package var caFile: String?
         /// SHA-256 of the server's certificate, 32 octets: the only one that is accepted.
         package var fingerprint: [UInt8]?
         /// The server's certificate is not checked at all.

@@ -34,8 +34,8 @@ package enum ConfigurationFile {
         package internal(set) var warnings: [ConfigurationWarning]
 
         /// The problem to report if `proxmox.ca_file` could not be used; `nil` if it is not set.
-        package var authorityProblem: ConfigurationProblem? {
-            guard let file = configuration.proxmox.certificateAuthorityFile else { return nil }
+        package var caProblem: ConfigurationProblem? {
+            guard let file = configuration.proxmox.caFile else { return nil }
             let reason: String
             do {
                 let content = try FileContent(
@@ -129,7 +129,7 @@ package enum ConfigurationFile {
     private static func load(
         _ source: Source, beside shared: SharedSettingsFile, for purpose: Purpose
     ) throws(ConfigurationError) -> Loaded {
-        let sight = shared.look()
+        let sight = shared.read()
         let reason: String
         switch sight {
         case .content(let octets):

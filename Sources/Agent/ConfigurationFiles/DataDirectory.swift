@@ -36,9 +36,9 @@ package enum DataDirectory {
     package static func otherOwner(of path: String) -> GuardedDirectory.Owner? {
         guard geteuid() == 0 else { return nil }
         // Whoever owns a link to the directory can make it lead elsewhere.
-        for look in [pipam_status_of_path, pipam_status_of_name] {
+        for statusOf in [pipam_status_of_path, pipam_status_of_name] {
             var status = pipam_file_status()
-            if look(path, &status) == 0, status.user != 0 {
+            if statusOf(path, &status) == 0, status.user != 0 {
                 return GuardedDirectory.Owner(user: status.user, group: status.group)
             }
         }

@@ -13,7 +13,7 @@ package enum FileCopies {
     package static let directory = "/run/pipam-files"
 
     /// Copies are made every two seconds. For so long after a change, the former copy counts.
-    private static let patienceSeconds: Int64 = 15
+    private static let timeoutSeconds: Int64 = 15
 
     /// How long a reader waits for a copy that is due.
     private static let copySeconds = 6
@@ -27,7 +27,7 @@ package enum FileCopies {
         guard let name = path.split(separator: "/").last else { return nil }
         let copy = "\(directory)/\(name)"
         guard let original = Stamp(path), let copied = Stamp(copy) else { return nil }
-        let isNew = abs(nowSeconds - original.changedSeconds) < patienceSeconds
+        let isNew = abs(nowSeconds - original.changedSeconds) < timeoutSeconds
         return original == copied || isNew ? copy : nil
     }
 
@@ -59,7 +59,7 @@ package enum FileCopies {
         guard access(path, R_OK) != 0, errno == EACCES, FileContent.exists(directory),
             let name = path.split(separator: "/").last, let original = Stamp(path)
         else { return false }
-        return abs(Int64(WallClock.nowSeconds()) - original.changedSeconds) < patienceSeconds
+        return abs(Int64(WallClock.nowSeconds()) - original.changedSeconds) < timeoutSeconds
             && original != Stamp("\(directory)/\(name)")
     }
 

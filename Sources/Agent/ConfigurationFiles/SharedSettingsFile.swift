@@ -40,7 +40,7 @@ package struct SharedSettingsFile: Equatable, Sendable {
     }
 
     /// Reads it, or its copy.
-    package func look() -> Sight {
+    package func read() -> Sight {
         // Checked before and after, since the file system may be mounted or unmounted in between.
         let wasMounted = isMounted
         do {
@@ -54,12 +54,12 @@ package struct SharedSettingsFile: Equatable, Sendable {
             }
             if error.isMissing { return .absent }
             return error.isForbidden && proxmoxRoot != nil
-                ? Self.lookAtCopy(of: path) : .hidden(reason: error.reason)
+                ? Self.checkCopy(of: path) : .hidden(reason: error.reason)
         }
     }
 
     /// Reads the copy, for an agent that may not read Proxmox's files.
-    static func lookAtCopy(of path: String, in directory: String = FileCopies.directory) -> Sight {
+    static func checkCopy(of path: String, in directory: String = FileCopies.directory) -> Sight {
         guard let copy = FileCopies.copy(of: path, in: directory),
             let file = try? FileContent(path: copy, maximumOctets: ConfigurationFile.maximumOctets)
         else { return .hidden(reason: FileCopies.absence) }

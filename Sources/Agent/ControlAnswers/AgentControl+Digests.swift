@@ -9,7 +9,7 @@ import StateStorage
 
 extension AgentControl {
     /// How long the other members may take to answer.
-    private static let digestPatience = Duration.seconds(2)
+    private static let digestTimeout = Duration.seconds(2)
 
     /// Asks every member for the digest of its state, and compares those at the same index as this
     /// node; a difference is a problem. `nil` if there is no other member.
@@ -27,9 +27,10 @@ extension AgentControl {
         }
         let mine = await stateStore.read { StateReply($0) }
         let nodes = view.list.map { member in
-            let told = member.node == own.node ? mine : answers[member.node]
+            let reported = member.node == own.node ? mine : answers[member.node]
             return ClusterStatusAnswer.NodeDigest(
-                node: ClusterNode(member), digest: told?.index == mine.index ? told?.digest : nil)
+                node: ClusterNode(member),
+                digest: reported?.index == mine.index ? reported?.digest : nil)
         }
         let digests = nodes.compactMap(\.digest)
         let isEqual = Set(digests).count <= 1
@@ -47,7 +48,7 @@ extension AgentControl {
         guard let replica = ReplicaID(member.replica) else { return nil }
         // A member that does not answer is not compared.
         let octets = try? await cluster.ask(
-            replica, PeerQuestion.stateDigest.octets, within: digestPatience)
+            replica, PeerRequest.stateDigest.octets, within: digestTimeout)
         return octets.flatMap { PeerJSON.decode(StateReply.self, $0) }
     }
 }

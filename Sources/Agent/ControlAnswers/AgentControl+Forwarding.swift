@@ -13,7 +13,7 @@ import Zones
 /// What resolvers need to forward queries to this cluster: its zones and name servers.
 extension AgentControl {
     /// How long another member may take to report its addresses.
-    private static let endpointPatience = Duration.seconds(2)
+    private static let endpointTimeout = Duration.seconds(2)
 
     package func forwarding() async throws(ControlError) -> ForwardingAnswer {
         let (index, zones, members) = await stateStore.read { state in
@@ -39,8 +39,8 @@ extension AgentControl {
             for member in members {
                 group.addTask {
                     let isOwn = member.node == cluster.identity.node
-                    let told = isOwn ? own : await endpoints(of: member, cluster)
-                    return ForwardingServer(member, told: told, port: ownPort, isOwn: isOwn)
+                    let reported = isOwn ? own : await endpoints(of: member, cluster)
+                    return ForwardingServer(member, reported: reported, port: ownPort, isOwn: isOwn)
                 }
             }
             return await group.reduce(into: [ForwardingServer]()) { list, server in
@@ -55,9 +55,9 @@ extension AgentControl {
         guard let replica = ReplicaID(member.replica) else { return nil }
         do {
             let call = ControlCall<StatusAnswer>.status
-            let question = PeerQuestion.control(try call.forwarded.encoded())
+            let request = PeerRequest.control(try call.forwarded.encoded())
             let octets = try await cluster.ask(
-                replica, question.octets, within: Self.endpointPatience)
+                replica, request.octets, within: Self.endpointTimeout)
             let status = try call.answer(from: try ForwardedAnswer(octets: octets))
             return status.nameServer?.endpoints ?? []
         } catch {
@@ -69,19 +69,19 @@ extension AgentControl {
 extension ForwardingServer {
     /// A member's name server as others can reach it; `nil` if they cannot.
     ///
-    /// - `told`: the addresses that the member reported; `nil` if it did not answer. Its addresses
-    ///   among the members are used then, with another member's port.
+    /// - `reported`: the addresses that the member reported; `nil` if it did not answer. Its
+    ///   addresses among the members are used then, with another member's port.
     /// - `isOwn`: it is this host, for which addresses that only it can reach are useful too.
-    init?(_ member: Member, told: [String]?, port: UInt16?, isOwn: Bool) {
+    init?(_ member: Member, reported: [String]?, port: UInt16?, isOwn: Bool) {
         let hosts = member.addresses.compactMap { MemberAddress($0) }
             .compactMap { IPAddress($0.host) }
-        guard let told else {
+        guard let reported else {
             let places = hosts.map { MemberAddress($0, port: port ?? Self.usualPort).text }
             self.init(node: member.name, endpoints: places, isAnswering: false)
             return
         }
         // DNS over TLS is left out: its endpoints have a word after the port, and so do not parse.
-        let places = told.compactMap { MemberAddress($0) }.flatMap { place -> [MemberAddress] in
+        let places = reported.compactMap { MemberAddress($0) }.flatMap { place -> [MemberAddress] in
             guard let address = IPAddress(place.host) else { return [] }
             guard address.octets.allSatisfy({ $0 == 0 }) else {
                 return isOwn || AddressClass.rejection(of: address) == nil ? [place] : []

@@ -11,9 +11,9 @@ import Threads
 /// The history: who changed what.
 extension AgentControl {
     /// How long a request that waits for the next change may take.
-    private static let patience = Duration.seconds(20)
+    private static let timeout = Duration.seconds(20)
     /// How long another member may take to answer.
-    private static let memberPatience = Duration.seconds(5)
+    private static let memberTimeout = Duration.seconds(5)
 
     package func history(_ query: HistoryQuery) async throws(ControlError) -> HistoryAnswer {
         guard let log = cluster?.history, log.segments != nil else {
@@ -22,7 +22,7 @@ extension AgentControl {
                 remedy: "try again once it has joined a pipam cluster; pipamctl status says "
                     + "what it waits for")
         }
-        let ends = ContinuousClock.now + Self.patience
+        let ends = ContinuousClock.now + Self.timeout
         while true {
             let answer = try await ownHistory(query, log)
             let mayWait = query.waits && !ControlForwarding.isUnderWay && !Task.isCancelled
@@ -118,14 +118,14 @@ extension AgentControl {
     private func ask(
         _ replica: ReplicaID, _ query: HistoryQuery, _ cluster: ClusterRuntime
     ) async -> HistoryAnswer? {
-        var question = query
-        question.isOwn = true
-        question.waits = false
+        var request = query
+        request.isOwn = true
+        request.waits = false
         do {
-            let call = ControlCall.history(question)
+            let call = ControlCall.history(request)
             let octets = try await cluster.ask(
-                replica, PeerQuestion.control(try call.forwarded.encoded()).octets,
-                within: Self.memberPatience)
+                replica, PeerRequest.control(try call.forwarded.encoded()).octets,
+                within: Self.memberTimeout)
             return try call.answer(from: try ForwardedAnswer(octets: octets))
         } catch {
             // Another member may have it. If none has, the answer lists the gap.

@@ -9,14 +9,14 @@ import StateStorage
 /// Passes requests that only the leader can answer to the leader.
 extension AgentControl {
     /// How long the leader may take to answer.
-    private static let patience = Duration.seconds(50)
+    private static let timeout = Duration.seconds(50)
     /// How long it may take for long requests: a little less than the agent that forwards them.
-    private static let longPatience = Duration.seconds(590)
+    private static let longTimeout = Duration.seconds(590)
 
     /// Runs `here` if this node leads, or if there is no cluster; otherwise the leader answers.
     package func onLeader<Answer>(
         _ call: @autoclosure () throws(ControlError) -> ControlCall<Answer>,
-        within patience: Duration? = nil,
+        within timeout: Duration? = nil,
         _ here: () async throws(ControlError) -> Answer
     ) async throws(ControlError) -> Answer {
         guard let cluster, !ControlForwarding.isUnderWay else { return try await here() }
@@ -34,12 +34,12 @@ extension AgentControl {
             request.author = ControlAuthor.current
             if request.author?.host.isEmpty ?? false { request.author?.host = cluster.nodeName }
         }
-        let question = PeerQuestion.control(try request.encoded())
+        let peerRequest = PeerRequest.control(try request.encoded())
         let octets: [UInt8]
         do {
             octets = try await cluster.ask(
-                leader, question.octets,
-                within: patience ?? (call.isLong ? Self.longPatience : Self.patience))
+                leader, peerRequest.octets,
+                within: timeout ?? (call.isLong ? Self.longTimeout : Self.timeout))
         } catch {
             throw .unknownOutcome(
                 "the leader did not answer: \(error)",

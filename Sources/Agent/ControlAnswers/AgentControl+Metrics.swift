@@ -98,7 +98,7 @@ extension AgentControl {
                 "Record sets that are not known to be up to date at "
                     + "the provider.", .gauge
             ) {
-                Double(view.owed[$0.name] ?? 0)
+                Double(view.pendingWrites[$0.name] ?? 0)
             },
             family("pipam_provider_conflicts", "Record sets in conflict with others'.", .gauge) {
                 Double($0.count(.conflict))
@@ -256,8 +256,8 @@ extension AgentControl {
                 samples: samples(
                     "outcome",
                     [
-                        (.notice, "sent"), (.noticeHeard, "heard"), (.noticeLost, "lost"),
-                        (.noticeRefused, "refused"),
+                        (.notify, "sent"), (.notifyHeard, "heard"), (.notifyLost, "lost"),
+                        (.notifyRefused, "refused"),
                     ])),
             MetricFamily(
                 "pipam_dns_secondary_serial",

@@ -38,7 +38,7 @@ extension AgentControl {
     /// Collects what status and health need from the state.
     func stateView(_ parts: PartStatus.Values) async -> StateView {
         let lead = await stateStore.lead
-        let isSettled = lead.leader != nil && .now > lead.since + Self.reportPatience
+        let isSettled = lead.leader != nil && .now > lead.since + Self.reportTimeout
         let node = cluster?.identity.node
         let now = WallClock.nowSeconds()
         return await stateStore.read { state in
@@ -49,7 +49,7 @@ extension AgentControl {
     }
 
     /// Within this time after a change of the leader, every voter has reported its time.
-    private static let reportPatience = Duration.seconds(30)
+    private static let reportTimeout = Duration.seconds(30)
 
     /// This node is a witness: it reads no guests and answers no DNS.
     var isWitness: Bool { cluster?.configuration.cluster.role == .witness }

@@ -36,7 +36,7 @@ extension TopologyAnswer.Host {
             links: links?.links.map(TopologyAnswer.Link.init) ?? [],
             interfaces: guests.sorted { $0.id < $1.id }.flatMap { guest in
                 let drifts = Dictionary(guest.networkDrift(on: links).map { ($0, $1) }) { $1 }
-                return guest.interfaces.filter { !$0.isOtherCard }.map { interface in
+                return guest.interfaces.filter { !$0.isOtherNIC }.map { interface in
                     TopologyAnswer.Interface(interface, of: guest, drifts[interface.key])
                 }
             })
@@ -47,7 +47,7 @@ extension TopologyAnswer.Link {
     fileprivate init(_ link: HostLink) {
         let (type, number): (TopologyAnswer.LinkType, UInt32?) =
             switch link.kind {
-            case .card: (.card, nil)
+            case .nic: (.card, nil)
             case .bridge(let hasVLANs): (hasVLANs ? .vlanBridge : .bridge, nil)
             case .bond: (.bond, nil)
             case .vlan(let id): (.vlan, UInt32(id.number))

@@ -132,7 +132,7 @@ private struct RecordLister {
             let isStatic = given.contains(octets)
             let note = isStatic ? state.staticNote(of: place) : nil
             let isProvisioned = !isStatic && provisioned.contains(octets)
-            let wish = isProvisioned ? state.provisionNote(of: set.key) : nil
+            let provisionNote = isProvisioned ? state.provisionNote(of: set.key) : nil
             let guest = isStatic || isProvisioned ? nil : guest
             return RecordItem(
                 zone: zone.apex.description, name: set.key.owner.description,
@@ -140,8 +140,9 @@ private struct RecordLister {
                 guest: guest,
                 origin: isStatic ? .static : isProvisioned ? .provisioned : nil,
                 comment: note.flatMap { $0.comment.isEmpty ? nil : $0.comment },
-                version: note?.version, since: note?.seconds ?? wish?.sinceSeconds,
-                requester: wish?.requester, mac: wish?.mac?.description, providers: states)
+                version: note?.version, since: note?.seconds ?? provisionNote?.sinceSeconds,
+                requester: provisionNote?.requester, mac: provisionNote?.mac?.description,
+                providers: states)
         }
     }
 }

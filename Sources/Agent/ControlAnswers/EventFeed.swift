@@ -27,7 +27,7 @@ package struct EventFeed: Sendable {
     }
 
     /// Records applied commands.
-    package func take(_ commands: [StateStore.AppliedCommand]) {
+    package func record(_ commands: [StateStore.AppliedCommand]) {
         for command in commands {
             for (message, guest) in Self.sentences(command.body) {
                 events.append(
@@ -95,7 +95,8 @@ package struct EventFeed: Sendable {
         case .advance: [("expired entries were handled", nil)]
         case .recordWrites(let report):
             [("up to date at \(report.provider): \(sets(report.done.count))", nil)]
-        case .owe(let provider, let keys): [("pending at \(provider): \(sets(keys.count))", nil)]
+        case .markPending(let provider, let keys):
+            [("pending at \(provider): \(sets(keys.count))", nil)]
         case .approve(let provider, let zone): [("\(zone) at \(provider) approved", nil)]
         case .releaseBrake(.zones): [("the brake in our own zones released", nil)]
         case .releaseBrake(.provider(let name, let zone)):
@@ -114,7 +115,7 @@ package struct EventFeed: Sendable {
         case .keepSecret(let offer): [("secret \(offer.id) made", nil)]
         case .shareSecret(let offer):
             [("secret \(offer.id) shared with \(Wording.count(offer.copies.count, "member"))", nil)]
-        case .oweGuests(let server, let ids):
+        case .markGuestsPending(let server, let ids):
             [("pending at \(server): \(Wording.count(ids.count, "guest"))", nil)]
         case .recordGuests(let report):
             [("up to date at \(report.server): \(Wording.count(report.done.count, "guest"))", nil)]
@@ -195,15 +196,15 @@ extension ZoneChange {
 
 extension EventFeed {
     /// Records the result of a request, with the provider's status before and after it.
-    package func take(
+    package func record(
         _ report: PublishingReport, _ request: PublishingRequest, before: ProviderStatus?,
         after: ProviderStatus?
     ) {
-        for zone in report.zones { take(zone, request, provider: report.provider) }
+        for zone in report.zones { record(zone, request, provider: report.provider) }
         logConflicts(before, after, report.provider)
     }
 
-    private func take(
+    private func record(
         _ zone: PublishingReport.ZoneReport, _ request: PublishingRequest, provider: String
     ) {
         guard zone.stepCount + zone.heldCount + zone.conflictCount > 0 else { return }
@@ -266,8 +267,8 @@ extension Command.Body {
     /// Describes commands about provisioned hosts and allocations.
     fileprivate var provisioningText: String {
         switch self {
-        case .provisionRecord(let wish):
-            "\(wish.requester) \(wish.data == nil ? "removed" : "made") \(wish.key)"
+        case .provisionRecord(let provision):
+            "\(provision.requester) \(provision.data == nil ? "removed" : "made") \(provision.key)"
         case .reserveAddress(let reservation, _):
             "\(reservation.address) reserved for \(reservation.key)"
         case .freeAddress(let end): "reservations of \(end.pool) ended"

@@ -9,7 +9,7 @@ import Zones
 struct RecordView {
     struct Provider {
         let name: String
-        let owed: [RecordSetKey: UInt64]
+        let pending: [RecordSetKey: UInt64]
         let status: ProviderStatus?
         /// The record sets that the provider should have; `nil` for all.
         var wanted: Set<RecordSetKey>?
@@ -28,7 +28,7 @@ struct RecordView {
                 return EntryState(
                     provider: provider.name, state: open.state, reason: open.reason)
             }
-            guard provider.owed[key] != nil else {
+            guard provider.pending[key] != nil else {
                 guard provider.wanted?.contains(key) ?? true else { return nil }
                 return EntryState(provider: provider.name, state: .inStep)
             }
@@ -83,7 +83,8 @@ extension AgentControl {
             providers: state.providers.keys.sorted().map { name in
                 let hasView = state.settings.providers[name]?.view != nil
                 return RecordView.Provider(
-                    name: name, owed: state.providers[name]?.owed ?? [:], status: statuses[name],
+                    name: name, pending: state.providers[name]?.pending ?? [:],
+                    status: statuses[name],
                     wanted: hasView ? Set(state.wantedSets(for: name).keys) : nil)
             }, isPaused: state.isPublishingPaused, hostsOwn: state.zones.hostsOwnSets)
     }

@@ -18,7 +18,7 @@ struct StateView: Sendable {
     /// Whether a domain was chosen for guests' names.
     let hasDomain: Bool
     /// How many entries are owed to each provider.
-    let owed: [String: Int]
+    let pendingWrites: [String: Int]
     /// How many of those can be written without a person, as far as is known.
     let pending: [String: Int]
     /// For each provider, its zones that were approved or written to and belong to none of our
@@ -42,8 +42,8 @@ struct StateView: Sendable {
         hasDomain = !state.settings.naming.mappings.isEmpty
         let providers = state.providers
         let ledgers = state.guestLedgers
-        owed = statuses.keys.reduce(into: [:]) {
-            $0[$1] = (providers[$1]?.owed.count ?? 0) + (ledgers[$1]?.owed.count ?? 0)
+        pendingWrites = statuses.keys.reduce(into: [:]) {
+            $0[$1] = (providers[$1]?.pending.count ?? 0) + (ledgers[$1]?.pending.count ?? 0)
         }
         var former: [String: Set<String>] = [:]
         for name in statuses.keys {
@@ -58,9 +58,9 @@ struct StateView: Sendable {
             if let ledger = ledgers[provider.name] {
                 // An open entry belongs to an object, but guests are owed.
                 let open = Set(provider.openObjects.values.compactMap(\.guest))
-                return ledger.owed.keys.count { !open.contains($0) }
+                return ledger.pending.keys.count { !open.contains($0) }
             }
-            return providers[provider.name]?.owed.keys.count { provider.open[$0] == nil } ?? 0
+            return providers[provider.name]?.pending.keys.count { provider.open[$0] == nil } ?? 0
         }
         braked = state.zones.held.map {
             ($0.apex.description, $0.reason.description, $0.sets.count)

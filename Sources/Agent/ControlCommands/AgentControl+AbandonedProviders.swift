@@ -13,7 +13,7 @@ import ZonePublishing
 extension AgentControl {
     /// Removes our records at such a provider, or forgets that there are some. Publishing to other
     /// providers need not be paused for it.
-    func takeAway(
+    func removePublished(
         _ request: CleanRequest, fromAbandoned name: String
     ) async throws(ControlError) -> CleanAnswer {
         let (ledger, known, cluster, interim) = await stateStore.read { state in

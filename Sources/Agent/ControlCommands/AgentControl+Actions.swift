@@ -143,12 +143,13 @@ extension AgentControl {
         try await onLeader(try .clean(request)) { () throws(ControlError) in
             guard let name = request.provider,
                 !reconcilers.current.contains(where: { $0.name == name })
-            else { return try await takeAway(request) }
-            return try await takeAway(request, fromAbandoned: name)
+            else { return try await removePublished(request) }
+            return try await removePublished(request, fromAbandoned: name)
         }
     }
 
-    private func takeAway(_ request: CleanRequest) async throws(ControlError) -> CleanAnswer {
+    private func removePublished(_ request: CleanRequest) async throws(ControlError) -> CleanAnswer
+    {
         guard !request.forget else {
             throw .invalid(
                 "--forget needs --provider with a provider that is no longer in the "

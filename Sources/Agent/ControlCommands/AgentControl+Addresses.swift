@@ -71,21 +71,21 @@ extension AgentControl {
     }
 
     /// Members of an earlier version stop at a field that they do not know.
-    func requireAddressTable(for wish: String) async throws(ControlError) {
+    func requireAddressTable(for feature: String) async throws(ControlError) {
         guard await !stateStore.read(\.rules.sharesAddressTable) else { return }
         throw .unavailable(
             """
-            \(wish) needs a newer version of pipam on every host (level 3), and a member runs an \
-            earlier version
+            \(feature) needs a newer version of pipam on every host (level 3), and a member runs \
+            an earlier version
             """,
             remedy: "upgrade all hosts; pipamctl cluster members shows their versions")
     }
 
     /// The same for level 4.
-    func requireLatestLevel(for wish: String) async throws(ControlError) {
+    func require(_ feature: String) async throws(ControlError) {
         guard await !stateStore.read(\.rules.tiesClaimsToGuests) else { return }
         throw .unavailable(
-            "\(wish) has to wait for the upgrade: it needs version 0.4.0 on every host",
+            "\(feature) has to wait for the upgrade: it needs version 0.4.0 on every host",
             remedy: "upgrade the hosts that pipamctl cluster members shows with an older one")
     }
 
@@ -208,7 +208,7 @@ extension AgentControl {
             throw Self.invalid("key", text)
         }
         if isID {
-            try await requireLatestLevel(for: "a claim with an id")
+            try await require("a claim with an id")
             return .id(text)
         }
         guard let owner = try await owner(named: user) else {

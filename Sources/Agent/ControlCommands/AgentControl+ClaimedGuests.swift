@@ -12,7 +12,7 @@ extension AgentControl {
         of request: AddressClaimRequest
     ) async throws(ControlError) -> ClaimedGuest? {
         guard request.name != nil || request.vmid != nil else { return nil }
-        try await requireLatestLevel(for: "a claim for a certain guest")
+        try await require("a claim for a certain guest")
         return ClaimedGuest(vmid: request.vmid, name: request.name)
     }
 
@@ -127,7 +127,7 @@ extension Guest {
     /// Its address in a network: one in use before one that is only configured, a configured one
     /// before others, then the lowest.
     fileprivate func mainAddress(in pool: ClaimPool) -> IPAddress? {
-        let own = interfaces.filter { $0.routingDomain == pool.routingDomain && !$0.isOtherCard }
+        let own = interfaces.filter { $0.routingDomain == pool.routingDomain && !$0.isOtherNIC }
         let ranked = own.flatMap { interface in
             interface.addresses.filter { found in
                 pool.subnet.contains(found.address.address) && found.deviceMAC == nil

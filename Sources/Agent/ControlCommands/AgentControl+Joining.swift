@@ -92,7 +92,7 @@ extension AgentControl {
     private func membership(
         of node: NodeID, _ cluster: ClusterRuntime
     ) async throws -> ClusterStatusAnswer.Membership {
-        let deadline = ContinuousClock.now + Self.joinPatience
+        let deadline = ContinuousClock.now + Self.joinTimeout
         while ContinuousClock.now < deadline {
             if await stateStore.read({ $0.members[node] != nil }) { return .member }
             switch cluster.joinReply?.state {
@@ -109,9 +109,9 @@ extension AgentControl {
     }
 
     /// A node normally becomes a member within seconds.
-    private static let joinPatience = Duration.seconds(10)
+    private static let joinTimeout = Duration.seconds(10)
     /// Longer than a member waits until root has signed the certificate.
-    private static let answerPatience = Duration.seconds(25)
+    private static let answerTimeout = Duration.seconds(25)
 
     private func enrol(
         _ cluster: ClusterRuntime, _ token: JoinToken, at address: String?
@@ -127,11 +127,11 @@ extension AgentControl {
             open = (token.text, pending)
             return pending
         }
-        let question = PeerQuestion.enrolment(pending.question).octets
+        let peerRequest = PeerRequest.enrolment(pending.peerRequest).octets
         let octets = try await PeerJoin.ask(
             addresses: address.map { [$0] } ?? token.addresses.map(\.text),
-            authority: token.authority, within: Self.answerPatience
-        ) { _ in question }
+            ca: token.ca, within: Self.answerTimeout
+        ) { _ in peerRequest }
         if case .refused(let reason, isTransient: true) = EnrolmentAnswer(octets: octets) {
             throw ControlError.unavailable(
                 reason, remedy: "then run pipamctl cluster join here again, with the same token")

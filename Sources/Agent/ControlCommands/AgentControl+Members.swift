@@ -12,7 +12,7 @@ import Threads
 /// Changes of the members and of the leader.
 extension AgentControl {
     /// How long voters have to answer a new leader, before it refuses a removal for lack of them.
-    private static let removalPatience = Duration.seconds(5)
+    private static let removalTimeout = Duration.seconds(5)
     private static let leadLost = ControlError.unavailable(
         "this host is no longer the leader",
         remedy: "try again; if no majority is left, pipamctl status says what to do")
@@ -194,7 +194,7 @@ extension AgentControl {
             isForced || remaining(status.activeVoters) > remaining(status.configuration.voters) / 2
         }
         let status = await membership.host.currentStatus(
-            patience: Self.removalPatience, hasHeardEnough: isAllowed)
+            timeout: Self.removalTimeout, hasHeardEnough: isAllowed)
         guard let status, let id = ReplicaID(member.replica) else {
             throw .unavailable("the cluster's log is not open", remedy: "try again")
         }

@@ -206,12 +206,12 @@ extension PublishingReport {
                     provider: provider, zone: "-", isNewlyApproved: false, done: 0, left: 0,
                     problem: failure.reason,
                     remedy: failure.remedy.isEmpty ? nil : failure.remedy))
-        } else if isWhole, !homeless.isEmpty {
+        } else if isWhole, !withoutZone.isEmpty {
             applied.append(
                 ApplyAnswer.AppliedZone(
                     provider: provider, zone: "-", isNewlyApproved: false, done: 0,
-                    left: homeless.count,
-                    problem: "the provider has no zone for \(homeless.count) of pipam's records",
+                    left: withoutZone.count,
+                    problem: "the provider has no zone for \(withoutZone.count) of pipam's records",
                     remedy: "see pipamctl conflicts"))
         }
         return applied
@@ -253,16 +253,16 @@ extension PublishingReport {
                 problem: zone.obstacle?.description
                     ?? (zone.plan == nil ? failure?.description : nil),
                 warnings: zone.warnings.map(\.description))
-        } + homelessPlans
+        } + plansWithoutZone
     }
 
     /// A plan under the name `-` for record sets without a zone.
-    private var homelessPlans: [ZonePlan] {
-        guard !homeless.isEmpty || (failure != nil && zones.isEmpty) else { return [] }
+    private var plansWithoutZone: [ZonePlan] {
+        guard !withoutZone.isEmpty || (failure != nil && zones.isEmpty) else { return [] }
         return [
             ZonePlan(
                 provider: provider, zone: "-", isApproved: false,
-                conflicts: homeless.sorted { $0.key < $1.key }.map { key, reason in
+                conflicts: withoutZone.sorted { $0.key < $1.key }.map { key, reason in
                     Conflict(
                         provider: provider, zone: "-", name: key.owner.description,
                         type: key.type.description, reason: reason, isAdoptable: false)
@@ -304,13 +304,13 @@ extension PublishingReport {
                             + "--approve"))
             }
         }
-        let zoneless = homeless.sorted { $0.key < $1.key }.prefix(Self.shownHomeless)
+        let zoneless = withoutZone.sorted { $0.key < $1.key }.prefix(Self.shownWithoutZone)
         return problems.map { ReportedProblem($0) }
             + zoneless.map { ReportedProblem(conflict: $0.value, of: "\($0.key)", at: provider) }
     }
 
     /// How many record sets without a zone are listed.
-    private static var shownHomeless: Int { 20 }
+    private static var shownWithoutZone: Int { 20 }
 }
 
 extension ZonePlan.Group {

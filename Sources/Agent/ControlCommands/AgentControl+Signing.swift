@@ -12,7 +12,7 @@ import Zones
 extension AgentControl {
     /// How often a change is tried again because the leader changed the keys meanwhile.
     private static let attempts = 3
-    private static let secretPatience = Duration.seconds(15)
+    private static let secretTimeout = Duration.seconds(15)
 
     package func signing(of zone: String?) async throws(ControlError) -> SigningListAnswer {
         guard await stateStore.lead.leader != nil else { return try await ownSigning(of: zone) }
@@ -285,7 +285,7 @@ extension AgentControl {
     /// the cluster, and each new host gets it some seconds after it joined. A key that only one
     /// host can decrypt would be lost with that host.
     private func waitForSecret() async throws(ControlError) {
-        let end = ContinuousClock.now + Self.secretPatience
+        let end = ContinuousClock.now + Self.secretTimeout
         while true {
             let spread = await stateStore.read { SecretHolders($0) }
             let isKnown = signing.keys.secrets.current != nil

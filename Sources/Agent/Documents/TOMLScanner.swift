@@ -58,7 +58,7 @@ struct TOMLScanner {
     private mutating func header() throws(DocumentError) -> [Step] {
         let startLine = line
         advance()
-        let isList = take(UInt8(ascii: "["))
+        let isList = consume(UInt8(ascii: "["))
         let parts = try dottedKey()
         try expect("]")
         if isList { try expect("]") }
@@ -142,13 +142,13 @@ struct TOMLScanner {
         var index = 0
         while true {
             skipBlanks(withNewlines: true)
-            if take(UInt8(ascii: "]")) { return }
+            if consume(UInt8(ascii: "]")) { return }
             let elementPath = path + [.index(index)]
             note(elementPath, line)
             try value(at: elementPath, depth: depth)
             index += 1
             skipBlanks(withNewlines: true)
-            if take(UInt8(ascii: "]")) { return }
+            if consume(UInt8(ascii: "]")) { return }
             try expect(",")
         }
     }
@@ -156,11 +156,11 @@ struct TOMLScanner {
     private mutating func inlineTable(at path: [Step], depth: Int) throws(DocumentError) {
         advance()
         skipBlanks()
-        if take(UInt8(ascii: "}")) { return }
+        if consume(UInt8(ascii: "}")) { return }
         while true {
             try assignment(in: path, depth: depth)
             skipBlanks()
-            if take(UInt8(ascii: "}")) { return }
+            if consume(UInt8(ascii: "}")) { return }
             try expect(",")
             skipBlanks()
         }
@@ -202,7 +202,7 @@ struct TOMLScanner {
             guard parts.count <= Self.maximumKeyParts else {
                 throw failure("a key of more than \(Self.maximumKeyParts) parts")
             }
-        } while take(UInt8(ascii: "."))
+        } while consume(UInt8(ascii: "."))
         return parts
     }
 
@@ -301,14 +301,14 @@ struct TOMLScanner {
         }
     }
 
-    private mutating func take(_ byte: UInt8) -> Bool {
+    private mutating func consume(_ byte: UInt8) -> Bool {
         guard peek == byte else { return false }
         advance()
         return true
     }
 
     private mutating func expect(_ character: Unicode.Scalar) throws(DocumentError) {
-        guard take(UInt8(ascii: character)) else {
+        guard consume(UInt8(ascii: character)) else {
             throw failure("'\(character)' is missing")
         }
     }

@@ -19,7 +19,7 @@ struct FindingReporter {
     /// Compares the findings of these guests, and of all that had some before, with the last ones.
     /// Findings that need no action, such as link-local addresses or guests that are not meant to
     /// be published, are only in `pipam output`.
-    mutating func report(on stateStore: StateStore, lookingAt ids: Set<GuestID>) async {
+    mutating func report(on stateStore: StateStore, checking ids: Set<GuestID>) async {
         let all = ids.union(known.keys).sorted()
         for start in stride(from: 0, to: all.count, by: Self.portionGuests) {
             let portion = all[start..<min(start + Self.portionGuests, all.count)]
@@ -56,7 +56,7 @@ extension Withholding {
         case .notRoutable, .selfAssigned, .tunnel, .skipped, .notAttached, .notPrimary, .notInUse,
             .notReported, .virtualRouter, .hostRoute, .movesAbout, .maturing, .onePerPrefix,
             .noMapping, .template, .ignored, .leftOut, .inTransition, .stopped, .destroyed,
-            .noAddress, .hidden, .otherCardUnmapped, .otherCardBesideOwn, .rewritten,
+            .noAddress, .hidden, .otherNICUnmapped, .otherNICBesideOwn, .rewritten,
             .unnamedNetwork, .givenUp, .heardInVain, .overridden:
             false
         }

@@ -26,10 +26,10 @@ package enum ProcessMemory {
 struct MemoryReclaimer {
     /// Changes of more guests are a burst. During a burst the next collection needs the memory
     /// again, so it is returned only after so many of them.
-    private static let burst = (guests: 64, looks: 16)
+    private static let burst = (guests: 64, polls: 16)
 
     private var isAtRest = false
-    private var looksInBurst = 0
+    private var pollsInBurst = 0
 
     /// Called after a collection. A full one reads a long list, which fragments the memory whatever
     /// it found.
@@ -38,8 +38,8 @@ struct MemoryReclaimer {
     mutating func collected(inFull isFull: Bool, changed: Int) {
         if changed > 0 {
             isAtRest = false
-            looksInBurst = changed > Self.burst.guests ? looksInBurst + 1 : 0
-            if looksInBurst % Self.burst.looks == 0 { ProcessMemory.trim() }
+            pollsInBurst = changed > Self.burst.guests ? pollsInBurst + 1 : 0
+            if pollsInBurst % Self.burst.polls == 0 { ProcessMemory.trim() }
         } else if isFull {
             if isAtRest { ProcessMemory.trim() } else { ProcessMemory.settle() }
             isAtRest = true

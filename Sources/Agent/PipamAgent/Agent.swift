@@ -129,8 +129,8 @@ package struct Agent: Sendable {
                     ActivityService(
                         isReady: { await cluster.isReady() }, first: { await firstActivity() },
                         replacements: replacements.stream),
-                    SigningDuty(stateStore: stateStore, signing: signing, logger: logger),
-                    AllocationDuty(
+                    SigningService(stateStore: stateStore, signing: signing, logger: logger),
+                    AllocationService(
                         stateStore: stateStore, servers: addressServers, changed: claimsEnded,
                         logger: logger),
                     zoneGuard,
@@ -174,7 +174,7 @@ package struct Agent: Sendable {
     }
 
     /// Much longer than the longest `cluster.heartbeat_interval`.
-    private static let replicaPatience = Duration.seconds(20)
+    private static let replicaTimeout = Duration.seconds(20)
 
     private var readiness: ReadinessService? {
         let (cluster, control) = (cluster, control)
@@ -186,7 +186,7 @@ package struct Agent: Sendable {
                     // may wait for its disk as long as it takes, since DNS is answered meanwhile.
                     _ = await cluster.stateStore.read(\.index)
                     while !Task.isCancelled,
-                        cluster.current?.host.hangs(after: Self.replicaPatience) ?? false
+                        cluster.current?.host.isStalled(longerThan: Self.replicaTimeout) ?? false
                     {
                         await Task.pause(for: .seconds(1))
                     }
@@ -241,7 +241,7 @@ package struct Agent: Sendable {
             wakePublishing()
             problemsChanged.send()
         }
-        handlers.listRead = { requests.take($0) }
+        handlers.listRead = { requests.record($0) }
         handlers.answerForwarded = { [control] in await control.answerForwarded($0) }
         handlers.handsOverVote = { files.loaded.configuration.handsOverVote }
         handlers.providers = { files.loaded.providers }
@@ -254,7 +254,7 @@ package struct Agent: Sendable {
 
     /// Passes applied commands to the parts that follow them.
     private func follow(_ applied: StateStore.AppliedChanges) {
-        feed.take(applied.commands)
+        feed.record(applied.commands)
         for command in applied.commands {
             logger.log(command.changes)
             signing.results.count(command.body)
@@ -317,13 +317,13 @@ package struct Agent: Sendable {
         return Activity(
             watch: watch, hostWatch: hostWatch,
             otherHosts: otherHosts(loaded.configuration, proposer, at: hostWatch.expectedPath),
-            reviewGuests: { [cluster] in await proposer.run { await cluster.watchDuty() } },
+            reviewGuests: { [cluster] in await proposer.run { await cluster.watchAssignment() } },
             watchDevices: { await devices.run(listens: loaded.configuration.hearsDevices) },
             hosts: MemberHosts(stateStore: stateStore, logger: logger),
             publishing: try publishingLoops(
                 loaded.configuration, cluster: markingCluster, interim: interim),
             addressServers: try loaded.configuration.makeAddressServers(cluster: markingCluster),
-            followSettings: { await files.run { try await take($0) } })
+            followSettings: { await files.run { try await adopt($0) } })
     }
 
     /// From now on, the control API uses this activity's providers.
@@ -349,19 +349,19 @@ package struct Agent: Sendable {
         guard configuration.proxmox.urls.isEmpty, let path else { return nil }
         return OtherHostsWatch(
             path: path, view: host, proposer: proposer,
-            stateStore: stateStore, duty: { [cluster] in await cluster.watchDuty() },
+            stateStore: stateStore, assignment: { [cluster] in await cluster.watchAssignment() },
             logger: logger)
     }
 
     private func watch(
         for loaded: ConfigurationFile.Loaded, cluster id: ClusterID, _ proposer: GuestProposer
     ) throws -> ClusterWatch {
-        try loaded.configuration.proxmox.checkAuthority()
+        try loaded.configuration.proxmox.checkCA()
         return ClusterWatch(
             source: try loaded.makeSource(cluster: id), stateStore: stateStore,
             proposer: proposer, configuration: loaded.configuration,
             fallbackHosts: Self.fallbackHosts(loaded.configuration), requests: requests, host: host,
-            duty: { [cluster] in await cluster.watchDuty() },
+            assignment: { [cluster] in await cluster.watchAssignment() },
             notifier: ListNotifier { [cluster] in await cluster.send($0, to: $1) }, parts: parts,
             logger: logger)
     }
@@ -378,14 +378,14 @@ package struct Agent: Sendable {
     private func reload(isAskedFor: Bool) async throws {
         await FileCopies.awaitSharedSettings(at: files.loaded.shared?.file.path)
         let new = try ConfigurationFile.load(path: path, environment: environment)
-        try await take(new, isAskedFor: isAskedFor)
+        try await adopt(new, isAskedFor: isAskedFor)
     }
 
     /// Puts a new configuration into force. Throws, and keeps the old one, if it cannot be used.
     ///
     /// - `isAskedFor`: by a person. Otherwise the restart that a change needs may be on its way, as
     ///   it is during `pipamctl setup`.
-    private func take(_ new: ConfigurationFile.Loaded, isAskedFor: Bool = false) async throws {
+    private func adopt(_ new: ConfigurationFile.Loaded, isAskedFor: Bool = false) async throws {
         try ClusterChangeWatch(cluster: cluster).check()
         _ = try ClusterSettings(new.configuration).resolvedZones()
         Self.log(new, to: logger)
@@ -470,7 +470,7 @@ extension Agent {
         _ configuration: Configuration, cluster: ClusterID, interim: ClusterID?
     ) throws -> [ReconcilerLoop] {
         let reconcilers = try configuration.makeReconcilers(
-            cluster: cluster, interim: interim, stateStore: stateStore, tell: recordOutcome)
+            cluster: cluster, interim: interim, stateStore: stateStore, onReport: recordOutcome)
         return reconcilers.map { reconciler, schedule in
             ReconcilerLoop(
                 reconciler: reconciler, schedule: schedule, signal: Signal(),
@@ -482,8 +482,9 @@ extension Agent {
     private func recordOutcome(_ report: PublishingReport, _ request: PublishingRequest) {
         let now = WallClock.nowSeconds()
         let before = parts.current.providers[report.provider]
-        parts.update { $0.providers[report.provider]?.take(report, for: request, atSeconds: now) }
-        feed.take(report, request, before: before, after: parts.current.providers[report.provider])
+        parts.update { $0.providers[report.provider]?.record(report, for: request, atSeconds: now) }
+        feed.record(
+            report, request, before: before, after: parts.current.providers[report.provider])
         problemsChanged.send()
     }
 }

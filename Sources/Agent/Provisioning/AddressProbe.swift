@@ -8,16 +8,16 @@ import Threads
 /// host's own networks a known hardware address, which no firewall hides.
 package enum AddressProbe {
     /// The same time that Foreman's own Smart Proxy waits.
-    private static let patience = Duration.seconds(1)
+    private static let timeout = Duration.seconds(1)
     /// How often the sockets are checked: waiting for both at once would block a thread.
     private static let interval = Duration.milliseconds(20)
     /// TCP's echo service (RFC 862). Hardly any host runs it, but a refusal is an answer too.
     private static let port: UInt16 = 7
 
-    /// Whether a device answers within `patience`.
+    /// Whether a device answers within `timeout`.
     package static func isAnswering(_ address: IPAddress) async -> Bool {
         guard let attempt = Attempt(address, port: port) else { return false }
-        let end = ContinuousClock.now + patience
+        let end = ContinuousClock.now + timeout
         while ContinuousClock.now < end, !Task.isCancelled {
             if attempt.hasAnswer { return true }
             await Task.pause(for: interval)

@@ -16,10 +16,10 @@ struct BootServers {
     /// By name. A name that cannot be looked up for the moment keeps its last address.
     private(set) var addresses: [String: IPAddress] = [:]
     private var names: [String] = []
-    private var lookedAt = ContinuousClock.now
+    private var checkedAt = ContinuousClock.now
 
     /// How soon to look again; `nil` if there are no names.
-    var nextLook: Duration? {
+    var nextCheck: Duration? {
         names.isEmpty ? nil : problem == nil ? Self.life : Self.retryInterval
     }
 
@@ -36,8 +36,8 @@ struct BootServers {
         let given = Set(reservations.compactMap { $0.option("nextServer") })
         names = Array(given.filter { IPv4Address($0) == nil }.sorted().prefix(Self.limit))
         addresses = addresses.filter { given.contains($0.key) }
-        let isDue = .now - lookedAt >= Self.life
-        if isDue { lookedAt = .now }
+        let isDue = .now - checkedAt >= Self.life
+        if isDue { checkedAt = .now }
         for name in names where isDue || addresses[name] == nil {
             let own = await stateStore.read { state in
                 DomainName(name).flatMap { state.zones.set(RecordSetKey(owner: $0, type: .a)) }?

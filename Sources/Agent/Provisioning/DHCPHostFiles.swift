@@ -61,7 +61,7 @@ package struct DHCPHostFiles: Service {
                     if let optionsDirectory { try writeOptions(lines, in: optionsDirectory) }
                     let due = try writeHosts(lines, &schedule)
                     pause = due.map { .seconds($0) } ?? Self.restInterval
-                    pause = min(pause, servers.nextLook ?? pause)
+                    pause = min(pause, servers.nextCheck ?? pause)
                     report(servers.problem)
                 } catch {
                     // The files may have changed partly, so they are read again.

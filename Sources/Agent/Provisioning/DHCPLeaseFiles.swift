@@ -16,7 +16,7 @@ package final class DHCPLeaseFiles: Sendable {
     /// Room for about a hundred thousand leases.
     private static let maximumOctets = 8 << 20
     /// The files are read at most this often.
-    private static let patience = Duration.milliseconds(500)
+    private static let timeout = Duration.milliseconds(500)
 
     private let paths: [String]
     private let state = Mutex(State())
@@ -31,7 +31,7 @@ package final class DHCPLeaseFiles: Sendable {
         guard !paths.isEmpty else { return [] }
         let now = WallClock.nowSeconds()
         return state.withLock { state in
-            if state.readAt.map({ .now - $0 > Self.patience }) ?? true {
+            if state.readAt.map({ .now - $0 > Self.timeout }) ?? true {
                 state.leases = paths.flatMap(Self.read)
                 state.readAt = .now
             }

@@ -67,10 +67,10 @@ struct SocketAddresses: ~Copyable {
 
     deinit { freeaddrinfo(list) }
 
-    /// Calls `look` with the first address.
-    func first<Value>(_ look: (UnsafePointer<sockaddr>, socklen_t) -> Value?) -> Value? {
+    /// Calls `body` with the first address.
+    func first<Value>(_ body: (UnsafePointer<sockaddr>, socklen_t) -> Value?) -> Value? {
         guard let address = list.pointee.ai_addr else { return nil }
-        return look(address, list.pointee.ai_addrlen)
+        return body(address, list.pointee.ai_addrlen)
     }
 
     /// All addresses as text, without ports.

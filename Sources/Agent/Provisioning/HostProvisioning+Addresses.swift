@@ -31,23 +31,23 @@ extension HostProvisioning {
 
     // MARK: Offers
 
-    package func offer(_ wish: AddressRequest) async throws(ProvisioningError) -> IPAddress? {
+    package func offer(_ request: AddressRequest) async throws(ProvisioningError) -> IPAddress? {
         let key: ClaimKey =
-            wish.mac.map { .mac($0) } ?? .token("offer \(UInt64.random(in: .min ... .max))")
-        let pool = wish.network.pool
+            request.mac.map { .mac($0) } ?? .token("offer \(UInt64.random(in: .min ... .max))")
+        let pool = request.network.pool
         let hasRanges = await stateStore.read { state in
             state.settings.networks.contains { $0.pool == pool && !$0.ranges.isEmpty }
         }
-        guard let range = wish.range else { return nil }
-        let excluded = await excluded(for: wish)
+        guard let range = request.range else { return nil }
+        let excluded = await excluded(for: request)
         let receipt: Receipt
         do throws(ClaimFailure) {
             receipt = try await claims.claim(probing: probe) {
                 ClaimRequest(
                     pool: pool, key: key,
-                    range: hasRanges && wish.from == nil && wish.to == nil ? nil : range,
+                    range: hasRanges && request.from == nil && request.to == nil ? nil : range,
                     excluded: excluded,
-                    strategy: wish.isLowest
+                    strategy: request.isLowest
                         ? .sequential : .random(seed: .random(in: .min ... .max)),
                     lifeSeconds: Self.offerSeconds, isOffer: true)
             }
@@ -87,17 +87,17 @@ extension HostProvisioning {
     }
 
     /// Addresses that must not be offered although nobody has claimed them: routers and leases.
-    private func excluded(for wish: AddressRequest) async -> [AddressRange] {
-        let network = wish.network.network
-        let near = Set(wish.network.routers + routers.current()).filter(network.contains)
-        let leased = leases.current().filter { $0.mac != wish.mac }.map(\.address)
+    private func excluded(for request: AddressRequest) async -> [AddressRange] {
+        let network = request.network.network
+        let near = Set(request.network.routers + routers.current()).filter(network.contains)
+        let leased = leases.current().filter { $0.mac != request.mac }.map(\.address)
             .filter(network.contains)
-        let isOpen = near.isEmpty && wish.from == nil && wish.to == nil
+        let isOpen = near.isEmpty && request.from == nil && request.to == nil
         let ends = await stateStore.read {
-            $0.knownNetwork(wish.network.pool).network.likelyGateways
+            $0.knownNetwork(request.network.pool).network.likelyGateways
         }
         let ranges = AddressRange.joining(
-            near.union(leased).union(isOpen && wish.network.range == nil ? ends : []))
+            near.union(leased).union(isOpen && request.network.range == nil ? ends : []))
         return Array(ranges.prefix(ClaimRequest.excludedLimit))
     }
 
@@ -202,7 +202,7 @@ extension HostProvisioning {
     ) async throws(ProvisioningError) {
         let scoped = ScopedAddress(address, in: network.routingDomain)
         let holder = await stateStore.read { $0.claim(on: scoped)?.key }
-        guard holder != .stranger(at: address), !isRouter(address, in: network) else {
+        guard holder != .foreignDevice(at: address), !isRouter(address, in: network) else {
             throw .taken("\(address)")
         }
         try await admit(address, for: Self.note(of: address), in: network)
@@ -210,7 +210,7 @@ extension HostProvisioning {
             .reserveAddress(
                 Reservation(
                     pool: network.pool, key: Self.note(of: address), address: address,
-                    requester: requester), takesOffer: true))
+                    requester: requester), acceptsOffer: true))
         if let refusal = outcome.refusal { throw Self.error(refusal) }
     }
 

@@ -38,7 +38,7 @@ package struct HostProvisioning: ProvisioningService {
     }
 
     /// How long to wait until a change is signed.
-    private static let patience = Duration.seconds(30)
+    private static let timeout = Duration.seconds(30)
 
     /// Submits a command, and waits until this node shows its effect.
     func submit(_ body: Command.Body) async throws(ProvisioningError) -> Outcome {
@@ -61,14 +61,14 @@ package struct HostProvisioning: ProvisioningService {
 
     /// Reads the state after everything that any node committed before the call.
     func read<Value: Sendable>(
-        _ look: @Sendable (borrowing ReplicatedState) -> Value
+        _ body: @Sendable (borrowing ReplicatedState) -> Value
     ) async throws(ProvisioningError) -> Value {
         do throws(StateStoreError) {
             try await stateStore.catchUp()
         } catch {
             throw .unavailable("\(error)")
         }
-        return await stateStore.read(look)
+        return await stateStore.read(body)
     }
 }
 
@@ -83,7 +83,7 @@ extension HostProvisioning {
         if let refusal = outcome.refusal { throw Self.error(refusal) }
         // A signed zone serves the record only after the leader has signed it. A guest's own set
         // goes first, until the guest has the new name or address.
-        let isSeen = await stateStore.wait(within: Self.patience) { state in
+        let isSeen = await stateStore.wait(within: Self.timeout) { state in
             state.zones.servedSet(key)?.data.contains(data) ?? false
                 || !(state.zones.set(key)?.data.contains(data) ?? true)
         }

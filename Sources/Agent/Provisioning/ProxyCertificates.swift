@@ -18,7 +18,7 @@ package final class ProxyCertificates: Service {
 
     private struct Content: Equatable {
         let identity: ServerCertificateFiles.Content
-        let authorities: [UInt8]
+        let caCertificates: [UInt8]
     }
 
     private static let interval = Duration.seconds(5)
@@ -26,7 +26,7 @@ package final class ProxyCertificates: Service {
     private static let handshakeTimeout = Duration.seconds(10)
 
     private let identity: ServerCertificateFiles
-    private let authorities: String
+    private let caCertificates: String
     private let report: @Sendable ((any Error)?) -> Void
     private let state = Mutex(State())
 
@@ -45,7 +45,7 @@ package final class ProxyCertificates: Service {
         report: @escaping @Sendable ((any Error)?) -> Void
     ) {
         identity = ServerCertificateFiles(certificate: files.certificate, key: files.key)
-        authorities = files.authorities
+        caCertificates = files.caCertificates
         self.report = report
     }
 
@@ -55,7 +55,7 @@ package final class ProxyCertificates: Service {
     ) throws(ServerCertificateFiles.Failure) -> ServerIdentity {
         let reader = ProxyCertificates(unread: files) { _ in }
         let content = Content(
-            identity: try reader.identity.read(), authorities: try reader.readAuthorities())
+            identity: try reader.identity.read(), caCertificates: try reader.readCAs())
         _ = try reader.makeContext(of: content)
         return try reader.identity.identity(of: content.identity)
     }
@@ -77,7 +77,7 @@ package final class ProxyCertificates: Service {
 
     private func reload() {
         do throws(ServerCertificateFiles.Failure) {
-            let content = Content(identity: try identity.read(), authorities: try readAuthorities())
+            let content = Content(identity: try identity.read(), caCertificates: try readCAs())
             guard state.withLock({ $0.content }) != content else { return report(nil) }
             let context = try makeContext(of: content)
             state.withLock { $0 = State(context: context, content: content) }
@@ -87,12 +87,12 @@ package final class ProxyCertificates: Service {
         }
     }
 
-    private func readAuthorities() throws(ServerCertificateFiles.Failure) -> [UInt8] {
+    private func readCAs() throws(ServerCertificateFiles.Failure) -> [UInt8] {
         do throws(FileContent.Failure) {
-            return try FileContent(path: authorities, maximumOctets: Self.maximumOctets).octets
+            return try FileContent(path: caCertificates, maximumOctets: Self.maximumOctets).octets
         } catch {
             throw .init(
-                "\(authorities): \(error.reason)",
+                "\(caCertificates): \(error.reason)",
                 remedy: "name the PEM file of the CA that issued Foreman's certificate")
         }
     }
@@ -102,14 +102,14 @@ package final class ProxyCertificates: Service {
     ) throws(ServerCertificateFiles.Failure) -> TLSContext {
         let shown = try identity.identity(of: content.identity)
         do throws(OpenSSLError) {
-            let chain = try Certificate.chain(in: content.authorities)
+            let chain = try Certificate.chain(in: content.caCertificates)
             guard !chain.isEmpty else {
                 throw .unusable(what: "CA", reason: "there is none in PEM form")
             }
-            return try shown.context(protocols: [ListenerTLS.httpProtocol], authorities: chain)
+            return try shown.context(protocols: [ListenerTLS.httpProtocol], caCertificates: chain)
         } catch {
             throw .init(
-                "\(authorities) holds no usable CA certificate: \(error.reason)",
+                "\(caCertificates) holds no usable CA certificate: \(error.reason)",
                 remedy: "name the PEM file of the CA that issued Foreman's certificate")
         }
     }

@@ -9,7 +9,7 @@ final class RecentRouters: Sendable {
         var readAt: ContinuousClock.Instant?
     }
 
-    private static let patience = Duration.seconds(5)
+    private static let timeout = Duration.seconds(5)
 
     private let read: @Sendable () -> [IPAddress]
     private let state = Mutex(State())
@@ -20,7 +20,7 @@ final class RecentRouters: Sendable {
 
     func current() -> [IPAddress] {
         state.withLock { state in
-            if state.readAt.map({ .now - $0 > Self.patience }) ?? true {
+            if state.readAt.map({ .now - $0 > Self.timeout }) ?? true {
                 state = State(routers: read(), readAt: .now)
             }
             return state.routers

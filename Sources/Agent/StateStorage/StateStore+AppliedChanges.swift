@@ -47,7 +47,7 @@ extension StateStore {
 
 extension StateStore.AppliedChanges {
     /// Adds the commands that were not refused.
-    mutating func take(
+    mutating func record(
         _ applied: Applied, held: @autoclosure () -> [DomainName: StateStore.HeldCount]
     ) {
         guard !applied.steps.isEmpty else { return }

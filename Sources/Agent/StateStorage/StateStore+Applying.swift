@@ -15,7 +15,7 @@ extension StateStore: StateMachine {
             switch entry.content {
             case .command(let octets):
                 let applied = try apply(octets, at: entry.index)
-                summary.take(applied, held: state.zones.heldCounts)
+                summary.record(applied, held: state.zones.heldCounts)
                 note(applied.changes.map(\.apex))
                 changes += applied.changes
                 actions += submissions.applied(applied, nowTicks: nowTicks)
@@ -24,7 +24,7 @@ extension StateStore: StateMachine {
                     context: tookEffect ? context : [], voters: now.voters.map(\.number),
                     learners: now.learners.map(\.number))
                 let effect = try state.apply(change, index: entry.index)
-                recorder?.take(change, effect, in: state)
+                recorder?.record(change, effect, in: state)
                 summary.changesMembers = true
             case .empty:
                 try state.skip(to: entry.index)
@@ -42,7 +42,7 @@ extension StateStore: StateMachine {
         let proposal = try Proposal(decoding: octets, cluster: state.cluster)
         let contexts = recorder?.contexts(of: proposal, at: index, in: state)
         let applied = try state.apply(proposal, index: index)
-        recorder?.take(applied, contexts, in: state)
+        recorder?.record(applied, contexts, in: state)
         return applied
     }
 
@@ -64,7 +64,7 @@ extension StateStore: StateMachine {
         alone.goOnAlone(as: node, replica: replica, serials: serials, atSeconds: seconds)
         if let own = state.members[node] {
             let lost = state.members.values.filter { $0.node != node }.sorted { $0.name < $1.name }
-            recorder?.take(
+            recorder?.record(
                 MembershipStep(
                     own, without: lost, index: alone.index, atSeconds: seconds, author: .current))
         }
@@ -77,7 +77,7 @@ extension StateStore: StateMachine {
         nextChunk: @escaping @Sendable () throws -> [UInt8]?
     ) throws {
         var reader = SnapshotReader()
-        while let chunk = try nextChunk() { try reader.take(chunk) }
+        while let chunk = try nextChunk() { try reader.append(chunk) }
         let before = Set(state.zones.zones.keys)
         state = try reader.finish()
         recorder?.restored(state, atSeconds: WallClock.nowSeconds())

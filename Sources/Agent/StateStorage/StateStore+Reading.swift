@@ -17,9 +17,9 @@ extension StateStore {
     }
 
     /// Waits until the state fulfils a condition and its zones are published. Returns `false` if
-    /// that takes longer than `patience`.
+    /// that takes longer than `timeout`.
     package func wait(
-        within patience: Duration,
+        within timeout: Duration,
         until isReached: @escaping @Sendable (borrowing ReplicatedState) -> Bool
     ) async -> Bool {
         if isReached(state) { return true }
@@ -34,7 +34,7 @@ extension StateStore {
             }
             group.addTask {
                 // Cancelled when the condition is fulfilled.
-                try? await Task.sleep(for: patience)
+                try? await Task.sleep(for: timeout)
                 return false
             }
             defer { group.cancelAll() }

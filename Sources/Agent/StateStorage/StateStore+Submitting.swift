@@ -66,7 +66,7 @@ extension StateStore {
         guard let log else { return false }
         guard log.lead.leader == nil else { return true }
         guard leadWaiters.count < Self.maximumReaders else { return false }
-        let ends = nowTicks + Self.leadPatience
+        let ends = nowTicks + Self.leaderTimeoutTicks
         ticking.send()
         return await withCheckedContinuation { leadWaiters.append((ends, $0)) }
     }

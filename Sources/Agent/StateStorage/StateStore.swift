@@ -66,7 +66,7 @@ package actor StateStore {
     /// that if the votes are split.
     private static let deadline: UInt64 = 60
     /// How many ticks a submission waits for a leader.
-    static let leadPatience: UInt64 = 30
+    static let leaderTimeoutTicks: UInt64 = 30
     /// The largest size of the commands in one submission, which has to fit in a log entry.
     package static let maximumOctets = 900 << 10
     /// How many callers may wait at a time; further ones fail.
@@ -119,9 +119,9 @@ package actor StateStore {
     /// Reads the state without copying it. While a copy existed, the next command would have to
     /// copy the whole state.
     package func read<Value: Sendable>(
-        _ look: @Sendable (borrowing ReplicatedState) throws -> Value
+        _ body: @Sendable (borrowing ReplicatedState) throws -> Value
     ) rethrows -> Value {
-        try look(state)
+        try body(state)
     }
 
     /// Sends submissions to the log, repeats lost ones, and gives up those that take too long,

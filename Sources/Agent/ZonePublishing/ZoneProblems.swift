@@ -77,8 +77,8 @@ extension ComparisonResults.ZoneResult {
         }
         let elsewhere = Problem(
             .zoneDiffersElsewhere, zone,
-            "differs on \(strangers.joined(separator: ", ")) from what most voters have, so "
+            "differs on \(divergentNodes.joined(separator: ", ")) from what most voters have, so "
                 + "secondaries get it from the others")
-        return [withheld, disputed, strangers.isEmpty ? nil : elsewhere].compactMap(\.self)
+        return [withheld, disputed, divergentNodes.isEmpty ? nil : elsewhere].compactMap(\.self)
     }
 }

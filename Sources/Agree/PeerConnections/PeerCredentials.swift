@@ -6,12 +6,12 @@ package struct PeerCredentials: Hashable, Sendable {
     package let chain: String
     package let key: String
     /// The trusted authorities: two while one replaces the other.
-    package let authorities: String
+    package let caCertificates: String
 
-    package init(chain: String, key: String, authorities: String) {
+    package init(chain: String, key: String, caCertificates: String) {
         self.chain = chain
         self.key = key
-        self.authorities = authorities
+        self.caCertificates = caCertificates
     }
 }
 
@@ -37,17 +37,17 @@ struct PeerTLS: Sendable {
     let credentials: PeerCredentials
     let client: TLSContext
     let server: TLSContext
-    private let authorities: [Certificate]
+    private let caCertificates: [Certificate]
 
     /// Throws if they do not belong together, or the certificate is not for `identity`.
     init(_ credentials: PeerCredentials, identity: String) throws(PeerError) {
         do throws(OpenSSLError) {
             var chain = try Certificate.chain(pem: credentials.chain)
-            let authorities = try Certificate.chain(pem: credentials.authorities)
+            let caCertificates = try Certificate.chain(pem: credentials.caCertificates)
             guard let leaf = chain.first, leaf.uris == [identity] else {
                 throw .unusable(what: "certificate", reason: "it was not issued for \(identity)")
             }
-            guard let issuer = authorities.first(where: { leaf.isIssued(by: $0) }) else {
+            guard let issuer = caCertificates.first(where: { leaf.isIssued(by: $0) }) else {
                 throw .unusable(
                     what: "certificate", reason: "none of the cluster's CAs has issued it")
             }
@@ -55,15 +55,15 @@ struct PeerTLS: Sendable {
             if !chain.contains(issuer) { chain.append(issuer) }
             let key = try PrivateKey(pem: credentials.key)
             client = try TLSContext(
-                role: .client, chain: chain, key: key, trust: .authorities(authorities),
+                role: .client, chain: chain, key: key, trust: .caCertificates(caCertificates),
                 protocols: [TLSProtocol(PeerProtocol.raft)])
             server = try TLSContext(
-                role: .server, chain: chain, key: key, trust: .authorities(authorities),
+                role: .server, chain: chain, key: key, trust: .caCertificates(caCertificates),
                 protocols: [
                     TLSProtocol(PeerProtocol.raft),
                     TLSProtocol(PeerProtocol.join, asksForCertificate: false),
                 ])
-            self.authorities = authorities
+            self.caCertificates = caCertificates
             self.credentials = credentials
         } catch {
             throw .unusableCredentials(reason: "\(error)")
@@ -72,6 +72,6 @@ struct PeerTLS: Sendable {
 
     /// Whether one of our authorities issued the certificate.
     func believes(_ certificate: Certificate) -> Bool {
-        authorities.contains { certificate.isIssued(by: $0) }
+        caCertificates.contains { certificate.isIssued(by: $0) }
     }
 }

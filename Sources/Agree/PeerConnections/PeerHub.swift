@@ -101,13 +101,13 @@ final class PeerHub {
 
     /// Asks a member a question over the open connection.
     func ask(
-        _ replica: ReplicaID, _ octets: [UInt8], within patience: TimeAmount,
+        _ replica: ReplicaID, _ octets: [UInt8], within timeout: TimeAmount,
         promise: EventLoopPromise<[UInt8]>
     ) {
         guard let link = links[replica] else {
             return promise.fail(PeerError.unknownPeer(replica))
         }
-        link.ask(octets, within: patience, promise: promise)
+        link.ask(octets, within: timeout, promise: promise)
     }
 
     /// Runs `end` if the network ends before the future completes, so that nobody waits for longer
@@ -191,8 +191,8 @@ final class PeerHub {
     }
 
     /// Whether one more connection of a node that is no member may stay open.
-    var hasRoomForStranger: Bool {
-        accepted.values.count(where: \.isStranger) <= settings.limits.strangers
+    var hasRoomForNonMember: Bool {
+        accepted.values.count(where: \.isNonMember) <= settings.limits.nonMembers
     }
 
     /// Whether one more snapshot may be received.

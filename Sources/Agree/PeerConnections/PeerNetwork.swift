@@ -179,33 +179,33 @@ package final class PeerNetwork: PeerTransport {
 
     /// Asks a member a question over the open connection.
     package func request(
-        to replica: ReplicaID, _ octets: [UInt8], within patience: Duration
+        to replica: ReplicaID, _ octets: [UInt8], within timeout: Duration
     ) async throws(PeerError) -> [UInt8] {
         try await exchange(octets) { hub, promise in
-            hub.ask(replica, octets, within: patience.amount, promise: promise)
+            hub.ask(replica, octets, within: timeout.amount, promise: promise)
         }
     }
 
     /// Asks the node `identity` at `address` a question on a new connection. Neither side has to be
     /// a member.
     package func request(
-        address: String, identity: String, _ octets: [UInt8], within patience: Duration
+        address: String, identity: String, _ octets: [UInt8], within timeout: Duration
     ) async throws(PeerError) -> [UInt8] {
-        try await request(address: address, identity: identity, octets, within: patience) { _ in }
+        try await request(address: address, identity: identity, octets, within: timeout) { _ in }
     }
 
     /// The same; `greeted` gets the replica number that the node gives as its own.
     package func request(
-        address: String, identity: String, _ octets: [UInt8], within patience: Duration,
+        address: String, identity: String, _ octets: [UInt8], within timeout: Duration,
         greeted: @escaping @Sendable (ReplicaID?) -> Void
     ) async throws(PeerError) -> [UInt8] {
         try await exchange(octets) { hub, promise in
             hub.dial(
-                .init(address: address, identity: identity, replica: nil), purpose: .question,
+                .init(address: address, identity: identity, replica: nil), purpose: .request,
                 events: DialledConnection.Events(
                     opened: { connection, welcome in
                         greeted(welcome.replica)
-                        connection.ask(octets, within: patience.amount, promise: promise)
+                        connection.ask(octets, within: timeout.amount, promise: promise)
                         let bound = NIOLoopBound(connection, eventLoop: hub.loop)
                         promise.futureResult.whenComplete { _ in bound.value.retire() }
                         return nil

@@ -63,7 +63,7 @@ package struct PeerLimits: Sendable {
     /// Questions at once on one connection.
     package var requests = 16
     /// Open connections of nodes that are no members.
-    package var strangers = 8
+    package var nonMembers = 8
     /// Questions without certificate per minute from one address.
     package var joinsPerMinute = 6
     /// Snapshots being sent at once, and as many being received.

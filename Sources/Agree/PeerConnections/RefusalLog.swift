@@ -8,22 +8,22 @@ import Synchronization
 final class PeerLog: Sendable {
     private static let pause = TimeAmount.seconds(10)
 
-    private struct Told {
+    private struct Reported {
         var time: NIODeadline
         var suppressed = 0
     }
 
     /// For this long, a joining node may dial members that do not know it yet.
-    private static let strangerPatience = TimeAmount.seconds(30)
+    private static let nonMemberGracePeriod = TimeAmount.seconds(30)
     /// After a pause of this length, a refused node is treated as a new one.
-    private static let strangerMemory = TimeAmount.seconds(120)
-    private static let maximumStrangers = 256
+    private static let nonMemberMemory = TimeAmount.seconds(120)
+    private static let maximumNonMembers = 256
 
     private struct State {
         var counters = PeerCounters()
-        var told: [ConnectionRefusal: Told] = [:]
+        var reported: [ConnectionRefusal: Reported] = [:]
         /// Nodes with a certificate that are no members, by name: the first and the last refusal.
-        var strangers: [String: (first: NIODeadline, last: NIODeadline)] = [:]
+        var nonMembers: [String: (first: NIODeadline, last: NIODeadline)] = [:]
     }
 
     private let logger: Logger
@@ -44,12 +44,12 @@ final class PeerLog: Sendable {
         let suppressed: Int? = state.withLock { state in
             state.counters.refusals[refusal, default: 0] += 1
             let now = NIODeadline.now()
-            if let told = state.told[refusal], told.time + Self.pause > now {
-                state.told[refusal]?.suppressed += 1
+            if let reported = state.reported[refusal], reported.time + Self.pause > now {
+                state.reported[refusal]?.suppressed += 1
                 return nil
             }
-            defer { state.told[refusal] = Told(time: now) }
-            return state.told[refusal]?.suppressed ?? 0
+            defer { state.reported[refusal] = Reported(time: now) }
+            return state.reported[refusal]?.suppressed ?? 0
         }
         guard let suppressed else { return }
         // Connections are replaced whenever a member restarts or renews its certificate.
@@ -64,15 +64,15 @@ final class PeerLog: Sendable {
 
     /// Counts a node that has a certificate of the cluster but is no member. That is normal for a
     /// short while after it joined; only after that it is logged as refused.
-    func refusedStranger(_ identity: String, peer: String, reason: String) {
+    func refusedNonMember(_ identity: String, peer: String, reason: String) {
         let now = NIODeadline.now()
         let isLasting = state.withLock { state in
-            var seen = state.strangers[identity] ?? (now, now)
-            if seen.last + Self.strangerMemory < now { seen.first = now }
+            var seen = state.nonMembers[identity] ?? (now, now)
+            if seen.last + Self.nonMemberMemory < now { seen.first = now }
             seen.last = now
-            if state.strangers.count >= Self.maximumStrangers { state.strangers = [:] }
-            state.strangers[identity] = seen
-            let isLasting = seen.first + Self.strangerPatience <= now
+            if state.nonMembers.count >= Self.maximumNonMembers { state.nonMembers = [:] }
+            state.nonMembers[identity] = seen
+            let isLasting = seen.first + Self.nonMemberGracePeriod <= now
             if !isLasting { state.counters.refusals[.membership, default: 0] += 1 }
             return isLasting
         }

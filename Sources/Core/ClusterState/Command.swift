@@ -30,7 +30,7 @@ package struct Command: Hashable, Sendable {
         /// command that the plan did not know of changed it.
         case recordWrites(WriteReport)
         /// These record sets were found missing or different at the provider.
-        case owe(provider: String, keys: [RecordSetKey])
+        case markPending(provider: String, keys: [RecordSetKey])
         /// Record what Proxmox's own networking publishes.
         case reportSDN(SDNPublishing)
         /// Record what has changed in the subnets and the IPAM of Proxmox's SDN. From level 4 on.
@@ -76,7 +76,7 @@ package struct Command: Hashable, Sendable {
         /// Add copies of a secret for members that have none.
         case shareSecret(SecretOffer)
         /// These guests were found missing or different at an IPAM server.
-        case oweGuests(server: String, [GuestID])
+        case markGuestsPending(server: String, [GuestID])
         /// Record the outcome of a plan for an IPAM server.
         case recordGuests(GuestWriteReport)
         /// Store the links of a host. From level 2 on.
@@ -100,9 +100,9 @@ package struct Command: Hashable, Sendable {
         case forgetProvider(String)
         /// Make a record for a host that is being provisioned, or remove such records.
         case provisionRecord(RecordProvision)
-        /// Reserve an address for such a host. With `takesOffer`, a claim on the address that was
+        /// Reserve an address for such a host. With `acceptsOffer`, a claim on the address that was
         /// not confirmed counts as the host's.
-        case reserveAddress(Reservation, takesOffer: Bool = false)
+        case reserveAddress(Reservation, acceptsOffer: Bool = false)
         /// End reservations.
         case freeAddress(ReservationEnd)
         /// Record a step of making an address at an IPAM server for a claim.

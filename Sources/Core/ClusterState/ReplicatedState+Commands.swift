@@ -22,11 +22,11 @@ extension ReplicatedState {
     ) -> (outcome: Outcome, changes: [ZoneChange]) {
         defer {
             settleAddresses()
-            oweToChoosers(after: command.body)
+            markPendingForChoosers(after: command.body)
         }
         let steps = steps(of: command.body)
         let result = perform(command, by: node)
-        if rules.takesEdits, result.outcome.refusal == nil { keepRevision(of: steps, command) }
+        if rules.acceptsEdits, result.outcome.refusal == nil { keepRevision(of: steps, command) }
         return result
     }
 
@@ -60,22 +60,22 @@ extension ReplicatedState {
         case .raiseLevel(let level): return (.done, raiseLevel(to: level))
         case .releaseBrake(.zones):
             let changes = zones.releaseBrake(atSeconds: clockSeconds)
-            owe(changes)
+            markPending(changes)
             return (.done, changes)
-        case .importZone(let zoneImport): return take(zoneImport, by: node)
-        case .removeZone(let removal): return take(removal, by: node)
-        case .reverseZone(let reversal): return take(reversal, by: node)
-        case .publishZone(let publication): return take(publication)
+        case .importZone(let zoneImport): return apply(zoneImport, by: node)
+        case .removeZone(let removal): return apply(removal, by: node)
+        case .reverseZone(let reversal): return apply(reversal, by: node)
+        case .publishZone(let publication): return apply(publication)
         case .unsignZone(let apex, let base): return unsign(apex, base: base)
-        case .restoreState(let restoration): return take(restoration)
+        case .restoreState(let restoration): return apply(restoration)
         case .stageBackup(let part): return (stage(part), [])
         case .restoreBackup(let number, let parts): return restoreBackup(number, parts: parts)
         case .turnClockBack: return (.done, turnClockBack(to: command.timeSeconds))
-        case .found, .reportGuests, .reportGone, .recordWrites, .owe, .approve,
+        case .found, .reportGuests, .reportGone, .recordWrites, .markPending, .approve,
             .releaseBrake(.provider), .pausePublishing, .reportSDN, .reportMember, .requestJoin,
             .changeSDN,
             .allowReplacement, .claim, .settleClaim, .editRecords, .stageRecords, .signZone,
-            .keepSecret, .shareSecret, .oweGuests, .recordGuests, .reportLinks, .hideGuest,
+            .keepSecret, .shareSecret, .markGuestsPending, .recordGuests, .reportLinks, .hideGuest,
             .reportDevices,
             .keepMarks, .forgetProvider, .provisionRecord, .reserveAddress, .freeAddress,
             .allocate, .keyed:
@@ -91,39 +91,39 @@ extension ReplicatedState {
             guard cluster == nil else { return .done }
             cluster = id
             found(founder, atSeconds: command.timeSeconds)
-        case .reportGuests(let reports): return take(reports, command, by: node)
-        case .reportGone(let ids): return take(gone: ids, command, by: node)
-        case .recordWrites(let report): take(report)
-        case .owe(let provider, let keys): owe(keys, to: provider)
+        case .reportGuests(let reports): return apply(reports, command, by: node)
+        case .reportGone(let ids): return apply(gone: ids, command, by: node)
+        case .recordWrites(let report): apply(report)
+        case .markPending(let provider, let keys): markPending(keys, to: provider)
         case .approve(let provider, let zone): approve(zone, at: provider)
         case .releaseBrake(.provider(let provider, let zone)):
             clearWindow(of: zone, at: provider)
         case .pausePublishing(let isPaused): pausePublishing(isPaused)
         case .reportSDN(let publishing): sdnPublishing = publishing
         case .changeSDN(let change): apply(change)
-        case .reportMember(let report): return take(report, by: node)
-        case .requestJoin(let request): return take(request)
+        case .reportMember(let report): return apply(report, by: node)
+        case .requestJoin(let request): return apply(request)
         case .allowReplacement(let name): return allowReplacement(of: name)
-        case .claim(let request): return take(request)
-        case .settleClaim(let settlement): return take(settlement)
-        case .editRecords(let edit): return take(edit, by: node)
+        case .claim(let request): return apply(request)
+        case .settleClaim(let settlement): return apply(settlement)
+        case .editRecords(let edit): return apply(edit, by: node)
         case .stageRecords(let number, let sets): return stage(sets, as: number)
-        case .signZone(let order): return take(order)
+        case .signZone(let order): return apply(order)
         case .keepSecret(let offer): return keep(offer)
         case .shareSecret(let offer): return share(offer)
-        case .oweGuests(let server, let ids): owe(ids, to: server)
-        case .recordGuests(let report): take(report)
-        case .reportLinks(let links): return take(links, command, by: node)
+        case .markGuestsPending(let server, let ids): markPending(ids, to: server)
+        case .recordGuests(let report): apply(report)
+        case .reportLinks(let links): return apply(links, command, by: node)
         case .reportDevices(let report): record(report)
-        case .hideGuest(let hiding): return take(hiding)
+        case .hideGuest(let hiding): return apply(hiding)
         case .keepMarks(let provider, let marks): keep(marks, for: provider)
         case .forgetProvider(let name): forget(provider: name)
-        case .provisionRecord(let wish): return take(wish)
-        case .reserveAddress(let reservation, let takesOffer):
-            return reserve(reservation, takesOffer: takesOffer)
-        case .freeAddress(let end): return take(end)
-        case .allocate(let step): return take(step)
-        case .keyed(let change): return take(change)
+        case .provisionRecord(let provision): return apply(provision)
+        case .reserveAddress(let reservation, let acceptsOffer):
+            return reserve(reservation, acceptsOffer: acceptsOffer)
+        case .freeAddress(let end): return apply(end)
+        case .allocate(let step): return apply(step)
+        case .keyed(let change): return apply(change)
         case .configure, .settleSettings, .reportHosts, .advance, .raiseLevel,
             .releaseBrake(.zones), .importZone, .removeZone, .reverseZone, .publishZone,
             .unsignZone, .restoreState, .stageBackup, .restoreBackup, .turnClockBack,
@@ -193,7 +193,8 @@ extension Command.Body {
     /// clock decides what expires.
     fileprivate var isLeaders: Bool {
         switch self {
-        case .advance, .recordWrites, .owe, .raiseLevel, .publishZone, .keepSecret, .oweGuests,
+        case .advance, .recordWrites, .markPending, .raiseLevel, .publishZone, .keepSecret,
+            .markGuestsPending,
             .recordGuests, .keepMarks, .allocate(.end), .turnClockBack:
             true
         case .found, .configure, .settleSettings, .reportGuests, .reportHosts, .reportGone,

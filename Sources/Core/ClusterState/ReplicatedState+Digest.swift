@@ -23,7 +23,7 @@ extension ReplicatedState {
         }
         for (name, ledger) in providers.sorted(by: { $0.key < $1.key }) {
             octets += Digest128(hashing: Wire.encode(ledger.message(for: name))).octets
-            octets += ledger.owedDigest.octets
+            octets += ledger.pendingDigest.octets
         }
         for zone in zones.zones.values.sorted(by: { $0.apex < $1.apex }) {
             octets += zone.apex.wire + zone.digest.octets
@@ -43,8 +43,8 @@ extension ReplicatedState {
 
 extension ProviderLedger {
     /// The sum of the hashes of what is owed, which does not depend on the order.
-    fileprivate var owedDigest: Digest128 {
-        owed.keys.reduce(into: Digest128()) { digest, key in
+    fileprivate var pendingDigest: Digest128 {
+        pending.keys.reduce(into: Digest128()) { digest, key in
             digest.add(Digest128(hashing: Wire.encode(message(of: key))))
         }
     }

@@ -61,7 +61,7 @@ package struct DerivationRules: Hashable, Sendable {
     package var keepsAuthorityTTL: Bool { level >= 2 }
 
     /// Guests are written to IPAM servers.
-    package var owesGuests: Bool { level >= 2 }
+    package var tracksPendingGuests: Bool { level >= 2 }
 
     /// Hosts report their links, how guests' interfaces are attached to them, and the addresses of
     /// guests in their neighbour tables.
@@ -93,7 +93,7 @@ package struct DerivationRules: Hashable, Sendable {
     package var believesEvidence: Bool { level >= 3 }
 
     /// An IPv6 address that the guest generated counts as soon as it is the oldest of its prefix.
-    package var tellsLastingAddresses: Bool { level >= 3 }
+    package var detectsLastingAddresses: Bool { level >= 3 }
 
     /// Names are made of dotted ones outside the zones, the name in Proxmox stands in for a host
     /// name that is refused or taken, a full name prefers mapped addresses, and an alias may be a
@@ -128,11 +128,11 @@ package struct DerivationRules: Hashable, Sendable {
 
     /// A guest that cannot have the name or the primary MAC address in its notes is published as
     /// if it had not asked for it.
-    package var survivesWishes: Bool { level >= 4 }
+    package var ignoresRefusedGuestSettings: Bool { level >= 4 }
 
     /// An address that moved between running guests, which each keep another one in its network,
     /// is a floating one, whatever its prefix.
-    package var tellsSharedAddresses: Bool { level >= 4 }
+    package var detectsFloatingAddresses: Bool { level >= 4 }
 
     /// Reports have the addresses that their host chose, and nothing is added to them. What is
     /// heard may replace what another source said earlier, and a lease takes an address from a
@@ -165,13 +165,13 @@ package struct DerivationRules: Hashable, Sendable {
 
     /// The operator can set guests' names and addresses, keep entries for other addresses, and undo
     /// recent changes.
-    package var takesEdits: Bool { level >= 4 }
+    package var acceptsEdits: Bool { level >= 4 }
 
     /// Networks can be added by command, beside those of the settings file.
     package var addsNetworks: Bool { level >= 4 }
 
     /// There can be keys, which write records by dynamic updates.
-    package var takesUpdates: Bool { level >= 4 }
+    package var acceptsUpdates: Bool { level >= 4 }
 
     /// NS records name only the hosts that have pipam, and a member can say that it is uninstalled.
     package var delegatesToMembers: Bool { level >= 5 }

@@ -68,11 +68,11 @@ package struct Survey<Key: EntryKey>: Sendable {
 
     /// The zones at the server that entries go to, and those that the settings name, by name.
     package var zones: [String: Zone] = [:]
-    /// The zone that each entry belongs to. An entry that is neither here nor in `homeless` waits:
-    /// the server could not tell its zone.
+    /// The zone that each entry belongs to. An entry that is neither here nor in `withoutZone`
+    /// waits: the server could not tell its zone.
     package var destinations: [Key: String] = [:]
     /// Entries that belong to no zone of the server, with the reason and the remedy.
-    package var homeless: [Key: String] = [:]
+    package var withoutZone: [Key: String] = [:]
     /// Zones that may hold entries whose zone the server did not tell, with the reason. Unless
     /// `zones` has such a zone, it must not be compared: records of these entries would be removed.
     package var doubtful: [String: ProviderError] = [:]

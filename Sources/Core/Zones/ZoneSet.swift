@@ -262,7 +262,7 @@ extension ZoneSet {
         rebuild(settings, hosts: hosts)
         hold(
             since: before, fixedNames: fixedNames, isOperators: isOperators,
-            isFirstLook: sightings != nil, atSeconds: seconds)
+            isFirstCheck: sightings != nil, atSeconds: seconds)
         divideAll()
         return changes(since: before, atSeconds: seconds)
     }

@@ -27,7 +27,7 @@ struct HostModel {
     var neighbours = NeighbourHints()
     /// The interfaces of virtual machines by hardware address, without addresses that several have;
     /// `nil` after their files have changed.
-    var cards: [MACAddress: NeighbourHints.Card]?
+    var nics: [MACAddress: NeighbourHints.NIC]?
 
     /// A guest of this host as it is now; `nil` for any other.
     func guest(_ vmid: UInt32, heard: [String: HeardPort] = [:]) -> HostGuest? {
@@ -76,7 +76,7 @@ struct HostModel {
     ///
     /// Returns the guests whose interfaces are connected in another way than before, and the
     /// namespaces that have to be read.
-    mutating func take(_ new: LinkTable) -> (guests: Set<UInt32>, namespaces: Set<Int32>) {
+    mutating func apply(_ new: LinkTable) -> (guests: Set<UInt32>, namespaces: Set<Int32>) {
         let concerned = new.changedGuests(since: table)
         replugged = concerned
         guard !concerned.isEmpty else { return ([], []) }
@@ -106,7 +106,7 @@ struct HostModel {
 
     /// Stores a container's interfaces, `nil` if they could not be read. Returns the container's
     /// VMID if they changed.
-    mutating func take(_ interfaces: [ObservedInterface]?, in number: Int32) -> UInt32? {
+    mutating func apply(_ interfaces: [ObservedInterface]?, in number: Int32) -> UInt32? {
         guard let vmid = namespaces[number]?.vmid, insides[vmid] != interfaces else { return nil }
         insides[vmid] = interfaces
         return vmid

@@ -5,18 +5,18 @@ package enum HostNetworkError: Error, Hashable, CustomStringConvertible {
     /// A system call failed.
     case failed(call: String, reason: String)
     /// The kernel answered with an error.
-    case refused(question: String, reason: String)
+    case refused(request: String, reason: String)
     /// The list changed each time while it was read.
-    case interrupted(question: String)
+    case interrupted(request: String)
     /// The answer cannot be read, or does not fit the question.
-    case malformed(question: String)
+    case malformed(request: String)
 
     package var description: String {
         switch self {
         case .failed(let call, let reason): "\(call): \(reason)"
-        case .refused(let question, let reason): "the kernel refuses \(question): \(reason)"
-        case .interrupted(let question): "\(question): changed too often while it was listed"
-        case .malformed(let question): "\(question): the kernel's answer is malformed"
+        case .refused(let request, let reason): "the kernel refuses \(request): \(reason)"
+        case .interrupted(let request): "\(request): changed too often while it was listed"
+        case .malformed(let request): "\(request): the kernel's answer is malformed"
         }
     }
 }

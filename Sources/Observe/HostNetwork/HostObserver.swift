@@ -37,9 +37,9 @@ package final class HostObserver {
     /// The last error of the kernel; `nil` after links were listed successfully.
     private var problem: String?
 
-    private var nextFileLook = ContinuousClock.now
-    private var lastFileLook = ContinuousClock.now
-    private var linkBudget = LookBudget()
+    private var nextFilePoll = ContinuousClock.now
+    private var lastFilePoll = ContinuousClock.now
+    private var linkBudget = PollBudget()
     /// Links are not listed before this moment, after an error.
     private var nextAttempt = ContinuousClock.now
     /// When links are listed even if no event asks for it.
@@ -47,7 +47,7 @@ package final class HostObserver {
     private var nextHeartbeat = ContinuousClock.now
     private var nextRound = ContinuousClock.now
     private var rounds = 0
-    private var hasLookedAtNeighbours = false
+    private var hasPolledNeighbours = false
 
     /// How often Proxmox's files are read: no event tells of changes made on other hosts.
     private static let fileInterval = Duration.seconds(1)
@@ -82,12 +82,12 @@ package final class HostObserver {
                 until: nextTurn,
                 orFor: [events.descriptor, fileEvents.descriptor, ports.descriptor])
             if heard.contains(ports.descriptor) {
-                for vmid in ports.read(at: .now) { server.tell(.guest(vmid)) }
+                for vmid in ports.read(at: .now) { server.enqueue(.guest(vmid)) }
             }
-            if heard.contains(events.descriptor) { changes.add(try events.take()) }
+            if heard.contains(events.descriptor) { changes.add(try events.drain()) }
             if heard.contains(fileEvents.descriptor) {
-                fileEvents.take()
-                nextFileLook = min(nextFileLook, lastFileLook + Self.filePause)
+                fileEvents.drain()
+                nextFilePoll = min(nextFilePoll, lastFilePoll + Self.filePause)
             }
             turn(at: .now)
             if server.isOpen { turnToBridges(at: .now) }
@@ -99,13 +99,13 @@ package final class HostObserver {
     }
 
     private var nextTurn: ContinuousClock.Instant {
-        var times = [nextFileLook, nextHeartbeat, nextRound, nextCheck]
+        var times = [nextFilePoll, nextHeartbeat, nextRound, nextCheck]
         if changes.concernsHost || changes.isIncomplete { times.append(nextList) }
-        times += [model.runs.nextLook, ports.nextTurn, scanner.nextTurn].compactMap(\.self)
-        return times.min() ?? nextFileLook
+        times += [model.runs.nextPoll, ports.nextTurn, scanner.nextTurn].compactMap(\.self)
+        return times.min() ?? nextFilePoll
     }
 
-    private var nextList: ContinuousClock.Instant { max(nextAttempt, linkBudget.nextLook) }
+    private var nextList: ContinuousClock.Instant { max(nextAttempt, linkBudget.nextPoll) }
 
     private func turn(at now: ContinuousClock.Instant) {
         if !changes.namespaces.isSubset(of: model.namespaces.keys) { changes.concernsHost = true }
@@ -113,17 +113,17 @@ package final class HostObserver {
             nextCheck = now + Self.checkInterval
             changes.concernsHost = true
         }
-        if !changes.links.isEmpty { takeEvents(now) }
+        if !changes.links.isEmpty { applyEvents(now) }
         if changes.concernsHost || changes.isIncomplete, now >= nextList { listLinks(now) }
         if changes.concernsAddresses { listAddresses() }
-        if !changes.namespaces.isEmpty { lookIntoContainers() }
-        if now >= nextFileLook {
-            nextFileLook = now + Self.fileInterval
-            lastFileLook = now
-            lookAtFiles(now)
+        if !changes.namespaces.isEmpty { pollContainers() }
+        if now >= nextFilePoll {
+            nextFilePoll = now + Self.fileInterval
+            lastFilePoll = now
+            pollFiles(now)
         }
-        if server.isAskedForNeighbours != hasLookedAtNeighbours {
-            hasLookedAtNeighbours.toggle()
+        if server.isAskedForNeighbours != hasPolledNeighbours {
+            hasPolledNeighbours.toggle()
             nextRound = now
         }
         if now >= nextRound {
@@ -133,12 +133,12 @@ package final class HostObserver {
             rounds += 1
             for vmid in model.files.own.keys
             where !model.hasInterfaces(vmid) || rounds % Self.roundsForAll == 0 {
-                lookAtProcesses(of: vmid, now)
+                pollProcesses(of: vmid, now)
             }
             // Without events from containers, all of them have to be read.
             changes.namespaces.formUnion(
                 events.hearsContainers ? model.unseenNamespaces : Set(model.namespaces.keys))
-            if server.isAskedForNeighbours { lookAtNeighbours() }
+            if server.isAskedForNeighbours { pollNeighbours() }
             listen(to: ports.failedGuests, now)
         }
         if listened != server.listened {
@@ -147,13 +147,13 @@ package final class HostObserver {
             listen(to: changed, now)
         }
         if let contests = server.contests.take() {
-            for vmid in ports.hold(contests, at: now) { server.tell(.guest(vmid)) }
+            for vmid in ports.hold(contests, at: now) { server.enqueue(.guest(vmid)) }
         }
-        for vmid in ports.turn(at: now) { server.tell(.guest(vmid)) }
-        for vmid in model.runs.due(at: now) { lookAtProcesses(of: vmid, now) }
+        for vmid in ports.turn(at: now) { server.enqueue(.guest(vmid)) }
+        for vmid in model.runs.due(at: now) { pollProcesses(of: vmid, now) }
         if now >= nextHeartbeat {
             nextHeartbeat = now + Self.heartbeatInterval
-            server.tell(.heartbeat)
+            server.enqueue(.heartbeat)
         }
         if model.files.isComplete, !server.isOpen {
             server.isOpen = true
@@ -165,18 +165,18 @@ package final class HostObserver {
 
     private func turnToBridges(at now: ContinuousClock.Instant) {
         let (orders, problem) = (server.bridgeOrders, bridges.problem)
-        if scanner.turn(orders.scan, on: model, at: now) { server.tell(.scanned) }
+        if scanner.turn(orders.scan, on: model, at: now) { server.enqueue(.scanned) }
         let sender = scanner.sender(at: now)
         if bridges.turn(on: orders.bridges, in: model.table, scanner: sender, at: now) {
-            server.tell(.heard)
+            server.enqueue(.heard)
         }
-        if bridges.problem != problem { server.tell(.listening) }
+        if bridges.problem != problem { server.enqueue(.listening) }
     }
 
     // MARK: Reading
 
     /// Applies events to the known links, which is quicker than a list of thousands.
-    private func takeEvents(_ now: ContinuousClock.Instant) {
+    private func applyEvents(_ now: ContinuousClock.Instant) {
         let events = changes.links
         changes.links = []
         // The kernel's events say too little about the ports of Open vSwitch.
@@ -186,12 +186,12 @@ package final class HostObserver {
             changes.concernsHost = true
             return
         }
-        take(table, now)
+        apply(table, now)
         nextCheck = min(nextCheck, now + Self.checkPause)
     }
 
     private func listLinks(_ now: ContinuousClock.Instant) {
-        let mustLookInside = changes.isIncomplete
+        let mustPollInside = changes.isIncomplete
         changes.concernsHost = false
         changes.isIncomplete = false
         do throws(HostNetworkError) {
@@ -199,9 +199,9 @@ package final class HostObserver {
                 try LinkTable(askedOf: kernel, besides: files.switchDatabase)
             }
             note(nil)
-            take(table, now)
+            apply(table, now)
             changes.concernsAddresses = true
-            if mustLookInside { changes.namespaces.formUnion(model.namespaces.keys) }
+            if mustPollInside { changes.namespaces.formUnion(model.namespaces.keys) }
         } catch {
             note("\(error)")
             changes.isIncomplete = true
@@ -209,19 +209,19 @@ package final class HostObserver {
         }
     }
 
-    private func take(_ table: LinkTable, _ now: ContinuousClock.Instant) {
+    private func apply(_ table: LinkTable, _ now: ContinuousClock.Instant) {
         let links = model.links
-        let found = model.take(table)
+        let found = model.apply(table)
         listen(to: model.replugged, now)
-        if model.links != links { server.tell(.links) }
+        if model.links != links { server.enqueue(.links) }
         changes.namespaces.formUnion(found.namespaces)
         // A guest that migrates away loses its configuration before its interfaces. The files are
         // read again, so that the report is not older than that.
-        if !found.guests.isEmpty { nextFileLook = now }
+        if !found.guests.isEmpty { nextFilePoll = now }
         for vmid in found.guests {
             model.runs.watch(vmid, from: now)
-            lookAtProcesses(of: vmid, now)
-            server.tell(.guest(vmid))
+            pollProcesses(of: vmid, now)
+            server.enqueue(.guest(vmid))
         }
     }
 
@@ -234,7 +234,7 @@ package final class HostObserver {
         let usable = found.filter { !$0.isDeprecated && !$0.address.address.isLinkLocal }
         model.ownAddresses = Dictionary(grouping: usable) { model.table[$0.link]?.name ?? "" }
             .mapValues { Array($0.map(\.address).sorted().prefix(HostLink.maximumAddresses)) }
-        if model.addressedLinks != former { server.tell(.links) }
+        if model.addressedLinks != former { server.enqueue(.links) }
     }
 
     /// Opens and closes the ports of these guests, as far as the agent wants them heard.
@@ -243,79 +243,79 @@ package final class HostObserver {
         for vmid in vmids {
             let taps = listened.contains(vmid) ? model.taps(of: vmid) : []
             if ports.listen(on: taps, of: vmid, at: now) {
-                server.tell(.guest(vmid))
+                server.enqueue(.guest(vmid))
             }
         }
-        if ports.problem != problem { server.tell(.listening) }
+        if ports.problem != problem { server.enqueue(.listening) }
     }
 
-    private func lookIntoContainers() {
+    private func pollContainers() {
         let numbers = changes.namespaces
         changes.namespaces = []
         for number in numbers {
             guard let container = model.namespaces[number] else { continue }
             // If the namespace cannot be read, the container's interfaces are unknown, and the list
             // of links shows whether the container still exists.
-            let interfaces = try? container.look(with: kernel)
+            let interfaces = try? container.poll(with: kernel)
             if interfaces == nil { changes.concernsHost = true }
-            if let vmid = model.take(interfaces, in: number) { server.tell(.guest(vmid)) }
+            if let vmid = model.apply(interfaces, in: number) { server.enqueue(.guest(vmid)) }
         }
         if events.ownNumber == nil { events.ownNumber = try? kernel.ownNumber() }
     }
 
-    private func lookAtNeighbours() {
+    private func pollNeighbours() {
         // After an error, the next round tries again.
-        for vmid in (try? model.lookAtNeighbours(with: kernel)) ?? [] { server.tell(.guest(vmid)) }
+        for vmid in (try? model.pollNeighbours(with: kernel)) ?? [] { server.enqueue(.guest(vmid)) }
     }
 
-    private func lookAtFiles(_ now: ContinuousClock.Instant) {
+    private func pollFiles(_ now: ContinuousClock.Instant) {
         // Watch before reading, so that no change between the two is missed.
         if let node = model.files.node { fileEvents.watch(files.guestFolders(of: node)) }
         let former = model.files.problem
-        let changes = model.files.look(at: files, withOthers: server.isAskedForOthers, now: now)
-        if !changes.guests.isEmpty { model.cards = nil }
+        let changes = model.files.poll(at: files, withOthers: server.isAskedForOthers, now: now)
+        if !changes.guests.isEmpty { model.nics = nil }
         listen(to: changes.guests, now)
-        if changes.changesPlaces { server.tell(.places) }
-        if changes.changesZones { server.tell(.zones) }
+        if changes.changesPlaces { server.enqueue(.places) }
+        if changes.changesZones { server.enqueue(.zones) }
         if changes.changesSDN {
-            server.tell(.sdnLayout)
-            server.tell(.sdnEntries)
+            server.enqueue(.sdnLayout)
+            server.enqueue(.sdnEntries)
         }
         if files.hasPendingNetwork != model.hasPendingChanges {
             model.hasPendingChanges.toggle()
-            server.tell(.links)
+            server.enqueue(.links)
         }
         for vmid in changes.guests {
             if model.files.own[vmid] == nil {
                 model.runs.forget(vmid)
             } else {
-                lookAtProcesses(of: vmid, now)
+                pollProcesses(of: vmid, now)
             }
-            server.tell(.guest(vmid))
+            server.enqueue(.guest(vmid))
         }
-        for vmid in changes.others { server.tell(ofOther: vmid) }
-        if model.files.problem != former { server.tell(.heartbeat) }
+        for vmid in changes.others { server.enqueue(ofOther: vmid) }
+        if model.files.problem != former { server.enqueue(.heartbeat) }
     }
 
-    private func lookAtProcesses(of vmid: UInt32, _ now: ContinuousClock.Instant) {
+    private func pollProcesses(of vmid: UInt32, _ now: ContinuousClock.Instant) {
         // A guest that is migrating to or from this host has no configuration here, and is not
         // reported.
         let kind = model.files.own[vmid]?.entry.kind
         guard let kind else { return model.runs.forget(vmid) }
-        let hasChanged = model.runs.take(
+        let hasChanged = model.runs.record(
             vmid, hasProcesses: files.hasProcesses(vmid, kind),
             hasInterfaces: model.hasInterfaces(vmid), at: now)
         guard hasChanged else { return }
         // The lock says why a guest starts or stops, and the list may be a second late. At the
         // first look, all files were just read.
-        if server.isOpen, model.files.readAgain(vmid, at: files) { model.cards = nil }
-        server.tell(.guest(vmid))
+        if server.isOpen, model.files.readAgain(vmid, at: files) { model.nics = nil }
+        server.enqueue(.guest(vmid))
     }
 
     private func note(_ problem: String?) {
         guard problem != self.problem else { return }
         self.problem = problem
-        server.tell(.heartbeat)
+        server.enqueue(.heartbeat)
     }
 
     // MARK: Frames

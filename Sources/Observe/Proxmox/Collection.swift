@@ -81,7 +81,7 @@ package struct Collection: Sendable {
     /// Reports of the guests that were read, sorted by their ids.
     package var reports: [GuestReport] = []
     /// When the addresses in those reports were read, by VMID. That may be minutes ago.
-    package var lookTimes: [UInt32: ContinuousClock.Instant] = [:]
+    package var pollTimes: [UInt32: ContinuousClock.Instant] = [:]
     /// What Proxmox's own networking publishes; `nil` until it could be read.
     package var sdnPublishing: SDNPublishing?
     /// The subnets of SDN and the entries of its IPAM; `nil` unless a full collection of the whole

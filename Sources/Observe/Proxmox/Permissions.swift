@@ -11,7 +11,7 @@ struct Permissions: Hashable {
     /// Proxmox lists these wherever the token has any privilege on them, also by inheritance, and
     /// leaves them out where it has none, as with the role NoAccess (PVE::RPCEnvironment,
     /// get_effective_permissions).
-    private static let alwaysLookedAt: Set<String> = [
+    private static let alwaysChecked: Set<String> = [
         "/access", "/access/groups", "/nodes", "/pool", "/sdn", "/storage", "/vms",
     ]
 
@@ -21,13 +21,13 @@ struct Permissions: Hashable {
         byPath = paths.mapValues { privileges in
             (privileges.members ?? [:]).mapValues { $0.flag ?? false }
         }
-        isWhole = !Self.alwaysLookedAt.isDisjoint(with: paths.keys)
+        isWhole = !Self.alwaysChecked.isDisjoint(with: paths.keys)
     }
 
     /// The privilege is in force on the path and on those below it that are not listed.
     func holds(_ privilege: String, on path: String) -> Bool {
         if let own = byPath[path] { return own[privilege] == true }
-        if isWhole, Self.alwaysLookedAt.contains(path) { return false }
+        if isWhole, Self.alwaysChecked.contains(path) { return false }
         guard path != "/", let slash = path.lastIndex(of: "/") else { return false }
         let parent = path[..<slash]
         return holds(privilege, on: parent.isEmpty ? "/" : String(parent))

@@ -54,7 +54,7 @@ package struct ProxmoxSettings: Sendable {
     package var cycleTimeout: Duration = .seconds(60)
     /// How long a collection waits for guest agents once everything else has been read. Later
     /// answers are in the next collection. The first full collection waits for all. Default 1 s.
-    package var agentPatience: Duration = .seconds(1)
+    package var agentTimeout: Duration = .seconds(1)
     /// How often a call is tried, over all base URLs, if there is no connection. Default 3.
     package var attempts = 3
     /// The pause before the second try, doubled for the third, varied by half. Default 200 ms.

@@ -120,11 +120,11 @@ package actor ProxmoxSource {
         try await collect(depth, in: scope, within: nil, progress: progress) { known }
     }
 
-    /// The same for repeated collections: returns after `patience` with what has been read by then.
+    /// The same for repeated collections: returns after `timeout` with what has been read by then.
     /// The rest of a full collection continues beside collections of changes, whose guests go
     /// first; the collection that ends it says so.
     package func collect(
-        _ depth: CollectionDepth, in scope: CollectionScope, within patience: Duration?,
+        _ depth: CollectionDepth, in scope: CollectionScope, within timeout: Duration?,
         progress: (@Sendable (_ done: Int, _ total: Int) -> Void)? = nil, known: KnownGuests
     ) async throws(ProxmoxError) -> Collection {
         guard !isCollecting else { throw .busy }
@@ -135,17 +135,17 @@ package actor ProxmoxSource {
         let list = try await begin(depth, scope, known)
         startCalls()
         await settle(
-            by: started + (patience ?? settings.cycleTimeout),
-            waitsForAll: patience == nil && depth == .full && !hasCollectedInFull,
+            by: started + (timeout ?? settings.cycleTimeout),
+            waitsForAll: timeout == nil && depth == .full && !hasCollectedInFull,
             progress: progress)
         if Task.isCancelled { throw .cancelled }
         if depth == .full, !collector.hasFailed { hasCollectedInFull = true }
         let isLate =
-            patience == nil
+            timeout == nil
             ? !collector.isWaitingForAgentsOnly
             : collector.isSurveying && ContinuousClock.now >= fullDeadline
         var collection = collector.finish(
-            isLate: isLate, leavingNewcomersAt: patience == nil ? nil : .now)
+            isLate: isLate, leavingNewcomersAt: timeout == nil ? nil : .now)
         collection.listOctets = list.octets
         collection.guestLists = list.guests
         if let problem = Problem(clockOffsetSeconds: api.clockOffsetSeconds) {
@@ -247,17 +247,17 @@ package actor ProxmoxSource {
         wakeup.yield()
         await withTaskGroup { group in
             group.addTask { await Self.wake(wakeup, at: deadline) }
-            var patienceEnds: ContinuousClock.Instant?
+            var agentDeadline: ContinuousClock.Instant?
             for await _ in wakeups {
                 let (done, total) = collector.progress
                 progress?(done, total)
                 let now = ContinuousClock.now
                 if collector.isDone || now >= deadline { break }
                 guard collector.isWaitingForAgentsOnly, !waitsForAll else { continue }
-                let end = patienceEnds ?? now + settings.agentPatience
+                let end = agentDeadline ?? now + settings.agentTimeout
                 if now >= end { break }
-                guard patienceEnds == nil else { continue }
-                patienceEnds = end
+                guard agentDeadline == nil else { continue }
+                agentDeadline = end
                 group.addTask { await Self.wake(wakeup, at: end) }
             }
             group.cancelAll()

@@ -27,14 +27,14 @@ package enum AddressMatch {
         var others = observed.filter { !matches.matchByMAC($0, origin: origin) }
         // A virtual machine's agent reports names that the guest chose, not Proxmox.
         if origin == .host { others = others.filter { !matches.matchByName($0) } }
-        others.removeAll { CardName.isInner($0.name) }
+        others.removeAll { NICName.isInner($0.name) }
         matches.settle()
         if let bridge = matches.matchBridge(others, origin: origin) {
             others.removeAll { $0 == bridge }
         }
         matches.settle()
         for seen in others { matches.matchVirtualRouter(seen, origin: origin) }
-        matches.addOtherCards(others, origin: origin)
+        matches.addOtherNICs(others, origin: origin)
         matches.settle()
         return (matches.interfaces, matches.isCrowded)
     }
@@ -73,7 +73,7 @@ private struct Matches {
     mutating func matchByMAC(_ seen: ObservedInterface, origin: GuestAddress.Origin) -> Bool {
         guard let index = seen.mac.flatMap({ indexByMAC[$0] }) else { return false }
         foundByMAC.insert(index)
-        if interfaces[index].guestName == nil, !CardName.isSubInterface(seen.name) {
+        if interfaces[index].guestName == nil, !NICName.isSubInterface(seen.name) {
             interfaces[index].guestName = seen.name
         }
         found[index].formUnion(
@@ -100,7 +100,7 @@ private struct Matches {
         _ others: [ObservedInterface], origin: GuestAddress.Origin
     ) -> ObservedInterface? {
         let bridges = others.filter { seen in
-            CardName.isBridge(seen.name) && seen.mac?.isVirtualRouter == false
+            NICName.isBridge(seen.name) && seen.mac?.isVirtualRouter == false
                 && seen.addresses.contains { !$0.address.isLinkLocal }
         }
         let bare = foundByMAC.filter { index in
@@ -117,18 +117,18 @@ private struct Matches {
     }
 
     /// Adds the cards that have a hardware address of their own, and an address beyond the link.
-    mutating func addOtherCards(_ others: [ObservedInterface], origin: GuestAddress.Origin) {
-        var cards: [String: (card: GuestInterface, found: Set<GuestAddress>)] = [:]
+    mutating func addOtherNICs(_ others: [ObservedInterface], origin: GuestAddress.Origin) {
+        var nics: [String: (nic: GuestInterface, found: Set<GuestAddress>)] = [:]
         for seen in others.sorted(by: { $0.name < $1.name }) {
             guard let mac = seen.mac, mac.bits != 0, !mac.isVirtualRouter,
                 seen.addresses.contains(where: { !$0.address.isLinkLocal })
             else { continue }
-            let card = GuestInterface(otherCard: seen.name, mac: mac)
-            cards[card.key, default: (card, [])].found.formUnion(
+            let nic = GuestInterface(otherNIC: seen.name, mac: mac)
+            nics[nic.key, default: (nic, [])].found.formUnion(
                 seen.addresses.map { GuestAddress($0, origin: origin, device: seen.name) })
         }
-        for (_, other) in cards.sorted(by: { $0.key < $1.key }).prefix(Bounds.otherCards) {
-            interfaces.append(other.card)
+        for (_, other) in nics.sorted(by: { $0.key < $1.key }).prefix(Bounds.otherNICs) {
+            interfaces.append(other.nic)
             found.append(other.found)
         }
     }

@@ -15,7 +15,7 @@ package enum Bounds {
     /// Addresses of one guest that are reported.
     package static let guestAddresses = 256
     /// Cards of one guest that are no netN.
-    static let otherCards = 16
+    static let otherNICs = 16
 }
 
 extension StringProtocol {

@@ -19,10 +19,10 @@ enum NetworkDevices {
                 interface.addresses = containerAddresses(properties)
                 interface.gateways = gateways(properties)
             case .qemu where hasCloudInit:
-                let wish = members[key.cloudInit] ?? ""
-                interface.addresses = cloudInitAddresses(PropertyString(wish))
+                let requested = members[key.cloudInit] ?? ""
+                interface.addresses = cloudInitAddresses(PropertyString(requested))
                 if !interface.addresses.isEmpty {
-                    interface.gateways = gateways(PropertyString(wish))
+                    interface.gateways = gateways(PropertyString(requested))
                 }
             case .qemu:
                 break
@@ -46,7 +46,7 @@ enum NetworkDevices {
         key: String, _ properties: PropertyString, kind: Guest.Kind
     ) -> GuestInterface {
         var interface = GuestInterface(key: key)
-        let mac = kind == .lxc ? properties["hwaddr"] : machineMAC(properties)
+        let mac = kind == .lxc ? properties["hwaddr"] : vmMAC(properties)
         interface.mac = mac.flatMap { MACAddress($0) }.flatMap { $0.isMulticast ? nil : $0 }
         if kind == .lxc { interface.guestName = properties["name"]?.bounded(to: Bounds.text) }
         interface.bridge = properties["bridge"]?.bounded(to: Bounds.text)
@@ -56,7 +56,7 @@ enum NetworkDevices {
     }
 
     /// `virtio=BC:...`, or `model=virtio,macaddr=BC:...`. Without a MAC, each start has another.
-    private static func machineMAC(_ properties: PropertyString) -> String? {
+    private static func vmMAC(_ properties: PropertyString) -> String? {
         if let mac = properties["macaddr"] { return mac }
         return properties.pairs.first { isModel($0.key) }?.value
     }

@@ -40,10 +40,10 @@ package struct TSIGAnswers: Sendable {
     ///
     /// - `signatureOffset`: where the TSIG record begins, the last one of the message; `nil`
     /// without one.
-    package mutating func take(
+    package mutating func verify(
         _ message: Span<UInt8>, signatureOffset: Int?, atSeconds seconds: UInt64
     ) throws(TSIGFailure) {
-        guard let signatureOffset else { return try takeUnsigned(message) }
+        guard let signatureOffset else { return try appendUnsigned(message) }
         guard let record = TSIGRecord(message, at: signatureOffset) else { throw .foreign }
         guard record.error == 0 else { throw .refused(record.error) }
         guard record.keyName == key.name, record.algorithmName == key.algorithm.wire else {
@@ -57,7 +57,7 @@ package struct TSIGAnswers: Sendable {
         (unsigned, unsignedCount, isFirst) = ([], 0, false)
     }
 
-    private mutating func takeUnsigned(_ message: Span<UInt8>) throws(TSIGFailure) {
+    private mutating func appendUnsigned(_ message: Span<UInt8>) throws(TSIGFailure) {
         guard !isFirst, unsignedCount < Self.maximumUnsigned else { throw .missing }
         unsigned.reserveCapacity(unsigned.count + message.count)
         for index in 0..<message.count { unsigned.append(message[index]) }
@@ -73,7 +73,7 @@ extension TSIGSession {
     ) -> Bool {
         var answers = TSIGAnswers(to: self)
         do {
-            try answers.take(message, signatureOffset: signatureOffset, atSeconds: seconds)
+            try answers.verify(message, signatureOffset: signatureOffset, atSeconds: seconds)
             return true
         } catch {
             return false

@@ -73,7 +73,7 @@ final class EasyHandles {
     }
 
     /// A handle without options; `nil` if libcurl cannot make one.
-    func take() -> UnsafeMutableRawPointer? { idle.popLast() ?? curl_easy_init() }
+    func acquire() -> UnsafeMutableRawPointer? { idle.popLast() ?? curl_easy_init() }
 
     /// Takes back a handle, which must have left its multi handle.
     func giveBack(_ easy: UnsafeMutableRawPointer) {

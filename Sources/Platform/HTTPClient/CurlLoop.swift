@@ -126,7 +126,7 @@ final class CurlLoop: Sendable {
         let handles = EasyHandles(maximumIdle: settings.maximumConnections)
         var transfers: [UInt64: CurlTransfer] = [:]
         while true {
-            let (orders, isClosed) = takeOrders()
+            let (orders, isClosed) = drainOrders()
             for order in orders { obey(order, &transfers, handles) }
             if isClosed { break }
             multi.perform()
@@ -138,7 +138,7 @@ final class CurlLoop: Sendable {
         for transfer in transfers.values { end(transfer, .failure(.cancelled(transfer.subject))) }
     }
 
-    private func takeOrders() -> ([Order], isClosed: Bool) {
+    private func drainOrders() -> ([Order], isClosed: Bool) {
         inbox.withLock { inbox in
             let orders = inbox.orders
             inbox.orders = []

@@ -30,7 +30,7 @@ final class CurlTransfer {
         guard let url = ParsedURL(request.url) else {
             throw .invalidRequest("\(request)", reason: "not an http or https URL without user")
         }
-        guard let easy = handles.take() else {
+        guard let easy = handles.acquire() else {
             throw .invalidRequest("\(request)", reason: "libcurl gives no handle")
         }
         self.submission = submission
@@ -87,7 +87,7 @@ final class CurlTransfer {
 extension CurlTransfer {
     /// Returns what libcurl expects: the number of octets, CURL_WRITEFUNC_PAUSE to get them again
     /// later, or any other number to end the exchange.
-    fileprivate func take(bodyPart part: UnsafeRawBufferPointer) -> Int {
+    fileprivate func receive(bodyPart part: UnsafeRawBufferPointer) -> Int {
         if let pipe = submission.pipe, received.isSuccess {
             return pipe.offer(part) ? part.count : Int(CURL_WRITEFUNC_PAUSE)
         }
@@ -100,15 +100,15 @@ extension CurlTransfer {
     }
 
     /// `false` ends the exchange.
-    fileprivate func take(headerLine line: UnsafeRawBufferPointer) -> Bool {
-        guard received.take(line: line) else {
+    fileprivate func receive(headerLine line: UnsafeRawBufferPointer) -> Bool {
+        guard received.parse(line: line) else {
             isTooLarge = true
             return false
         }
         return true
     }
 
-    fileprivate func take(tlsContext context: UnsafeMutableRawPointer) -> Bool {
+    fileprivate func receive(tlsContext context: UnsafeMutableRawPointer) -> Bool {
         verification.install(in: context)
     }
 
@@ -155,9 +155,9 @@ extension CurlTransfer {
         try set(CURLOPT_WRITEDATA, owner)
         try set(CURLOPT_HEADERDATA, owner)
         try set(CURLOPT_SSL_CTX_DATA, owner)
-        try check(pipam_curl_set_sink(easy, CURLOPT_WRITEFUNCTION, takeBodyPart))
-        try check(pipam_curl_set_sink(easy, CURLOPT_HEADERFUNCTION, takeHeaderLine))
-        try check(pipam_curl_set_tls_hook(easy, takeTLSContext))
+        try check(pipam_curl_set_sink(easy, CURLOPT_WRITEFUNCTION, receiveBodyPart))
+        try check(pipam_curl_set_sink(easy, CURLOPT_HEADERFUNCTION, receiveHeaderLine))
+        try check(pipam_curl_set_tls_hook(easy, receiveTLSContext))
     }
 
     private func prepareHeaders() throws(HTTPError) {
@@ -214,28 +214,28 @@ extension CurlTransfer {
     }
 }
 
-private func takeBodyPart(
+private func receiveBodyPart(
     part: UnsafeMutablePointer<CChar>?, size: Int, count: Int, owner: UnsafeMutableRawPointer?
 ) -> Int {
     guard let transfer = CurlTransfer.from(owner) else { return 0 }
     let octets = UnsafeRawBufferPointer(start: part, count: size * count)
-    return transfer.take(bodyPart: octets)
+    return transfer.receive(bodyPart: octets)
 }
 
-private func takeHeaderLine(
+private func receiveHeaderLine(
     line: UnsafeMutablePointer<CChar>?, size: Int, count: Int, owner: UnsafeMutableRawPointer?
 ) -> Int {
     guard let transfer = CurlTransfer.from(owner) else { return 0 }
     let octets = UnsafeRawBufferPointer(start: line, count: size * count)
-    return transfer.take(headerLine: octets) ? octets.count : 0
+    return transfer.receive(headerLine: octets) ? octets.count : 0
 }
 
-private func takeTLSContext(
+private func receiveTLSContext(
     easy: UnsafeMutableRawPointer?, context: UnsafeMutableRawPointer?,
     owner: UnsafeMutableRawPointer?
 ) -> CURLcode {
     guard let transfer = CurlTransfer.from(owner), let context,
-        transfer.take(tlsContext: context)
+        transfer.receive(tlsContext: context)
     else { return CURLE_SSL_CERTPROBLEM }
     return CURLE_OK
 }

@@ -39,20 +39,20 @@ package final class HTTPClient: Sendable {
         try await exchange(loop.nextID(), request, pipe: nil).get()
     }
 
-    /// Sends a request and passes the body of a successful answer to `take` in parts, no faster
+    /// Sends a request and passes the body of a successful answer to `consume` in parts, no faster
     /// than it takes them. The request's deadline holds for all of it. Its `maximumResponseOctets`
     /// limits only the body of an unsuccessful answer, which is returned with the answer.
     ///
-    /// - `take`: returns `false` to end the exchange; then `cancelled` is thrown.
+    /// - `consume`: returns `false` to end the exchange; then `cancelled` is thrown.
     package func receive(
-        _ request: HTTPRequest, take: ([UInt8]) async -> Bool
+        _ request: HTTPRequest, consume: ([UInt8]) async -> Bool
     ) async throws(HTTPError) -> HTTPResponse {
         let id = loop.nextID()
         let loop = loop
         let pipe = BodyPipe { loop.resume(id) }
         async let result = exchange(id, request, pipe: pipe)
         while let part = await pipe.next() {
-            guard await take(part) else {
+            guard await consume(part) else {
                 loop.cancel(id)
                 break
             }

@@ -4,7 +4,7 @@ import OpenSSL
 /// if its chain leads to a trusted authority and its names include the host of the URL.
 package struct HTTPTrust: Hashable, Sendable {
     /// The path of a file with authorities in PEM form.
-    package var authorityFile: String?
+    package var caFile: String?
     /// Whether the authorities that the operating system trusts are trusted too.
     package var includesSystemRoots: Bool
     /// SHA-256 fingerprints of certificates that are accepted whatever their names, dates and
@@ -16,10 +16,10 @@ package struct HTTPTrust: Hashable, Sendable {
 
     /// By default the system's authorities and nothing else.
     package init(
-        authorityFile: String? = nil, includesSystemRoots: Bool = true,
+        caFile: String? = nil, includesSystemRoots: Bool = true,
         fingerprints: [String] = [], acceptsAnyServer: Bool = false
     ) {
-        self.authorityFile = authorityFile
+        self.caFile = caFile
         self.includesSystemRoots = includesSystemRoots
         self.fingerprints = fingerprints
         self.acceptsAnyServer = acceptsAnyServer
@@ -37,7 +37,7 @@ package struct HTTPTrust: Hashable, Sendable {
             pinned.insert(fingerprint)
         }
         let trust = PeerTrust(
-            authorityFile: authorityFile, includesSystemRoots: includesSystemRoots,
+            caFile: caFile, includesSystemRoots: includesSystemRoots,
             pinned: pinned, acceptsAnyPeer: acceptsAnyServer)
         do {
             return try PeerVerifier(trust)

@@ -14,7 +14,7 @@ struct ReceivedHead {
     static let maximumOctets = 64 << 10
 
     /// Reads the next line; `false` if there are more headers than allowed.
-    mutating func take(line: UnsafeRawBufferPointer) -> Bool {
+    mutating func parse(line: UnsafeRawBufferPointer) -> Bool {
         octets += line.count
         guard octets <= Self.maximumOctets else { return false }
         let text = line.trimmed

@@ -59,7 +59,7 @@ final class TLSClient: Sendable {
     /// `nil` if the client showed no certificate.
     var shown: Shown? { state.withLock { $0 } }
 
-    func take(_ certificate: Certificate?) {
+    func record(_ certificate: Certificate?) {
         let shown = certificate.map { Shown(commonName: $0.commonName) }
         state.withLock { $0 = shown }
     }
@@ -70,16 +70,16 @@ final class TLSClient: Sendable {
 private final class HandshakeFailures: Sendable {
     /// The time between two entries: clients can fail as often as they like.
     private static let interval = Duration.seconds(10)
-    private let toldAt = Mutex<ContinuousClock.Instant?>(nil)
+    private let reportedAt = Mutex<ContinuousClock.Instant?>(nil)
 
     func log(_ error: TLSError, by address: String, _ logger: Logger) {
         guard case .handshakeFailed(let reason) = error,
             ["certificate", "unknown ca"].contains(where: { reason.contains($0) })
         else { return }
-        let isDue = toldAt.withLock { toldAt in
+        let isDue = reportedAt.withLock { reportedAt in
             let now = ContinuousClock.now
-            guard toldAt.map({ now - $0 >= Self.interval }) ?? true else { return false }
-            toldAt = now
+            guard reportedAt.map({ now - $0 >= Self.interval }) ?? true else { return false }
+            reportedAt = now
             return true
         }
         guard isDue else { return }
@@ -102,7 +102,7 @@ private final class TLSClientHandler: ChannelInboundHandler {
     }
 
     func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
-        if let peer = event as? TLSPeer { client.take(peer.certificate) }
+        if let peer = event as? TLSPeer { client.record(peer.certificate) }
         context.fireUserInboundEventTriggered(event)
     }
 

@@ -12,7 +12,7 @@ struct CertificateStore: ~Copyable, Sendable {
             // trusted.
             X509_STORE_set_default_paths(store.pointer)
         }
-        if let file = trust.authorityFile { try Self.load(file, into: store) }
+        if let file = trust.caFile { try Self.load(file, into: store) }
         self.store = SharedObject(store)
     }
 
@@ -23,8 +23,8 @@ struct CertificateStore: ~Copyable, Sendable {
         let target = store.pointer
         var count = 0
         do throws(OpenSSLError) {
-            try PEMText.readCertificates(text) { authority throws(OpenSSLError) in
-                guard X509_STORE_add_cert(target, authority) == 1 else {
+            try PEMText.readCertificates(text) { ca throws(OpenSSLError) in
+                guard X509_STORE_add_cert(target, ca) == 1 else {
                     throw .unavailable(what: "certificate store", reason: lastErrorText())
                 }
                 count += 1

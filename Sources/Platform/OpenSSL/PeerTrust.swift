@@ -2,7 +2,7 @@
 /// if its chain leads to a trusted authority and its names include the host that we connect to.
 package struct PeerTrust: Hashable, Sendable {
     /// A file with authorities in PEM form, such as a copy of Proxmox's pve-root-ca.pem.
-    package var authorityFile: String?
+    package var caFile: String?
     /// Whether the authorities that the operating system trusts are trusted too.
     package var includesSystemRoots: Bool
     /// Certificates accepted whatever their names, dates and issuer say.
@@ -15,10 +15,10 @@ package struct PeerTrust: Hashable, Sendable {
     package static let system = PeerTrust()
 
     package init(
-        authorityFile: String? = nil, includesSystemRoots: Bool = true,
+        caFile: String? = nil, includesSystemRoots: Bool = true,
         pinned: Set<CertificateFingerprint> = [], acceptsAnyPeer: Bool = false
     ) {
-        self.authorityFile = authorityFile
+        self.caFile = caFile
         self.includesSystemRoots = includesSystemRoots
         self.pinned = pinned
         self.acceptsAnyPeer = acceptsAnyPeer

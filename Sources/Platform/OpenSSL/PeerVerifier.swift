@@ -4,12 +4,12 @@ import Synchronization
 /// Checks servers' certificates by one `PeerTrust`, whose file of authorities is read only once.
 package final class PeerVerifier: Sendable {
     private let trust: PeerTrust
-    private let authorities: CertificateStore
+    private let caCertificates: CertificateStore
 
     /// Throws if the file of authorities cannot be used.
     package init(_ trust: PeerTrust) throws(OpenSSLError) {
         self.trust = trust
-        authorities = try CertificateStore(trust)
+        caCertificates = try CertificateStore(trust)
     }
 
     /// Why the server of a handshake is refused; `nil` if it is accepted.
@@ -22,7 +22,8 @@ package final class PeerVerifier: Sendable {
         }
         if trust.acceptsAnyPeer || trust.pinned.contains(fingerprint) { return nil }
         let chain = X509_STORE_CTX_get0_untrusted(context)
-        guard let objection = authorities.objection(toLeaf: leaf, chain: chain, host: host) else {
+        guard let objection = caCertificates.objection(toLeaf: leaf, chain: chain, host: host)
+        else {
             return nil
         }
         let others = trust.pinned.isEmpty ? "" : ", and its certificate is not the pinned one"

@@ -38,7 +38,7 @@ struct Enroll: AsyncParsableCommand {
             options.isDryRun = dryRun
             options.foundsCluster = newCluster
             options.needsShared = ifShared
-            options.rotatesAuthority = rotateCA
+            options.rotatesCA = rotateCA
             options.forgotten = forget
             do {
                 let report = try await Enrolment.run(

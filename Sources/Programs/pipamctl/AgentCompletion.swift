@@ -53,7 +53,7 @@ enum AgentCompletion {
         let flag = words.lastIndex(of: "--socket").map { $0 + 1 }
         let socket = flag.flatMap { words.indices.contains($0) ? words[$0] : nil }
         let client = ControlClient(
-            socketPath: CommonOptions.socketPath(socket), questionDeadline: deadline)
+            socketPath: CommonOptions.socketPath(socket), readDeadline: deadline)
         guard let answer = try? await client.answer(to: call) else { return [] }
         let fitting = Set(names(answer).filter { $0.hasPrefix(beginning) && isHarmless($0) })
         return Array(fitting.sorted().prefix(maximumWords))

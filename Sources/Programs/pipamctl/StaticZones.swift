@@ -143,7 +143,7 @@ extension Zone {
             let outcome = try await common.withClient { client in
                 let change = ZoneChangeDialog(
                     client: client, common: common, question: question, isDryRun: dryRun,
-                    takesNames: false, takesRecords: withRecords
+                    takesNames: false, removesRecords: withRecords
                 ) { isDryRun, shown in
                     try .removeZone(
                         ZoneRemoveRequest(

@@ -17,7 +17,7 @@ struct TypedRecord {
 
     init(name: String, type: String, data: [String]) {
         (self.name, self.type, self.data) = (name, type, data)
-        takeLine()
+        parseLine()
         let address = AddressType(of: self.type)
         if Self.isType(name), address == nil, !data.isEmpty, type.contains(".") {
             // "A www.example.com 192.0.2.1"
@@ -29,7 +29,7 @@ struct TypedRecord {
     }
 
     /// Reads time to live, class and type as in "www.example.com. 3600 IN A 192.0.2.1".
-    private mutating func takeLine() {
+    private mutating func parseLine() {
         let words = [type] + data
         guard let place = words.prefix(3).firstIndex(where: Self.isType), place > 0 else { return }
         let head = words[..<place].filter { $0.uppercased() != "IN" }

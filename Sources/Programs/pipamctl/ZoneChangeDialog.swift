@@ -26,7 +26,7 @@ struct ZoneChangeDialog {
     /// Whether names may be taken from guests.
     let takesNames: Bool
     /// Whether records may be removed too.
-    var takesRecords = true
+    var removesRecords = true
     let makeCall: Call
 
     /// Makes the change; `nil` if the person at the terminal declined it.
@@ -35,7 +35,7 @@ struct ZoneChangeDialog {
         let shown = try await client.answer(to: try makeCall(true, nil))
         // Without changes there is no question. The agent gives the reason for a refusal.
         guard shown.outcome == .shown, takesNames || shown.guests.isEmpty,
-            takesRecords || shown.removed == 0
+            removesRecords || shown.removed == 0
         else { return try await carryOut(shown: nil) }
         try StandardStreams.emit(shown.text(of: file))
         try StandardStreams.emit("Change it? [y/N] ")

@@ -110,7 +110,7 @@ extension DynamicUpdateProvider {
                 throw failures.malformed("a transfer of \(apex) without records")
             }
             do {
-                guard let outcome = try reader.take(message.answers) else { continue }
+                guard let outcome = try reader.parse(message.answers) else { continue }
                 guard sent[request.id]?.isVerified == true else {
                     throw failures.unbelievable(
                         .missing, code: message.code, to: .transfer(apex))

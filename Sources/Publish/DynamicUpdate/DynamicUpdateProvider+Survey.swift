@@ -71,8 +71,8 @@ extension DynamicUpdateProvider {
                 survey.destinations[key] = "\(zone)"
             // Does not occur, since creation is impossible.
             case .newZone(let zone):
-                survey.homeless[key] = placement.obstacle(to: zone)?.description
-            case .nowhere(let reason): survey.homeless[key] = reason
+                survey.withoutZone[key] = placement.obstacle(to: zone)?.description
+            case .nowhere(let reason): survey.withoutZone[key] = reason
             }
         }
         for zone in listed {
@@ -89,7 +89,7 @@ extension DynamicUpdateProvider {
     }
 
     /// Zones that were added, removed or restored since the last call.
-    package func takeChangedZones() -> Set<DomainName> { finder.takeChanges() }
+    package func drainChangedZones() -> Set<DomainName> { finder.drainChanges() }
 
     /// Asks which zones hold these names; with `anew`, also where that is known. Returns the names
     /// whose zone the server cannot tell.

@@ -1,7 +1,7 @@
 package import Inventory
 package import Planning
 
-extension IPAMQuestion {
+extension IPAMPlanRequest {
     /// By the server's key for an address, the guest that holds it. Where the server cannot tell
     /// two routing domains apart, a guest that exists gets it, then the lowest number.
     ///

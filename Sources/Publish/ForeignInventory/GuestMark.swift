@@ -54,7 +54,7 @@ package struct GuestMark: Hashable, Sendable {
     }
 }
 
-extension IPAMQuestion {
+extension IPAMPlanRequest {
     /// The guest that a mark names, as the agent knows it; `nil` if it is another cluster's.
     ///
     /// - `cluster`: whose marks we write.

@@ -18,7 +18,7 @@ package enum ObjectEnd: Sendable {
     case disowned
 }
 
-extension IPAMQuestion {
+extension IPAMPlanRequest {
     /// What ends the objects of a guest that no comparison has kept; `nil` if they have to wait.
     ///
     /// - `guest`: `nil` for a mark that names none.

@@ -14,7 +14,7 @@ package struct ServerFailures<Group: SentGroup>: Sendable where Group: Sendable 
     /// If so many lone groups fail and nothing succeeds, the server itself has failed.
     package static var maximumAlone: Int { 3 }
     /// How many calls in a row may write nothing before a lone group is refused.
-    package static var patience: Int { 2 }
+    package static var maximumFailures: Int { 2 }
 
     /// Calls in a row at which the server failed and wrote nothing.
     private var calls = 0
@@ -35,7 +35,7 @@ package struct ServerFailures<Group: SentGroup>: Sendable where Group: Sendable 
     /// the server itself seems to fail.
     package mutating func end(isAnythingDone: Bool) -> [Lone]? {
         let lone = alone
-        guard isAnythingDone || lone.isEmpty || calls >= Self.patience else {
+        guard isAnythingDone || lone.isEmpty || calls >= Self.maximumFailures else {
             giveUp()
             return nil
         }

@@ -34,7 +34,7 @@ package struct ZoneChanges: Sendable {
     }
 
     /// The zones that were added, removed or restored since the last call.
-    package mutating func take() -> Set<DomainName> {
+    package mutating func drain() -> Set<DomainName> {
         defer { changed = [] }
         return changed
     }

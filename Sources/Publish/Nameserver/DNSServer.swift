@@ -56,8 +56,8 @@ package final class DNSServer: Sendable {
     }
 
     /// Queries that were taken for the log since the last call. One caller at a time.
-    package func takeSamples() -> [QuerySample] {
-        allCounters.flatMap { $0.takeSamples() }
+    package func drainSamples() -> [QuerySample] {
+        allCounters.flatMap { $0.drainSamples() }
     }
 
     private var allCounters: [AnswerCounters] {
@@ -76,7 +76,7 @@ package final class DNSServer: Sendable {
 
     /// Transfers that came to an end, or were refused, since the last call; a bounded number of
     /// them. One caller at a time.
-    package func takeTransferNotes() -> [TransferNote] { admission.takeNotes() }
+    package func drainTransferNotes() -> [TransferNote] { admission.drainNotes() }
 
     /// What happened to dnstap; `nil` where it is off.
     package var dnstap: DnstapStatistics? { hub?.statistics }

@@ -72,7 +72,7 @@ package struct NameserverSettings: Sendable {
     }
 
     /// The settings for answers, with the keepalive that follows from TCP's.
-    var answersAsTold: AnswerSettings {
+    var answersAsInstructed: AnswerSettings {
         var answers = answers
         answers.keepalive = tcp.idleTimeout
         return answers

@@ -59,7 +59,7 @@ package final class ZoneStore: Sendable {
             try commit(all, to: &contents)
             contents.privateZones = privateZones
         }
-        announcer.withLock { $0.take(changes) }
+        announcer.withLock { $0.announce(changes) }
     }
 
     /// Keeps the latest changes of zones for incremental transfers; `nil` for a zone that is gone.

@@ -37,22 +37,22 @@ package actor NetBoxProvider: IPAMProvider {
 
     /// Compares the guests with NetBox. Reads everything, or only some guests if few changed.
     package func plan(
-        _ question: IPAMQuestion
+        _ request: IPAMPlanRequest
     ) async throws(ProviderError) -> IPAMPlan<[NetBoxOperation]> {
-        var plan = question.only == [] ? try await ask() : try await compare(question)
+        var plan = request.only == [] ? try await ask() : try await compare(request)
         plan.missingPermissions = hidden.map { $0.permission(to: "view") }.sorted()
         return plan
     }
 
     /// A first comparison finds out what else has to be read.
     private func compare(
-        _ question: IPAMQuestion
+        _ request: IPAMPlanRequest
     ) async throws(ProviderError) -> IPAMPlan<[NetBoxOperation]> {
-        var view = try await view(question)
+        var view = try await view(request)
         let (makesObjects, othersAddresses, ending): (Bool, Set<Int>, Set<NetBoxObject>)
         // The scope frees the first plan, as large as what was read, before the second is made.
         do {
-            var comparison = NetBoxComparison(view, question, settings)
+            var comparison = NetBoxComparison(view, request, settings)
             let plan = try comparison.compare()
             makesObjects = plan.steps.contains { $0.shown.action == .create }
             (othersAddresses, ending) = (comparison.othersAddresses, comparison.ending)
@@ -64,7 +64,7 @@ package actor NetBoxProvider: IPAMProvider {
             ending)
         view.inspection = inspection
         hidden.formUnion(inspection.hidden)
-        var comparison = NetBoxComparison(view, question, settings)
+        var comparison = NetBoxComparison(view, request, settings)
         return try comparison.compare()
     }
 
@@ -99,11 +99,11 @@ package actor NetBoxProvider: IPAMProvider {
         return plan
     }
 
-    private func view(_ question: IPAMQuestion) async throws(ProviderError) -> NetBoxView {
+    private func view(_ request: IPAMPlanRequest) async throws(ProviderError) -> NetBoxView {
         let reader = NetBoxReader(client: client)
-        if let only = question.only, only.count <= Self.fewGuests, let context {
+        if let only = request.only, only.count <= Self.fewGuests, let context {
             let marks = Set(only.map { GuestMark($0, of: settings.cluster) })
-            let guests = only.compactMap { question.guests[$0] }.reduce(into: [:]) {
+            let guests = only.compactMap { request.guests[$0] }.reduce(into: [:]) {
                 $0[GuestMark($1.id, of: settings.cluster)] = $1
             }
             let view = try await reader.part(context, marks: marks, guests: guests)
@@ -113,15 +113,15 @@ package actor NetBoxProvider: IPAMProvider {
             }
             // So has a machine that a guest may inherit.
             let mayInherit =
-                !Set(guests.keys).isSubset(of: view.machines.compactMap(\.mark))
-                && view.machines.map(settings.assumingOurs).contains { row in
+                !Set(guests.keys).isSubset(of: view.vms.compactMap(\.mark))
+                && view.vms.map(settings.assumingOurs).contains { row in
                     row.releasedMark != nil || row.needsMark
                         || row.mark.map { $0.belongs(to: settings.cluster) && !marks.contains($0) }
                             ?? false
                 }
             if !isMoving, !mayInherit { return view }
         }
-        let needsVLANs = question.guests.values.contains { guest in
+        let needsVLANs = request.guests.values.contains { guest in
             guest.interfaces.contains { $0.vlan != nil }
         }
         let context = try await reader.context(for: settings, needsVLANs: needsVLANs)

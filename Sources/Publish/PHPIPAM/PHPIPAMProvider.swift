@@ -36,18 +36,18 @@ package actor PHPIPAMProvider: IPAMProvider {
 
     /// Compares the guests with phpIPAM. Reads everything, or only some guests if few changed.
     package func plan(
-        _ question: IPAMQuestion
+        _ request: IPAMPlanRequest
     ) async throws(ProviderError) -> IPAMPlan<[PHPIPAMOperation]> {
-        guard question.only != [] else {
+        guard request.only != [] else {
             // Checks only that the server answers and accepts the login.
             _ = try await client.send(.get, "sections/").list()
             var plan = IPAMPlan<[PHPIPAMOperation]>(place: Self.name)
             plan.server = "phpIPAM"
             return plan
         }
-        let (networks, rows) = try await read(question)
+        let (networks, rows) = try await read(request)
         self.networks = networks
-        var comparison = PHPIPAMComparison(rows, networks, question, settings)
+        var comparison = PHPIPAMComparison(rows, networks, request, settings)
         return comparison.compare()
     }
 
@@ -65,16 +65,16 @@ package actor PHPIPAMProvider: IPAMProvider {
     }
 
     private func read(
-        _ question: IPAMQuestion
+        _ request: IPAMPlanRequest
     ) async throws(ProviderError) -> (PHPIPAMNetworks, [PHPIPAMRow]) {
-        if let only = question.only, only.count <= Self.fewGuests, let networks {
-            let addresses = only.compactMap { question.guests[$0] }.flatMap(\.interfaces)
+        if let only = request.only, only.count <= Self.fewGuests, let networks {
+            let addresses = only.compactMap { request.guests[$0] }.flatMap(\.interfaces)
                 .flatMap(\.addresses).map(\.scoped.address)
             let rows = try await reader.part(
                 networks, cluster: settings.cluster, wanted: Set(addresses))
             return (networks, rows)
         }
-        let needsVRFs = question.guests.values.flatMap(\.interfaces).flatMap(\.addresses)
+        let needsVRFs = request.guests.values.flatMap(\.interfaces).flatMap(\.addresses)
             .contains { $0.scoped.routingDomain != .global }
         let networks = try await reader.networks(needsVRFs: needsVRFs)
         return (networks, try await reader.everything(networks))

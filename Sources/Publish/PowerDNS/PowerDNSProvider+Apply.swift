@@ -77,7 +77,7 @@ extension PowerDNSProvider {
             do {
                 let response = try await client.send(
                     .patch, state.path ?? "", body: body, deadline: left)
-                guard try queue.take(response, to: patch, of: zone) else {
+                guard try queue.handle(response, to: patch, of: zone) else {
                     return .withoutComments
                 }
                 if response.isSuccess { noteChange(of: zone, response, raised: serial) }

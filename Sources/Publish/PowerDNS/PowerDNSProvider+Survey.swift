@@ -29,7 +29,7 @@ extension PowerDNSProvider {
             case .newZone(let zone):
                 created.insert(zone)
                 survey.destinations[key] = "\(zone)"
-            case .nowhere(let reason): survey.homeless[key] = reason
+            case .nowhere(let reason): survey.withoutZone[key] = reason
             }
         }
         for zone in listed {
@@ -43,7 +43,7 @@ extension PowerDNSProvider {
     }
 
     /// Zones that were added, removed or restored since the last call.
-    package func takeChangedZones() -> Set<DomainName> { changes.take() }
+    package func drainChangedZones() -> Set<DomainName> { changes.drain() }
 
     private func traits() async throws(ProviderError) -> ServerTraits {
         if let server, !server.isOld(now: .now) { return server }

@@ -132,8 +132,8 @@ extension PowerDNSProvider {
     /// Records the serial that a change brought.
     func noteChange(of zone: String, _ response: HTTPResponse, raised: RaisedSerial?) {
         zones[zone]?.noteChange(now: .now)
-        let told = response.header("X-PDNS-New-Serial").flatMap { UInt32($0) }
-        guard let serial = raised?.serial ?? told, let name = zones[zone]?.name else { return }
+        let reported = response.header("X-PDNS-New-Serial").flatMap { UInt32($0) }
+        guard let serial = raised?.serial ?? reported, let name = zones[zone]?.name else { return }
         changes.note(name, serial: serial)
     }
 

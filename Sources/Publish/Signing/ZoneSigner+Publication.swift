@@ -72,11 +72,11 @@ extension ZoneSigner {
         var draft = Draft(atSeconds: seconds, setLimit: setLimit, isServed: isServed)
         followAuthority(soa, content)
         if !transition.isEmpty {
-            takeTransition(content, &draft)
+            includeTransition(content, &draft)
         } else {
-            takeOpen(open, content, &draft)
+            includeOpen(open, content, &draft)
             settle(content, &draft)
-            takeDue(content, &draft)
+            includeDue(content, &draft)
         }
         let isSOADue = soaDueSeconds <= seconds || open.contains(soaKey)
         guard !draft.changed.isEmpty || !draft.removed.isEmpty || isSOADue || !isServed else {
@@ -122,7 +122,7 @@ extension ZoneSigner {
 // MARK: - Open sets
 
 extension ZoneSigner {
-    private mutating func takeOpen(
+    private mutating func includeOpen(
         _ open: Set<RecordSetKey>, _ content: Content, _ draft: inout Draft
     ) {
         // Sets that were changed back are not open any more, and must not hide those that are now.
@@ -138,13 +138,13 @@ extension ZoneSigner {
                 openQueue.removeLast()
                 if open.contains(key) { group.append(key) }
             }
-            guard take(group, content, &draft) else { return }
+            guard include(group, content, &draft) else { return }
         }
     }
 
     /// Takes the open sets of one name. `false` if not all of them could be; the rest is in the
     /// queue again.
-    private mutating func take(
+    private mutating func include(
         _ group: [RecordSetKey], _ content: Content, _ draft: inout Draft
     ) -> Bool {
         let sets = group.map { ($0, content.plain($0)) }
@@ -343,12 +343,12 @@ extension ZoneSigner {
 // MARK: - Renewal
 
 extension ZoneSigner {
-    private mutating func takeTransition(_ content: Content, _ draft: inout Draft) {
+    private mutating func includeTransition(_ content: Content, _ draft: inout Draft) {
         while draft.hasRoom, let key = transition.popLast() { renew(key, content, &draft) }
     }
 
     /// Renews sets that are not as they should be, then those whose signatures expire.
-    private mutating func takeDue(_ content: Content, _ draft: inout Draft) {
+    private mutating func includeDue(_ content: Content, _ draft: inout Draft) {
         if let time = announcementSeconds, time <= draft.seconds {
             pending.insert(RecordSetKey(owner: apex, type: .cds))
             pending.insert(RecordSetKey(owner: apex, type: .cdnskey))

@@ -4,7 +4,7 @@ package import Records
 
 extension WebhookProvider {
     /// How many calls in a row may fail before a single set is refused.
-    private static let patience = 2
+    private static let maximumFailures = 2
     /// How many suspects are remembered; if there are more, all are forgotten.
     private static let maximumSuspects = 20_000
 
@@ -21,7 +21,7 @@ extension WebhookProvider {
         try checkTime(until: end)
         var writer = ChunkWriter(
             ChangeSender(
-                client, settings, until: end, isPatient: failures < Self.patience,
+                client, settings, until: end, retriesFailures: failures < Self.maximumFailures,
                 suspects: suspects, records), store,
             stamp: stamp, endpoints: endpoints, kept: await store.marks(),
             storesTexts: storesTexts)

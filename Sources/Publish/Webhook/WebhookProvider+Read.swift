@@ -20,7 +20,7 @@ extension WebhookProvider {
         survey.server = "external-dns webhook at \(settings.baseURL)"
         for zone in settings.zones {
             let obstacle =
-                filter.takesAny(of: zone)
+                filter.acceptsAny(of: zone)
                 ? nil
                 : ProviderError(
                     "\(settings.place) does not manage \(zone)",
@@ -31,14 +31,14 @@ extension WebhookProvider {
         for key in keys {
             let around = settings.zones.filter(key.owner.isAtOrBelow)
             guard let zone = around.max(by: { $0.labelCount < $1.labelCount }) else {
-                survey.homeless[key] =
+                survey.withoutZone[key] =
                     "no zone of dns.\(name).zones contains the name; list its zone there"
                 continue
             }
-            if filter.takes(key.owner) || !filter.takesAny(of: zone) {
+            if filter.accepts(key.owner) || !filter.acceptsAny(of: zone) {
                 survey.destinations[key] = "\(zone)"
             } else {
-                survey.homeless[key] =
+                survey.withoutZone[key] =
                     "the provider's domain filter leaves the name out; add it there"
             }
         }

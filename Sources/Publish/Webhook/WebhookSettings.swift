@@ -17,7 +17,7 @@ package struct WebhookSettings: Sendable {
     /// How long one answer may take when nothing is written. Default 30 s.
     package var readDeadline: Duration = .seconds(30)
     /// The pauses between reads after a write, since some hosts show changes late.
-    package var patience: [Duration] = [.milliseconds(250), .seconds(1), .seconds(2)]
+    package var retryDelays: [Duration] = [.milliseconds(250), .seconds(1), .seconds(2)]
 
     /// Uses the defaults for everything else.
     package init(name: String, baseURL: String, cluster: ClusterID, zones: [DomainName]) {

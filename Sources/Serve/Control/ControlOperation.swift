@@ -4,7 +4,7 @@ package struct ControlOperation: Hashable, Sendable {
     /// Whether an operation changes anything.
     package enum Kind: Hashable, Sendable {
         /// A request with GET that changes nothing.
-        case question
+        case read
         /// A request with POST that changes something or has the cluster read. It is logged with
         /// its author and has a longer deadline.
         case action
@@ -31,7 +31,7 @@ package struct ControlOperation: Hashable, Sendable {
         /// It stays on the control socket.
         case nobody
         /// Users with `Sys.Audit` on `/` and `VM.Audit` on `/vms`.
-        case looking
+        case readOnly
         /// Users who also have `Sys.Modify` on `/`.
         case changing
         /// Those, and every API token: for the claims of its own user, and for the API's document.
@@ -81,16 +81,16 @@ package struct ControlOperation: Hashable, Sendable {
 
 extension ControlOperation {
     /// The agent's state, and what a person has to do.
-    package static let status = Self(.question, "/v1/status", reading: .stale, isForwardable: true)
-        .open(to: .looking)
+    package static let status = Self(.read, "/v1/status", reading: .stale, isForwardable: true)
+        .open(to: .readOnly)
     /// Whether the agent works properly.
-    package static let health = Self(.question, "/v1/health").open(to: .looking)
+    package static let health = Self(.read, "/v1/health").open(to: .readOnly)
     /// Events, one JSON object per line.
-    package static let events = Self(.question, "/v1/events").open(to: .looking)
-    package static let document = Self(.question, "/v1/openapi.yaml").open(to: .claiming)
+    package static let events = Self(.read, "/v1/events").open(to: .readOnly)
+    package static let document = Self(.read, "/v1/openapi.yaml").open(to: .claiming)
     /// Changes: who made them, when, on which host and why.
-    package static let history = Self(.question, "/v1/history", isForwardable: true).open(
-        to: .looking)
+    package static let history = Self(.read, "/v1/history", isForwardable: true).open(
+        to: .readOnly)
     /// Read all guests of the cluster once.
     package static let collect = Self(.action, "/v1/collect", isForwardable: true)
     /// Export the replicated state.
@@ -103,20 +103,20 @@ extension ControlOperation {
 // MARK: - Guests
 
 extension ControlOperation {
-    package static let guests = Self(.question, "/v1/guests", reading: .stale).open(to: .looking)
+    package static let guests = Self(.read, "/v1/guests", reading: .stale).open(to: .readOnly)
     /// One guest with all its names and addresses.
-    package static let guest = Self(.question, "/v1/guests/{vmid}", reading: .stale).open(
-        to: .looking)
+    package static let guest = Self(.read, "/v1/guests/{vmid}", reading: .stale).open(
+        to: .readOnly)
     /// The hosts, with their guests and agents.
-    package static let hosts = Self(.question, "/v1/hosts", reading: .stale).open(to: .looking)
+    package static let hosts = Self(.read, "/v1/hosts", reading: .stale).open(to: .readOnly)
     /// Bridges, VLANs and uplinks of the hosts, with the guests on them.
-    package static let topology = Self(.question, "/v1/topology", reading: .stale).open(
-        to: .looking)
+    package static let topology = Self(.read, "/v1/topology", reading: .stale).open(
+        to: .readOnly)
     /// The guests as Ansible's inventory.
-    package static let inventory = Self(.question, "/v1/inventory", reading: .stale).open(
-        to: .looking)
+    package static let inventory = Self(.read, "/v1/inventory", reading: .stale).open(
+        to: .readOnly)
     /// The running guests as targets of Prometheus.
-    package static let targets = Self(.question, "/v1/targets", reading: .stale).open(to: .looking)
+    package static let targets = Self(.read, "/v1/targets", reading: .stale).open(to: .readOnly)
     /// Stop publishing a guest.
     package static let hideGuest = Self(.action, "/v1/guests/{vmid}/hide").open(to: .changing)
     /// Publish a guest again.
@@ -126,14 +126,14 @@ extension ControlOperation {
 // MARK: - Zones
 
 extension ControlOperation {
-    package static let zones = Self(.question, "/v1/zones", reading: .stale).open(to: .looking)
+    package static let zones = Self(.read, "/v1/zones", reading: .stale).open(to: .readOnly)
     /// One zone with its records.
-    package static let zone = Self(.question, "/v1/zones/{zone}", reading: .stale)
-    package static let zoneFile = Self(.question, "/v1/zones/{zone}/file", reading: .stale)
+    package static let zone = Self(.read, "/v1/zones/{zone}", reading: .stale)
+    package static let zoneFile = Self(.read, "/v1/zones/{zone}/file", reading: .stale)
     /// Records, and their state at the providers.
-    package static let records = Self(.question, "/v1/records", reading: .stale).open(to: .looking)
+    package static let records = Self(.read, "/v1/records", reading: .stale).open(to: .readOnly)
     /// What resolvers need to forward queries for the zones to the agents.
-    package static let forwarding = Self(.question, "/v1/forwarding", reading: .stale)
+    package static let forwarding = Self(.read, "/v1/forwarding", reading: .stale)
     /// Add a static record.
     package static let addRecord = Self(.action, "/v1/records/add").open(to: .changing)
     /// Replace the static records of a name and type, or one of them.
@@ -156,7 +156,7 @@ extension ControlOperation {
 extension ControlOperation {
     /// The zones that are signed, with their keys.
     package static let signing = Self(
-        .question, "/v1/signing", reading: .linearizable, isForwardable: true)
+        .read, "/v1/signing", reading: .linearizable, isForwardable: true)
     /// Start to sign a zone.
     package static let enableSigning = Self(.action, "/v1/signing/enable", isForwardable: true)
     /// Start to replace a key, or all keys by those of another algorithm.
@@ -172,11 +172,11 @@ extension ControlOperation {
 extension ControlOperation {
     /// The changes that are due, and what prevents them.
     package static let plan = Self(
-        .question, "/v1/plan", isForwardable: true, asksProviders: true
-    ).open(to: .looking)
+        .read, "/v1/plan", isForwardable: true, asksProviders: true
+    ).open(to: .readOnly)
     /// Conflicts that only a person can solve.
-    package static let conflicts = Self(.question, "/v1/conflicts", isForwardable: true).open(
-        to: .looking)
+    package static let conflicts = Self(.read, "/v1/conflicts", isForwardable: true).open(
+        to: .readOnly)
     /// Approve plans and have them carried out.
     package static let applyPlan = Self(.action, "/v1/plan/apply", isForwardable: true).open(
         to: .changing)
@@ -197,12 +197,12 @@ extension ControlOperation {
 
 extension ControlOperation {
     /// The state of the cluster as this node sees it.
-    package static let cluster = Self(.question, "/v1/cluster", reading: .stale).open(to: .looking)
+    package static let cluster = Self(.read, "/v1/cluster", reading: .stale).open(to: .readOnly)
     /// The members of the cluster.
     package static let members = Self(
-        .question, "/v1/cluster/members", reading: .linearizable, isForwardable: true)
+        .read, "/v1/cluster/members", reading: .linearizable, isForwardable: true)
     /// The differences between this host's file and the cluster's settings.
-    package static let configDifference = Self(.question, "/v1/config/difference", reading: .stale)
+    package static let configDifference = Self(.read, "/v1/config/difference", reading: .stale)
     /// Make a token that lets one host join.
     package static let makeToken = Self(.action, "/v1/cluster/token", isForwardable: true)
     /// Make this host join a cluster.
@@ -228,11 +228,11 @@ extension ControlOperation {
 
 extension ControlOperation {
     /// The networks, and how full each is.
-    package static let networks = Self(.question, "/v1/networks", reading: .stale).open(
-        to: .looking)
+    package static let networks = Self(.read, "/v1/networks", reading: .stale).open(
+        to: .readOnly)
     /// One network with its addresses and gaps.
-    package static let network = Self(.question, "/v1/networks/addresses", reading: .stale).open(
-        to: .looking)
+    package static let network = Self(.read, "/v1/networks/addresses", reading: .stale).open(
+        to: .readOnly)
     /// Declare a network that is in no settings file.
     package static let addNetwork = Self(.action, "/v1/networks/add").open(to: .changing)
     /// Change a network that was added so.
@@ -243,14 +243,14 @@ extension ControlOperation {
     package static let scanNetwork = Self(.action, "/v1/networks/scan", isForwardable: true)
         .open(to: .changing)
     /// Guests, addresses, networks and records that match a text.
-    package static let search = Self(.question, "/v1/search", reading: .stale).open(to: .looking)
+    package static let search = Self(.read, "/v1/search", reading: .stale).open(to: .readOnly)
     /// The addresses in use, and the claims.
     package static let addresses = Self(
-        .question, "/v1/addresses", reading: .linearizable, isForwardable: true
+        .read, "/v1/addresses", reading: .linearizable, isForwardable: true
     ).open(to: .claiming)
     /// The records and addresses of hosts that are provisioned through the Smart Proxies.
-    package static let provisioned = Self(.question, "/v1/provisioned", reading: .linearizable)
-        .open(to: .looking)
+    package static let provisioned = Self(.read, "/v1/provisioned", reading: .linearizable)
+        .open(to: .readOnly)
     package static let claimAddress = Self(.action, "/v1/addresses/claim", isForwardable: true)
         .open(to: .claiming)
     /// Confirm a claimed address, so that it does not expire.
@@ -281,8 +281,8 @@ extension ControlOperation {
         .action, "/v1/addresses/import", textLimit: EntryRequest.maximumFileOctets
     ).open(to: .changing)
     /// The entries as CSV.
-    package static let exportEntries = Self(.question, "/v1/addresses/export", reading: .stale)
-        .open(to: .looking)
+    package static let exportEntries = Self(.read, "/v1/addresses/export", reading: .stale)
+        .open(to: .readOnly)
     /// Take a recent change back.
     package static let undo = Self(.action, "/v1/undo").open(to: .changing)
 }
@@ -291,7 +291,7 @@ extension ControlOperation {
 
 extension ControlOperation {
     /// The keys, without their secrets.
-    package static let updateKeys = Self(.question, "/v1/keys", reading: .stale).open(to: .looking)
+    package static let updateKeys = Self(.read, "/v1/keys", reading: .stale).open(to: .readOnly)
     /// Make a key. The answer has its secret.
     package static let addUpdateKey = Self(.action, "/v1/keys/add", access: .root)
     /// Change a key's rights. The answer has its secret.

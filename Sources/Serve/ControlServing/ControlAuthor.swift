@@ -38,15 +38,15 @@ package struct ControlAuthor: Codable, Hashable, Sendable {
 extension ControlAuthor {
     /// The author behind the process at the other end of a socket.
     ///
-    /// - `told`: the number of the user who had logged in, as the client says; trusted from root
+    /// - `claimed`: the number of the user who had logged in, as the client says; trusted from root
     /// only.
     /// - `remote`: the user that the process acts for.
-    init(_ peer: SocketPeer, told: UInt32?, route: Route, for remote: RemoteUser? = nil) {
+    init(_ peer: SocketPeer, claimed: UInt32?, route: Route, for remote: RemoteUser? = nil) {
         if let remote {
             self.init(user: User(number: peer.user, name: remote.name), request: route.words)
             return
         }
-        let login = peer.login ?? (peer.user == 0 ? told : nil)
+        let login = peer.login ?? (peer.user == 0 ? claimed : nil)
         self.init(
             user: User(peer.user),
             login: login.flatMap { $0 == peer.user ? nil : User($0) },

@@ -5,7 +5,7 @@ import HTTPServer
 /// Passes requests on to the agent, which decides who may do what. Of a request's headers none is
 /// passed on, and so no login.
 struct AgentProxy: Sendable {
-    private static let deadline = (question: Duration.seconds(660), stream: Duration.seconds(60))
+    private static let deadline = (request: Duration.seconds(660), stream: Duration.seconds(60))
     private static let maximumAnswerOctets = 256 << 20
 
     private let socket: String
@@ -26,7 +26,7 @@ struct AgentProxy: Sendable {
     > {
         do {
             return .success(
-                try await client.send(request(target, body, user, Self.deadline.question)))
+                try await client.send(request(target, body, user, Self.deadline.request)))
         } catch {
             let remedy = "try again; on the host, see systemctl status pipam"
             if case .unreachable = error {

@@ -41,8 +41,7 @@ final class PreparedFiles: Sendable {
     }
 
     private static func load(_ directory: String, after former: Content?) throws -> Content {
-        let octets = [WebSettings.identityName, WebSettings.fileName, WebSettings.authorityName].map
-        {
+        let octets = [WebSettings.identityName, WebSettings.fileName, WebSettings.caName].map {
             try? FileContent(path: "\(directory)/\($0)", maximumOctets: 1 << 20).octets
         }
         if let former, former.octets == octets { return former }
@@ -56,7 +55,7 @@ final class PreparedFiles: Sendable {
         let formerFingerprints = proxmox.isOnThisHost ? kept ?? [] : []
         var settings = HTTPClient.Settings()
         settings.trust = HTTPTrust(
-            authorityFile: proxmox.authorityFile,
+            caFile: proxmox.authorityFile,
             includesSystemRoots: proxmox.authorityFile == nil && proxmox.fingerprints.isEmpty,
             fingerprints: proxmox.fingerprints + formerFingerprints,
             acceptsAnyServer: proxmox.isInsecure)

@@ -60,7 +60,7 @@ package struct WebSettings: Codable, Hashable, Sendable {
     /// The file with the secret that signs the sessions of links.
     package static let sessionSecretName = "session.key"
     /// The file with the CA of Proxmox's API.
-    package static let authorityName = "proxmox-ca.crt"
+    package static let caName = "proxmox-ca.crt"
 
     package init(address: String?, port: UInt16, agentSocket: String) {
         self.address = address

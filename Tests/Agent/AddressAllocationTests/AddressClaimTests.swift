@@ -87,7 +87,7 @@ import Threads
         #expect(try await claim("a") == "2")
         #expect(try await claim("b") == "3")
         #expect(await made == ["10.0.5.2", "10.0.5.3"])
-        #expect(await server.looks == 0)
+        #expect(await server.lookups == 0)
     }
 
     @Test func ourChoiceIsMadeThere() async throws {
@@ -107,7 +107,7 @@ import Threads
         #expect(await made == ["10.0.5.2"])
     }
 
-    @Test func whatWasMadeAndNotToldIsTakenByTheNext() async throws {
+    @Test func whatWasMadeAndNotReportedIsAcceptedByTheNext() async throws {
         await server.set { $0.losesAnswer = true }
         await #expect(throws: ClaimFailure.self) { try await claim("a") }
         #expect(await made == ["10.0.5.1"])
@@ -136,7 +136,7 @@ import Threads
         #expect(await alone.stateStore.state.claims.isEmpty)
     }
 
-    @Test func aFullNetworkIsTold() async throws {
+    @Test func aFullNetworkIsReported() async throws {
         for host in 1...254 { await server.enter(try address(host)) }
         let receipt = try await claims.claim(try request("a"))
         #expect(receipt.outcomes.first?.refusal?.reason == .subnetFull)
@@ -160,10 +160,10 @@ import Threads
 
     /// Removes the entries of claims that ended, as the leader does.
     private func tidy() async throws {
-        let duty = AllocationDuty(
+        let service = AllocationService(
             stateStore: alone.stateStore, servers: servers, changed: Signal(),
             logger: .init(label: ""))
-        while try await duty.removeSome() {}
+        while try await service.removeSome() {}
     }
 
     @Test func whatIsReleasedGoes() async throws {

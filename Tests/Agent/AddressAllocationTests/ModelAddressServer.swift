@@ -16,7 +16,7 @@ actor ModelAddressServer: AddressServer {
     var failure: ProviderError?
     /// The next request makes an entry, and its answer gets lost.
     var losesAnswer = false
-    private(set) var looks = 0
+    private(set) var lookups = 0
     private var last = 0
 
     func set(_ change: @Sendable (isolated ModelAddressServer) -> Void) { change(self) }
@@ -32,7 +32,7 @@ actor ModelAddressServer: AddressServer {
     func held(
         in place: AddressPlace
     ) async throws(ProviderError) -> [ClosedRange<IPAddress>] {
-        looks += 1
+        lookups += 1
         if let failure { throw failure }
         return entries.filter { $0.number == nil }.map { $0.address...$0.address }
     }

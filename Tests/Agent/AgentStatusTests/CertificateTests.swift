@@ -43,7 +43,7 @@ import Testing
         if case .refused(let reason) = action { "\(reason)" } else { "\(action)" }
     }
 
-    @Test func theFirstLookDecidesAtOnceAndLaterOnesTwice() throws {
+    @Test func theFirstCheckDecidesAtOnceAndLaterOnesTwice() throws {
         let place = try Place()
         let first = try MadeCertificate()
         try place.install(first)
@@ -90,7 +90,7 @@ import Testing
     ]
 
     /// Holds for the files of the certificate, the key and the authorities.
-    @Test(arguments: ways.indices) func filesAreTakenAsPeopleSaveThem(_ way: Int) throws {
+    @Test(arguments: ways.indices) func filesAreAcceptedAsPeopleSaveThem(_ way: Int) throws {
         let (name, save) = Self.ways[way]
         let place = try Place()
         let made = try MadeCertificate()
@@ -100,7 +100,7 @@ import Testing
         try place.write(save(texts.certificate), to: "pem")
         try place.write(save(texts.key), to: "key", mode: 0o600)
         #expect(try place.files.load() == expected, "\(name)")
-        let trust = PeerTrust(authorityFile: place.files.certificate, includesSystemRoots: false)
+        let trust = PeerTrust(caFile: place.files.certificate, includesSystemRoots: false)
         #expect(throws: Never.self, "\(name)") { try PeerVerifier(trust) }
     }
 
@@ -115,7 +115,7 @@ import Testing
 
     /// Windows exports certificates in this form.
     @Test(arguments: MadeCertificate.Kind.allCases.filter { $0 != .rsa1024 })
-    func filesInDERFormAreTaken(_ kind: MadeCertificate.Kind) throws {
+    func filesInDERFormAreAccepted(_ kind: MadeCertificate.Kind) throws {
         let place = try Place()
         let made = try MadeCertificate(kind: kind)
         try place.install(made)
@@ -124,18 +124,18 @@ import Testing
         let key = try convert("pkey -in \(made.key) -outform der")
         try place.write(key, to: "key", mode: 0o600)
         #expect(try place.files.load() == expected)
-        let trust = PeerTrust(authorityFile: place.files.certificate, includesSystemRoots: false)
+        let trust = PeerTrust(caFile: place.files.certificate, includesSystemRoots: false)
         #expect(throws: Never.self) { try PeerVerifier(trust) }
     }
 
     /// Authorities and other certificates may come before the server's own.
-    @Test func certificatesAreTakenInAnyOrder() throws {
-        let authority = try CertificateAuthority.create(
+    @Test func certificatesAreAcceptedInAnyOrder() throws {
+        let ca = try CertificateAuthority.create(
             name: "root", validDays: 90, nowSeconds: now)
         let (own, other) = (try MadeCertificate(), try MadeCertificate())
         let place = try Place()
         try place.install(own)
-        let chain = [try authority.certificate.pem, try other.texts.certificate]
+        let chain = [try ca.certificate.pem, try other.texts.certificate]
         try place.write(
             Array((chain + [try own.texts.certificate]).joined().utf8), to: "pem")
         let identity = try place.files.load()
@@ -252,7 +252,7 @@ import Testing
 /// Certificates that are not valid yet.
 extension CertificateReloaderTests {
     /// The clock was behind and is set; the files do not change.
-    @Test func oneThatBeginsLaterIsTakenThen() throws {
+    @Test func oneThatBeginsLaterIsAcceptedThen() throws {
         let place = try Place()
         let install = { (start: Int64) in
             let made = try CertificateAuthority.create(
@@ -289,7 +289,7 @@ extension CertificateReloaderTests {
             (90, 17, "in 17 days"), (6, 2, nil), (6, 1, "in 1 day"), (90, -1, "expired on"),
             (90, 91, "is not valid before"),
         ] as [(Int64, Int64, String?)])
-    func theEndIsToldInTime(days: Int64, left: Int64, text: String?) {
+    func theEndIsReportedInTime(days: Int64, left: Int64, text: String?) {
         let end: Int64 = 1_800_000_000
         let dates = CertificateDates(
             notBeforeSeconds: end - days * Self.day, notAfterSeconds: end)

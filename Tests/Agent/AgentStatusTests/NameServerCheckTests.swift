@@ -37,7 +37,7 @@ import Zones
         return configuration
     }
 
-    @Test func aNameServerInAnotherNetworkIsToldWithTheKeyThatMendsIt() throws {
+    @Test func aNameServerInAnotherNetworkIsReportedWithTheKeyThatMendsIt() throws {
         let problem = NameServerCheck.problem(
             try state(), try configuration("10.20.0.2"), node: "pve1")
         #expect(problem?.message.contains("pve1 at 192.0.2.11") == true)
@@ -66,7 +66,7 @@ import Zones
         #expect(NameServerCheck.problem(named, configuration, node: "pve1") == nil)
     }
 
-    @Test func beforeThereIsAnAgentTheHostsOwnNameTells() throws {
+    @Test func beforeThereIsAnAgentTheHostsOwnNameDecides() throws {
         let host = Host(name: "pve1", addresses: [try #require(IPAddress("192.0.2.11"))])
         #expect(
             NameServerCheck.problem(try configuration("10.20.0.2"), host: host)?

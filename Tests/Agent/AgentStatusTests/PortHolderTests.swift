@@ -51,7 +51,7 @@ import Testing
         #expect(try holder("127.0.0.1", .udp) == nil)
     }
 
-    @Test func aTakenPortOfTheNameServerIsToldWithTheRemedy() throws {
+    @Test func aTakenPortOfTheNameServerIsReportedWithTheRemedy() throws {
         let endpoint = Endpoint(address: try #require(IPAddress("192.0.2.1")), port: 53)
         let problem = { (error: NameserverError) in
             NameserverListening(error) { _, _ in "dnsmasq (process 7)" }.problem.description
@@ -76,7 +76,7 @@ import Testing
         #expect(!problem.contains("stop what listens"))
     }
 
-    @Test func aTakenPortIsToldWithTheRemedy() {
+    @Test func aTakenPortIsReportedWithTheRemedy() {
         let error = PeerError.cannotListen(
             address: "192.0.2.1:8553", reason: "Address already in use")
         let named = PeerListening.problem(error) { "nginx (process \($0))" }.description

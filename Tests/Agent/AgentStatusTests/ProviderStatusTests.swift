@@ -45,7 +45,7 @@ import Testing
         zoneReport.plan = plan
         try change(&zoneReport)
         report.zones = [zoneReport]
-        report.lookedAt = plan.map { $0.openKeys.union($0.settled) } ?? []
+        report.checked = plan.map { $0.openKeys.union($0.settled) } ?? []
         return report
     }
 
@@ -56,12 +56,12 @@ import Testing
 
     @Test mutating func whatWaitsForApprovalIsOpen() throws {
         let plan = try plan(wanted: ["a", "b"])
-        status.take(try report(plan, isApproved: false), for: write, atSeconds: 5)
+        status.record(try report(plan, isApproved: false), for: write, atSeconds: 5)
         #expect(status.open[try key("a")]?.cause == .unapproved)
         #expect(status.open.count == 2)
         #expect(status.zones[zone]?.isApproved == false)
         #expect(status.lastSuccessSeconds == 5)
-        status.take(
+        status.record(
             try report(plan) {
                 $0.written = 2
                 $0.growth = 2
@@ -72,14 +72,14 @@ import Testing
     }
 
     /// A request for owed sets alone does not read the others, so their status stays.
-    @Test mutating func whatWaitsStaysOpenWhenNobodyLooks() throws {
+    @Test mutating func whatWaitsStaysOpenWhenNobodyChecks() throws {
         let plan = try plan(wanted: ["a", "b"], byHand: ["b"])
-        status.take(try report(plan, isApproved: false), for: show, atSeconds: 5)
-        var owed = try report(nil, isApproved: false) {
+        status.record(try report(plan, isApproved: false), for: show, atSeconds: 5)
+        var pending = try report(nil, isApproved: false) {
             $0.unread = [try key("a"), try key("b"), try key("c")]
         }
-        owed.lookedAt = owed.zones[0].unread
-        status.take(owed, for: PublishingRequest(.write, .owed), atSeconds: 6)
+        pending.checked = pending.zones[0].unread
+        status.record(pending, for: PublishingRequest(.write, .pending), atSeconds: 6)
         #expect(status.open[try key("a")]?.cause == .unapproved)
         #expect(status.open[try key("b")]?.isAdoptable == true)
         #expect(status.open[try key("c")]?.cause == .unapproved)
@@ -87,11 +87,11 @@ import Testing
 
     @Test mutating func aConflictStandsUntilItIsGone() throws {
         let conflict = try plan(wanted: ["a", "b"], settled: ["a"], byHand: ["b"])
-        status.take(try report(conflict), for: write, atSeconds: 5)
+        status.record(try report(conflict), for: write, atSeconds: 5)
         let open = try #require(status.open[try key("b")])
         #expect(open.cause == .conflict && open.isAdoptable && open.zone == zone)
         #expect(status.zones[zone]?.entries == 1)
-        status.take(
+        status.record(
             try report(try plan(wanted: ["a", "b"], settled: ["a", "b"])), for: write,
             atSeconds: 6)
         #expect(status.open.isEmpty)
@@ -102,52 +102,54 @@ import Testing
         let refused = try report(try plan(wanted: ["a"])) {
             $0.refused = [try key("a"): "RRset a.example.com. IN A: not now"]
         }
-        status.take(refused, for: write, atSeconds: 5)
+        status.record(refused, for: write, atSeconds: 5)
         #expect(status.open[try key("a")]?.reason == "RRset a.example.com. IN A: not now")
     }
 
     @Test mutating func whatTheBrakeHoldsIsOpen() throws {
         let labels = (0..<6).map { "g\($0)" }
         let plan = try plan(wanted: ["a"], settled: ["a"], gone: labels)
-        status.take(try report(plan), for: write, atSeconds: 5)
+        status.record(try report(plan), for: write, atSeconds: 5)
         #expect(status.open.values.allSatisfy { $0.cause == .held })
         #expect(status.open.count == 6)
         #expect(status.zones[zone]?.brake == .tooMany(asked: 6, entries: 7, allowed: 5))
     }
 
     @Test mutating func whatHasNoZoneIsAConflict() throws {
-        var homeless = try report(nil)
-        homeless.homeless = [try key("a"): "no zone holds it; make one"]
-        homeless.lookedAt = [try key("a")]
-        status.take(homeless, for: write, atSeconds: 5)
+        var withoutZone = try report(nil)
+        withoutZone.withoutZone = [try key("a"): "no zone holds it; make one"]
+        withoutZone.checked = [try key("a")]
+        status.record(withoutZone, for: write, atSeconds: 5)
         #expect(status.open[try key("a")]?.cause == .conflict)
         #expect(status.open[try key("a")]?.zone == nil)
-        status.take(
+        status.record(
             try report(try plan(wanted: ["a"], settled: ["a"])),
-            for: PublishingRequest(.write, .owed), atSeconds: 6)
+            for: PublishingRequest(.write, .pending), atSeconds: 6)
         #expect(status.open.isEmpty)
     }
 
     /// A new leader writes what is owed before it has read any zone as a whole.
     @Test mutating func entriesThatWereNeverCountedAreUnknown() throws {
         let removal = try report(try plan(wanted: [], gone: ["a"])) { $0.growth = -1 }
-        status.take(removal, for: PublishingRequest(.write, .owed), atSeconds: 5)
+        status.record(removal, for: PublishingRequest(.write, .pending), atSeconds: 5)
         #expect(status.zones[zone] != nil && status.zones[zone]?.entries == nil)
     }
 
     @Test mutating func entriesAreThoseThatAreThere() throws {
         let plan = try plan(wanted: ["a", "b"], settled: ["a"], gone: ["c"])
-        status.take(try report(plan), for: show, atSeconds: 5)
+        status.record(try report(plan), for: show, atSeconds: 5)
         #expect(status.zones[zone]?.entries == 2)
         let written = try report(plan) {
             $0.written = 2
             $0.growth = 0
         }
-        status.take(written, for: write, atSeconds: 6)
+        status.record(written, for: write, atSeconds: 6)
         #expect(status.zones[zone]?.entries == 2)
-        for request in [PublishingRequest(.write, .owed), PublishingRequest(.adopt(writes: true))] {
+        for request in [
+            PublishingRequest(.write, .pending), PublishingRequest(.adopt(writes: true)),
+        ] {
             let before = status.zones[zone]?.entries ?? 0
-            status.take(
+            status.record(
                 try report(try self.plan(wanted: ["d"])) { $0.growth = 1 }, for: request,
                 atSeconds: 7)
             #expect(status.zones[zone]?.entries == before + 1)
@@ -160,35 +162,35 @@ import Testing
         let plan = try plan(wanted: ["a", "b"], settled: ["a"], gone: ["c"])
         let drifted = try report(plan) { $0.drifted = [try key("b"), try key("c")] }
         let requests = [
-            show, PublishingRequest(.show, zone: zone), PublishingRequest(.show, .owed),
+            show, PublishingRequest(.show, zone: zone), PublishingRequest(.show, .pending),
         ]
         for request in requests {
-            status.take(drifted, for: request, atSeconds: 5)
+            status.record(drifted, for: request, atSeconds: 5)
             #expect(status.count(.drifted) == 2)
         }
         let written = try report(plan) { $0.written = 2 }
-        status.take(written, for: PublishingRequest(.write, zone: zone), atSeconds: 6)
+        status.record(written, for: PublishingRequest(.write, zone: zone), atSeconds: 6)
         #expect(status.open.isEmpty)
     }
 
     @Test mutating func whatIsWrittenIsNoDrift() throws {
         let drifted = try report(try plan(wanted: ["a"])) { $0.drifted = [try key("a")] }
-        status.take(drifted, for: write, atSeconds: 5)
+        status.record(drifted, for: write, atSeconds: 5)
         #expect(status.open.isEmpty)
     }
 
     // MARK: Failures
 
     @Test mutating func aFailureIsRemembered() throws {
-        status.take(
+        status.record(
             try report(try plan(wanted: ["a"], byHand: ["a"])), for: show, atSeconds: 5)
         var failed = PublishingReport(provider: "powerdns")
         failed.failure = ProviderError(.transient, reason: "down", remedy: "start it")
-        status.take(failed, for: show, atSeconds: 6)
+        status.record(failed, for: show, atSeconds: 6)
         #expect(status.failure?.reason == "down")
         #expect(status.lastSuccessSeconds == 5)
         #expect(status.zones[zone] != nil && status.open.count == 1)
-        status.take(try report(try plan(wanted: [])), for: show, atSeconds: 7)
+        status.record(try report(try plan(wanted: [])), for: show, atSeconds: 7)
         #expect(status.failure == nil && status.lastSuccessSeconds == 7)
     }
 
@@ -196,44 +198,44 @@ import Testing
     @Test mutating func readingDoesNotEndAFailureToWrite() throws {
         var failed = PublishingReport(provider: "powerdns")
         failed.failure = ProviderError(.transient, reason: "500", remedy: "")
-        status.take(failed, for: write, atSeconds: 5)
-        status.take(try report(try plan(wanted: [])), for: show, atSeconds: 6)
+        status.record(failed, for: write, atSeconds: 5)
+        status.record(try report(try plan(wanted: [])), for: show, atSeconds: 6)
         #expect(status.failure?.reason == "500")
         // Only a write that succeeds ends it.
-        status.take(try report(try plan(wanted: [])), for: write, atSeconds: 7)
+        status.record(try report(try plan(wanted: [])), for: write, atSeconds: 7)
         #expect(status.failure == nil)
     }
 
     @Test mutating func theBrakeHoldsForAsLongAsItHoldsSomething() throws {
         let labels = (0..<6).map { "g\($0)" }
         let held = try plan(wanted: ["a"], settled: ["a"], gone: labels)
-        status.take(try report(held), for: write, atSeconds: 5)
-        status.take(
-            try report(try plan(wanted: ["b"])), for: PublishingRequest(.write, .owed),
+        status.record(try report(held), for: write, atSeconds: 5)
+        status.record(
+            try report(try plan(wanted: ["b"])), for: PublishingRequest(.write, .pending),
             atSeconds: 6)
         #expect(status.zones[zone]?.brake == held.brake)
-        status.take(
+        status.record(
             try report(try plan(wanted: ["a", "b"], settled: ["a", "b"])), for: write,
             atSeconds: 7)
         #expect(status.zones[zone]?.brake == nil)
     }
 
     @Test mutating func aZoneThatWasNotReachedStandsAsItStood() throws {
-        status.take(
+        status.record(
             try report(try plan(wanted: ["a"], byHand: ["a"])), for: show, atSeconds: 5)
         var failed = try report(try plan(wanted: []), zone: "10.in-addr.arpa.")
-        failed.lookedAt = [try key("a")]
+        failed.checked = [try key("a")]
         failed.failure = ProviderError(.transient, reason: "down", remedy: "")
-        status.take(failed, for: write, atSeconds: 6)
+        status.record(failed, for: write, atSeconds: 6)
         #expect(status.open[try key("a")]?.cause == .conflict)
     }
 
     @Test mutating func anotherZonesRequestForgetsNothing() throws {
-        status.take(
+        status.record(
             try report(try plan(wanted: ["a"], byHand: ["a"])), for: show, atSeconds: 5)
         var other = try report(try plan(wanted: []), zone: "10.in-addr.arpa.")
-        other.lookedAt = [try key("a")]
-        status.take(
+        other.checked = [try key("a")]
+        status.record(
             other, for: PublishingRequest(.show, zone: "10.in-addr.arpa."), atSeconds: 6)
         #expect(status.open.count == 1 && status.zones.count == 2)
     }
@@ -242,14 +244,14 @@ import Testing
 
     /// Plans to adopt or to clean do not say which records are wanted.
     @Test mutating func adoptingAndCleaningTellOnlyTheServer() throws {
-        status.take(
+        status.record(
             try report(try plan(wanted: ["a"], byHand: ["a"])), for: show, atSeconds: 5)
         for intent in [
             PublishingRequest.Intent.adopt(writes: true), .clean(only: nil, writes: true),
         ] {
             var other = try report(try plan(wanted: ["a"])) { $0.written = 1 }
             other.server = "PowerDNS 4.7.3"
-            status.take(other, for: PublishingRequest(intent), atSeconds: 6)
+            status.record(other, for: PublishingRequest(intent), atSeconds: 6)
         }
         #expect(status.open[try key("a")]?.cause == .conflict)
         #expect(status.server == "PowerDNS 4.7.3")

@@ -43,11 +43,11 @@ import Testing
     private final class Held {
         private var value = PeerIntroductions()
 
-        func take(
+        func record(
             _ contacts: [JoinReply.Contact], from identity: String,
             _ knowledge: PeerIntroductions.Knowledge
         ) -> Bool {
-            value.take(contacts, from: identity, knowledge)
+            value.record(contacts, from: identity, knowledge)
         }
 
         func left(members: Set<NodeID>, former: Set<NodeID>) -> [Peer] {
@@ -57,30 +57,30 @@ import Testing
 
     @Test func thoseThatReplacedAllOthersAreFollowed() {
         let introductions = Held()
-        let told = Self.contacts(1, 4, 5)
-        #expect(introductions.take(told, from: Self.identity(4), knowledge()))
+        let reported = Self.contacts(1, 4, 5)
+        #expect(introductions.record(reported, from: Self.identity(4), knowledge()))
         #expect(known(introductions) == [4, 5])
         // Contacts that are known already are no change; nor are members in the node's own state.
-        #expect(!introductions.take(told, from: Self.identity(5), knowledge()))
+        #expect(!introductions.record(reported, from: Self.identity(5), knowledge()))
         #expect(
-            !introductions.take(Self.contacts(1, 2, 4, 5), from: Self.identity(4), knowledge()))
+            !introductions.record(Self.contacts(1, 2, 4, 5), from: Self.identity(4), knowledge()))
     }
 
     /// A node that hears a leader is up to date. A removed member is not believed.
     @Test func whoHearsALeaderBelievesNothing() {
         let introductions = Held()
         #expect(
-            !introductions.take(
+            !introductions.record(
                 Self.contacts(1, 4), from: Self.identity(4), knowledge(hasLeader: true)))
         #expect(known(introductions) == [])
     }
 
-    @Test func whoWasTakenOutIsNotHeard() {
+    @Test func whoWasRemovedIsNotHeard() {
         let introductions = Held()
         #expect(
-            !introductions.take(Self.contacts(1, 4, 9), from: Self.identity(9), knowledge()))
+            !introductions.record(Self.contacts(1, 4, 9), from: Self.identity(9), knowledge()))
         // Nor does another member bring the removed one back.
-        #expect(introductions.take(Self.contacts(1, 4, 9), from: Self.identity(4), knowledge()))
+        #expect(introductions.record(Self.contacts(1, 4, 9), from: Self.identity(4), knowledge()))
         #expect(known(introductions) == [4])
     }
 
@@ -88,10 +88,10 @@ import Testing
     @Test func whoIsNotEnrolledIsNotHeard() {
         let introductions = Held()
         #expect(
-            !introductions.take(
+            !introductions.record(
                 Self.contacts(1, 4), from: Self.identity(4), knowledge(enrolled: [1, 5])))
         #expect(
-            introductions.take(
+            introductions.record(
                 Self.contacts(1, 4, 5), from: Self.identity(5), knowledge(enrolled: [1, 5])))
         #expect(known(introductions) == [5])
     }
@@ -121,7 +121,7 @@ import Testing
             ),
         ]
         for (contacts, identity, knowledge) in refused {
-            #expect(!introductions.take(contacts, from: identity, knowledge), "\(identity)")
+            #expect(!introductions.record(contacts, from: identity, knowledge), "\(identity)")
         }
         #expect(known(introductions) == [])
     }
@@ -129,19 +129,19 @@ import Testing
     @Test func itsOwnStateGoesBeforeWhatItWasTold() {
         let introductions = Held()
         #expect(
-            introductions.take(Self.contacts(1, 4, 5, 6), from: Self.identity(4), knowledge()))
+            introductions.record(Self.contacts(1, 4, 5, 6), from: Self.identity(4), knowledge()))
         let left = introductions.left(
             members: [Self.node(1), Self.node(4)], former: [Self.node(5)])
         #expect(left.map(\.replica.number) == [106])
         #expect(known(introductions) == [6])
     }
 
-    @Test func theQuestionSurvivesItsTrip() {
-        let question = PeerQuestion.introduction(Self.contacts(1, 4))
-        #expect(PeerQuestion(question.octets) == question)
-        for length in question.octets.indices {
-            let cut = PeerQuestion(Array(question.octets.prefix(length)))
-            #expect(cut != question)
+    @Test func theRequestSurvivesItsTrip() {
+        let request = PeerRequest.introduction(Self.contacts(1, 4))
+        #expect(PeerRequest(request.octets) == request)
+        for length in request.octets.indices {
+            let cut = PeerRequest(Array(request.octets.prefix(length)))
+            #expect(cut != request)
         }
     }
 }

@@ -12,17 +12,17 @@ import Testing
 
     @Test func theSameHostsAreLetIn() {
         let same = ProxmoxInstallation([host("pve1", "10.0.0.1"), host("pve2")])
-        #expect(same.stranger(among: known) == nil)
-        #expect(ProxmoxInstallation(folders: ["gone", "pve1"]).stranger(among: known) == nil)
+        #expect(same.foreignHost(among: known) == nil)
+        #expect(ProxmoxInstallation(folders: ["gone", "pve1"]).foreignHost(among: known) == nil)
     }
 
     @Test func anotherNameOrAddressIsAnotherInstallation() {
-        #expect(ProxmoxInstallation([host("nuc", "10.0.0.9")]).stranger(among: known) == "nuc")
-        #expect(ProxmoxInstallation([host("pve1", "10.0.0.9")]).stranger(among: known) == "pve1")
-        #expect(ProxmoxInstallation(folders: ["nuc"]).stranger(among: known) == "nuc")
+        #expect(ProxmoxInstallation([host("nuc", "10.0.0.9")]).foreignHost(among: known) == "nuc")
+        #expect(ProxmoxInstallation([host("pve1", "10.0.0.9")]).foreignHost(among: known) == "pve1")
+        #expect(ProxmoxInstallation(folders: ["nuc"]).foreignHost(among: known) == "nuc")
     }
 
     @Test func aClusterThatKnowsNoHostsRefusesNobody() {
-        #expect(ProxmoxInstallation([host("nuc")]).stranger(among: []) == nil)
+        #expect(ProxmoxInstallation([host("nuc")]).foreignHost(among: []) == nil)
     }
 }

@@ -38,14 +38,14 @@ import Testing
         files = SettingsProposer(
             try load(), stateStore: alone.stateStore,
             logger: Logger(label: "test") { [warnings] _ in warnings }, load: load)
-        try await look()
+        try await poll()
     }
 
     /// One of the checks that the agent makes every five seconds.
     /// Checks the shared file once; `heard` counts the changes that are applied.
-    private func look(_ heard: Heard = Heard()) async throws {
-        try await files.take(files.loaded.shared?.file.look()) { [files] loaded in
-            await heard.take(loaded.configuration.skippedNetworks.count)
+    private func poll(_ heard: Heard = Heard()) async throws {
+        try await files.adopt(files.loaded.shared?.file.read()) { [files] loaded in
+            await heard.record(loaded.configuration.skippedNetworks.count)
             try await files.replace(with: loaded)
         }
     }
@@ -60,7 +60,7 @@ import Testing
         let before = await version()
         #expect(await skipped() == ["10.9.0.0/16"])
         try proxmox.unmount()
-        for _ in 0..<3 { try await look() }
+        for _ in 0..<3 { try await poll() }
         #expect(files.problem?.contains("cannot read") == true)
         // A reload meanwhile changes nothing either.
         try await files.replace(
@@ -69,7 +69,7 @@ import Testing
         #expect(await skipped() == ["10.9.0.0/16"])
         #expect(await version() == before)
         try proxmox.mount()
-        try await look()
+        try await poll()
         #expect(files.problem == nil)
         #expect(await version() == before)
     }
@@ -79,16 +79,16 @@ import Testing
         for _ in 0..<2 {
             let before = warnings.count
             try proxmox.unmount()
-            try await look()
+            try await poll()
             #expect(files.problem != nil && warnings.count == before)
             try proxmox.mount()
-            try await look()
+            try await poll()
             #expect(files.problem == nil && warnings.count == before)
             try proxmox.unmount()
-            for _ in 0..<4 { try await look() }
+            for _ in 0..<4 { try await poll() }
             #expect(warnings.count == before + 1)
             try proxmox.mount()
-            try await look()
+            try await poll()
         }
     }
 
@@ -117,57 +117,57 @@ import Testing
         let guest = try SampleCluster().report(101, "web1", ["10.8.0.1/16"])
         _ = try await alone.stateStore.submit([.reportGuests([guest])], atSeconds: 1_700_000_000)
         try proxmox.write("skip_cidrs = [\"10.8.0.0/16\"]", to: "pipam/cluster.toml")
-        try await look()
+        try await poll()
         #expect(await alone.stateStore.read { $0.pendingSettings != nil })
         try proxmox.write("skip_cidrs = [\"10.9.0.0/16\"]", to: "pipam/cluster.toml")
-        try await look()
+        try await poll()
         #expect(await alone.stateStore.read { $0.pendingSettings == nil })
         #expect(await skipped() == ["10.9.0.0/16"])
     }
 
     @Test func aFileThatChangedMeanwhileCountsOnceItIsSeen() async throws {
         try proxmox.unmount()
-        try await look()
+        try await poll()
         try proxmox.mount()
         try proxmox.write("skip_cidrs = [\"10.8.0.0/16\"]", to: "pipam/cluster.toml")
-        try await look()
+        try await poll()
         #expect(await skipped() == ["10.8.0.0/16"])
     }
 
     @Test func aFileThatWasRemovedCountsNoMore() async throws {
         try proxmox.remove("pipam/cluster.toml")
-        try await look()
+        try await poll()
         #expect(await skipped().isEmpty)
         // A file that is written later counts too, without a reload.
         try proxmox.write("skip_cidrs = [\"10.7.0.0/16\"]", to: "pipam/cluster.toml")
-        try await look()
+        try await poll()
         #expect(await skipped() == ["10.7.0.0/16"])
     }
 
-    @Test func aWrongFileChangesNothingAndIsTold() async throws {
+    @Test func aWrongFileChangesNothingAndIsReported() async throws {
         try proxmox.write("skip_cidrs = 3", to: "pipam/cluster.toml")
-        await #expect(throws: ConfigurationError.self) { try await look() }
+        await #expect(throws: ConfigurationError.self) { try await poll() }
         #expect(await skipped() == ["10.9.0.0/16"])
         #expect(files.problem?.contains("cluster.toml:1: skip_cidrs") == true)
         try proxmox.write("skip_cidrs = []", to: "pipam/cluster.toml")
-        try await look()
+        try await poll()
         #expect(files.problem == nil)
         #expect(await skipped().isEmpty)
     }
 
     @Test func whoeverWantsToKnowIsHandedWhatIsNew() async throws {
         let heard = Heard()
-        try await look(heard)
+        try await poll(heard)
         try proxmox.write(
             "skip_cidrs = [\"10.6.0.0/16\", \"10.7.0.0/16\"]", to: "pipam/cluster.toml")
-        try await look(heard)
-        try await look(heard)
+        try await poll(heard)
+        try await poll(heard)
         #expect(await heard.counts == [2])
     }
 
     private actor Heard {
         var counts: [Int] = []
 
-        func take(_ count: Int) { counts.append(count) }
+        func record(_ count: Int) { counts.append(count) }
     }
 }

@@ -42,13 +42,13 @@ import Testing
         #expect(Self.settle(&members, &keeping) == [1, 4])
     }
 
-    @Test func aSilentVoterIsReplacedAfterPatienceTheNewOneFirst() {
+    @Test func aSilentVoterIsReplacedAfterATimeoutTheNewOneFirst() {
         var members = (1...4).map { Self.member($0, votes: $0 <= 3, active: $0 != 2) }
         var keeping = VoterSelection()
         #expect(keeping.step(members, leader: 1, at: .zero) == nil)
-        let almost = VoterSelection.patience - .seconds(1)
+        let almost = VoterSelection.timeout - .seconds(1)
         #expect(keeping.step(members, leader: 1, at: almost) == nil)
-        let now = VoterSelection.patience
+        let now = VoterSelection.timeout
         #expect(keeping.step(members, leader: 1, at: now) == .promote(4))
         members[3].isVoter = true
         #expect(keeping.step(members, leader: 1, at: now) == .demote(2))

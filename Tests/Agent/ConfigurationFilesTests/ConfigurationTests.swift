@@ -130,7 +130,7 @@ private let required = """
             nameserver.tls.key_file = "b"
 
             """
-        let told = "nameserver.dnstap.socket = \"/s\"\n"
+        let configured = "nameserver.dnstap.socket = \"/s\"\n"
         let shown = """
             ipam.phpipam.url = "https://ipam.example.com"
             ipam.phpipam.token = "code"
@@ -144,7 +144,7 @@ private let required = """
                 case ["dns", "rfc2136"]: updated + required
                 case ["ipam", "phpipam"]: shown + required
                 case ["nameserver", "tls"]: secure + required
-                case ["nameserver", "dnstap"]: told + required
+                case ["nameserver", "dnstap"]: configured + required
                 default: required
                 }
             let line = "\(key.name) = \(key.defaultText)\n"
@@ -168,7 +168,7 @@ private let required = """
         }
     }
 
-    @Test func allMistakesAreToldAtOnce() {
+    @Test func allMistakesAreReportedAtOnce() {
         let text = """
             colect_interval = 30
             quick_interval = "two"

@@ -324,7 +324,7 @@ import Testing
         #expect(try sample.load(text).warnings.isEmpty)
     }
 
-    @Test func aDomainGivenTwiceIsToldOnce() {
+    @Test func aDomainGivenTwiceIsReportedOnce() {
         let found = sample.problems("mapping.\"EXAMPLE.com\".networks = [\"10.0.0.0/9\"]")
         let wanted = "mapping.\"EXAMPLE.com\": the domain is listed twice; merge the two sections"
         #expect(found == [wanted])
@@ -343,7 +343,7 @@ import Testing
         "smart_proxy = { enabled = true, certificate_file = \"c\", kye_file = \"k\", "
             + "ca_file = \"a\" }",
     ])
-    func aMistakeInAKeyIsToldOnce(line: String) {
+    func aMistakeInAKeyIsReportedOnce(line: String) {
         let found = sample.problems(line)
         #expect(found.count == 1, "\(found)")
     }
@@ -353,7 +353,7 @@ import Testing
         ("proxmox.token_uuid", "proxmox.token_uuuid"), ("proxmox.", "proxmx."),
         ("networks", "netwroks"),
     ])
-    func aMisspeltKeyThatIsNeededIsToldOnce(key: String, written: String) throws {
+    func aMisspeltKeyThatIsNeededIsReportedOnce(key: String, written: String) throws {
         let text = ConfigurationSample.required.replacing(key, with: written)
         let error = #expect(throws: ConfigurationError.self) {
             try ConfigurationFile.decode(Array(text.utf8), format: .toml, path: "c")

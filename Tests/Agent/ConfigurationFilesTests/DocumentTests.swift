@@ -115,7 +115,7 @@ import Testing
         #expect(found.hasPrefix(start), "\(found)")
     }
 
-    @Test func whatOnlyLooksGivenTwiceIsTaken() {
+    @Test func whatOnlyLooksGivenTwiceIsAccepted() {
         let texts = [
             "a.b = 1\na.c = 2", "[a.b]\n[a]\nc = 1", "[a]\nb.c = 1\nb.d = 2",
             "a = [{b = 1}, {b = 2}]",

@@ -23,30 +23,30 @@ import Testing
             [.modificationDate: Date(timeIntervalSince1970: seconds)], ofItemAtPath: path)
     }
 
-    private func look(atSeconds now: Int64) -> String? {
+    private func check(atSeconds now: Int64) -> String? {
         FileCopies.copy(of: proxmox.settingsFile, in: copies, nowSeconds: now)
     }
 
     @Test func aCopyCountsWhileItIsAsTheOriginal() throws {
         let copy = "\(copies)/cluster.toml"
         try put("a = 1", at: proxmox.settingsFile, seconds: 1_000)
-        #expect(look(atSeconds: 2_000) == nil)
+        #expect(check(atSeconds: 2_000) == nil)
         try put("a = 1", at: copy, seconds: 1_000)
-        #expect(look(atSeconds: 2_000) == copy)
+        #expect(check(atSeconds: 2_000) == copy)
         // A changed file is copied within some seconds; later the copy counts as outdated.
         try put("a = 2", at: proxmox.settingsFile, seconds: 2_000)
-        #expect(look(atSeconds: 2_003) == copy)
-        #expect(look(atSeconds: 2_030) == nil)
+        #expect(check(atSeconds: 2_003) == copy)
+        #expect(check(atSeconds: 2_030) == nil)
     }
 
     @Test func settingsComeFromTheCopy() throws {
         #expect(
-            SharedSettingsFile.lookAtCopy(of: proxmox.settingsFile, in: copies)
+            SharedSettingsFile.checkCopy(of: proxmox.settingsFile, in: copies)
                 == .hidden(reason: FileCopies.absence))
         try put("a = 1", at: proxmox.settingsFile, seconds: 1_000)
         try put("a = 1", at: "\(copies)/cluster.toml", seconds: 1_000)
         #expect(
-            SharedSettingsFile.lookAtCopy(of: proxmox.settingsFile, in: copies)
+            SharedSettingsFile.checkCopy(of: proxmox.settingsFile, in: copies)
                 == .content(Array("a = 1".utf8)))
     }
 }

@@ -33,7 +33,7 @@ import Testing
         expected.cluster = "pve1"
         expected.fields = ["status", "vcpus"]
         expected.defaults = ["tenant": "sales", "cost_centre": "4=2"]
-        expected.certificateAuthorityFile = "ca.pem"
+        expected.caFile = "ca.pem"
         expected.fingerprint = [UInt8](repeating: 0xAB, count: 32)
         expected.isAutomaticallyApproved = true
         expected.timeout = .seconds(30)

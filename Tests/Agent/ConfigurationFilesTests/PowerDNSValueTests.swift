@@ -32,7 +32,7 @@ import Testing
         var expected = Configuration.PowerDNS(
             url: "https://pdns.example.com:8443", key: Secret("very-secret"))
         expected.serverID = "other"
-        expected.certificateAuthorityFile = "ca.pem"
+        expected.caFile = "ca.pem"
         expected.fingerprint = [UInt8](repeating: 0xAB, count: 32)
         expected.isAutomaticallyApproved = true
         expected.createsZones = true

@@ -120,13 +120,13 @@ import Testing
             "mapping.\"a.b\".networks = \"11.0.0.0/8\"",
             "mapping.\"a.b\".networks = [\"11.0.0.0/8\"]"
         ),
-    ]) func aValueThatCanMeanOneThingOnlyIsTaken(written: String, meant: String) throws {
+    ]) func aValueThatCanMeanOneThingOnlyIsAccepted(written: String, meant: String) throws {
         #expect(try sample.load(written).configuration == sample.load(meant).configuration)
     }
 
     /// An empty list of wanted tags publishes all guests, so an empty text must not become one.
     @Test(arguments: ["skip_tags = [\"no-*\"]", "skip_pools = [\"infra/*\"]", "only_tags = [\"\"]"])
-    func aTagOrPoolThatCannotBeIsTold(line: String) throws {
+    func aTagOrPoolThatCannotBeIsReported(line: String) throws {
         let loaded = try sample.load(line)
         #expect(loaded.warnings.map(\.key) == [line.split(separator: " ").first.map(String.init)])
         #expect(!loaded.configuration.guestFilter.isEmpty)
@@ -228,7 +228,7 @@ import Testing
             "key \"xfr\" { algorithm hmac-sha256; secret \"\(key)\"; };",
             "algorithm = \"hmac-sha512\"", "remove this line"
         ),
-    ]) func aKeyThatTheOtherServerWouldRefuseIsTold(
+    ]) func aKeyThatTheOtherServerWouldRefuseIsReported(
         text: String, line: String, message: String
     ) {
         let error = #expect(throws: ConfigurationError.self) {

@@ -40,7 +40,7 @@ import Testing
         }
     }
 
-    @Test func aValueInTheSharedFileIsToldOfIt() throws {
+    @Test func aValueInTheSharedFileIsReportedWithThatFile() throws {
         #expect(
             try problems(
                 shared: """
@@ -57,7 +57,7 @@ import Testing
                 == ["cluster.toml:2: dns.ttl_guest"])
     }
 
-    @Test func aValueInTheHostsOwnFileIsToldOfThat() throws {
+    @Test func aValueInTheHostsOwnFileIsReportedWithThatFile() throws {
         #expect(
             try problems(
                 own: "log.level = \"loud\"", shared: "skip_cidrs = [\"10.0.0.0/99\"]")
@@ -82,7 +82,7 @@ import Testing
         ("Skip_Tags = [\"a\"]", "did you mean skip_tags?"),
         ("proxmox.timeout = 5", "belongs to each host's own file"),
         ("log.level = \"info\"", "belongs to each host's own file"),
-    ]) func aMisspeltKeyIsToldFromOneOfTheHosts(line: String, message: String) throws {
+    ]) func aMisspeltKeyIsDistinguishedFromOneOfTheHosts(line: String, message: String) throws {
         let directory = try TemporaryDirectory()
         let path = try write(own: "", shared: line, to: directory)
         let error = #expect(throws: ConfigurationError.self) {
@@ -91,15 +91,15 @@ import Testing
         #expect(error?.description.contains(message) == true, "\(error?.description ?? "")")
     }
 
-    @Test func aValueOfTheHostThatHasNoEffectIsTold() throws {
+    @Test func aValueOfTheHostThatHasNoEffectIsReported() throws {
         let directory = try TemporaryDirectory()
         let path = try write(
             own: "skip_tags = [\"a\"]\nskip_pools = [\"b\"]\ndns.ttl_guest = 60",
             shared: "skip_pools = [\"b\"]\nskip_tags = [\"c\"]\ndns.ttl_ns = 60",
             to: directory)
         let warnings = try ConfigurationFile.load(path: path, environment: [:]).warnings
-        let told = warnings.filter { $0.message.contains("has no effect") }
-        #expect(told.map(\.key) == ["skip_tags"] && told.first?.line == 5, "\(warnings)")
+        let reported = warnings.filter { $0.message.contains("has no effect") }
+        #expect(reported.map(\.key) == ["skip_tags"] && reported.first?.line == 5, "\(warnings)")
     }
 
     @Test func bothGoodAreJoined() throws {

@@ -63,7 +63,7 @@ import Testing
         #expect(proxy.modules == ["dns", "dhcp"])
         #expect(proxy.httpListen.map { "\($0)" } == ["10.0.0.1:8001"])
         #expect(proxy.version == "3.14.1" && proxy.dialect == "core" && !proxy.probes)
-        #expect(proxy.files?.authorities == "/etc/ca.pem")
+        #expect(proxy.files?.caCertificates == "/etc/ca.pem")
         #expect(proxy.hostsDirectory == "/var/lib/hosts")
         #expect(proxy.optionsDirectory == "/var/lib/options")
         #expect(proxy.leaseFiles == ["/var/lib/leases"])
@@ -85,7 +85,7 @@ import Testing
             "wanted an address in 10.0.5.0/24"
         ), ("[smart_proxy.dhcp]\nlease_files = [\"leases\"]", "wanted an absolute path"),
     ])
-    func whatIsWrongIsTold(text: String, wanted: String) {
+    func whatIsWrongIsReported(text: String, wanted: String) {
         let error = #expect(throws: ConfigurationError.self) {
             try decode("[smart_proxy]\n\(text)")
         }

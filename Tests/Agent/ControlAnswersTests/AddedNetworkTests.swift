@@ -71,11 +71,11 @@ import Testing
     }
 
     @Test func itOutlastsAChangeOfTheFileAndARestart() async throws {
-        let wish = request {
+        let requested = request {
             ($0.domain, $0.dhcp) = ("example.com", ["192.168.30.100-192.168.30.199"])
         }
-        _ = try await agent.control.addNetwork(wish)
-        #expect(try await agent.control.addNetwork(wish).outcome == .unchanged)
+        _ = try await agent.control.addNetwork(requested)
+        #expect(try await agent.control.addNetwork(requested).outcome == .unchanged)
         var changed = file
         changed.graceSeconds = 5
         try await agent.apply(.configure(changed))
@@ -129,9 +129,9 @@ import Testing
             ),
             (request("new", "172.16.0.0"), "not a network"),
         ]
-        for (wish, words) in refused {
+        for (requested, words) in refused {
             let error = await #expect(throws: ControlError.self) {
-                try await agent.control.addNetwork(wish)
+                try await agent.control.addNetwork(requested)
             }
             #expect("\(error.map(\.description) ?? "")".contains(words))
         }

@@ -15,14 +15,14 @@ import Testing
         var world = try World(seed: seed)
         for _ in 0..<200 {
             try world.step()
-            world.expectConflictsTold()
+            world.expectConflictsReported()
         }
         #expect(world.granted > 5 && world.conflicts > 0)
     }
 }
 
 private struct World {
-    private struct Machine {
+    private struct VM {
         let name: String
         let number: Int
         var isRunning = true
@@ -45,7 +45,7 @@ private struct World {
     private var random: SeededRandom
     private var time: UInt64 = 1_700_000_000
     private var prefix = "10.0.5.0/27"
-    private var machines: [UInt32: Machine] = [:]
+    private var vms: [UInt32: VM] = [:]
     private var records: Set<Int> = []
     /// By the name of the guest, which is also the key.
     private var grants: [String: Grant] = [:]
@@ -88,7 +88,7 @@ private struct World {
         switch Int.random(in: 0..<20, using: &random) {
         case 0...4: try claim(name, at: nil)
         case 5: try claim(name, at: number)
-        case 6...9: try create(vmid, Machine(name: name, number: grants[name]?.number ?? number))
+        case 6...9: try create(vmid, VM(name: name, number: grants[name]?.number ?? number))
         case 10, 11: try destroy(vmid)
         case 12: try toggle(vmid)
         case 13: try addRecord(at: number)
@@ -106,7 +106,7 @@ private struct World {
 
     /// The guest of a claim is at its address.
     private func isThere(_ name: String) -> Bool {
-        machines.values.contains { $0.name == name && $0.number == grants[name]?.number }
+        vms.values.contains { $0.name == name && $0.number == grants[name]?.number }
     }
 
     private mutating func claim(_ name: String, at wanted: Int?) throws {
@@ -118,7 +118,7 @@ private struct World {
         guard (try? apply(.claim(request))) != nil else {
             let isFull = !Self.choices.contains { isFree($0, for: name) }
             let isBlocked = grants[name].map { held in
-                machines.values.contains { $0.number == held.number }
+                vms.values.contains { $0.number == held.number }
             }
             #expect(wanted != nil || isBlocked ?? isFull, "\(name) was refused")
             return
@@ -141,7 +141,7 @@ private struct World {
 
     /// Nobody has the address, or only the guest that the key had it for.
     private func isFree(_ number: Int, for name: String) -> Bool {
-        let there = machines.values.filter { $0.number == number }
+        let there = vms.values.filter { $0.number == number }
         guard number != Self.host, !grants.values.contains(where: { $0.number == number }) else {
             return false
         }
@@ -149,30 +149,30 @@ private struct World {
         return there.isEmpty && !Self.fixed.contains(number) && !records.contains(number)
     }
 
-    private mutating func create(_ vmid: UInt32, _ machine: Machine) throws {
-        guard machines[vmid] == nil else { return }
-        machines[vmid] = machine
-        try report(vmid, machine)
+    private mutating func create(_ vmid: UInt32, _ vm: VM) throws {
+        guard vms[vmid] == nil else { return }
+        vms[vmid] = vm
+        try report(vmid, vm)
     }
 
     private mutating func toggle(_ vmid: UInt32) throws {
-        machines[vmid]?.isRunning.toggle()
-        if let machine = machines[vmid] { try report(vmid, machine) }
+        vms[vmid]?.isRunning.toggle()
+        if let vm = vms[vmid] { try report(vmid, vm) }
     }
 
     private mutating func destroy(_ vmid: UInt32) throws {
-        machines[vmid] = nil
+        vms[vmid] = nil
         try apply(.reportGone([GuestID(cluster: Self.cluster, vmid: vmid, incarnation: "")]))
     }
 
-    private mutating func report(_ vmid: UInt32, _ machine: Machine) throws {
+    private mutating func report(_ vmid: UInt32, _ vm: VM) throws {
         var guest = Guest(
             id: GuestID(cluster: Self.cluster, vmid: vmid, incarnation: ""), kind: .lxc,
             node: "pve1")
-        (guest.name, guest.runState) = (machine.name, machine.isRunning ? .running : .stopped)
+        (guest.name, guest.runState) = (vm.name, vm.isRunning ? .running : .stopped)
         var interface = GuestInterface(key: "net0")
         (interface.mac, interface.bridge) = (MACAddress(bits: UInt64(vmid) << 8), "vmbr0")
-        let address = try #require(InterfaceAddress(Self.address(machine.number), prefixLength: 16))
+        let address = try #require(InterfaceAddress(Self.address(vm.number), prefixLength: 16))
         interface.addresses = [GuestAddress(address, origin: .configured)]
         guest.interfaces = [interface]
         try apply(.reportGuests([GuestReport(guest: guest, addresses: .observed)]))
@@ -186,19 +186,19 @@ private struct World {
         try apply(.editRecords(RecordEdit([RecordEdit.Change(set.key, set)])))
     }
 
-    mutating func expectConflictsTold() {
+    mutating func expectConflictsReported() {
         let problems = state.conflictProblems
         for number in 1...30 {
-            let there = machines.values.filter { $0.number == number }
+            let there = vms.values.filter { $0.number == number }
             let running = there.count(where: \.isRunning)
             let isForOther = grants.contains { $0.value.number == number && !isThere($0.key) }
             let isConflict = running > 0 && (there.count > 1 || number == Self.host || isForOther)
             let isError = running + (number == Self.host ? 1 : 0) > 1
-            let told = problems.filter { problem in
+            let reported = problems.filter { problem in
                 problem.message.split { $0 == " " || $0 == "," }.contains("10.0.5.\(number)")
             }
-            #expect(told.map(\.isError) == (isConflict ? [isError] : []), "10.0.5.\(number)")
-            conflicts += told.count
+            #expect(reported.map(\.isError) == (isConflict ? [isError] : []), "10.0.5.\(number)")
+            conflicts += reported.count
         }
     }
 }

@@ -10,8 +10,8 @@ import Testing
         node: NodeID(high: 1, low: 1), replica: 1, name: "pve1",
         addresses: ["10.0.0.1:8553", "[fd00::1]:8553"])
 
-    private func endpoints(_ told: [String]?, isOwn: Bool = false) -> [String]? {
-        ForwardingServer(member, told: told, port: 5300, isOwn: isOwn)?.endpoints
+    private func endpoints(_ reported: [String]?, isOwn: Bool = false) -> [String]? {
+        ForwardingServer(member, reported: reported, port: 5300, isOwn: isOwn)?.endpoints
     }
 
     /// Resolvers use DNS over TLS only if they are configured to.
@@ -33,7 +33,7 @@ import Testing
     }
 
     @Test func whereASilentMemberAnswersIsAssumed() {
-        let server = ForwardingServer(member, told: nil, port: 5300, isOwn: false)
+        let server = ForwardingServer(member, reported: nil, port: 5300, isOwn: false)
         #expect(server?.endpoints == ["10.0.0.1:5300", "[fd00::1]:5300"])
         #expect(server?.isAnswering == false)
     }

@@ -15,13 +15,13 @@ import Zones
 // Secondaries, certificates, signing, and the comparison of zones.
 
 extension HealthTests {
-    @Test func aSecondaryThatHearsNothingIsTold() throws {
+    @Test func aSecondaryThatHearsNothingIsReported() throws {
         let address = try #require(IPAddress("192.0.2.53"))
         let zone = try #require(DomainName("example.com"))
         var secondary = SecondaryStatus(endpoint: Endpoint(address: address, port: 53))
-        secondary.unheard[zone] = SecondaryStatus.patience - 1
+        secondary.unheard[zone] = SecondaryStatus.maximumUnanswered - 1
         #expect(secondary.problem == nil)
-        secondary.unheard[zone] = SecondaryStatus.patience
+        secondary.unheard[zone] = SecondaryStatus.maximumUnanswered
         let problem = try #require(secondary.problem)
         #expect(problem.about == "secondary 192.0.2.53:53")
         #expect(problem.message.contains("1 zone") && problem.remedy.contains("key"))
@@ -29,13 +29,13 @@ extension HealthTests {
 
     /// The operator has to see that the secondary answers, and what.
     @Test(arguments: [
-        (NoticeRefusal(code: 9), "NOTAUTH", "not a secondary for this zone"),
-        (NoticeRefusal(code: 5), "REFUSED", "allow-notify"),
-        (NoticeRefusal(code: 9, signatureError: 17), "NOTAUTH (BADKEY)", "key"),
-        (NoticeRefusal(code: 9, signatureError: 18), "NOTAUTH (BADTIME)", "NTP"),
+        (NotifyRefusal(code: 9), "NOTAUTH", "not a secondary for this zone"),
+        (NotifyRefusal(code: 5), "REFUSED", "allow-notify"),
+        (NotifyRefusal(code: 9, signatureError: 17), "NOTAUTH (BADKEY)", "key"),
+        (NotifyRefusal(code: 9, signatureError: 18), "NOTAUTH (BADTIME)", "NTP"),
     ])
-    func aSecondaryThatRefusesNoticesIsNotCalledSilent(
-        refusal: NoticeRefusal, answer: String, remedy: String
+    func aSecondaryThatRefusesNotifyIsNotCalledSilent(
+        refusal: NotifyRefusal, answer: String, remedy: String
     ) throws {
         let address = try #require(IPAddress("192.0.2.53"))
         let zone = try #require(DomainName("example.com"))
@@ -49,7 +49,7 @@ extension HealthTests {
         #expect(problem.message.contains("example.com") && problem.remedy.contains(remedy))
     }
 
-    @Test func aSecondaryOfAFamilyThatWeLackIsTold() throws {
+    @Test func aSecondaryOfAFamilyThatWeLackIsReported() throws {
         let address = try #require(IPAddress("2001:db8::53"))
         var secondary = SecondaryStatus(endpoint: Endpoint(address: address, port: 53))
         secondary.isOutOfReach = true
@@ -59,7 +59,7 @@ extension HealthTests {
 
     private var now: UInt64 { agent.now }
 
-    @Test func theCertificateOfDNSOverTLSIsTold() async throws {
+    @Test func theCertificateOfDNSOverTLSIsReported() async throws {
         #expect(try await agent.check("dns_over_tls") == nil)
         let serve = { (days: Range<Int64>) in
             let dates = CertificateDates(
@@ -97,7 +97,7 @@ extension HealthTests {
         return state
     }
 
-    @Test func keysThatTooFewCanOpenAreTold() throws {
+    @Test func keysThatTooFewCanOpenAreReported() throws {
         let state = try signedZone()
         let signingHealth = SigningHealth(state, nowSeconds: now)
         let unsafe = signingHealth.problems(nowSeconds: now)
@@ -113,7 +113,7 @@ extension HealthTests {
         #expect(problems.map(\.code) == [.keysNotReadable])
     }
 
-    @Test func zonesThatDifferAreTold() throws {
+    @Test func zonesThatDifferAreReported() throws {
         let zone = try #require(DomainName("example.com"))
         var result = ComparisonResults.ZoneResult()
         #expect(result.problems(of: zone).isEmpty)
@@ -121,7 +121,8 @@ extension HealthTests {
         let problem = try #require(result.problems(of: zone).first)
         #expect(problem.about == "zone example.com." && problem.message.contains("serial 7"))
         #expect(problem.remedy.contains("systemctl restart pipam"))
-        result = ComparisonResults.ZoneResult(disputedSerial: SerialNumber(8), strangers: ["pve3"])
+        result = ComparisonResults.ZoneResult(
+            disputedSerial: SerialNumber(8), divergentNodes: ["pve3"])
         let messages = result.problems(of: zone).map(\.message)
         #expect(messages.count == 2 && messages[1].contains("on pve3"))
     }

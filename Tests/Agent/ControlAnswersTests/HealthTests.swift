@@ -29,7 +29,7 @@ import Testing
 
     private func record(_ report: PublishingReport) {
         var status = ProviderStatus(name: "powerdns")
-        status.take(report, for: PublishingRequest(.show), atSeconds: agent.now)
+        status.record(report, for: PublishingRequest(.show), atSeconds: agent.now)
         agent.parts.update { [status] in $0.providers["powerdns"] = status }
     }
 
@@ -103,7 +103,7 @@ import Testing
         #expect(try await onlyError(failing: "proxmox").message.hasSuffix("not read yet"))
     }
 
-    @Test func whatTheSourceCannotSeeIsTold() async throws {
+    @Test func whatTheSourceCannotSeeIsReported() async throws {
         agent.parts.updateSource {
             $0.problems = [Problem(.proxmoxHostOffline, .host("pve2"), "offline")]
         }
@@ -111,7 +111,7 @@ import Testing
         #expect(problem.about == "proxmox node pve2" && problem.subject?.host == "pve2")
     }
 
-    @Test func whatAilsManyGuestsAlikeIsToldOnce() async throws {
+    @Test func whatAilsManyGuestsAlikeIsReportedOnce() async throws {
         agent.parts.updateSource { source in
             source.problems =
                 (100..<130).map { Problem(.guestNotListed, .guest($0), "not listed") }
@@ -123,7 +123,7 @@ import Testing
 
     // MARK: The state
 
-    @Test func aHostThatWasNotSetUpIsTold() async throws {
+    @Test func aHostThatWasNotSetUpIsReported() async throws {
         agent.parts.updateSource { $0.isOff = true }
         // Without guests it is a name server alone.
         #expect(try await agent.problems.isEmpty)
@@ -133,7 +133,7 @@ import Testing
         #expect(try await agent.problems.isEmpty)
     }
 
-    @Test func aClockThatWentBackIsTold() async throws {
+    @Test func aClockThatWentBackIsReported() async throws {
         try await agent.apply(.advance, atSeconds: agent.now + 7_200)
         let problem = try await onlyError(failing: "clock")
         #expect(problem.about == "clock" && problem.message.contains("min behind the cluster's"))
@@ -168,7 +168,7 @@ import Testing
         #expect(try await agent.check("powerdns")?.remedy == "create it there")
     }
 
-    @Test func waitingForApprovalIsTold() async throws {
+    @Test func waitingForApprovalIsReported() async throws {
         try report { $0.isApproved = false }
         let problem = try await onlyError(failing: "powerdns")
         #expect(problem.remedy == "see pipamctl plan show, then run pipamctl plan apply")
@@ -183,7 +183,7 @@ import Testing
     }
 
     /// Conflicts are reported together: a zone made by hand has hundreds of them.
-    @Test func conflictsAreToldInOneLine() async throws {
+    @Test func conflictsAreReportedInOneLine() async throws {
         let plan = try plan(removing: 0, byHand: ["c", "a", "b"])
         try report { $0.plan = plan }
         let problem = try await onlyError(failing: "powerdns")
@@ -204,7 +204,7 @@ import Testing
             problem.message.contains("a DHCP server wrote") && !problem.message.contains("delete"))
     }
 
-    @Test func driftIsTold() async throws {
+    @Test func driftIsReported() async throws {
         let drifted: Set = [try key("a"), try key("b")]
         let plan = try plan(removing: 0)
         try report {
@@ -218,13 +218,13 @@ import Testing
         )
     }
 
-    @Test func warningsAreTold() async throws {
+    @Test func warningsAreReported() async throws {
         try report { $0.warnings = [ProviderError("its serial stays", remedy: "set soa_edit_api")] }
         let problem = try await onlyError(failing: "powerdns")
         #expect(problem.message == "its serial stays" && problem.remedy == "set soa_edit_api")
     }
 
-    @Test func aPauseIsTold() async throws {
+    @Test func aPauseIsReported() async throws {
         try await agent.apply(.pausePublishing(true))
         try report { _ in }
         #expect(try await onlyError(failing: "publishing").remedy == "run pipamctl publish resume")

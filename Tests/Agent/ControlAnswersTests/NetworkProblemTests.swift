@@ -51,7 +51,7 @@ import Testing
         #expect(found.problems.isEmpty && found.isUnsettled)
     }
 
-    @Test func eachKindIsToldOnce() throws {
+    @Test func eachKindIsReportedOnce() throws {
         let state = try Self.state(
             [
                 Self.guest(100, address: "10.0.0.5/24", tag: 5, live: 6),
@@ -65,7 +65,7 @@ import Testing
         #expect(problems[2].contains("guests 100 and 101 both have 10.0.0.5"))
     }
 
-    @Test func machinesThatOnlyTheirAgentsKnowNeedAToken() throws {
+    @Test func vmsThatOnlyTheirAgentsKnowNeedAToken() throws {
         let state = try Self.state([Self.guest(100, address: "10.0.0.5/24"), Self.guest(101)])
         #expect(state.networkProblems(hasAPI: true, settledSeconds: 1).problems == [])
         let problems = state.networkProblems(hasAPI: false, settledSeconds: 1).problems

@@ -23,7 +23,7 @@ import Testing
     }
 
     @Test(arguments: errors)
-    func theRemedyIsToldOnce(error: StateStoreError) {
+    func theRemedyIsReportedOnce(error: StateStoreError) {
         let text = "\(ControlError(error))"
         #expect(text.split(separator: "pipamctl").count <= 2, "\(text)")
     }

@@ -15,10 +15,10 @@ import Testing
         let blocked = Problem(.providerZoneBlocked, .provider("powerdns", zone: "a."), "no zone")
         let own = Problem(.metricsDown, .agent, "taken")
         leader.parts.set([dead, blocked, own], of: .configuration)
-        let told = try await leader.control.status().problemsKnownToLeader(named: "pve1")
-        #expect(told.map(\.code) == [dead.code, blocked.code])
-        #expect(told.map(\.subject) == [dead.subject, blocked.subject])
-        #expect(told.allSatisfy { $0.sinceSeconds != nil })
+        let reported = try await leader.control.status().problemsKnownToLeader(named: "pve1")
+        #expect(reported.map(\.code) == [dead.code, blocked.code])
+        #expect(reported.map(\.subject) == [dead.subject, blocked.subject])
+        #expect(reported.allSatisfy { $0.sinceSeconds != nil })
     }
 
     @Test func aLeaderWithoutCodesIsNotTakenForWell() {
@@ -26,10 +26,11 @@ import Testing
             StatusAnswer.Provider(
                 name: name, server: "", state: state, owedEntries: 0, conflicts: 0)
         }
-        let told = StatusAnswer(
+        let reported = StatusAnswer(
             version: "0.2.0", host: "pve1", stateIndex: 1, time: 1, uptimeSeconds: 1,
             isPublishingPaused: false,
             providers: [provider("netbox", .failing), provider("powerdns", .inStep)])
-        #expect(told.problemsKnownToLeader(named: "pve1").map(\.subject) == [.provider("netbox")])
+        #expect(
+            reported.problemsKnownToLeader(named: "pve1").map(\.subject) == [.provider("netbox")])
     }
 }

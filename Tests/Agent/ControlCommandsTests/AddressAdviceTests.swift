@@ -47,14 +47,14 @@ import Testing
         #expect(try await claim("10.0.5.0/28").claim.address == "10.0.5.2")
     }
 
-    @Test func anAddressThatMayBeTheRoutersIsTold() async throws {
+    @Test func anAddressThatMayBeTheRoutersIsReported() async throws {
         let answer = try await claim("10.0.5.0/29")
         #expect(answer.claim.address == "10.0.5.1")
         #expect(answer.warning?.contains("router at 10.0.5.1") == true)
         #expect(answer.warning?.contains("mapping") == false)
     }
 
-    @Test func aNetworkThatNobodyNamesIsTold() async throws {
+    @Test func aNetworkThatNobodyNamesIsReported() async throws {
         let answer = try await claim("192.168.77.0/24", routers: ["192.168.77.1"])
         #expect(answer.claim.address == "192.168.77.2")
         #expect(answer.warning?.hasPrefix("192.168.77.0/24 is in no [mapping]") == true)

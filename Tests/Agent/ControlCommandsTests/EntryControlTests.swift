@@ -42,7 +42,7 @@ import Testing
         ("plotter", "no entry has the name plotter"),
         ("scanner", "2 entries have the name scanner"), ("10.0.0.300", "not an IP address"),
     ])
-    func aNameOfNoEntryOrOfTwoIsTold(text: String, reason: String) async throws {
+    func aNameOfNoEntryOrOfTwoIsReported(text: String, reason: String) async throws {
         let (control, alone) = try await AgentControl.sample()
         defer { withExtendedLifetime(alone) {} }
         for address in ["10.0.0.30", "2001:db8::30"] {

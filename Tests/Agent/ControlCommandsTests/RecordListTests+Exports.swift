@@ -58,7 +58,7 @@ extension RecordListTests {
             ], in: text)
     }
 
-    @Test func dataThatCannotBeReadAreToldWithNameAndLine() throws {
+    @Test func dataThatCannotBeReadAreReportedWithNameAndLine() throws {
         let content = try read(
             """
             ssh: {type: SSHFP, value: {algorithm: 4, print: ab}}
@@ -120,13 +120,13 @@ extension RecordListTests {
         ("3 600", 3_600), ("1 000 000", 1_000_000), ("1h 30m", 5_400), ("30 Min", 1_800),
         ("1 Stunde", 3_600), ("01:00:00", 3_600), ("Automatic", 300), ("", 300),
     ])
-    func timesToLiveInTables(text: String, seconds: Int) throws {
+    func ttlsInTables(text: String, seconds: Int) throws {
         try expect(
             ["www \(seconds) A 192.0.2.1"], in: "Name;Type;Value;TTL\nwww;A;192.0.2.1;\(text)\n")
     }
 
     @Test(arguments: ["3,600", "3.600", "3600,0", "36 00", "1 month", "99999999999", "1h 30"])
-    func aTimeToLiveIsNeverGuessed(text: String) throws {
+    func aTTLIsNeverGuessed(text: String) throws {
         let content = try read("Name;Type;Value;TTL\nwww;A;192.0.2.1;\(text)\n")
         #expect(content.remarks.map(\.line) == [2] && content.isBroken)
         #expect(content.remarks.first?.message.contains("\"\(text)\" is ambiguous") == true)
@@ -256,7 +256,7 @@ extension RecordListTests {
     }
 
     /// Unbound has a PTR record for each host: one message is enough for all of them.
-    @Test func recordsOfReverseZonesAreToldTogether() throws {
+    @Test func recordsOfReverseZonesAreReportedTogether() throws {
         let text = (1...30).map { number in
             """
             local-data: "h\(number).a.test. A 192.0.2.\(number)"

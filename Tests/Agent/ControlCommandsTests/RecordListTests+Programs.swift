@@ -184,7 +184,7 @@ extension RecordListTests {
             ], in: text)
     }
 
-    @Test func anAnswerForSomeClientsIsTold() throws {
+    @Test func anAnswerForSomeClientsIsReported() throws {
         let text = """
             {"ResourceRecordSets": [
               {"Name": "b.a.test.", "Type": "A", "SetIdentifier": "x", "Weight": 90, "TTL": 60,
@@ -327,7 +327,7 @@ extension RecordListTests {
         try expect([wanted], in: text)
     }
 
-    @Test func whatOnlyAHosterCanServeIsLeftOutAndTold() throws {
+    @Test func whatOnlyAHosterCanServeIsLeftOutAndReported() throws {
         let content = try read(
             """
             {"records":[{"name":"a.test","type":"ALIAS","content":"b.test","ttl":"600"},

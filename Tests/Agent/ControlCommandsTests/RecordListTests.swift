@@ -162,12 +162,12 @@ import Testing
             """, ["||apps.a.test^", "192.0.2.9 tv.a.test"]
         ),
     ])
-    func whatNamesAHostAndIsLeftOutIsTold(text: String, told: [String]) throws {
+    func whatNamesAHostAndIsLeftOutIsReported(text: String, reported: [String]) throws {
         let content = try read(text)
         #expect(records(content) == ["nas 300 A 192.0.2.1"] && !content.isBroken)
         let warnings = content.remarks.map(\.message).filter { $0.contains("left out") }
-        #expect(warnings.count == told.count, "\(warnings)")
-        for (warning, words) in zip(warnings, told) { #expect(warning.contains(words)) }
+        #expect(warnings.count == reported.count, "\(warnings)")
+        for (warning, words) in zip(warnings, reported) { #expect(warning.contains(words)) }
     }
 
     // MARK: Tables
@@ -318,21 +318,21 @@ import Testing
         }
     }
 
-    @Test func anErrorNamesItsLineAndNothingIsTaken() throws {
+    @Test func anErrorNamesItsLineAndNothingIsAccepted() throws {
         let content = try read("Host,Type,Value\nwww,URL Redirect,x\nnas,A,192.0.2\n")
         #expect(content.remarks.map(\.severity) == [.error, .error] && content.isBroken)
         #expect(content.remarks.map(\.line) == [2, 3])
         #expect(content.remarks.first?.message.contains("outside your DNS provider") == true)
     }
 
-    @Test func aTimeToLiveThatIsTooLongForARecordIsAnError() throws {
+    @Test func aTTLThatIsTooLongForARecordIsAnError() throws {
         let content = try read(
             "Host,Type,Value,TTL\nnas,A,192.0.2.1,2147483647\ntv,A,192.0.2.2,2147483648\n")
         #expect(content.remarks.map(\.line) == [3] && content.isBroken)
     }
 
     /// No line of a file is dropped without a message.
-    @Test func aLineOfAHostsFileThatIsNoneIsToldWithItsNumber() throws {
+    @Test func aLineOfAHostsFileThatIsNoneIsReportedWithItsNumber() throws {
         let content = try read("192.0.2.1 nas\n192.0.2 tv\n192.0.2.3\n")
         #expect(content.remarks.map(\.line) == [2, 3] && content.isBroken)
     }

@@ -212,7 +212,7 @@ import Zones
         #expect(records(content).contains("lab.test. 14400 MX 0 lab.test.lab.test."))
     }
 
-    @Test func twoZonesInAFileAreToldWhereTheSecondBegins() throws {
+    @Test func twoZonesInAFileAreReportedWhereTheSecondBegins() throws {
         let zone = "$ORIGIN a.test.\n@ SOA ns h 1 2 3 4 5\nwww A 192.0.2.1\n"
         let content = try read(zone + zone.replacing("a.test", with: "b.test"))
         let error = try #require(content.remarks.first { $0.severity == .error })
@@ -369,27 +369,27 @@ import Zones
         ("@ SOA ns h@a.test. 1 2 3 4 5", "a.test", "mail address"),
         ("a RRSIG A 13 3 300 20300101000000 20200101000000 1 a.test. AAAA", "a.test", "DNSSEC"),
     ])
-    func itIsToldAndTaken(_ text: String, zone: String, part: String) throws {
+    func itIsReportedAndAccepted(_ text: String, zone: String, part: String) throws {
         let content = try read(text, zone: zone)
         #expect(content.remarks.map(\.severity) == [.warning])
         #expect(content.remarks.first?.message.contains(part) == true, "\(content.remarks)")
     }
 
-    @Test func lettersInAnotherEncodingAreTold() throws {
+    @Test func lettersInAnotherEncodingAreReported() throws {
         let text = Array("a TXT \"".utf8) + [0xE9] + Array("\"\n".utf8)
         let content = try ZoneFileContent(text, apex: DomainName("a.test"), ttlSeconds: 300)
         #expect(content.remarks.map(\.severity) == [.warning])
         #expect(content.sets.values.first?.data == [[1, 0xE9]])
     }
 
-    @Test func howManyWarningsAreNotListedIsTold() throws {
+    @Test func howManyWarningsAreNotListedIsReported() throws {
         let content = try read(
             "b A 192.0.2.1\n" + String(repeating: "a ALIAS b\n", count: 102), zone: "a.test")
         #expect(content.remarks.count == 101 && !content.isBroken)
         #expect(content.remarks.last?.message.hasPrefix("2 further warnings not listed") == true)
     }
 
-    @Test func onlySomeOfManyAreTold() throws {
+    @Test func onlySomeOfManyAreReported() throws {
         let lines = (0..<50).map { "a\($0).other.test. A 192.0.2.\($0)\n" }.joined()
         let content = try read("a A 192.0.2.1\n" + lines, zone: "a.test")
         #expect(content.remarks.count == 11 && content.sets.count == 1)

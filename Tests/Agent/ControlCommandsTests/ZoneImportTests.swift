@@ -39,7 +39,7 @@ import Zones
         #expect(again.outcome == .unchanged)
     }
 
-    @Test func anAddressThatIsNotTheGuestsIsTakenOnlyIfAsked() async throws {
+    @Test func anAddressThatIsNotTheGuestsIsAcceptedOnlyIfAsked() async throws {
         let (control, alone) = try await AgentControl.sample()
         defer { withExtendedLifetime(alone) {} }
         let file = ZoneCorpusCase.head + "web1 A 10.0.0.99\nprinter A 10.20.0.200\n"
@@ -251,7 +251,7 @@ import Zones
 
     /// Clients never ask a name server for `local`, and would miss all other names in `org`.
     @Test(arguments: [("home.local.", "multicast"), ("org.", "top-level")])
-    func aZoneThatClientsSufferFromIsTold(zone: String, word: String) async throws {
+    func aZoneThatClientsSufferFromIsReported(zone: String, word: String) async throws {
         let (control, alone) = try await AgentControl.sample()
         defer { withExtendedLifetime(alone) {} }
         let answer = try await control.addZone(.init(zone: zone))

@@ -7,7 +7,7 @@ import Testing
 /// real hosts.
 @Suite struct GuestMergeTests {
     private var lab: Transcript
-    private static let web = Transcript.machine("web", "agent: 1")
+    private static let web = Transcript.vm("web", "agent: 1")
 
     init() throws { lab = try Transcript() }
 
@@ -20,7 +20,7 @@ import Testing
     // MARK: Restore, backup, migration
 
     @Test(arguments: ["memory: 128", "lock: create", "lock: create\nmemory: 128"])
-    mutating func aRestoredMachineStaysTheSameGuest(stub: String) throws {
+    mutating func aRestoredVMStaysTheSameGuest(stub: String) throws {
         try startWeb()
         let id = try lab.guest().id
         try lab.stop()
@@ -38,23 +38,23 @@ import Testing
         #expect(lab.state.guest(numbered: 200)?.goneAtSeconds != nil)
     }
 
-    @Test mutating func aMachineWithAnotherIdentityIsAnotherGuest() throws {
+    @Test mutating func aVMWithAnotherIdentityIsAnotherGuest() throws {
         try startWeb()
         try lab.stop()
-        try lab.write(Transcript.machine("shop", "smbios1: uuid=0002"))
+        try lab.write(Transcript.vm("shop", "smbios1: uuid=0002"))
         #expect(try lab.answer("web") == [] && lab.guest().id.incarnation == "0002")
     }
 
-    @Test mutating func theBackupOfARetiredMachineDoesNotTakeItsSuccessorsName() throws {
-        try lab.write(Transcript.machine("web", "ipconfig0: ip=10.0.0.1/24"))
-        try lab.write(Transcript.machine("web", "ipconfig0: ip=10.0.0.2/24"), of: 101)
+    @Test mutating func theBackupOfARetiredVMDoesNotTakeItsSuccessorsName() throws {
+        try lab.write(Transcript.vm("web", "ipconfig0: ip=10.0.0.1/24"))
+        try lab.write(Transcript.vm("web", "ipconfig0: ip=10.0.0.2/24"), of: 101)
         try lab.run(101)
-        try lab.write(Transcript.machine("web", "ipconfig0: ip=10.0.0.1/24", "lock: backup"))
+        try lab.write(Transcript.vm("web", "ipconfig0: ip=10.0.0.1/24", "lock: backup"))
         try lab.run()
         #expect(try lab.answer("web") == ["10.0.0.2"] && lab.guest().runState == .stopped)
     }
 
-    @Test mutating func aMachineRunsAgainDuringABackupInTheModeStop() throws {
+    @Test mutating func aVMRunsAgainDuringABackupInTheModeStop() throws {
         try startWeb()
         try lab.write(Self.web + "\nlock: backup")
         try lab.stop()
@@ -62,7 +62,7 @@ import Testing
         #expect(try lab.guest().runState == .running)
     }
 
-    @Test mutating func aMachineUnderALeftBackupLockRunsOnceItsAgentAnswers() throws {
+    @Test mutating func aVMUnderALeftBackupLockRunsOnceItsAgentAnswers() throws {
         try lab.write(Self.web + "\nlock: backup")
         try lab.run()
         try lab.agentSays("10.0.0.5/24")
@@ -80,7 +80,7 @@ import Testing
         #expect(try lab.answer("web") == [])
     }
 
-    @Test mutating func theSourceOfAMigrationDoesNotClaimTheMachineBack() throws {
+    @Test mutating func theSourceOfAMigrationDoesNotClaimTheVMBack() throws {
         try startWeb()
         try lab.write(Self.web + "\nlock: migrate")
         var arrived = try lab.guest()
@@ -93,7 +93,7 @@ import Testing
     }
 
     @Test(arguments: [true, false])
-    mutating func aMachineMovesToAHostWithoutAnAgent(isFileFirst: Bool) throws {
+    mutating func aVMMovesToAHostWithoutAnAgent(isFileFirst: Bool) throws {
         try startWeb()
         if isFileFirst { try lab.readFile(at: "pve2") }
         try lab.move(to: "pve2")
@@ -113,7 +113,7 @@ import Testing
     // MARK: Addresses in force
 
     @Test mutating func aCloudInitAddressCountsOnceItIsApplied() throws {
-        let new = Transcript.machine("web", "ipconfig0: ip=10.0.0.2/24")
+        let new = Transcript.vm("web", "ipconfig0: ip=10.0.0.2/24")
         try lab.write(new + "\n\n[special:cloudinit]\nipconfig0: ip=10.0.0.1/24")
         #expect(try lab.answer("web") == ["10.0.0.1"])
         try lab.write(new + "\n\n[special:cloudinit]\nadded: net1,ipconfig0")
@@ -128,7 +128,7 @@ import Testing
     mutating func aNetworkSnippetOverridesTheCloudInitAddress(custom: String, answer: [String])
         throws
     {
-        try lab.write(Transcript.machine("web", "ipconfig0: ip=10.0.0.2/24", "cicustom: \(custom)"))
+        try lab.write(Transcript.vm("web", "ipconfig0: ip=10.0.0.2/24", "cicustom: \(custom)"))
         #expect(try lab.answer("web") == answer)
     }
 
@@ -154,11 +154,11 @@ import Testing
         #expect((found["net0"] ?? []).map(\.description) == wanted)
     }
 
-    @Test mutating func aMachineIsRenumberedAfterItsAgentWasSwitchedOff() throws {
+    @Test mutating func aVMIsRenumberedAfterItsAgentWasSwitchedOff() throws {
         try startWeb()
-        try lab.write(Transcript.machine("web"))
+        try lab.write(Transcript.vm("web"))
         #expect(try lab.answer("web") == ["10.0.0.5"])
-        try lab.write(Transcript.machine("web", "ipconfig0: ip=10.0.0.61/24"))
+        try lab.write(Transcript.vm("web", "ipconfig0: ip=10.0.0.61/24"))
         #expect(try lab.answer("web") == ["10.0.0.61"])
     }
 
@@ -182,7 +182,7 @@ import Testing
 
     // MARK: Starts
 
-    @Test mutating func aMachineHasIPv6BeforeItsLease() throws {
+    @Test mutating func aVMHasIPv6BeforeItsLease() throws {
         try startWeb()
         try lab.agentSays("2001:db8::5/64")
         try lab.wait(59)
@@ -191,11 +191,11 @@ import Testing
         #expect(try lab.answer("web") == ["10.0.0.6"] && !lab.awaitsReview)
     }
 
-    @Test mutating func aPassedThroughCardWaitsForItsLeaseToo() throws {
+    @Test mutating func aPassedThroughNICWaitsForItsLeaseToo() throws {
         try lab.write(Self.web)
         try lab.run()
-        let card = Transcript.card(["10.0.0.5/24"], "enp1s0", mac: "3c:ec:ef:00:00:01")
-        try lab.agentSays(others: [card])
+        let nic = Transcript.nic(["10.0.0.5/24"], "enp1s0", mac: "3c:ec:ef:00:00:01")
+        try lab.agentSays(others: [nic])
         try lab.agentSays()
         #expect(try lab.answer("web") == ["10.0.0.5"])
         try lab.wait(60)
@@ -234,7 +234,7 @@ import Testing
     }
 
     @Test(arguments: ["": 1, ",link_down=1": 0])
-    mutating func aCardThatStaysOffItsBridgeIsDriftUnlessItIsUnplugged(more: String, count: Int)
+    mutating func aNICThatStaysOffItsBridgeIsDriftUnlessItIsUnplugged(more: String, count: Int)
         throws
     {
         try lab.write(Transcript.container("db") + more, of: 200)

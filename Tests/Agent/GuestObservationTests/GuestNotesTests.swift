@@ -78,7 +78,7 @@ import Testing
         "> ```pipam\n> ignore = true\n> ```", "Web\\n```pipam\\nignore = true\\n```",
         "Web server ```pipam\nignore = true\n```",
     ])
-    func aBlockInAnotherPlaceIsToldAndMayAskToBeLeftOut(notes: String) {
+    func aBlockInAnotherPlaceIsReportedAndMayAskToBeLeftOut(notes: String) {
         let reading = GuestNotes.read(notes)
         #expect(reading.settings.isIgnored && reading.problem != nil, "\(reading)")
         let other = GuestNotes.read(notes.replacing("ignore", with: "name"))
@@ -122,7 +122,7 @@ import Testing
         "enabled = false", "publish = no", "hidden = true", "- ignore: true", "skip",
         "pipam: ignore", "pipam.ignore = true", "pipam: no", "dns = false",
     ])
-    func whatCanOnlyMeanIgnoreIsTaken(content: String) {
+    func whatCanOnlyMeanIgnoreIsAccepted(content: String) {
         let reading = block(content)
         #expect(reading.settings.isIgnored && reading.problem != nil, "\(reading)")
         #expect(!block("enabled = true").settings.isIgnored)

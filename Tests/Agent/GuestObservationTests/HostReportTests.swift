@@ -32,26 +32,26 @@ import Testing
             ])
     }
 
-    private static let machine = HostGuest(
+    private static let vm = HostGuest(
         vmid: 100, kind: .qemu,
         settings: ["name": "web", "agent": "1", "net0": "virtio=\(mac),bridge=vmbr0"],
         isRunning: true)
 
     static func report(
-        _ host: HostGuest, beside told: GuestReport? = nil, known: Guest? = nil,
+        _ host: HostGuest, beside reported: GuestReport? = nil, known: Guest? = nil,
         by builder: HostReport = builder
     ) -> GuestReport {
         let configuration = builder.configuration(of: host)
         return builder.report(
-            of: host, as: builder.id(of: host, configuration), configuration, beside: told,
+            of: host, as: builder.id(of: host, configuration), configuration, beside: reported,
             known: known)
     }
 
     /// The API's report on the machine.
-    private static func told(
+    private static func reported(
         _ state: Guest.RunState, _ knowledge: GuestReport.AddressKnowledge = .observed
     ) -> GuestReport {
-        var guest = report(machine).guest
+        var guest = report(vm).guest
         guest.runState = state
         guest.diskBytes = 7
         guest.hostName = "web.example"
@@ -90,7 +90,7 @@ import Testing
 
     /// A machine without a guest agent has the address that Proxmox's DHCP server gives it.
     @Test func withoutAnAgentTheAssignedAddressCounts() {
-        var host = Self.machine
+        var host = Self.vm
         host.assigned = ["net0": [InterfaceAddress("10.1.0.5/24")].compactMap(\.self)]
         let address = Self.report(host).guest.interfaces[0].addresses
         #expect(address.map(\.address.description) == ["10.1.0.5/24"])
@@ -100,8 +100,8 @@ import Testing
     @Test func whatTheHostCannotSeeIsUnknown() {
         let hidden = Self.report(Self.container(inside: nil))
         #expect(hidden.addresses != .observed && hidden.guest.runState == .running)
-        let told = Self.report(Self.container(inside: ["10.0.0.5/24"]))
-        let seen = Self.report(Self.container(inside: nil), beside: told)
+        let reported = Self.report(Self.container(inside: ["10.0.0.5/24"]))
+        let seen = Self.report(Self.container(inside: nil), beside: reported)
         #expect(seen.addresses == .observed)
         #expect(seen.guest.interfaces[0].addresses.map(\.address.description) == ["10.0.0.5/24"])
         let stopped = Self.report(Self.container(inside: nil, isRunning: false))
@@ -109,8 +109,8 @@ import Testing
         #expect(stopped.guest.runState == .stopped)
     }
 
-    @Test func theAPITellsOfMachinesWhatTheHostCannot() {
-        let report = Self.report(Self.machine, beside: Self.told(.running))
+    @Test func theAPIReportsOnVMsWhatTheHostCannot() {
+        let report = Self.report(Self.vm, beside: Self.reported(.running))
         #expect(report.addresses == .observed)
         #expect(report.guest.interfaces[0].addresses.map(\.address.description) == ["10.0.0.9/24"])
         #expect(report.guest.diskBytes == 7 && report.guest.hostName == "web.example")
@@ -118,33 +118,33 @@ import Testing
         #expect(report.guest.name == "web")
     }
 
-    @Test func whetherItRunsIsTheHostsToTell() {
-        var stopped = Self.machine
+    @Test func whetherItRunsIsTheHostsToReport() {
+        var stopped = Self.vm
         stopped.isRunning = false
-        let report = Self.report(stopped, beside: Self.told(.running))
+        let report = Self.report(stopped, beside: Self.reported(.running))
         #expect(report.guest.runState == .stopped)
         #expect(report.addresses == .unknown(reason: "stopped"))
-        #expect(Self.report(Self.machine, beside: Self.told(.stopped)).guest.runState == .running)
-        #expect(Self.report(Self.machine, beside: Self.told(.paused)).guest.runState == .paused)
+        #expect(Self.report(Self.vm, beside: Self.reported(.stopped)).guest.runState == .running)
+        #expect(Self.report(Self.vm, beside: Self.reported(.paused)).guest.runState == .paused)
     }
 
     /// A report without changes must equal what is known, or it would be proposed again for ever.
     @Test(arguments: [GuestReport.AddressKnowledge.observed, .unknown(reason: "silent")])
-    func tellingAgainIsNoChange(knowledge: GuestReport.AddressKnowledge) {
-        let empty = Guest(id: Self.told(.running).guest.id, kind: .qemu, node: "pve1")
+    func reportingAgainIsNoChange(knowledge: GuestReport.AddressKnowledge) {
+        let empty = Guest(id: Self.reported(.running).guest.id, kind: .qemu, node: "pve1")
         let known = empty.updated(
-            by: Self.report(Self.machine, beside: Self.told(.running, knowledge)))
-        #expect(known.updated(by: Self.report(Self.machine, known: known)) == known)
-        var bare = Self.told(.running, knowledge)
+            by: Self.report(Self.vm, beside: Self.reported(.running, knowledge)))
+        #expect(known.updated(by: Self.report(Self.vm, known: known)) == known)
+        var bare = Self.reported(.running, knowledge)
         bare.guest.interfaces[0].addresses = []
-        let silent = empty.updated(by: Self.report(Self.machine, beside: bare))
-        #expect(silent.updated(by: Self.report(Self.machine, known: silent)) == silent)
+        let silent = empty.updated(by: Self.report(Self.vm, beside: bare))
+        #expect(silent.updated(by: Self.report(Self.vm, known: silent)) == silent)
     }
 
-    @Test func anEarlierGuestOfTheNumberTellsNothing() {
-        var other = Self.machine
+    @Test func anEarlierGuestOfTheNumberReportsNothing() {
+        var other = Self.vm
         other.settings["smbios1"] = "uuid=0b7f0f2a-6b5c-4e1c-9a67-0123456789ab"
-        let report = Self.report(other, beside: Self.told(.running))
+        let report = Self.report(other, beside: Self.reported(.running))
         #expect(report.guest.diskBytes == 0 && report.guest.interfaces[0].addresses.isEmpty)
         #expect(report.addresses == .unknown(reason: "not asked yet"))
     }

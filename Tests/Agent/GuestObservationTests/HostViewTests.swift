@@ -16,16 +16,16 @@ import Testing
 
     @Test func halfAPictureCountsForNothing() {
         var values = HostView.Values()
-        values.take(.frames(Array(Self.picture.dropLast())), at: Self.start)
+        values.apply(.frames(Array(Self.picture.dropLast())), at: Self.start)
         #expect(!values.isAuthority(at: Self.start) && values.changed.isEmpty)
-        values.take(.frames([.complete]), at: Self.start)
+        values.apply(.frames([.complete]), at: Self.start)
         #expect(values.isAuthority(at: Self.start) && values.changed == [200])
     }
 
     @Test func theAPIStepsInAfterThirtySeconds() {
         var values = HostView.Values()
-        values.take(.frames(Self.picture), at: Self.start)
-        values.take(.ended(reason: "gone"), at: Self.start + .seconds(1))
+        values.apply(.frames(Self.picture), at: Self.start)
+        values.apply(.ended(reason: "gone"), at: Self.start + .seconds(1))
         // Until then the view stays as it was.
         #expect(values.isAuthority(at: Self.start + .seconds(29)))
         #expect(values.picture.guests == [200: Self.guest])
@@ -35,28 +35,28 @@ import Testing
 
     @Test func aNewPictureReplacesTheOldOneAtItsEnd() {
         var values = HostView.Values()
-        values.take(.frames(Self.picture), at: Self.start)
+        values.apply(.frames(Self.picture), at: Self.start)
         values.changed = []
-        values.take(.ended(reason: "gone"), at: Self.start)
-        values.take(.frames([.begin(node: "pve1")]), at: Self.start)
+        values.apply(.ended(reason: "gone"), at: Self.start)
+        values.apply(.frames([.begin(node: "pve1")]), at: Self.start)
         #expect(values.picture.guests.count == 1)
-        values.take(.frames([.complete]), at: Self.start)
+        values.apply(.frames([.complete]), at: Self.start)
         #expect(values.picture.guests.isEmpty && values.changed == [200])
     }
 
     @Test func theAPIIsLeftAloneWhileNothingHappens() {
         var values = HostView.Values()
-        values.take(.frames(Self.picture), at: Self.start)
+        values.apply(.frames(Self.picture), at: Self.start)
         let mine = CollectionScope.only(["pve1"])
         #expect(!values.isQuiet(in: mine, at: Self.start))
         let later = Self.start + .seconds(40)
-        values.take(.frames([.heartbeat(problem: ""), .guest(Self.guest)]), at: later)
+        values.apply(.frames([.heartbeat(problem: ""), .guest(Self.guest)]), at: later)
         #expect(values.isQuiet(in: mine, at: later))
         let places = GuestPlaces(nodes: [200: "pve1", 201: "pve2"], isCertain: true)
-        values.take(.frames([.places(places)]), at: later)
+        values.apply(.frames([.places(places)]), at: later)
         #expect(!values.isQuiet(in: mine, at: later))
         let last = later + .seconds(30)
-        values.take(.frames([.heartbeat(problem: "")]), at: last)
+        values.apply(.frames([.heartbeat(problem: "")]), at: last)
         // This host reports nothing on the guests of pve2.
         #expect(values.isQuiet(in: mine, at: last))
         #expect(!values.isQuiet(in: .cluster, at: last))
@@ -65,34 +65,34 @@ import Testing
     @Test func containersThatTheHostSeesAreNotAsked() {
         let view = HostView()
         #expect(view.seenContainers(at: .now) == [])
-        view.take(.frames(Self.picture))
+        view.apply(.frames(Self.picture))
         #expect(view.seenContainers(at: .now) == [200])
         #expect(view.seenContainers(at: .now + .seconds(31)) == [])
-        view.take(.frames([.guest(HostReportTests.container(inside: nil))]))
+        view.apply(.frames([.guest(HostReportTests.container(inside: nil))]))
         #expect(view.seenContainers(at: .now) == [])
     }
 
     /// The API's lists lack the new interface, and the guest agent knows its address.
     @Test func aPluggedInterfaceIsAReasonToAsk() {
-        var machine = HostGuest(vmid: 100, kind: .qemu, settings: [:], isRunning: true)
+        var vm = HostGuest(vmid: 100, kind: .qemu, settings: [:], isRunning: true)
         let view = HostView()
-        view.take(.frames(Self.picture))
-        view.take(.frames([.guest(machine), .guest(Self.guest)]))
-        #expect(view.takePlugged() == [])
-        machine.attachments["net1"] = Attachment(bridge: "vmbr0", vlan: nil, uplinks: [], path: [])
-        view.take(.frames([.guest(machine)]))
-        #expect(view.takePlugged() == [100])
-        view.take(.frames([.guest(machine)]))
-        #expect(view.takePlugged() == [])
+        view.apply(.frames(Self.picture))
+        view.apply(.frames([.guest(vm), .guest(Self.guest)]))
+        #expect(view.drainPlugged() == [])
+        vm.attachments["net1"] = Attachment(bridge: "vmbr0", vlan: nil, uplinks: [], path: [])
+        view.apply(.frames([.guest(vm)]))
+        #expect(view.drainPlugged() == [100])
+        view.apply(.frames([.guest(vm)]))
+        #expect(view.drainPlugged() == [])
         // Proxmox writes the configuration after it has made the interface.
-        machine.settings["net1"] = "virtio=BC:24:11:00:00:02,bridge=vmbr0"
-        view.take(.frames([.guest(machine)]))
-        #expect(view.takePlugged() == [100])
+        vm.settings["net1"] = "virtio=BC:24:11:00:00:02,bridge=vmbr0"
+        view.apply(.frames([.guest(vm)]))
+        #expect(view.drainPlugged() == [100])
     }
 
-    @Test func findingsAreTakenOnceAndNotFromASilentHost() {
+    @Test func findingsAreAcceptedOnceAndNotFromASilentHost() {
         var values = HostView.Values()
-        values.take(.frames(Self.picture), at: Self.start)
+        values.apply(.frames(Self.picture), at: Self.start)
         #expect(values.drainFindings(besides: [], at: Self.start)?.facts.map(\.vmid) == [200])
         #expect(values.drainFindings(besides: [], at: Self.start)?.facts.count == 0)
         #expect(values.drainFindings(besides: [200], at: Self.start + .seconds(31)) == nil)

@@ -67,7 +67,7 @@ import Zones
         try await source.read(owner: "pve1")
         try await target.read(owner: "pve1")
         for _ in 0..<lag {
-            _ = try await target.takeEvent()
+            _ = try await target.applyEvent()
             try await check(alone, "the target gets the interface")
             #expect(await node(alone) == "pve1")
         }
@@ -77,8 +77,8 @@ import Zones
         try await check(alone, "the target has read of the move")
         if !isSourceFirst { try await source.read(owner: "pve2") }
         #expect(await node(alone) == "pve2")
-        while try await target.takeEvent() { try await check(alone, "the target goes on") }
-        while try await source.takeEvent() { try await check(alone, "the source lets go") }
+        while try await target.applyEvent() { try await check(alone, "the target goes on") }
+        while try await source.applyEvent() { try await check(alone, "the source lets go") }
         let guest = try #require(await alone.stateStore.state.guest(numbered: 105)?.guest)
         #expect(guest.node == "pve2" && guest.runState == .running)
         #expect(guest.interfaces[0].attachment?.uplinks == ["eno1"])
@@ -94,8 +94,8 @@ import Zones
         try await target.have(tap: true)
         try await target.read(owner: "pve2")
         #expect(await node(alone) == "pve2")
-        _ = try await source.takeEvent()
-        _ = try await source.takeEvent()
+        _ = try await source.applyEvent()
+        _ = try await source.applyEvent()
         try await source.read(owner: "pve2")
         await target.review()
         #expect(await node(alone) == "pve2")

@@ -50,7 +50,7 @@ struct MovingHost: ~Copyable {
         watch = HostWatch(
             view: view, configuration: configuration, proposer: proposer, stateStore: stateStore,
             parts: PartStatus(startedSeconds: 0), logger: Logger(label: "test"))
-        view.take(.frames([.begin(node: name), .complete]))
+        view.apply(.frames([.begin(node: name), .complete]))
     }
 
     private static func makeDirectory() throws -> TemporaryDirectory {
@@ -66,7 +66,7 @@ struct MovingHost: ~Copyable {
     // MARK: Events
 
     /// Applies the next event; returns `false` if there is none.
-    mutating func takeEvent() async throws -> Bool {
+    mutating func applyEvent() async throws -> Bool {
         guard let event = events.popFirst() else { return false }
         let hasMaster = event.contains("master vmbr0")
         // The first "Deleted" of a port says that it left the bridge.
@@ -84,8 +84,8 @@ struct MovingHost: ~Copyable {
             links.append(
                 Link(index: 3, name: "tap105i0", kind: .tap, master: isOnBridge ? 1 : 0))
         }
-        _ = model.take(LinkTable(links, vlans: [:]))
-        try await tell()
+        _ = model.apply(LinkTable(links, vlans: [:]))
+        try await sendReport()
     }
 
     /// Changes this host's copy of /etc/pve: the guest is on this node; `nil`: on none.
@@ -105,15 +105,15 @@ struct MovingHost: ~Copyable {
         }
         try directory.write(
             Array(#"{"starttime": 1, "vmlist": \#(version)}"#.utf8), to: "etc/pve/.version")
-        _ = model.files.look(at: HostFiles(root: directory.path))
-        try await tell()
+        _ = model.files.poll(at: HostFiles(root: directory.path))
+        try await sendReport()
     }
 
     /// Passes the observer's report to the agent, which acts on it.
-    private mutating func tell() async throws {
-        _ = model.runs.take(
+    private mutating func sendReport() async throws {
+        _ = model.runs.record(
             105, hasProcesses: false, hasInterfaces: model.hasInterfaces(105), at: .now)
-        view.take(
+        view.apply(
             .frames([
                 model.guest(105).map(HostFrame.guest) ?? .departed(vmid: 105),
                 .places(model.files.places),

@@ -22,7 +22,7 @@ import Testing
 
     private func changes(_ reports: [GuestReport], gone: [GuestID] = []) -> ProposedChanges {
         ProposedChanges(
-            reports, beside: Findings(time: .now, gone: gone), duty: .everything,
+            reports, beside: Findings(time: .now, gone: gone), assignment: .everything,
             state: ReplicatedState())
     }
 

@@ -34,7 +34,7 @@ struct Transcript {
     }
 
     /// A machine's configuration file with one interface.
-    static func machine(_ name: String, _ lines: String...) -> String {
+    static func vm(_ name: String, _ lines: String...) -> String {
         (["name: \(name)", "smbios1: uuid=0001", "net0: virtio=\(mac),bridge=vmbr0"]
             + ["ide2: local:vm-100-cloudinit,media=cdrom"] + lines).joined(separator: "\n")
     }
@@ -61,7 +61,7 @@ struct Transcript {
     {
         try host(vmid) { guest in
             guest.isRunning = true
-            guest.inside = guest.kind == .lxc ? [Self.card(inside)] : nil
+            guest.inside = guest.kind == .lxc ? [Self.nic(inside)] : nil
             guest.attachments = [
                 "net0": Attachment(bridge: bridge, vlan: nil, uplinks: [], path: [])
             ]
@@ -80,10 +80,10 @@ struct Transcript {
         var guest = try #require(state.guest(numbered: vmid)?.guest)
         let configured = GuestConfiguration(guests[vmid]?.settings ?? [:], kind: .qemu).interfaces
         guest.interfaces = AddressMatch.attach(
-            [Self.card(addresses)] + others, to: configured, origin: .agent)
+            [Self.nic(addresses)] + others, to: configured, origin: .agent)
         (guest.node, guest.runState, guest.addressProblem) = (node, .running, nil)
         let report = GuestReport(guest: guest, addresses: .observed)
-        try hear(Findings(time: now, facts: [.api(report, lookedAt: now - .seconds(ago))]))
+        try hear(Findings(time: now, facts: [.api(report, polledAt: now - .seconds(ago))]))
     }
 
     /// The guest's file has moved to another host.
@@ -128,7 +128,7 @@ struct Transcript {
 
     var awaitsReview: Bool { merge.nextReview != nil }
 
-    static func card(_ addresses: [String], _ name: String = "eth0", mac: String = mac)
+    static func nic(_ addresses: [String], _ name: String = "eth0", mac: String = mac)
         -> ObservedInterface
     {
         ObservedInterface(

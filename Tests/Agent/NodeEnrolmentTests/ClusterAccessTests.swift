@@ -50,7 +50,7 @@ import Testing
         let read = try load().configuration.proxmox
         #expect(read.urls.first == "https://localhost:8006")
         #expect(read.tokenID == "pipam@pve!cluster" && read.tokenSecret?.exposed == Self.secret)
-        #expect(read.certificateAuthorityFile == "\(lab.data("data"))/proxmox-ca.crt")
+        #expect(read.caFile == "\(lab.data("data"))/proxmox-ca.crt")
         let kept = try FileManager.default.attributesOfItem(
             atPath: "\(lab.data("data"))/proxmox-token")
         #expect(kept[.posixPermissions] as? Int == 0o600)
@@ -72,7 +72,7 @@ import Testing
         #expect(some.concurrency == 3 && some.tokenID == "pipam@pve!cluster")
     }
 
-    @Test func onlyATokenThatIsSurelyGoneIsTakenAway() async throws {
+    @Test func onlyATokenThatIsSurelyGoneIsRemoved() async throws {
         _ = try await enroll()
         try proxmox.write("pipam@pve!cluster=\(Self.secret)\n", to: "priv/pipam/proxmox-token")
         _ = try await enroll()

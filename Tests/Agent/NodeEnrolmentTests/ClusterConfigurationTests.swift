@@ -57,7 +57,7 @@ import Testing
         #expect(cluster.voters == 5)
     }
 
-    @Test func whatIsListenedAtIsTold() throws {
+    @Test func whatIsListenedAtIsReported() throws {
         let cluster = try load("cluster.listen = \"192.0.2.1:9000\"")
         #expect(try cluster.memberAddresses().map(\.text) == ["192.0.2.1:9000"])
     }

@@ -55,7 +55,7 @@ private final class Visits: Sendable {
         #expect(visits.count == 80)
     }
 
-    @Test func whoWaitsInVainIsToldTheHolder() async throws {
+    @Test func whoWaitsInVainIsSentTheHolder() async throws {
         lab.timing.wait = .milliseconds(30)
         try await lab.enroll("a")
         try FileManager.default.createDirectory(

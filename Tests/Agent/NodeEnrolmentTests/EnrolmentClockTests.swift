@@ -32,7 +32,8 @@ import Testing
         lab.now -= 40 * EnrolmentLab.day
         try await lab.enroll("b")
         #expect(try holds("a") && holds("b"))
-        #expect(try lab.credentials("a").authorities.allSatisfy { $0.notBeforeSeconds <= lab.now })
+        #expect(
+            try lab.credentials("a").caCertificates.allSatisfy { $0.notBeforeSeconds <= lab.now })
     }
 
     /// After a power cut the clocks are wrong until NTP sets them, which needs DNS.
@@ -51,7 +52,7 @@ import Testing
     }
 
     /// Without DNS, NTP might never set the clock right.
-    @Test func aClockBeyondTheEndOfTheAuthorityStopsNoHost() async throws {
+    @Test func aClockBeyondTheEndOfTheCAStopsNoHost() async throws {
         try await lab.enroll("a")
         lab.now += 12 * Self.year
         try await lab.enroll("a")
@@ -62,8 +63,8 @@ import Testing
     }
 
     /// A new certificate would end no later, and be due again at once.
-    @Test func nothingIsRenewedInVainNearTheEndOfTheAuthority() async throws {
-        let short = { (request: inout EnrolmentRequest) in request.policy.authorityDays = 100 }
+    @Test func nothingIsRenewedInVainNearTheEndOfTheCA() async throws {
+        let short = { (request: inout EnrolmentRequest) in request.policy.caDays = 100 }
         try await lab.enroll("a", short)
         lab.now += 61 * EnrolmentLab.day
         #expect(try await lab.enroll("a", short).done.first?.contains("two thirds") == true)

@@ -87,12 +87,12 @@ import Testing
 
     /// A change of authorities is stopped at any step and done again. At every moment both hosts
     /// accept each other.
-    @Test func aChangeOfAuthoritiesGoesOnWhereItStopped() async throws {
+    @Test func aChangeOfCAsGoesOnWhereItStopped() async throws {
         for steps in stride(from: 0, to: Self.limit, by: 2) {
             let lab = try lab()
             try await lab.enroll("a")
             try await lab.enroll("b")
-            let wasDone = await crash(lab, "a", after: steps) { $0.rotatesAuthority = true }
+            let wasDone = await crash(lab, "a", after: steps) { $0.rotatesCA = true }
             for round in 0..<3 {
                 #expect(try lab.trusts("a", "b") && lab.trusts("b", "a"), "\(steps), \(round)")
                 lab.now += 120

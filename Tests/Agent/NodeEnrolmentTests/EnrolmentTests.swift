@@ -47,7 +47,7 @@ import Testing
         #expect(try (lab.content(lab.data("a")), lab.content(lab.place.path)) == before)
     }
 
-    @Test func aDryRunTellsAndChangesNothing() async throws {
+    @Test func aDryRunReportsAndChangesNothing() async throws {
         let report = try await lab.enroll("a") { $0.isDryRun = true }
         #expect(report.done.count == 8)
         #expect(!lab.has("a"))
@@ -206,7 +206,7 @@ import Testing
     // MARK: Damage
 
     @Test(arguments: ["", "{", "{\"version\":2}", "{\"version\":1}", "[1]", "null"])
-    func aDamagedDocumentIsToldWithARemedy(text: String) async throws {
+    func aDamagedDocumentIsReportedWithARemedy(text: String) async throws {
         try await lab.enroll("a")
         for name in ["common/cluster.json", "a/node.json"] {
             let right = try lab.text(name)
@@ -226,7 +226,7 @@ import Testing
         await #expect(throws: OperationError.self) { try await lab.enroll("a") }
     }
 
-    @Test func aDamagedFileOfAnotherNodeIsToldAndStopsNobody() async throws {
+    @Test func aDamagedFileOfAnotherNodeIsReportedAndStopsNobody() async throws {
         try await lab.enroll("a")
         try lab.write("{\"version\":9}", to: "common/nodes/b.json")
         let report = try await lab.enroll("c")

@@ -109,12 +109,12 @@ import Testing
         #expect(credentials.current.uri == before.uri)
         #expect(credentials.current.trustPEM == before.trustPEM)
         #expect(credentials.refresh() == .none)
-        try await lab.enroll("a") { $0.rotatesAuthority = true }
+        try await lab.enroll("a") { $0.rotatesCA = true }
         #expect(credentials.refresh() == .renewed)
         #expect(credentials.current.trustPEM != before.trustPEM)
     }
 
-    @Test func whatCannotBeUsedIsToldOnceAndChangesNothing() async throws {
+    @Test func whatCannotBeUsedIsReportedOnceAndChangesNothing() async throws {
         try await lab.enroll("a")
         let credentials = try NodeCredentials(dataDirectory: lab.data("a"))
         let before = credentials.current
@@ -138,7 +138,7 @@ import Testing
         #expect(CredentialFiles.expirySeconds(inDirectory: lab.data("a")) == end)
     }
 
-    @Test func noDescriptionTellsTheKey() async throws {
+    @Test func noDescriptionRevealsTheKey() async throws {
         try await lab.enroll("a")
         let material = try NodeCredentials(dataDirectory: lab.data("a")).current
         var dumped = ""

@@ -60,7 +60,7 @@ import Testing
     private func join(_ host: String, by enrolment: EnrolmentHandler) async throws -> NodeIdentity {
         let pending = try begin(host, try token(enrolment))
         let answer = await enrolment.answer(
-            pending.question, from: .stranger, nowSeconds: lab.now)
+            pending.peerRequest, from: .unauthenticated, nowSeconds: lab.now)
         return try TokenEnrolment(dataDirectory: lab.data(host)).finish(
             pending, answer: answer.octets, nowSeconds: lab.now)
     }
@@ -83,8 +83,9 @@ import Testing
         _ = try await found("a")
         let enrolment = enrolment("a")
         let pending = try begin("b", try token(enrolment))
-        _ = await enrolment.answer(pending.question, from: .stranger, nowSeconds: lab.now)
-        let answer = await enrolment.answer(pending.question, from: .stranger, nowSeconds: lab.now)
+        _ = await enrolment.answer(pending.peerRequest, from: .unauthenticated, nowSeconds: lab.now)
+        let answer = await enrolment.answer(
+            pending.peerRequest, from: .unauthenticated, nowSeconds: lab.now)
         _ = try TokenEnrolment(dataDirectory: lab.data("b")).finish(
             pending, answer: answer.octets, nowSeconds: lab.now)
         _ = try lab.credentials("b")
@@ -95,9 +96,10 @@ import Testing
         let enrolment = enrolment("a")
         let token = try token(enrolment)
         let first = try begin("b", token)
-        _ = await enrolment.answer(first.question, from: .stranger, nowSeconds: lab.now)
+        _ = await enrolment.answer(first.peerRequest, from: .unauthenticated, nowSeconds: lab.now)
         let second = try begin("c", token)
-        let answer = await enrolment.answer(second.question, from: .stranger, nowSeconds: lab.now)
+        let answer = await enrolment.answer(
+            second.peerRequest, from: .unauthenticated, nowSeconds: lab.now)
         #expect(throws: OperationError.self) {
             try TokenEnrolment(dataDirectory: lab.data("c")).finish(
                 second, answer: answer.octets, nowSeconds: lab.now)
@@ -105,12 +107,13 @@ import Testing
         #expect(!lab.has("c/tls"))
     }
 
-    @Test func anAnswerForAnotherNodeIsNotTaken() async throws {
+    @Test func anAnswerForAnotherNodeIsNotAccepted() async throws {
         _ = try await found("a")
         let enrolment = enrolment("a")
         let first = try begin("b", try token(enrolment))
         let second = try begin("c", try token(enrolment))
-        let answer = await enrolment.answer(first.question, from: .stranger, nowSeconds: lab.now)
+        let answer = await enrolment.answer(
+            first.peerRequest, from: .unauthenticated, nowSeconds: lab.now)
         #expect(throws: OperationError.self) {
             try TokenEnrolment(dataDirectory: lab.data("c")).finish(
                 second, answer: answer.octets, nowSeconds: lab.now)
@@ -133,7 +136,8 @@ import Testing
         let host = try TokenEnrolment(dataDirectory: lab.data("b"))
         let pending = try begin("b", token)
         var open: (token: String, pending: TokenEnrolment.Pending)? = (token.text, pending)
-        let early = await enrolment.answer(pending.question, from: .stranger, nowSeconds: lab.now)
+        let early = await enrolment.answer(
+            pending.peerRequest, from: .unauthenticated, nowSeconds: lab.now)
         do throws(OperationError) {
             try host.finish(
                 pending, answer: early.octets, nowSeconds: lab.now - 365 * EnrolmentLab.day,
@@ -143,7 +147,8 @@ import Testing
             #expect("\(error)".hasPrefix("the clock of this host"))
         }
         let kept = try #require(open).pending
-        let answer = await enrolment.answer(kept.question, from: .stranger, nowSeconds: lab.now)
+        let answer = await enrolment.answer(
+            kept.peerRequest, from: .unauthenticated, nowSeconds: lab.now)
         try host.finish(kept, answer: answer.octets, nowSeconds: lab.now, closing: &open)
         let isOpen = open != nil
         #expect(!isOpen)
@@ -159,38 +164,40 @@ import Testing
         lab.now += 61 * EnrolmentLab.day
         let pending = try #require(try other.beginRenewal(nowSeconds: lab.now))
         let before = try lab.credentials("b")
-        let stranger = await enrolment.answer(
-            pending.question, from: .stranger, nowSeconds: lab.now)
+        let unauthenticated = await enrolment.answer(
+            pending.peerRequest, from: .unauthenticated, nowSeconds: lab.now)
         #expect(
-            stranger == .refused(reason: "only a member may make this request", isTransient: false))
+            unauthenticated
+                == .refused(reason: "only a member may make this request", isTransient: false))
         let founderNode = try #require(founder.identity?.node)
         let wrong = await enrolment.answer(
-            pending.question, from: .member(founderNode, .full), nowSeconds: lab.now)
+            pending.peerRequest, from: .member(founderNode, .full), nowSeconds: lab.now)
         #expect(throws: OperationError.self) {
             try other.finish(pending, answer: wrong.octets, nowSeconds: lab.now)
         }
         let right = await enrolment.answer(
-            pending.question, from: .member(identity.node, .full), nowSeconds: lab.now)
+            pending.peerRequest, from: .member(identity.node, .full), nowSeconds: lab.now)
         _ = try other.finish(pending, answer: right.octets, nowSeconds: lab.now)
         #expect(try lab.credentials("b").key != before.key)
     }
 
-    @Test func aFullMemberIsGivenTheAuthorityAndOthersAreNot() async throws {
+    @Test func aFullMemberIsGivenTheCAAndOthersAreNot() async throws {
         _ = try await found("a")
         let enrolment = enrolment("a")
         let identity = try await join("b", by: enrolment)
-        let question = EnrolmentQuestion.authority.octets
-        for caller in [EnrolmentHandler.Caller.stranger, .member(identity.node, .witness)] {
+        let peerRequest = EnrolmentPeerRequest.authority.octets
+        for caller in [EnrolmentHandler.Caller.unauthenticated, .member(identity.node, .witness)] {
             guard
-                case .refused = await enrolment.answer(question, from: caller, nowSeconds: lab.now)
+                case .refused = await enrolment.answer(
+                    peerRequest, from: caller, nowSeconds: lab.now)
             else {
                 Issue.record("\(caller) was given the authority")
                 continue
             }
         }
         let answer = await enrolment.answer(
-            question, from: .member(identity.node, .full), nowSeconds: lab.now)
-        try TokenEnrolment(dataDirectory: lab.data("b")).takeAuthority(answer.octets)
+            peerRequest, from: .member(identity.node, .full), nowSeconds: lab.now)
+        try TokenEnrolment(dataDirectory: lab.data("b")).storeCA(answer.octets)
         try lab.wipe("a")
         // The founder is gone, and the cluster still grows and renews.
         try await join("c", by: self.enrolment("b"))
@@ -207,7 +214,7 @@ import Testing
             configuration.cluster.advertise = ["b.example.com"]
             var request = try Enrolment.request(
                 configuration, options: Enrolment.Options(), nowSeconds: lab.now)
-            request.rotatesAuthority = true
+            request.rotatesCA = true
             _ = try await Enrolment(request).run()
         }
     }
@@ -236,12 +243,12 @@ import Testing
         }
     }
 
-    @Test func whoHasNoAuthoritySaysSo() async throws {
+    @Test func whoHasNoCASaysSo() async throws {
         _ = try await found("a")
         try await join("b", by: enrolment("a"))
         #expect(throws: OperationError.self) { try token(enrolment("b")) }
         let answer = await enrolment("b").answer(
-            EnrolmentQuestion.authority.octets, from: .member(NodeID(high: 1, low: 1), .full),
+            EnrolmentPeerRequest.authority.octets, from: .member(NodeID(high: 1, low: 1), .full),
             nowSeconds: lab.now)
         guard case .refused = answer else {
             Issue.record("an authority from nowhere")
@@ -260,11 +267,11 @@ import Testing
 
     /// Plays both parts: the agent asks, and root answers.
     private func ask(
-        _ enrolment: EnrolmentHandler, _ question: [UInt8], from caller: EnrolmentHandler.Caller,
+        _ enrolment: EnrolmentHandler, _ peerRequest: [UInt8], from caller: EnrolmentHandler.Caller,
         rootSigns: Bool = true
     ) async throws -> EnrolmentAnswer {
         let now = lab.now
-        async let answer = enrolment.answer(question, from: caller, nowSeconds: now)
+        async let answer = enrolment.answer(peerRequest, from: caller, nowSeconds: now)
         let request = try lab.request("a")
         let requests = "\(lab.data("a"))/requests"
         let deadline = ContinuousClock.now + .seconds(60)
@@ -285,7 +292,7 @@ import Testing
         let enrolment = EnrolmentHandler(
             dataDirectory: lab.data("a"), timing: lab.timing, wait: .seconds(60))
         let pending = try begin("w", try token(enrolment))
-        let answer = try await ask(enrolment, pending.question, from: .stranger)
+        let answer = try await ask(enrolment, pending.peerRequest, from: .unauthenticated)
         let witness = try TokenEnrolment(dataDirectory: lab.data("w"))
         let identity = try witness.finish(
             pending, answer: answer.octets, nowSeconds: lab.now)
@@ -298,7 +305,7 @@ import Testing
         try await lab.enroll("a")
         let renewal = try #require(try witness.beginRenewal(nowSeconds: lab.now))
         let second = try await ask(
-            enrolment, renewal.question, from: .member(identity.node, .witness))
+            enrolment, renewal.peerRequest, from: .member(identity.node, .witness))
         let before = try lab.credentials("w")
         _ = try witness.finish(renewal, answer: second.octets, nowSeconds: lab.now)
         #expect(try lab.credentials("w").key != before.key)
@@ -312,7 +319,7 @@ import Testing
         let uri = other.uri(in: try #require(other.cluster))
         let request = try CertificateRequest(key: .generate(), uri: uri)
         let answer = try await ask(
-            enrolment, EnrolmentQuestion.renewal(request: request.der).octets,
+            enrolment, EnrolmentPeerRequest.renewal(request: request.der).octets,
             from: .member(other.node, .full))
         guard case .refused(let reason, _) = answer else {
             Issue.record("another host's certificate was signed")
@@ -326,14 +333,16 @@ import Testing
         let enrolment = EnrolmentHandler(
             dataDirectory: lab.data("a"), timing: lab.timing, wait: .milliseconds(1))
         let pending = try begin("w", try token(enrolment))
-        let first = try await ask(enrolment, pending.question, from: .stranger, rootSigns: false)
+        let first = try await ask(
+            enrolment, pending.peerRequest, from: .unauthenticated, rootSigns: false)
         guard case .refused(let reason, isTransient: true) = first else {
             Issue.record("\(first)")
             return
         }
         #expect(reason.hasSuffix("run pipam enroll as root on a"))
         try await lab.enroll("a")
-        let second = try await ask(enrolment, pending.question, from: .stranger, rootSigns: false)
+        let second = try await ask(
+            enrolment, pending.peerRequest, from: .unauthenticated, rootSigns: false)
         _ = try TokenEnrolment(dataDirectory: lab.data("w")).finish(
             pending, answer: second.octets, nowSeconds: lab.now)
         _ = try lab.credentials("w")

@@ -22,7 +22,7 @@ import Testing
 
     private func issue(_ enrolment: inout TokenStore) throws -> JoinToken {
         try enrolment.issue(
-            cluster: cluster, addresses: addresses, authority: fingerprint, nowSeconds: now)
+            cluster: cluster, addresses: addresses, ca: fingerprint, nowSeconds: now)
     }
 
     private func request(_ token: JoinToken) throws -> AdmissionRequest {
@@ -40,12 +40,12 @@ import Testing
         let wrapped = " \(token.text[..<middle])\n   \(token.text[middle...])\n"
         #expect(try JoinToken(wrapped) == token)
         #expect(!token.text.contains("\n"))
-        #expect(token.authority == fingerprint)
+        #expect(token.ca == fingerprint)
         #expect(token.addresses == addresses)
         #expect(token.expiresSeconds == now + 900)
     }
 
-    @Test func aCutOrMistypedTokenIsTold() throws {
+    @Test func aCutOrMistypedTokenIsReported() throws {
         var enrolment = TokenStore()
         let text = try issue(&enrolment).text
         for count in 0..<text.utf8.count {
@@ -62,7 +62,7 @@ import Testing
         #expect(throws: OperationError.self) { try JoinToken("pipam1-" + long) }
     }
 
-    @Test func noDescriptionTellsTheSecret() throws {
+    @Test func noDescriptionRevealsTheSecret() throws {
         var enrolment = TokenStore()
         let token = try issue(&enrolment)
         var dumped = ""
@@ -113,7 +113,7 @@ import Testing
         for _ in 0..<TokenStore.maximumOpen { _ = try issue(&enrolment) }
         #expect(throws: OperationError.self) { try issue(&enrolment) }
         _ = try enrolment.issue(
-            cluster: cluster, addresses: addresses, authority: fingerprint, nowSeconds: now + 900)
+            cluster: cluster, addresses: addresses, ca: fingerprint, nowSeconds: now + 900)
         #expect(enrolment.count == 1)
     }
 
@@ -122,7 +122,7 @@ import Testing
         let token = try issue(&enrolment)
         var other = TokenStore()
         let foreign = try other.issue(
-            cluster: ClusterID(high: 9, low: 9), addresses: addresses, authority: fingerprint,
+            cluster: ClusterID(high: 9, low: 9), addresses: addresses, ca: fingerprint,
             nowSeconds: now)
         #expect(throws: TokenStore.Refusal.unknown) {
             try enrolment.admit(try request(foreign), nowSeconds: now)
@@ -149,15 +149,15 @@ import Testing
         }
     }
 
-    @Test func questionsAreBounded() {
-        #expect(EnrolmentQuestion(octets: []) == nil)
-        #expect(EnrolmentQuestion(octets: [0]) == nil)
-        #expect(EnrolmentQuestion(octets: [1]) == nil)
-        #expect(EnrolmentQuestion(octets: [2]) == nil)
-        #expect(EnrolmentQuestion(octets: [3, 0]) == nil)
-        #expect(EnrolmentQuestion(octets: [3]) == .authority)
-        let long = [UInt8](repeating: 2, count: EnrolmentQuestion.maximumOctets + 1)
-        #expect(EnrolmentQuestion(octets: long) == nil)
+    @Test func requestsAreBounded() {
+        #expect(EnrolmentPeerRequest(octets: []) == nil)
+        #expect(EnrolmentPeerRequest(octets: [0]) == nil)
+        #expect(EnrolmentPeerRequest(octets: [1]) == nil)
+        #expect(EnrolmentPeerRequest(octets: [2]) == nil)
+        #expect(EnrolmentPeerRequest(octets: [3, 0]) == nil)
+        #expect(EnrolmentPeerRequest(octets: [3]) == .authority)
+        let long = [UInt8](repeating: 2, count: EnrolmentPeerRequest.maximumOctets + 1)
+        #expect(EnrolmentPeerRequest(octets: long) == nil)
         #expect(EnrolmentAnswer(octets: Array("{}".utf8)) == nil)
         #expect(EnrolmentAnswer(octets: Array("[[[[".utf8)) == nil)
     }

@@ -66,7 +66,7 @@ import Testing
         }
     }
 
-    @Test func onlyKeysForBackupsAreTaken() throws {
+    @Test func onlyKeysForBackupsAreAccepted() throws {
         let key = try AgreementKey.generate()
         #expect(BackupKey.publicKey(BackupKey.text(key.publicKey)) == key.publicKey)
         for text in ["", "AAAA", String(BackupKey.text(key.publicKey).dropFirst(4))] {

@@ -30,7 +30,7 @@ import Testing
         ).read()
     }
 
-    @Test func aPersonsChangeIsToldWithOldAndNewValue() async throws {
+    @Test func aPersonsChangeIsReportedWithOldAndNewValue() async throws {
         let directory = try TemporaryDirectory()
         let log = log(directory)
         let alone = try await StateStore.alone(nowSeconds: cluster.seconds)
@@ -102,7 +102,7 @@ import Testing
         #expect(before == 0 && !items(log).items.contains { $0.subject == "backup" })
     }
 
-    @Test func aGuestsMoveIsTold() async throws {
+    @Test func aGuestsMoveIsReported() async throws {
         let directory = try TemporaryDirectory()
         let log = log(directory)
         let alone = try await StateStore.alone(nowSeconds: cluster.seconds)
@@ -124,7 +124,7 @@ import Testing
         #expect(found.contains { $0.name == "web1.example.com." && $0.guest == 101 })
     }
 
-    @Test func whoComesAndGoesIsTold() throws {
+    @Test func whoComesAndGoesIsReported() throws {
         let directory = try TemporaryDirectory()
         let log = log(directory)
         var recorder = HistoryRecorder(log)
@@ -148,7 +148,7 @@ import Testing
             let change = try MembershipChange(
                 context: context.encoded(), voters: [1], learners: learners)
             let effect = try state.apply(change, index: state.index + 1)
-            recorder.take(change, effect, in: state)
+            recorder.record(change, effect, in: state)
         }
         log.finish()
         #expect(
@@ -240,7 +240,7 @@ import Testing
         #expect(left.read().items.map(\.index) == [1])
     }
 
-    @Test func whoWentOnAloneIsTold() async throws {
+    @Test func whoWentOnAloneIsReported() async throws {
         let directory = try TemporaryDirectory()
         let log = log(directory)
         var recorder = HistoryRecorder(log)
@@ -255,7 +255,7 @@ import Testing
                 node: NodeID(high: 1, low: number), replica: number, name: "pve\(number)",
                 version: "1", level: 2)
         }
-        recorder.take(
+        recorder.record(
             MembershipStep(
                 member(1), without: [member(2), member(3)], index: state.index, atSeconds: 11,
                 author: author))
@@ -272,7 +272,7 @@ import Testing
             ])
     }
 
-    @Test func whatCameWithASnapshotIsToldAsMissing() async throws {
+    @Test func whatCameWithASnapshotIsReportedAsMissing() async throws {
         let directory = try TemporaryDirectory()
         let log = log(directory)
         var recorder = HistoryRecorder(log)
@@ -292,7 +292,7 @@ import Testing
     }
 
     /// A reader goes on after entry 2, and the files begin after entry 5.
-    @Test func whatIsNoLongerKeptIsToldAsMissing() throws {
+    @Test func whatIsNoLongerKeptIsReportedAsMissing() throws {
         let directory = try TemporaryDirectory()
         var files = HistoryFiles(directory: directory.path, keptSeconds: 100)
         try files.settle(5, atSeconds: 1_000)

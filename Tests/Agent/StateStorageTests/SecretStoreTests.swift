@@ -43,7 +43,7 @@ import Testing
 }
 
 /// All members get to know the same secret.
-@Suite struct SecretDutyTests {
+@Suite struct SecretTaskTests {
     private let now: UInt64 = 1_795_341_600
 
     private func member(_ number: Int, _ kind: Member.Kind = .full) -> Member {
@@ -80,10 +80,10 @@ import Testing
         await alone.log.propose(proposal.encoded())
     }
 
-    private func duty(
+    private func task(
         _ alone: AloneKeeper, _ number: Int, _ key: AgreementKey, _ store: SecretStore
-    ) -> SecretDuty {
-        SecretDuty(
+    ) -> SecretTask {
+        SecretTask(
             stateStore: alone.stateStore, node: NodeID(high: 1, low: UInt64(number)), key: key,
             secretStore: store,
             logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
@@ -93,12 +93,12 @@ import Testing
         let alone = try await founded()
         let key = try AgreementKey.generate()
         let store = SecretStore()
-        var duty = duty(alone, 1, key, store)
+        var task = task(alone, 1, key, store)
         // The replicated state does not have the node's key yet.
-        try await duty.perform()
+        try await task.perform()
         #expect(store.current == nil)
         try await alone.stateStore.propose([report(1, key)], atSeconds: now)
-        try await duty.perform()
+        try await task.perform()
         #expect(store.current?.id == 1)
         let sealed = try store.seal([1, 2, 3], for: "keys")
         // After a restart the secret comes from a snapshot.
@@ -106,7 +106,7 @@ import Testing
         let state = try ReplicatedState(snapshot: snapshot)
         #expect(state.secrets == (await alone.stateStore.read(\.secrets)))
         let again = SecretStore()
-        var later = self.duty(alone, 1, key, again)
+        var later = self.task(alone, 1, key, again)
         try await later.perform()
         #expect(try again.open(sealed, for: "keys") == [1, 2, 3])
         #expect(again.current == store.current)
@@ -119,8 +119,8 @@ import Testing
         let key = try AgreementKey.generate()
         let store = SecretStore()
         try await alone.stateStore.propose([report(1, key)], atSeconds: now)
-        var duty = duty(alone, 1, key, store)
-        try await duty.perform()
+        var task = task(alone, 1, key, store)
+        try await task.perform()
         let sealed = try store.seal([1, 2, 3], for: "keys")
         #expect(try store.seal([1, 2, 3], for: "keys") != sealed)
         #expect(throws: SecretError.damaged) { try store.open(sealed, for: "cookies") }
@@ -134,11 +134,11 @@ import Testing
         }
         // Log and snapshot do not reveal the secret either.
         let snapshot = await alone.stateStore.read { $0.snapshot() }
-        let stranger = SecretStore()
-        var spy = self.duty(alone, 1, try AgreementKey.generate(), stranger)
+        let foreign = SecretStore()
+        var spy = self.task(alone, 1, try AgreementKey.generate(), foreign)
         alone.log.lead = Lead()
         try await spy.perform()
-        #expect(stranger.current == nil)
+        #expect(foreign.current == nil)
         #expect(!snapshot.isEmpty)
     }
 
@@ -147,10 +147,10 @@ import Testing
         let keys = try (1...2).map { _ in try AgreementKey.generate() }
         let rings = (1...2).map { _ in SecretStore() }
         try await alone.stateStore.propose([report(1, keys[0])], atSeconds: now)
-        var first = duty(alone, 1, keys[0], rings[0])
+        var first = task(alone, 1, keys[0], rings[0])
         try await first.perform()
         try await join(alone, keys[1])
-        var second = duty(alone, 2, keys[1], rings[1])
+        var second = task(alone, 2, keys[1], rings[1])
         try await second.perform()
         #expect(rings[1].current == nil)
         // The leader does not know the secret, so another member passes it on, a while later.
@@ -168,11 +168,11 @@ import Testing
         let store = SecretStore()
         try await alone.stateStore.propose([report(1, keys[0])], atSeconds: now)
         try await join(alone, keys[1])
-        var duty = duty(alone, 1, keys[0], store)
-        try await duty.perform()
+        var task = task(alone, 1, keys[0], store)
+        try await task.perform()
         let sealed = try store.seal([5], for: "keys")
         await alone.log.change(MembershipContext(timeSeconds: now), voters: [101])
-        try await duty.perform()
+        try await task.perform()
         #expect(store.current?.id == 2)
         #expect(try store.open(sealed, for: "keys") == [5])
         #expect(store.all.map(\.id) == [2, 1])
@@ -184,8 +184,8 @@ import Testing
     @Test func itStaysTheSame() throws {
         let place = try TemporaryDirectory()
         let directory = try #require(try GuardedDirectory(path: place.path))
-        let key = try SealingKey.take(in: directory)
-        #expect(try SealingKey.take(in: directory) == key)
+        let key = try SealingKey.loadOrCreate(in: directory)
+        #expect(try SealingKey.loadOrCreate(in: directory) == key)
         let content = try #require(try directory.read("sealing.key", maximumOctets: 256))
         #expect(content.mode == 0o600 && content.octets.count == 65)
     }
@@ -197,7 +197,7 @@ import Testing
         let place = try TemporaryDirectory()
         let directory = try #require(try GuardedDirectory(path: place.path))
         try directory.replace("sealing.key", with: Array(text.utf8))
-        #expect(throws: OperationError.self) { try SealingKey.take(in: directory) }
+        #expect(throws: OperationError.self) { try SealingKey.loadOrCreate(in: directory) }
     }
 
     @Test func whatOthersMayReadIsRefused() throws {
@@ -205,6 +205,6 @@ import Testing
         let directory = try #require(try GuardedDirectory(path: place.path))
         let text = String(repeating: "0", count: 64)
         try directory.replace("sealing.key", with: Array(text.utf8), mode: 0o640)
-        #expect(throws: OperationError.self) { try SealingKey.take(in: directory) }
+        #expect(throws: OperationError.self) { try SealingKey.loadOrCreate(in: directory) }
     }
 }

@@ -110,7 +110,7 @@ import Zones
         #expect(await alone.stateStore.state.guests.count == reports.count)
     }
 
-    @Test func whatIsRefusedIsTold() async throws {
+    @Test func whatIsRefusedIsReported() async throws {
         let alone = try await alone()
         await #expect(throws: StateStoreError.refused(Refusal(.unknownMember, "nobody"))) {
             try await alone.stateStore.propose(
@@ -236,7 +236,7 @@ import Zones
         #expect(.now - started >= .milliseconds(200))
     }
 
-    @Test func whoWaitsIsToldOfTheEnd() async throws {
+    @Test func whoWaitsIsNotifiedOfTheEnd() async throws {
         let stateStore = StateStore(node: NodeID(high: 1, low: 1), incarnation: 1) { _ in }
         let log = ImmediateLog(stateStore)
         log.lose(true)

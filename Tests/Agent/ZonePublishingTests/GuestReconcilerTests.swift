@@ -45,13 +45,13 @@ import ZonePublishing
             await reconciler.perform(PublishingRequest(intent, depth))
         }
 
-        func owed() async -> Int {
-            await stateStore.read { $0.guestLedgers["netbox"]?.owed.count ?? -1 }
+        func pending() async -> Int {
+            await stateStore.read { $0.guestLedgers["netbox"]?.pending.count ?? -1 }
         }
 
         func isInStep() async -> Bool {
             let wanted = await stateStore.read(\.ipamGuests)
-            return await server.machines == wanted
+            return await server.vms == wanted
         }
     }
 
@@ -59,47 +59,47 @@ import ZonePublishing
         let bench = try await Bench(isApproved: false)
         let report = await bench.perform(.write)
         #expect(report.zones.first?.objects?.steps.count == 3 && report.written == 0)
-        #expect(await bench.server.machines.isEmpty)
+        #expect(await bench.server.vms.isEmpty)
         // Guests that may not be written are not even read.
-        _ = await bench.perform(.write, .owed)
-        #expect(await bench.server.questions.last?.only == [])
+        _ = await bench.perform(.write, .pending)
+        #expect(await bench.server.requests.last?.only == [])
         _ = await bench.perform(.approve(isForced: false))
         #expect(await bench.isInStep())
-        #expect(await bench.owed() == 0)
+        #expect(await bench.pending() == 0)
     }
 
-    @Test func onlyWhoeverChangedIsLookedAt() async throws {
+    @Test func onlyWhoeverChangedIsChecked() async throws {
         let bench = try await Bench()
         _ = await bench.perform(.write)
         try await bench.add(2, name: "shop")
         #expect(await bench.reconciler.hasWork())
-        let report = await bench.perform(.write, .owed)
+        let report = await bench.perform(.write, .pending)
         #expect(report.written == 1)
-        #expect(await bench.server.questions.last?.only?.map(\.vmid) == [102])
+        #expect(await bench.server.requests.last?.only?.map(\.vmid) == [102])
         #expect(await bench.isInStep())
         #expect(await !bench.reconciler.hasWork())
     }
 
-    @Test func whatFailsInTheMiddleIsOwedStill() async throws {
+    @Test func whatFailsInTheMiddleIsPendingStill() async throws {
         let bench = try await Bench()
         await bench.server.set { $0.stepsLeft = 1 }
-        let report = await bench.perform(.write, .owed)
+        let report = await bench.perform(.write, .pending)
         #expect(report.failure?.isTransient == true && report.written == 1)
-        #expect(await bench.owed() == 2)
+        #expect(await bench.pending() == 2)
         await bench.server.set { $0.stepsLeft = nil }
         await bench.reconciler.retryEverything()
-        _ = await bench.perform(.write, .owed)
+        _ = await bench.perform(.write, .pending)
         #expect(await bench.isInStep())
-        #expect(await bench.owed() == 0)
+        #expect(await bench.pending() == 0)
     }
 
     @Test func whoeverIsRefusedKeepsNobodyUp() async throws {
         let bench = try await Bench()
         let id = try #require(await bench.stateStore.read(\.ipamGuests).keys.min())
         await bench.server.set { $0.poison = [id] }
-        let report = await bench.perform(.write, .owed)
+        let report = await bench.perform(.write, .pending)
         #expect(report.zones.first?.objects?.conflicts.map(\.guest) == [id])
-        #expect(await bench.owed() == 1)
+        #expect(await bench.pending() == 1)
         #expect(await !bench.reconciler.hasWork())
     }
 
@@ -110,14 +110,14 @@ import ZonePublishing
         let ids = await bench.stateStore.read(\.ipamGuests).keys.sorted().prefix(12)
         try await bench.propose(.reportGone(Array(ids)))
         try await bench.propose(.advance)
-        let report = await bench.perform(.write, .owed)
+        let report = await bench.perform(.write, .pending)
         #expect(report.zones.first?.objects?.held.count == 12 && report.written == 0)
         _ = await bench.perform(.approve(isForced: true))
         #expect(await bench.isInStep())
     }
 
     /// A restored backup lacks claims that were made after it.
-    @Test func addressesOfForgottenClaimsAreTold() async throws {
+    @Test func addressesOfForgottenClaimsAreReported() async throws {
         let bench = try await Bench()
         let pool = ClaimPool(try #require(CIDR("10.0.0.0/24")))
         try await bench.propose(
@@ -133,14 +133,14 @@ import ZonePublishing
     }
 
     /// Entries that somebody removed are reported, and changes of our own are written.
-    @Test func aComparisonTellsTheTwoApart() async throws {
+    @Test func aComparisonDistinguishesTheTwo() async throws {
         let bench = try await Bench()
         _ = await bench.perform(.write)
-        let id = try #require(await bench.server.machines.keys.min())
+        let id = try #require(await bench.server.vms.keys.min())
         await bench.server.remove(id)
         let report = await bench.perform(.show)
         #expect(report.zones.first?.objects?.drifted.map(\.name) == ["\(id)"])
-        #expect(await bench.owed() == 0)
+        #expect(await bench.pending() == 0)
         _ = await bench.perform(.write)
         #expect(await bench.isInStep())
     }

@@ -6,7 +6,7 @@ actor ModelIPAMServer: IPAMProvider {
     typealias Work = IPAMGuest?
 
     nonisolated let name = "netbox"
-    private(set) var machines: [GuestID: IPAMGuest] = [:]
+    private(set) var vms: [GuestID: IPAMGuest] = [:]
     /// The guests that it refuses.
     var poison: Set<GuestID> = []
     /// How many steps it carries out before it fails; `nil` if it does not fail.
@@ -14,27 +14,27 @@ actor ModelIPAMServer: IPAMProvider {
     var failure: ProviderError?
     /// The numbers of claims for which it has an address.
     var claims: [UInt64] = []
-    private(set) var questions: [IPAMQuestion] = []
+    private(set) var requests: [IPAMPlanRequest] = []
 
     func set(_ change: @Sendable (isolated ModelIPAMServer) -> Void) { change(self) }
 
-    func remove(_ id: GuestID) { machines[id] = nil }
+    func remove(_ id: GuestID) { vms[id] = nil }
 
     func plan(
-        _ question: IPAMQuestion
+        _ request: IPAMPlanRequest
     ) async throws(ProviderError) -> IPAMPlan<IPAMGuest?> {
         if let failure { throw failure }
-        questions.append(question)
+        requests.append(request)
         var plan = IPAMPlan<IPAMGuest?>(place: "pve")
         plan.server = "Model 1"
         for claim in claims {
             plan.claimed[claim] = IPAMObjectName(kind: "address", name: "10.0.0.\(claim)")
         }
-        let wanted = question.purpose == .clean ? [:] : question.guests
-        let ids = question.only ?? Set(wanted.keys).union(machines.keys)
+        let wanted = request.purpose == .clean ? [:] : request.guests
+        let ids = request.only ?? Set(wanted.keys).union(vms.keys)
         for id in ids.sorted() {
             let object = IPAMObjectName(kind: "VM", name: "\(id)")
-            let (found, guest) = (machines[id], wanted[id])
+            let (found, guest) = (vms[id], wanted[id])
             guard found != guest else {
                 plan.settled += 1
                 continue
@@ -65,7 +65,7 @@ actor ModelIPAMServer: IPAMProvider {
                 outcome.refused[place] = "not this one"
                 continue
             }
-            machines[id] = step.work
+            vms[id] = step.work
             outcome.done.insert(place)
         }
         return outcome

@@ -67,7 +67,7 @@ actor ModelProvider: Provider, ZoneObserver {
             if let home {
                 survey.destinations[key] = "\(home)"
             } else {
-                survey.homeless[key] = "no zone for it; make one"
+                survey.withoutZone[key] = "no zone for it; make one"
             }
         }
         return survey
@@ -119,7 +119,7 @@ actor ModelProvider: Provider, ZoneObserver {
         finished += 1
     }
 
-    func takeChangedZones() -> Set<DomainName> {
+    func drainChangedZones() -> Set<DomainName> {
         defer { changed = [] }
         return changed
     }

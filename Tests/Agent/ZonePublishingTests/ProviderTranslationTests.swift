@@ -122,7 +122,7 @@ import Testing
         #expect(try trust("") == HTTPTrust())
         #expect(
             try trust("dns.powerdns.ca_file = \"/etc/ssl/ca.pem\"")
-                == HTTPTrust(authorityFile: "/etc/ssl/ca.pem", includesSystemRoots: false))
+                == HTTPTrust(caFile: "/etc/ssl/ca.pem", includesSystemRoots: false))
         #expect(
             try trust("dns.powerdns.fingerprint = \"\(pin)\"")
                 == HTTPTrust(includesSystemRoots: false, fingerprints: [pin]))

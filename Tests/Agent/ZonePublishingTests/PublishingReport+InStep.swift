@@ -3,7 +3,7 @@ import AgentStatus
 extension PublishingReport {
     /// Whether everything at the provider is as it should be.
     var isInStep: Bool {
-        failure == nil && homeless.isEmpty
+        failure == nil && withoutZone.isEmpty
             && zones.allSatisfy { zone in
                 zone.obstacle == nil && zone.refused.isEmpty && zone.conflictCount == 0
                     && zone.heldCount == 0

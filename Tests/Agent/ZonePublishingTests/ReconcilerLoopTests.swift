@@ -18,7 +18,7 @@ import Threads
     /// Passes its requests on to the test, and fails so many times.
     private final class ModelReconciler: Reconciler {
         private struct State {
-            var isOwing = false
+            var hasPending = false
             var failures: Int
         }
 
@@ -37,7 +37,7 @@ import Threads
         /// Ends the stream of requests.
         func finish() { continuation.finish() }
 
-        func owe() { state.withLock { $0.isOwing = true } }
+        func markPending() { state.withLock { $0.hasPending = true } }
 
         func perform(_ request: PublishingRequest) async -> PublishingReport {
             var report = PublishingReport(provider: name)
@@ -47,7 +47,7 @@ import Threads
                     report.failure = ProviderError(kind, reason: "down", remedy: "")
                     return
                 }
-                if request.mayWrite { state.isOwing = false }
+                if request.mayWrite { state.hasPending = false }
             }
             continuation.yield(request)
             return report
@@ -55,7 +55,7 @@ import Threads
 
         func probe() async -> PublishingReport? { nil }
 
-        func hasWork() async -> Bool { state.withLock { $0.isOwing } }
+        func hasWork() async -> Bool { state.withLock { $0.hasPending } }
 
         func retryEverything() async {}
     }
@@ -79,7 +79,7 @@ import Threads
             parts: parts)
     }
 
-    @Test func itBeginsWithALookAtEverything() async throws {
+    @Test func itBeginsWithACheckOfEverything() async throws {
         var writing = schedule
         writing.fullReconcile = .seconds(3_600)
         for (schedule, first) in [
@@ -96,7 +96,7 @@ import Threads
         }
     }
 
-    @Test func whatIsOwedIsWrittenWhenItRings() async throws {
+    @Test func whatIsPendingIsWrittenWhenItRings() async throws {
         let reconciler = ModelReconciler()
         let signal = Signal()
         let loop = try await loop(reconciler, schedule, signal: signal)
@@ -105,17 +105,17 @@ import Threads
             var requests = reconciler.requests.makeAsyncIterator()
             #expect(await requests.next() == PublishingRequest(.show))
             for _ in 0..<3 {
-                reconciler.owe()
+                reconciler.markPending()
                 signal.send()
-                #expect(await requests.next() == PublishingRequest(.write, .owed))
+                #expect(await requests.next() == PublishingRequest(.write, .pending))
             }
             group.cancelAll()
         }
     }
 
-    @Test func aFailureIsTriedAgainAndTold() async throws {
+    @Test func aFailureIsTriedAgainAndReported() async throws {
         let reconciler = ModelReconciler(failures: 1)
-        reconciler.owe()
+        reconciler.markPending()
         let parts = PartStatus(startedSeconds: 1)
         parts.update { $0.providers["model"] = ProviderStatus(name: "model") }
         let loop = try await loop(reconciler, schedule, parts: parts)
@@ -125,7 +125,7 @@ import Threads
             #expect(await requests.next() == PublishingRequest(.show))
             // The comparison is due until it succeeds; then comes what was owed before.
             #expect(await requests.next() == PublishingRequest(.show))
-            #expect(await requests.next() == PublishingRequest(.write, .owed))
+            #expect(await requests.next() == PublishingRequest(.write, .pending))
             group.cancelAll()
         }
         #expect(parts.current.providers["model"]?.nextAttemptSeconds != nil)
@@ -163,7 +163,7 @@ import Threads
 
     @Test func nothingIsAskedWhilePublishingIsPaused() async throws {
         let reconciler = ModelReconciler()
-        reconciler.owe()
+        reconciler.markPending()
         let signal = Signal()
         signal.send()
         let loop = try await loop(reconciler, schedule, signal: signal, isPaused: true)

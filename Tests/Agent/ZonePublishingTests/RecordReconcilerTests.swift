@@ -50,8 +50,8 @@ import ZonePublishing
             await reconciler.perform(PublishingRequest(intent, depth))
         }
 
-        func owed() async -> Int {
-            await stateStore.read { $0.providers["powerdns"]?.owed.count ?? -1 }
+        func pending() async -> Int {
+            await stateStore.read { $0.providers["powerdns"]?.pending.count ?? -1 }
         }
 
         func propose(_ body: Command.Body) async throws {
@@ -75,7 +75,7 @@ import ZonePublishing
             owner: try #require(DomainName(name)), type: .a, ttlSeconds: 60, data: [address])
     }
 
-    @Test(arguments: [PublishingRequest.Depth.owed, .everything])
+    @Test(arguments: [PublishingRequest.Depth.pending, .everything])
     func firstContactWritesNothing(depth: PublishingRequest.Depth) async throws {
         let bench = try await Bench(isApproved: false)
         let first = await bench.perform(.write, depth)
@@ -85,25 +85,25 @@ import ZonePublishing
         let approved = await bench.perform(.approve(isForced: false))
         #expect(approved.written == 6)
         #expect(await bench.isInStep())
-        #expect(await bench.owed() == 0)
+        #expect(await bench.pending() == 0)
         let later = await bench.perform(.write)
         #expect(later.written == 0 && later.zones.allSatisfy(\.isApproved))
     }
 
-    @Test func whatIsOwedIsReadAndWrittenAloneAndOnlyOnce() async throws {
+    @Test func whatIsPendingIsReadAndWrittenAloneAndOnlyOnce() async throws {
         let bench = try await Bench()
-        #expect(await bench.perform(.write, .owed).written == 6)
+        #expect(await bench.perform(.write, .pending).written == 6)
         #expect(await bench.isInStep())
         let writes = await bench.provider.writes
         #expect(await !bench.reconciler.hasWork())
-        #expect(await bench.perform(.write, .owed).written == 0)
+        #expect(await bench.perform(.write, .pending).written == 0)
         #expect(await bench.perform(.write).written == 0)
         #expect(await bench.provider.writes == writes)
         try await bench.add(4)
         #expect(await bench.reconciler.hasWork())
-        let report = await bench.perform(.write, .owed)
+        let report = await bench.perform(.write, .pending)
         #expect(report.written == 2)
-        #expect(report.lookedAt.count == 2)
+        #expect(report.checked.count == 2)
         #expect(await bench.isInStep())
     }
 
@@ -112,14 +112,14 @@ import ZonePublishing
         let bench = try await Bench(guests: 4, chunkSteps: 2)
         // One write fails, after so many good ones.
         await bench.provider.set { $0.fault = (fault, after: chunks) }
-        let failed = await bench.perform(.write, .owed)
+        let failed = await bench.perform(.write, .pending)
         #expect(failed.failure?.isTransient == true)
-        #expect(await bench.owed() == 8 - 2 * chunks)
+        #expect(await bench.pending() == 8 - 2 * chunks)
         #expect(await bench.reconciler.hasWork())
-        let again = await bench.perform(.write, .owed)
+        let again = await bench.perform(.write, .pending)
         #expect(again.failure == nil)
         #expect(await bench.isInStep())
-        #expect(await bench.owed() == 0)
+        #expect(await bench.pending() == 0)
         // A write whose answer was lost is not repeated.
         #expect(again.written == (fault == .after ? 6 : 8) - 2 * chunks)
     }
@@ -129,52 +129,52 @@ import ZonePublishing
         let bench = try await Bench()
         let failure = ProviderError(.transient, reason: "no answer", remedy: "wait")
         await bench.provider.set { $0.finishFailure = failure }
-        #expect(await bench.perform(.write, .owed).failure == failure)
-        #expect(await bench.owed() == 6)
+        #expect(await bench.perform(.write, .pending).failure == failure)
+        #expect(await bench.pending() == 6)
         await bench.provider.set { $0.finishFailure = nil }
-        let report = await bench.perform(.write, .owed)
+        let report = await bench.perform(.write, .pending)
         #expect(report.failure == nil && report.written == 3)
-        #expect(await bench.owed() == 0)
+        #expect(await bench.pending() == 0)
         #expect(await bench.provider.finished == 2, "both zones")
     }
 
-    @Test func whatCannotBeFinishedIsToldAndNotWrittenAgain() async throws {
+    @Test func whatCannotBeFinishedIsReportedAndNotWrittenAgain() async throws {
         let bench = try await Bench()
         let failure = ProviderError(.permanent, reason: "no way", remedy: "make one")
         await bench.provider.set { $0.finishFailure = failure }
-        let report = await bench.perform(.write, .owed)
+        let report = await bench.perform(.write, .pending)
         #expect(report.failure == nil && report.written == 6)
         #expect(report.zones.allSatisfy { $0.warnings == [failure] })
-        #expect(await bench.owed() == 0)
+        #expect(await bench.pending() == 0)
     }
 
     @Test func aZoneThatWasPutBackGetsWhatItLost() async throws {
         let bench = try await Bench()
         #expect(await bench.perform(.write).written == 6)
         try await bench.provider.remove(Self.key("web2.example.com"))
-        #expect(await bench.perform(.write, .owed).written == 0)
+        #expect(await bench.perform(.write, .pending).written == 0)
         let zone = try #require(DomainName("example.com"))
         await bench.provider.set { $0.changed = [zone] }
-        _ = await bench.perform(.write, .owed)
-        #expect(await bench.owed() == 3)
-        #expect(await bench.perform(.write, .owed).written == 1)
+        _ = await bench.perform(.write, .pending)
+        #expect(await bench.pending() == 3)
+        #expect(await bench.perform(.write, .pending).written == 1)
         #expect(await bench.isInStep())
-        #expect(await bench.owed() == 0)
+        #expect(await bench.pending() == 0)
     }
 
     @Test func aHandMadeRecordIsAConflictAndSetAside() async throws {
         let bench = try await Bench()
         try await bench.provider.put(Self.set("web2.example.com", [192, 0, 2, 1]))
-        let report = await bench.perform(.write, .owed)
+        let report = await bench.perform(.write, .pending)
         #expect(report.written == 5)
         let conflicts = report.zones.compactMap(\.plan).flatMap(\.conflicts)
         #expect(try conflicts.map(\.key) == [Self.key("web2.example.com")])
         #expect(conflicts.map(\.reason) == [.unmarked(isEqual: false)])
         #expect(await !bench.reconciler.hasWork(), "it would be tried in a circle")
-        #expect(await bench.owed() == 1)
+        #expect(await bench.pending() == 1)
         try await bench.provider.remove(Self.key("web2.example.com"))
         await bench.reconciler.retryEverything()
-        #expect(await bench.perform(.write, .owed).written == 1)
+        #expect(await bench.perform(.write, .pending).written == 1)
         #expect(await bench.isInStep())
     }
 
@@ -215,7 +215,7 @@ import ZonePublishing
 
     /// After a power cut many guests may have new addresses. The changes that our own zones let
     /// pass are not held at the provider either, whichever node leads when they can be written.
-    @Test(arguments: [PublishingRequest.Depth.owed, .everything])
+    @Test(arguments: [PublishingRequest.Depth.pending, .everything])
     func guestsWithNewAddressesAreWrittenAtOnce(depth: PublishingRequest.Depth) async throws {
         let bench = try await Bench(guests: 20)
         #expect(await bench.perform(.write).written == 40)
@@ -285,11 +285,11 @@ import ZonePublishing
         #expect(await bench.perform(.write).isInStep)
     }
 
-    @Test func whatHasNoZoneIsToldAndForgottenWhenItGoes() async throws {
+    @Test func whatHasNoZoneIsReportedAndForgottenWhenItGoes() async throws {
         let bench = try await Bench(zones: ["example.com"])
-        let report = await bench.perform(.write, .owed)
-        #expect(report.written == 3 && report.homeless.count == 3)
-        #expect(await bench.owed() == 3)
+        let report = await bench.perform(.write, .pending)
+        #expect(report.written == 3 && report.withoutZone.count == 3)
+        #expect(await bench.pending() == 3)
         #expect(await !bench.reconciler.hasWork())
     }
 
@@ -304,11 +304,11 @@ import ZonePublishing
         let report = await bench.perform(.write)
         #expect(report.failure == nil && report.written == 2, "the reverse zone goes on")
         #expect(await bench.provider.entries.count == 7)
-        #expect(await bench.owed() == 3, "what has to be removed is not forgotten")
+        #expect(await bench.pending() == 3, "what has to be removed is not forgotten")
         #expect(await !bench.reconciler.hasWork(), "it would be tried in a circle")
         await bench.provider.set { $0.unclear = nil }
         await bench.reconciler.retryEverything()
-        #expect(await bench.perform(.write, .owed).written == 3)
+        #expect(await bench.perform(.write, .pending).written == 3)
         #expect(await bench.isInStep())
     }
 
@@ -316,23 +316,23 @@ import ZonePublishing
         let bench = try await Bench()
         let failure = ProviderError(.permanent, reason: "wrong key", remedy: "give the right one")
         await bench.provider.set { $0.failure = failure }
-        let report = await bench.perform(.write, .owed)
+        let report = await bench.perform(.write, .pending)
         #expect(report.failure == failure && report.zones.isEmpty)
-        #expect(await bench.owed() == 6)
+        #expect(await bench.pending() == 6)
         #expect(await bench.reconciler.hasWork())
     }
 
-    @Test func whatWasEditedComesBackOnceItIsTakenAway() async throws {
+    @Test func whatWasEditedComesBackOnceItIsRemoved() async throws {
         let bench = try await Bench()
         #expect(await bench.perform(.write).written == 6)
         try await bench.provider.put(
             Self.set("web2.example.com", [192, 0, 2, 9]), .ours(isIntact: false))
         #expect(await bench.perform(.show).written == 0)
-        #expect(await bench.owed() == 1)
-        #expect(await bench.perform(.write, .owed).written == 0)
+        #expect(await bench.pending() == 1)
+        #expect(await bench.perform(.write, .pending).written == 0)
         try await bench.provider.remove(Self.key("web2.example.com"))
         await bench.reconciler.retryEverything()
-        #expect(await bench.perform(.write, .owed).written == 1)
+        #expect(await bench.perform(.write, .pending).written == 1)
         #expect(await bench.isInStep())
     }
 

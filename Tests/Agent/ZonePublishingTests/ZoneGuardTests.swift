@@ -98,9 +98,9 @@ import Zones
         private func answer(_ member: Member, _ octets: [UInt8]) async -> [UInt8]? {
             let isSilent = silent.withLock { $0.contains(member.node) }
             guard !isSilent, let node = nodes.first(where: { $0.id == member.node }),
-                case .digests(let questions)? = PeerQuestion(octets)
+                case .digests(let requests)? = PeerRequest(octets)
             else { return nil }
-            return PeerJSON.encode(await node.stateStore.digests.answer(questions))
+            return PeerJSON.encode(await node.stateStore.digests.answer(requests))
         }
 
         /// Gives a guest another address on the third node, at the same serial.
@@ -141,7 +141,7 @@ import Zones
         #expect(Set(serials).count == 1 && serials[0] != nil)
         await lab.compare()
         #expect(lab.withheld == [[], [], [apex, reverse]])
-        #expect(lab.nodes[0].results.current[apex]?.strangers == ["pve3"])
+        #expect(lab.nodes[0].results.current[apex]?.divergentNodes == ["pve3"])
         // The zone stays withheld at the next serial, also when the other nodes are silent.
         for node in lab.nodes {
             try await node.stateStore.propose(
@@ -220,10 +220,10 @@ import Zones
         try await withThrowingTaskGroup(of: Void.self) { group in
             var endpoints: [Endpoint] = []
             for node in lab.nodes {
-                let (bound, told) = AsyncStream.makeStream(of: Endpoint.self)
+                let (bound, continuation) = AsyncStream.makeStream(of: Endpoint.self)
                 group.addTask {
                     try await DNSServer(settings: chosen, store: node.store) { endpoints in
-                        for endpoint in endpoints { told.yield(endpoint) }
+                        for endpoint in endpoints { continuation.yield(endpoint) }
                     }.run()
                 }
                 for await endpoint in bound {

@@ -45,8 +45,8 @@ import Zones
         #expect(verdict([mine], [[theirs], [theirs]], voters: 3) == .outvoted(SerialNumber(7)))
         #expect(verdict([theirs], [[theirs], [mine]], voters: 3) == .confirmed)
         #expect(verdict([theirs], [[theirs], []], voters: 3) == .confirmed)
-        let strangers = majority([theirs], [[theirs], [mine]], voters: 3).strangers
-        #expect(strangers == [NodeID(high: 1, low: 1)])
+        let divergentNodes = majority([theirs], [[theirs], [mine]], voters: 3).divergentNodes
+        #expect(divergentNodes == [NodeID(high: 1, low: 1)])
         #expect(verdict([mine], [], voters: 1) == .confirmed)
     }
 
@@ -99,27 +99,27 @@ import Zones
         }
         #expect(history.latest(of: apex).count == DigestHistory.serialLimit)
         #expect(history.latest(of: apex).last == digest(3, right))
-        let questions = history.questions
-        #expect(questions.count == 1 && questions[0].count == 1)
-        #expect(questions[0][0].serials.count == DigestQuestion.serialLimit)
-        let answer = try #require(history.answer(questions[0]).first)
-        #expect(answer.sums.count == DigestQuestion.serialLimit)
+        let requests = history.requests
+        #expect(requests.count == 1 && requests[0].count == 1)
+        #expect(requests[0][0].serials.count == DigestRequest.serialLimit)
+        let answer = try #require(history.answer(requests[0]).first)
+        #expect(answer.sums.count == DigestRequest.serialLimit)
         #expect(answer.sums.values.allSatisfy { $0 == right })
-        #expect(history.answer([DigestQuestion(zone: "not..a.name", serials: [1])]).isEmpty)
+        #expect(history.answer([DigestRequest(zone: "not..a.name", serials: [1])]).isEmpty)
         history.note(apex, nil)
         #expect(history.zones.isEmpty)
-        #expect(history.answer(questions[0]).first?.digests.isEmpty == true)
+        #expect(history.answer(requests[0]).first?.digests.isEmpty == true)
     }
 
-    @Test func questionsComeInPortions() throws {
+    @Test func requestsComeInPortions() throws {
         var history = DigestHistory()
         for number in 0..<1_200 {
             let apex = try #require(DomainName("z\(number).example.com"))
             history.note(apex, digest(1, right))
         }
-        #expect(history.questions.map(\.count) == [500, 500, 200])
-        let question = PeerQuestion.digests(history.questions[2])
-        #expect(PeerQuestion(question.octets) == question)
+        #expect(history.requests.map(\.count) == [500, 500, 200])
+        let request = PeerRequest.digests(history.requests[2])
+        #expect(PeerRequest(request.octets) == request)
     }
 
     @Test(arguments: ["", "+0000000000000000000000000000001", "g0000000000000000000000000000000"])

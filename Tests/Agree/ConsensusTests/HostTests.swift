@@ -168,17 +168,19 @@ import Testing
         }
     }
 
-    @Test func aNewLeaderWaitsForAnswersUntilItsPatienceEnds() async throws {
+    @Test func aNewLeaderWaitsForAnswersUntilItsTimeoutEnds() async throws {
         let nodes = try (1...3).map { try node($0, of: 3) { $0.tick = .milliseconds(200) } }
         let late = nodes[2].id
         network.cut(late, true)
         try await running(nodes) {
             let host = try await leader(of: nodes).host
-            async let patient = host.currentStatus(patience: .seconds(60)) { $0.isActive(late) }
-            let hasty = await host.currentStatus(patience: .seconds(1)) { $0.isActive(late) }
+            async let withLongTimeout = host.currentStatus(timeout: .seconds(60)) {
+                $0.isActive(late)
+            }
+            let hasty = await host.currentStatus(timeout: .seconds(1)) { $0.isActive(late) }
             #expect(hasty?.isActive(late) == false)
             network.cut(late, false)
-            #expect(await patient?.isActive(late) == true)
+            #expect(await withLongTimeout?.isActive(late) == true)
         }
     }
 
@@ -191,13 +193,13 @@ import Testing
         await #expect(throws: ConsensusError.stopped) { try await node.host.readIndex() }
     }
 
-    @Test func anAnswerAfterTheNextQuestionServesARead() async {
+    @Test func anAnswerAfterTheNextRequestServesARead() async {
         let result: Result<UInt64, ConsensusError> = await withCheckedContinuation { waiter in
             var reads = PendingReads()
-            let question = reads.add([waiter])
+            let request = reads.add([waiter])
             let next = reads.tick(timeout: .seconds(3_600))
-            #expect(next == question + 1)
-            reads.answer([ReadAnswer(context: question, index: 7)])
+            #expect(next == request + 1)
+            reads.answer([ReadAnswer(context: request, index: 7)])
             reads.failAll(.stopped)
         }
         #expect(result == .success(7))
@@ -325,12 +327,12 @@ import Testing
             $0.prepare = { () throws(ConsensusError) in Self.waitAsForADisk(until: gate) }
         }
         try await running([node]) {
-            while node.host.hangs(after: .zero) { await Task.yield() }
+            while node.host.isStalled(longerThan: .zero) { await Task.yield() }
             close(open(gate, O_WRONLY))
             _ = try await leader(of: [node])
-            #expect(!node.host.hangs(after: .seconds(60)))
+            #expect(!node.host.isStalled(longerThan: .seconds(60)))
             // Between two ticks it waits for inputs, not for the disk.
-            while !node.host.hangs(after: .zero) { await Task.yield() }
+            while !node.host.isStalled(longerThan: .zero) { await Task.yield() }
         }
     }
 

@@ -137,7 +137,7 @@ import Testing
         return try #require(found)
     }
 
-    @Test func theMessageTellsItsDescriptor() throws {
+    @Test func theMessageReportsItsDescriptor() throws {
         let message = try message()
         #expect(SnapshotMessage.descriptor(in: message.octets) == message.descriptor)
         for length in message.octets.indices {

@@ -82,14 +82,14 @@ import Testing
             stages.append((try Scratch.shortened(segment), try Scratch.octets(mark)))
         }
         for (written, stage) in stages.enumerated() {
-            for (told, other) in stages.enumerated() {
+            for (reported, other) in stages.enumerated() {
                 try Scratch.write(stage.log, to: segment)
                 try Scratch.write(other.mark, to: mark)
                 let found = Result { try LogFixture.load(scratch.path) }
-                if told <= written {
+                if reported <= written {
                     #expect(try found.get().entries.last?.index == (written == 2 ? 6 : 5))
                 } else {
-                    #expect(throws: ConsensusError.self, "\(told) of \(written)") {
+                    #expect(throws: ConsensusError.self, "\(reported) of \(written)") {
                         try found.get()
                     }
                 }

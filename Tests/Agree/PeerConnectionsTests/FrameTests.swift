@@ -15,7 +15,7 @@ import Testing
         var reader = FrameReader()
         var frames: [Frame] = []
         for part in parts {
-            part.withUnsafeBytes { reader.take($0) }
+            part.withUnsafeBytes { reader.append($0) }
             while let frame = try reader.next() { frames.append(frame) }
         }
         return frames
@@ -68,9 +68,9 @@ import Testing
     @Test func aLowerBoundHolds() throws {
         var reader = FrameReader()
         reader.maximumOctets = 2
-        written([frames[2]]).withUnsafeBytes { reader.take($0) }
+        written([frames[2]]).withUnsafeBytes { reader.append($0) }
         #expect(try reader.next() == frames[2])
-        written([frames[1]]).withUnsafeBytes { reader.take($0) }
+        written([frames[1]]).withUnsafeBytes { reader.append($0) }
         #expect(throws: FrameError.tooLong(.message, octets: 3)) { try reader.next() }
     }
 }

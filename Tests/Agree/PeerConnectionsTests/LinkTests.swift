@@ -48,9 +48,9 @@ import Testing
     }
 
     @Test func aPeerThatStartsAgainIsReachedAgain() async throws {
-        let authority = try TestAuthority()
-        try await withNode(1, authority.credentials(1)) { node in
-            let credentials = try authority.credentials(2)
+        let ca = try TestCA()
+        try await withNode(1, ca.credentials(1)) { node in
+            let credentials = try ca.credentials(2)
             let address = try await withNode(2, credentials) { other in
                 other.network.update(peers: [node.peer])
                 node.network.update(peers: [other.peer])
@@ -69,8 +69,8 @@ import Testing
 
     /// At the first address another node answers, at the second nobody.
     @Test func severalAddressesAreTriedInTurn() async throws {
-        try await withCluster(of: 2) { authority, nodes in
-            try await withNode(3, authority.credentials(3)) { node in
+        try await withCluster(of: 2) { ca, nodes in
+            try await withNode(3, ca.credentials(3)) { node in
                 node.network.update(peers: [
                     Peer(
                         replica: nodes[1].replica, identity: nodes[1].peer.identity,
@@ -88,9 +88,9 @@ import Testing
 
     @Test(arguments: ["[::1]:0", "127.0.0.2:0"])
     func otherKindsOfAddressWork(listen: String) async throws {
-        let authority = try TestAuthority()
-        try await withNode(1, authority.credentials(1)) { node in
-            try await withNode(2, authority.credentials(2), listen: listen) { other in
+        let ca = try TestCA()
+        try await withNode(1, ca.credentials(1)) { node in
+            try await withNode(2, ca.credentials(2), listen: listen) { other in
                 other.network.update(peers: [node.peer])
                 node.network.update(peers: [other.peer])
                 try await node.handler.seen.wait { !$0.reached.isEmpty }
@@ -102,9 +102,9 @@ import Testing
 
     /// `localhost` also has an IPv6 address, at which nobody listens here.
     @Test func aNameIsReachedAtItsSecondAddress() async throws {
-        let authority = try TestAuthority()
-        try await withNode(1, authority.credentials(1)) { node in
-            try await withNode(2, authority.credentials(2)) { other in
+        let ca = try TestCA()
+        try await withNode(1, ca.credentials(1)) { node in
+            try await withNode(2, ca.credentials(2)) { other in
                 other.network.update(peers: [node.peer])
                 let port = try #require(other.address.split(separator: ":").last)
                 node.network.update(peers: [
@@ -120,20 +120,20 @@ import Testing
     }
 
     @Test func anAddressOfAnotherHostIsNamed() async throws {
-        let authority = try TestAuthority()
+        let ca = try TestCA()
         await #expect(throws: PeerError.addressNotHere("192.0.2.1:8553")) {
-            try await withNode(1, authority.credentials(1), listen: "192.0.2.1:8553") { _ in }
+            try await withNode(1, ca.credentials(1), listen: "192.0.2.1:8553") { _ in }
         }
     }
 
     /// Many write `[::]:8553` and have members with addresses of IPv4.
     @Test func allAddressesOfIPv6ServeIPv4Too() async throws {
-        let authority = try TestAuthority()
-        try await withNode(1, authority.credentials(1)) { node in
-            try await withNode(2, authority.credentials(2), listen: "[::]:0") { other in
+        let ca = try TestCA()
+        try await withNode(1, ca.credentials(1)) { node in
+            try await withNode(2, ca.credentials(2), listen: "[::]:0") { other in
                 let port = try #require(other.address.split(separator: ":").last)
                 let peer = Peer(
-                    replica: other.replica, identity: TestAuthority.identity(2),
+                    replica: other.replica, identity: TestCA.identity(2),
                     addresses: ["127.0.0.1:\(port)"])
                 other.network.update(peers: [node.peer])
                 node.network.update(peers: [peer])
@@ -143,22 +143,22 @@ import Testing
     }
 
     @Test func allAddressesOfBothFamiliesShareAPort() async throws {
-        let authority = try TestAuthority()
+        let ca = try TestCA()
         let port = try FreePort.choose()
         let addresses = ["[::]:\(port)", "0.0.0.0:\(port)"]
         let bound = try await withNode(
-            1, authority.credentials(1), listen: addresses[0], also: [addresses[1]]
+            1, ca.credentials(1), listen: addresses[0], also: [addresses[1]]
         ) { $0.address }
         #expect(bound == addresses[0])
     }
 
     /// The peer's kernel accepts what we send, but its process never answers.
     @Test func aHalfOpenPeerIsLost() async throws {
-        let authority = try TestAuthority()
+        let ca = try TestCA()
         var limits = testLimits()
         limits.idleTimeout = .milliseconds(400)
-        try await withMutePeer(2, authority) { mute in
-            try await withNode(1, authority.credentials(1), limits: limits) { node in
+        try await withMutePeer(2, ca) { mute in
+            try await withNode(1, ca.credentials(1), limits: limits) { node in
                 node.network.update(peers: [mute])
                 try await node.handler.seen.wait { !$0.reached.isEmpty }
                 try await node.handler.seen.wait { !$0.lost.isEmpty }
@@ -168,13 +168,13 @@ import Testing
     }
 
     @Test func aPeerThatNeverReadsDoesNotGrowMemory() async throws {
-        let authority = try TestAuthority()
+        let ca = try TestCA()
         var limits = testLimits()
         limits.queueOctets = 1_000_000
         limits.queueMessages = 100
         limits.idleTimeout = .seconds(60)
-        try await withMutePeer(2, authority) { [limits] mute in
-            try await withNode(1, authority.credentials(1), limits: limits) { node in
+        try await withMutePeer(2, ca) { [limits] mute in
+            try await withNode(1, ca.credentials(1), limits: limits) { node in
                 node.network.update(peers: [mute])
                 try await node.handler.seen.wait { !$0.reached.isEmpty }
                 // Far more than the sockets' buffers hold; each round waits until the network has
@@ -198,11 +198,11 @@ import Testing
     }
 
     @Test func aLinkWithoutPeerTakesNothing() async throws {
-        let authority = try TestAuthority()
-        try await withNode(1, authority.credentials(1)) { node in
+        let ca = try TestCA()
+        try await withNode(1, ca.credentials(1)) { node in
             node.network.update(peers: [
                 Peer(
-                    replica: testReplica(2), identity: TestAuthority.identity(2),
+                    replica: testReplica(2), identity: TestCA.identity(2),
                     addresses: ["127.0.0.1:1"])
             ])
             try await node.handler.seen.wait { $0.lost.count >= 3 }
@@ -216,10 +216,10 @@ import Testing
         let listener = try await ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton)
             .bind(host: "127.0.0.1", port: 0).get()
         let address = "127.0.0.1:\(listener.localAddress?.port ?? 0)"
-        try await withNode(1, TestAuthority().credentials(1), limits: limits) { node in
+        try await withNode(1, TestCA().credentials(1), limits: limits) { node in
             let error = await #expect(throws: PeerError.self) {
                 try await node.network.request(
-                    address: address, identity: TestAuthority.identity(2), [1], within: .seconds(60)
+                    address: address, identity: TestCA.identity(2), [1], within: .seconds(60)
                 )
             }
             #expect(error?.description.hasPrefix("\(address) cannot be reached") == true)
@@ -229,14 +229,14 @@ import Testing
 
     /// Plays node `number`: greets whoever connects, and then reads nothing more.
     private func withMutePeer(
-        _ number: UInt64, _ authority: TestAuthority,
+        _ number: UInt64, _ ca: TestCA,
         _ body: (Peer) async throws -> Void
     ) async throws {
-        let credentials = try authority.credentials(number)
+        let credentials = try ca.credentials(number)
         let tls = try TLSContext(
             role: .server, chain: Certificate.chain(pem: credentials.chain),
             key: PrivateKey(pem: credentials.key),
-            trust: .authorities([authority.authority.certificate]),
+            trust: .caCertificates([ca.ca.certificate]),
             protocols: [TLSProtocol(PeerProtocol.raft)])
         let listener = try await ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton)
             .childChannelInitializer { channel in
@@ -252,7 +252,7 @@ import Testing
         let port = listener.localAddress?.port ?? 0
         try await body(
             Peer(
-                replica: testReplica(number), identity: TestAuthority.identity(number),
+                replica: testReplica(number), identity: TestCA.identity(number),
                 addresses: ["127.0.0.1:\(port)"]))
         try await listener.close()
     }
@@ -270,7 +270,7 @@ private final class MuteHandler: ChannelInboundHandler {
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         let welcome = Hello(
-            purpose: .messages, cluster: "test", identity: TestAuthority.identity(number),
+            purpose: .messages, cluster: "test", identity: TestCA.identity(number),
             replica: testReplica(number), incarnation: 1)
         var frame = ByteBuffer()
         frame.writeFrame(.welcome, welcome.encoded())

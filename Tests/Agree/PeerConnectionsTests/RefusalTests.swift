@@ -14,27 +14,27 @@ import Testing
     /// handler.
     private func expect(
         _ refusal: ConnectionRefusal, limits: PeerLimits = testLimits(),
-        _ attack: @escaping @Sendable (TestNode, TestAuthority) async throws -> Void
+        _ attack: @escaping @Sendable (TestNode, TestCA) async throws -> Void
     ) async throws {
-        let authority = try TestAuthority()
-        try await withNode(1, authority.credentials(1), limits: limits) { node in
+        let ca = try TestCA()
+        try await withNode(1, ca.credentials(1), limits: limits) { node in
             // The peer has no address, so node 1 connects to nobody: only the attack's connection
             // counts.
             node.network.update(peers: [
                 Peer(
-                    replica: testReplica(2), identity: TestAuthority.identity(2), addresses: [])
+                    replica: testReplica(2), identity: TestCA.identity(2), addresses: [])
             ])
-            try await attack(node, authority)
+            try await attack(node, ca)
             #expect(await node.refusals() == [refusal: 1])
             #expect(node.handler.seen.read { $0.messages.isEmpty && $0.callers.isEmpty })
         }
     }
 
     private func expectHandshakeFailure(
-        _ context: @escaping @Sendable (TestAuthority) throws -> TLSContext
+        _ context: @escaping @Sendable (TestCA) throws -> TLSContext
     ) async throws {
-        try await expect(.handshake) { node, authority in
-            let client = try await RawClient.connect(node.address, tls: try context(authority))
+        try await expect(.handshake) { node, ca in
+            let client = try await RawClient.connect(node.address, tls: try context(ca))
             // In TLS 1.3 the client's handshake is done before the server has checked its
             // certificate.
             await client.greet(as: 2)
@@ -55,22 +55,22 @@ import Testing
         }
     }
 
-    @Test func wrongAuthority() async throws {
-        try await expectHandshakeFailure { authority in
-            try .client(TestAuthority().credentials(2), trusting: authority)
+    @Test func wrongCA() async throws {
+        try await expectHandshakeFailure { ca in
+            try .client(TestCA().credentials(2), trusting: ca)
         }
     }
 
     @Test func expiredCertificate() async throws {
-        try await expectHandshakeFailure { authority in
-            try .client(authority.credentials(2, validSeconds: -60), trusting: authority)
+        try await expectHandshakeFailure { ca in
+            try .client(ca.credentials(2, validSeconds: -60), trusting: ca)
         }
     }
 
-    @Test func rightAuthorityButWrongNode() async throws {
-        try await expect(.membership) { node, authority in
+    @Test func rightCAButWrongNode() async throws {
+        try await expect(.membership) { node, ca in
             let client = try await RawClient.connect(
-                node.address, tls: .client(authority.credentials(3), trusting: authority))
+                node.address, tls: .client(ca.credentials(3), trusting: ca))
             try await client.shakeHands()
             await client.greet(as: 3)
             await client.write(.message, [1])
@@ -85,7 +85,7 @@ import Testing
         let lines = Lines()
         let log = PeerLog(Logger(label: "test") { _ in lines })
         for _ in 0..<3 {
-            log.refusedStranger(TestAuthority.identity(3), peer: "node 3", reason: "no member")
+            log.refusedNonMember(TestCA.identity(3), peer: "node 3", reason: "no member")
         }
         #expect(log.counters.refusals == [.membership: 3])
         #expect(lines.warnings == 0)
@@ -113,9 +113,9 @@ import Testing
     }
 
     @Test func aNodeThatSaysItIsAnother() async throws {
-        try await expect(.identity) { node, authority in
+        try await expect(.identity) { node, ca in
             let client = try await RawClient.connect(
-                node.address, tls: .client(authority.credentials(3), trusting: authority))
+                node.address, tls: .client(ca.credentials(3), trusting: ca))
             try await client.shakeHands()
             await client.greet(as: 2)
             await client.write(.message, [1])
@@ -124,19 +124,19 @@ import Testing
     }
 
     @Test func aMemberThatSaysItIsAnotherReplica() async throws {
-        try await expect(.identity) { node, authority in
+        try await expect(.identity) { node, ca in
             let client = try await RawClient.connect(
-                node.address, tls: .client(authority.credentials(2), trusting: authority))
+                node.address, tls: .client(ca.credentials(2), trusting: ca))
             try await client.shakeHands()
-            await client.greet(as: 9, identity: TestAuthority.identity(2))
+            await client.greet(as: 9, identity: TestCA.identity(2))
             _ = try await client.closed()
         }
     }
 
     @Test func anotherCluster() async throws {
-        try await expect(.cluster) { node, authority in
+        try await expect(.cluster) { node, ca in
             let client = try await RawClient.connect(
-                node.address, tls: .client(authority.credentials(2), trusting: authority))
+                node.address, tls: .client(ca.credentials(2), trusting: ca))
             try await client.shakeHands()
             await client.greet(as: 2, cluster: "other")
             let state = try await client.closed()
@@ -145,9 +145,9 @@ import Testing
     }
 
     @Test func noVersionInCommon() async throws {
-        try await expect(.version) { node, authority in
+        try await expect(.version) { node, ca in
             let client = try await RawClient.connect(
-                node.address, tls: .client(authority.credentials(2), trusting: authority))
+                node.address, tls: .client(ca.credentials(2), trusting: ca))
             try await client.shakeHands()
             await client.greet(as: 2, versions: 2...9)
             _ = try await client.closed()
@@ -155,12 +155,12 @@ import Testing
     }
 
     @Test func removedMember() async throws {
-        let authority = try TestAuthority()
-        try await withNode(1, authority.credentials(1)) { node in
+        let ca = try TestCA()
+        try await withNode(1, ca.credentials(1)) { node in
             let peer = Peer(
-                replica: testReplica(2), identity: TestAuthority.identity(2), addresses: [])
+                replica: testReplica(2), identity: TestCA.identity(2), addresses: [])
             node.network.update(peers: [peer])
-            let tls = try TLSContext.client(authority.credentials(2), trusting: authority)
+            let tls = try TLSContext.client(ca.credentials(2), trusting: ca)
             let client = try await RawClient.connect(node.address, tls: tls)
             try await client.shakeHands()
             await client.greet(as: 2)
@@ -184,8 +184,8 @@ import Testing
 
     /// The certificate is valid; only the version of TLS is refused.
     @Test func tls12Client() async throws {
-        try await expect(.handshake) { node, authority in
-            let credentials = try authority.credentials(2)
+        try await expect(.handshake) { node, ca in
+            let credentials = try ca.credentials(2)
             let file = FileManager.default.temporaryDirectory.appending(
                 path: "pipam-\(UUID().uuidString).pem")
             try (credentials.chain + credentials.key).write(
@@ -213,9 +213,9 @@ import Testing
     private func expectFrameRefusal(
         _ attack: @escaping @Sendable (RawClient) async -> Void
     ) async throws {
-        try await expect(.frame) { node, authority in
+        try await expect(.frame) { node, ca in
             let client = try await RawClient.connect(
-                node.address, tls: .client(authority.credentials(2), trusting: authority))
+                node.address, tls: .client(ca.credentials(2), trusting: ca))
             try await client.shakeHands()
             await client.greet(as: 2)
             try await client.seen.wait { $0.frames.first?.kind == .welcome }
@@ -245,9 +245,9 @@ import Testing
     }
 
     @Test func aMessageBeforeTheGreeting() async throws {
-        try await expect(.frame) { node, authority in
+        try await expect(.frame) { node, ca in
             let client = try await RawClient.connect(
-                node.address, tls: .client(authority.credentials(2), trusting: authority))
+                node.address, tls: .client(ca.credentials(2), trusting: ca))
             try await client.shakeHands()
             await client.write(.message, [1])
             _ = try await client.closed()
@@ -268,9 +268,9 @@ import Testing
     @Test func slowLorisGreeting() async throws {
         var limits = testLimits()
         limits.handshakeTimeout = .seconds(2)
-        try await expect(.handshakeTimeout, limits: limits) { node, authority in
+        try await expect(.handshakeTimeout, limits: limits) { node, ca in
             let client = try await RawClient.connect(
-                node.address, tls: .client(authority.credentials(2), trusting: authority))
+                node.address, tls: .client(ca.credentials(2), trusting: ca))
             try await client.shakeHands()
             _ = try await client.closed()
         }
@@ -291,9 +291,9 @@ import Testing
     @Test func silence() async throws {
         var limits = testLimits()
         limits.idleTimeout = .milliseconds(300)
-        try await expect(.silence, limits: limits) { node, authority in
+        try await expect(.silence, limits: limits) { node, ca in
             let client = try await RawClient.connect(
-                node.address, tls: .client(authority.credentials(2), trusting: authority))
+                node.address, tls: .client(ca.credentials(2), trusting: ca))
             try await client.shakeHands()
             await client.greet(as: 2)
             _ = try await client.closed()
@@ -301,12 +301,12 @@ import Testing
     }
 
     @Test func anOlderCopyOfAMember() async throws {
-        let authority = try TestAuthority()
-        try await withNode(1, authority.credentials(1)) { node in
+        let ca = try TestCA()
+        try await withNode(1, ca.credentials(1)) { node in
             node.network.update(peers: [
-                Peer(replica: testReplica(2), identity: TestAuthority.identity(2), addresses: [])
+                Peer(replica: testReplica(2), identity: TestCA.identity(2), addresses: [])
             ])
-            let tls = try TLSContext.client(authority.credentials(2), trusting: authority)
+            let tls = try TLSContext.client(ca.credentials(2), trusting: ca)
             let client = try await RawClient.connect(node.address, tls: tls)
             try await client.shakeHands()
             await client.greet(as: 2, incarnation: 7)

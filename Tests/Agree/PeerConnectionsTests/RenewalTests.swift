@@ -37,9 +37,9 @@ import Testing
     }
 
     @Test func aCertificateIsRenewedWithoutRestart() async throws {
-        try await withCluster(of: 2) { authority, nodes in
+        try await withCluster(of: 2) { ca, nodes in
             try await exchange(nodes, 1)
-            try await renew(nodes) { try authority.credentials($0) }
+            try await renew(nodes) { try ca.credentials($0) }
             try await exchange(nodes, 2)
             for node in nodes {
                 #expect(node.handler.seen.read { $0.lost.isEmpty })
@@ -57,16 +57,17 @@ import Testing
     }
 
     @Test func credentialsThatCannotBeUsedChangeNothing() async throws {
-        try await withCluster(of: 2) { authority, nodes in
+        try await withCluster(of: 2) { ca, nodes in
             let own = try nodes[0].credentials.read()
-            let other = try authority.credentials(2)
-            let foreign = try TestAuthority().credentials(1)
+            let other = try ca.credentials(2)
+            let foreign = try TestCA().credentials(1)
             let unusable = [
-                PeerCredentials(chain: "", key: own.key, authorities: own.authorities),
-                PeerCredentials(chain: own.chain, key: other.key, authorities: own.authorities),
-                PeerCredentials(chain: own.chain, key: own.key, authorities: ""),
+                PeerCredentials(chain: "", key: own.key, caCertificates: own.caCertificates),
                 PeerCredentials(
-                    chain: foreign.chain, key: foreign.key, authorities: own.authorities),
+                    chain: own.chain, key: other.key, caCertificates: own.caCertificates),
+                PeerCredentials(chain: own.chain, key: own.key, caCertificates: ""),
+                PeerCredentials(
+                    chain: foreign.chain, key: foreign.key, caCertificates: own.caCertificates),
                 other,
             ]
             for credentials in unusable {
@@ -80,9 +81,9 @@ import Testing
 
     /// The steps: the old authority, both trusted, certificates of the new one, the new one alone.
     @Test(arguments: [2, 3] as [UInt64])
-    func anAuthorityIsReplacedWithoutLosingConnectivity(count: UInt64) async throws {
+    func aCAIsReplacedWithoutLosingConnectivity(count: UInt64) async throws {
         try await withCluster(of: count) { old, nodes in
-            let new = try TestAuthority()
+            let new = try TestCA()
             try await exchange(nodes, 1)
             try await renew(nodes) { try old.credentials($0, others: [new]) }
             try await exchange(nodes, 2)
@@ -102,18 +103,18 @@ import Testing
                 tls: TLSContext(
                     role: .client, chain: Certificate.chain(pem: late.chain),
                     key: PrivateKey(pem: late.key),
-                    trust: .authorities([new.authority.certificate]),
+                    trust: .caCertificates([new.ca.certificate]),
                     protocols: [TLSProtocol(PeerProtocol.raft)])
             )
             _ = try await client.closed()
         }
     }
 
-    @Test func aConnectionWhoseAuthorityIsGoneIsCut() async throws {
-        let (old, new) = (try TestAuthority(), try TestAuthority())
+    @Test func aConnectionWhoseCAIsGoneIsCut() async throws {
+        let (old, new) = (try TestCA(), try TestCA())
         try await withNode(1, new.credentials(1, others: [old])) { node in
             node.network.update(peers: [
-                Peer(replica: testReplica(2), identity: TestAuthority.identity(2), addresses: [])
+                Peer(replica: testReplica(2), identity: TestCA.identity(2), addresses: [])
             ])
             let client = try await RawClient.connect(
                 node.address, tls: .client(old.credentials(2), trusting: new))

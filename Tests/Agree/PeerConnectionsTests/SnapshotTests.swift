@@ -106,13 +106,13 @@ import Testing
     }
 
     @Test func aSnapshotCutInTheMiddleLeavesNothing() async throws {
-        let authority = try TestAuthority()
-        try await withNode(1, authority.credentials(1)) { node in
+        let ca = try TestCA()
+        try await withNode(1, ca.credentials(1)) { node in
             node.network.update(peers: [
-                Peer(replica: testReplica(2), identity: TestAuthority.identity(2), addresses: [])
+                Peer(replica: testReplica(2), identity: TestCA.identity(2), addresses: [])
             ])
             let client = try await RawClient.connect(
-                node.address, tls: .client(authority.credentials(2), trusting: authority))
+                node.address, tls: .client(ca.credentials(2), trusting: ca))
             try await client.shakeHands()
             await client.greet(as: 2, purpose: .snapshot)
             let octets = [UInt8](repeating: 5, count: 1000)
@@ -127,13 +127,13 @@ import Testing
     }
 
     @Test func moreThanAnnouncedIsRefused() async throws {
-        let authority = try TestAuthority()
-        try await withNode(1, authority.credentials(1)) { node in
+        let ca = try TestCA()
+        try await withNode(1, ca.credentials(1)) { node in
             node.network.update(peers: [
-                Peer(replica: testReplica(2), identity: TestAuthority.identity(2), addresses: [])
+                Peer(replica: testReplica(2), identity: TestCA.identity(2), addresses: [])
             ])
             let client = try await RawClient.connect(
-                node.address, tls: .client(authority.credentials(2), trusting: authority))
+                node.address, tls: .client(ca.credentials(2), trusting: ca))
             try await client.shakeHands()
             await client.greet(as: 2, purpose: .snapshot)
             let offer = SnapshotOffer(descriptor: descriptor([1, 2, 3]), message: [7])

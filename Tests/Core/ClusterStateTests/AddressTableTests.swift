@@ -113,7 +113,7 @@ import Zones
         #expect(cluster.state.claims.isEmpty)
     }
 
-    @Test mutating func anAddressClaimedForAnotherCardIsNotTheGuests() throws {
+    @Test mutating func anAddressClaimedForAnotherNICIsNotTheGuests() throws {
         let mac = try #require(ClusterUnderTest.mac(101))
         #expect(try claim(.mac(mac)) == "10.0.5.1")
         try start(100, "10.0.5.1")

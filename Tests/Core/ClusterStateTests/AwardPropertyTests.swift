@@ -46,7 +46,7 @@ import Zones
 
     /// Guests that are reported together get the same names and addresses in any order.
     @Test(arguments: seeds(1...12))
-    func theOrderWithinALookDoesNotMatter(seed: UInt64) throws {
+    func theOrderWithinACheckDoesNotMatter(seed: UInt64) throws {
         var state = try start(1...2)
         var other = state
         var rivals = Rivals(seed: seed, hasIPv6: false)

@@ -124,7 +124,7 @@ private struct OldClaimCommands {
                 pool: pool(), key: key(), address: address(),
                 options: [.init("hostname", "nas\(number(1...3)).example.com")],
                 relatedMACs: Set([key().mac].compactMap(\.self)), requester: "foreman"),
-            takesOffer: random.oneIn(2))
+            acceptsOffer: random.oneIn(2))
     }
 
     private mutating func claim() -> Command.Body {

@@ -17,10 +17,10 @@ import Zones
         try test.apply(.reportGuests([try test.report(vmid, name, address, change: change)]))
     }
 
-    private static func card(_ addresses: String...) -> GuestInterface {
-        var card = GuestInterface(key: "other:enp1s0")
-        card.addresses = seen(addresses)
-        return card
+    private static func nic(_ addresses: String...) -> GuestInterface {
+        var nic = GuestInterface(key: "other:enp1s0")
+        nic.addresses = seen(addresses)
+        return nic
     }
 
     private static func seen(_ addresses: [String]) -> [GuestAddress] {
@@ -93,25 +93,25 @@ import Zones
 
     // MARK: Other cards
 
-    @Test mutating func aPassedThroughCard() throws {
-        try report(1, "nas") { $0.interfaces = [Self.card("10.0.0.9/24", "172.30.0.1/24")] }
+    @Test mutating func aPassedThroughNIC() throws {
+        try report(1, "nas") { $0.interfaces = [Self.nic("10.0.0.9/24", "172.30.0.1/24")] }
         #expect(try test.lookUp("nas.example.com") == ["10.0.0.9"])
-        #expect(test.findings(1) == [.otherCardUnmapped])
-        try report(1, "nas") { $0.interfaces.append(Self.card("10.0.0.9/24")) }
+        #expect(test.findings(1) == [.otherNICUnmapped])
+        try report(1, "nas") { $0.interfaces.append(Self.nic("10.0.0.9/24")) }
         #expect(try test.lookUp("nas.example.com") == ["10.0.0.2"])
     }
 
-    @Test mutating func anOtherCardTakesNoAddressFromAStoppedGuest() throws {
+    @Test mutating func anOtherNICTakesNoAddressFromAStoppedGuest() throws {
         try report(1, "db", "10.0.0.9") { $0.runState = .stopped }
-        try report(2, "nas") { $0.interfaces = [Self.card("10.0.0.9/24")] }
+        try report(2, "nas") { $0.interfaces = [Self.nic("10.0.0.9/24")] }
         #expect(try test.lookUp("db.example.com") == ["10.0.0.9"])
         #expect(try test.lookUp("nas.example.com") == [])
     }
 
-    @Test func membersOfLevelTwoGetNeitherOtherCardsNorCardsWithInnerNames() throws {
+    @Test func membersOfLevelTwoGetNeitherOtherNICsNorNICsWithInnerNames() throws {
         let report = try test.report(1) { guest in
             guest.interfaces[0].addresses[0].device = "veth0"
-            guest.interfaces.append(Self.card("10.0.0.9/24"))
+            guest.interfaces.append(Self.nic("10.0.0.9/24"))
         }
         #expect(test.state.readable(report) == report)
         let older = try StateUnderTest(level: 2).state.readable(report)
@@ -153,8 +153,8 @@ import Zones
             node: ClusterUnderTest.node(1), version: "3", level: 3, addresses: [])
         try cluster.apply(.reportMember(member), by: 1)
         #expect(try cluster.apply(.raiseLevel(3), by: 1, term: 1) == .done)
-        let card = try test.report(3, "nas") { $0.interfaces = [Self.card("10.0.0.9/24")] }
-        try cluster.apply(.reportGuests([card, try test.report(4, "plex.local")]), by: 1)
+        let nic = try test.report(3, "nas") { $0.interfaces = [Self.nic("10.0.0.9/24")] }
+        try cluster.apply(.reportGuests([nic, try test.report(4, "plex.local")]), by: 1)
         try cluster.restart()
         let added = try ["web", "haos-16-3", "nas", "plex"].filter { label in
             cluster.state.isAddedByUpgrade(try StateUnderTest.name("\(label).example.com"))

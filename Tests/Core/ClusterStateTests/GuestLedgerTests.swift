@@ -19,8 +19,8 @@ import Zones
         GuestID(cluster: StateUnderTest.cluster, vmid: vmid, incarnation: "")
     }
 
-    private func owed(_ test: StateUnderTest) -> Set<UInt32> {
-        Set((test.state.guestLedgers[Self.name]?.owed ?? [:]).keys.map(\.vmid))
+    private func pending(_ test: StateUnderTest) -> Set<UInt32> {
+        Set((test.state.guestLedgers[Self.name]?.pending ?? [:]).keys.map(\.vmid))
     }
 
     private func done(
@@ -41,40 +41,40 @@ import Zones
         try test.apply(done(1..<2, plannedAt: test.state.index))
         try test.apply(.advance, after: 598)
         #expect(test.state.ipamGuest(id(1))?.missingAddresses.map(\.description) == ["10.0.0.5"])
-        #expect(test.state.ipamGuest(id(1))?.tags == ["shop"] && owed(test).isEmpty)
+        #expect(test.state.ipamGuest(id(1))?.tags == ["shop"] && pending(test).isEmpty)
         try test.apply(.advance)
-        #expect(test.state.ipamGuest(id(1))?.missingAddresses == [] && owed(test) == [1])
+        #expect(test.state.ipamGuest(id(1))?.missingAddresses == [] && pending(test) == [1])
         try test.apply(.reportGuests([try test.report(1) { $0.isTemplate = true }]))
-        #expect(test.state.ipamQuestion.leftOut == [id(1)])
+        #expect(test.state.ipamPlanRequest.leftOut == [id(1)])
     }
 
-    @Test func whoeverChangesIsOwedUntilItIsShown() throws {
+    @Test func whoeverChangesIsPendingUntilItIsShown() throws {
         var test = try test()
         try test.add(1..<4)
-        #expect(owed(test) == [1, 2, 3])
+        #expect(pending(test) == [1, 2, 3])
         let planned = test.state.index
         // A change without effect on DNS is owed too.
         try test.apply(.reportGuests([try test.report(2) { $0.virtualCPUs = 8 }]))
         try test.apply(done(1..<4, plannedAt: planned))
-        #expect(owed(test) == [2])
+        #expect(pending(test) == [2])
         try test.restart()
-        #expect(owed(test) == [2])
+        #expect(pending(test) == [2])
         try test.apply(done(1..<4, plannedAt: test.state.index))
-        #expect(owed(test).isEmpty)
-        try test.apply(.oweGuests(server: Self.name, [id(3)]))
-        #expect(owed(test) == [3])
+        #expect(pending(test).isEmpty)
+        try test.apply(.markGuestsPending(server: Self.name, [id(3)]))
+        #expect(pending(test) == [3])
     }
 
-    @Test func whoeverIsGoneIsOwedToo() throws {
+    @Test func whoeverIsGoneIsPendingToo() throws {
         var test = try test()
         try test.add(1..<4)
         try test.apply(done(1..<4, plannedAt: test.state.index))
         try test.destroy(1..<2)
-        #expect(owed(test) == [1] && test.state.ipamGuest(id(1)) == nil)
+        #expect(pending(test) == [1] && test.state.ipamGuest(id(1)) == nil)
     }
 
     /// The operator takes a guest's name for another record: the address needs another name there.
-    @Test func whoeverLosesANameIsOwed() throws {
+    @Test func whoeverLosesANameIsPending() throws {
         var test = try test()
         try test.add(1..<3)
         try test.apply(done(1..<3, plannedAt: test.state.index))
@@ -82,22 +82,22 @@ import Zones
         #expect(shown?.name == DomainName("web1.example.com"))
         let name = try StateUnderTest.name("web1.example.com")
         try test.configure { $0.naming.reservedNames = [name] }
-        #expect(owed(test).contains(1))
+        #expect(pending(test).contains(1))
         #expect(test.state.ipamGuest(id(1))?.interfaces.first?.addresses.first?.name == nil)
     }
 
     /// A static record takes one guest's name, a static zone another's. The guests do not change.
-    @Test func whoeverLosesANameToTheOperatorsRecordsIsOwed() throws {
+    @Test func whoeverLosesANameToTheOperatorsRecordsIsPending() throws {
         var test = try test()
         try test.add(1..<5)
         try test.apply(done(1..<5, plannedAt: test.state.index))
         let key = try StateUnderTest.key("web1.example.com")
         let own = RecordSet(owner: key.owner, type: .a, ttlSeconds: 300, data: [[192, 0, 2, 1]])
         try test.apply(.editRecords(RecordEdit([.init(key, own)], takesNames: true)))
-        #expect(owed(test) == [1])
+        #expect(pending(test) == [1])
         let apex = try StateUnderTest.name("web2.example.com")
         try test.apply(.importZone(ZoneImport(apex, zone: StaticZone(), takesNames: true)))
-        #expect(owed(test) == [1, 2])
+        #expect(pending(test) == [1, 2])
     }
 
     @Test func serversComeAndGoWithTheSettings() throws {
@@ -112,23 +112,23 @@ import Zones
         #expect(test.state.guestLedgers.isEmpty && !test.state.isApproved(ipamServer: Self.name))
         // The server is still known, and what changed meanwhile is owed.
         try test.configure { $0.ipamServers = servers }
-        #expect(owed(test) == [1, 2] && test.state.isApproved(ipamServer: Self.name))
+        #expect(pending(test) == [1, 2] && test.state.isApproved(ipamServer: Self.name))
         let zone = test.state.guestLedgers[Self.name]?.zone
         #expect(zone?.recentCount(atSeconds: test.time) == 2)
         // Another address means another server.
         try test.configure { $0.ipamServers[Self.name]?.address = "https://other" }
-        #expect(owed(test) == [1, 2] && !test.state.isApproved(ipamServer: Self.name))
+        #expect(pending(test) == [1, 2] && !test.state.isApproved(ipamServer: Self.name))
     }
 
     @Test func manyGuestsSurviveASnapshot() throws {
         var test = try test()
         try test.add(1..<2_500)
         try test.restart()
-        #expect(owed(test).count == 2_499)
+        #expect(pending(test).count == 2_499)
     }
 
     /// Members that know only level 1 get no settings of IPAM servers.
-    @Test func levelOneOwesNothing() throws {
+    @Test func levelOneHasNothingPending() throws {
         let settings = try test().settings
         #expect(settings.readable(by: DerivationRules(level: 1)).ipamServers.isEmpty)
         var test = try StateUnderTest(level: 1)

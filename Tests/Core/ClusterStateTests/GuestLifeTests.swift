@@ -185,7 +185,7 @@ import Zones
         #expect(try lookUp("new.example.com", .a) == ["10.0.5.11"])
     }
 
-    @Test mutating func aGuestsOwnNameComesBeforeAnothersWish() throws {
+    @Test mutating func aGuestsOwnNameComesBeforeAnothersRequest() throws {
         let tenant = try report(100, "tenant", "10.0.5.9/24") {
             $0.settings.aliases = ["gateway"]
             $0.settings.service = "gateway"

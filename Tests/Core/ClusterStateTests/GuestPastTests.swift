@@ -59,7 +59,7 @@ import Zones
     }
 
     /// The guest agent answers before DHCP does: for a moment the guest has no address.
-    @Test mutating func aLookDuringTheStartCostsNoSeniority() throws {
+    @Test mutating func aCheckDuringTheStartCostsNoSeniority() throws {
         try see(try test.report(101, "web", "10.20.0.1"))
         try see(try test.report(102, "web", "10.20.0.2"), try test.report(103, "x", "10.20.0.1"))
         try see(try test.report(101, "web", "10.20.0.1") { $0.interfaces[0].addresses = [] })

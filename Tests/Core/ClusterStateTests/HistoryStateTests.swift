@@ -16,7 +16,7 @@ import Zones
         #expect(try Command(decoding: own.encoded(), cluster: nil).author == nil)
     }
 
-    @Test func aChangeTellsWhatStood() throws {
+    @Test func aChangeReportsWhatStood() throws {
         var lab = try StateUnderTest()
         try lab.apply(.reportGuests([try lab.report(101, "web", "10.0.0.1")]))
         try lab.apply(.reportGuests([try lab.report(101, "web", "10.0.0.2")]))
@@ -42,8 +42,8 @@ import Zones
         try lab.apply(.hideGuest(GuestHiding(id, isHidden: false)))
         #expect(try lab.lookUp("web.example.com") == ["10.0.0.2"])
         #expect(throws: ClusterStateError.self) {
-            let stranger = GuestID(cluster: StateUnderTest.cluster, vmid: 7, incarnation: "")
-            try lab.apply(.hideGuest(GuestHiding(stranger, isHidden: true)))
+            let foreign = GuestID(cluster: StateUnderTest.cluster, vmid: 7, incarnation: "")
+            try lab.apply(.hideGuest(GuestHiding(foreign, isHidden: true)))
         }
     }
 

@@ -30,7 +30,7 @@ import Zones
         let key = RecordSetKey(owner: try #require(DomainName("pve9.example.com")), type: .a)
         #expect(state.wantedSet(key) == nil)
         #expect(state.wantedSets(for: "powerdns")[key] == nil)
-        #expect(state.providers["powerdns"]?.owed[key] == nil)
+        #expect(state.providers["powerdns"]?.pending[key] == nil)
         #expect(state.zones.hostsOwnSets.contains(key))
     }
 

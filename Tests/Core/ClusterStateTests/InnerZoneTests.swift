@@ -92,7 +92,7 @@ import Zones
     }
 
     /// A provider has the inner zone's address, and must get that of the outer zone.
-    @Test mutating func whatAnInnerZoneLeavesIsOwedToProviders() throws {
+    @Test mutating func whatAnInnerZoneLeavesIsPendingForProviders() throws {
         try test.configure { $0.providers["powerdns"] = ProviderSettings() }
         try load(outer, try outerFile())
         try load(inner, try innerFile())
@@ -102,10 +102,10 @@ import Zones
             provider: "powerdns", zone: "example.org.", plannedAtIndex: test.state.index,
             done: [key], counted: 0)
         try test.apply(.recordWrites(report))
-        #expect(test.state.providers["powerdns"]?.owed[key] == nil)
+        #expect(test.state.providers["powerdns"]?.pending[key] == nil)
         try test.apply(.removeZone(ZoneRemoval(inner, withRecords: true)))
         #expect(test.state.wantedSet(key)?.data == [[192, 0, 2, 1]])
-        #expect(test.state.providers["powerdns"]?.owed[key] != nil)
+        #expect(test.state.providers["powerdns"]?.pending[key] != nil)
     }
 
     @Test mutating func whereNobodyGaveADelegationItFollowsWithItsGlue() throws {

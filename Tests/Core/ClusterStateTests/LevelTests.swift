@@ -120,7 +120,7 @@ import Zones
         #expect(cluster.state.clockSeconds >= advanced)
     }
 
-    @Test func whoseClockIsOffIsToldByMostOfTheVoters() throws {
+    @Test func whoseClockIsOffIsReportedByMostOfTheVoters() throws {
         var cluster = try ClusterUnderTest()
         try cluster.advance(by: 500)
         let right = cluster.time
@@ -141,7 +141,7 @@ import Zones
         #expect(stale == 0)
     }
 
-    @Test func ofTwoClocksThatDifferBothAreTold() throws {
+    @Test func ofTwoClocksThatDifferBothAreReported() throws {
         var cluster = try ClusterUnderTest(["pve1", "pve2"])
         let right = cluster.time
         cluster.time = right + 3_600
@@ -181,14 +181,14 @@ import Zones
             done: [key], counted: 1)
         let done = Command.Body.recordWrites(report)
         try cluster.apply(.advance, by: 2, term: 8)
-        for body in [done, .owe(provider: "powerdns", keys: [key]), .advance] {
+        for body in [done, .markPending(provider: "powerdns", keys: [key]), .advance] {
             #expect(try cluster.apply(body, by: 1, term: 7).refusal == Refusal(.deposed, "8"))
             #expect(try cluster.apply(body, by: 1).refusal?.reason == .notLeader)
         }
         try cluster.restart()
-        #expect(cluster.state.providers["powerdns"]?.owed[key] != nil)
+        #expect(cluster.state.providers["powerdns"]?.pending[key] != nil)
         #expect(try cluster.apply(done, by: 2, term: 8) == .done)
-        #expect(cluster.state.providers["powerdns"]?.owed[key] == nil)
+        #expect(cluster.state.providers["powerdns"]?.pending[key] == nil)
         #expect(cluster.state.leaderTerm == 8)
     }
 }

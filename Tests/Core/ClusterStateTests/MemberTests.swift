@@ -23,7 +23,7 @@ import Testing
         let removal = try cluster.change(voters: [101, 103])
         #expect(removal.removed.map(\.name) == ["pve2"])
         #expect(cluster.state.memberList.map(\.name) == ["pve1", "pve3"])
-        #expect(cluster.state.strangers.isEmpty)
+        #expect(cluster.state.foreignReplicas.isEmpty)
     }
 
     @Test func aNameHasOneMember() throws {
@@ -32,9 +32,9 @@ import Testing
         let effect = try cluster.join(twin, voters: 4)
         #expect(effect.refusal?.reason == .nameHeld)
         #expect(cluster.state.members[twin.node] == nil)
-        #expect(cluster.state.strangers == [104])
+        #expect(cluster.state.foreignReplicas == [104])
         try cluster.restart()
-        #expect(cluster.state.strangers == [104])
+        #expect(cluster.state.foreignReplicas == [104])
         let again = ClusterUnderTest.member(2, "pve9")
         #expect(try cluster.join(again, voters: 3).refusal == nil)
         #expect(cluster.state.member(named: "pve2")?.node == again.node)
@@ -86,7 +86,7 @@ import Testing
         #expect(cluster.state.pendingJoins.isEmpty)
     }
 
-    @Test func onlyTheOwnerTellsOfAGuest() throws {
+    @Test func onlyTheOwnerReportsOnAGuest() throws {
         var cluster = try ClusterUnderTest()
         let onTwo = try ClusterUnderTest.report(101, on: "pve2", "10.0.0.1")
         let agentless = try ClusterUnderTest.report(102, on: "pve9", "10.0.0.2")
@@ -126,9 +126,9 @@ import Testing
         let member = try #require(cluster.state.members[report.node])
         #expect(member.version == "2" && member.level == 3)
         #expect(member.addresses == ["a:1", "b:2"])
-        let stranger = MemberReport(
+        let foreign = MemberReport(
             node: ClusterUnderTest.node(8), version: "", level: 1, addresses: [])
-        let outcome = try cluster.apply(.reportMember(stranger), by: 2)
+        let outcome = try cluster.apply(.reportMember(foreign), by: 2)
         #expect(outcome.refusal?.reason == .unknownMember)
     }
 

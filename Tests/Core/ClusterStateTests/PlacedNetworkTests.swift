@@ -17,7 +17,7 @@ import Testing
         try lab.apply(.configure(lab.settings))
         let reservation = Reservation(
             pool: ClaimPool(prefix), key: key, address: address, requester: "foreman")
-        try lab.apply(.reserveAddress(reservation, takesOffer: false))
+        try lab.apply(.reserveAddress(reservation, acceptsOffer: false))
 
         var layout = SDNLayout()
         layout.routingDomains = ["vmbr1": blue]

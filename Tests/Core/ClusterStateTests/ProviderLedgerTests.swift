@@ -13,8 +13,8 @@ import Zones
         try StateUnderTest { $0.providers = [Self.name: ProviderSettings()] }
     }
 
-    private func owed(_ test: StateUnderTest) -> [RecordSetKey: UInt64] {
-        test.state.providers[Self.name]?.owed ?? [:]
+    private func pending(_ test: StateUnderTest) -> [RecordSetKey: UInt64] {
+        test.state.providers[Self.name]?.pending ?? [:]
     }
 
     private func write(
@@ -29,11 +29,11 @@ import Zones
 
     /// Reports that everything owed was written.
     private func pay(_ test: inout StateUnderTest) throws {
-        try test.apply(write(owed(test).keys.sorted(), plannedAt: test.state.index))
-        #expect(owed(test).isEmpty)
+        try test.apply(write(pending(test).keys.sorted(), plannedAt: test.state.index))
+        #expect(pending(test).isEmpty)
     }
 
-    @Test func whatChangesIsOwedAndWhatIsWrittenIsNot() throws {
+    @Test func whatChangesIsPendingAndWhatIsWrittenIsNot() throws {
         var test = try test()
         try test.add(1..<3)
         let keys = try [
@@ -41,50 +41,50 @@ import Zones
             StateUnderTest.key("2.0.0.10.in-addr.arpa", .ptr),
             StateUnderTest.key("3.0.0.10.in-addr.arpa", .ptr),
         ]
-        #expect(owed(test) == Dictionary(uniqueKeysWithValues: keys.map { ($0, 3) }))
+        #expect(pending(test) == Dictionary(uniqueKeysWithValues: keys.map { ($0, 3) }))
         #expect(Set(test.state.wantedSets(for: Self.name).keys) == Set(keys))
         #expect(test.state.wantedSet(keys[0])?.data == [[10, 0, 0, 2]])
         // A failed write is not recorded, so its set is still owed, also after a restart.
         try test.apply(write([keys[0]], plannedAt: 3))
         try test.restart()
-        #expect(Set(owed(test).keys) == Set(keys.dropFirst()))
+        #expect(Set(pending(test).keys) == Set(keys.dropFirst()))
         try test.apply(write(keys, plannedAt: 3))
-        #expect(owed(test).isEmpty)
+        #expect(pending(test).isEmpty)
     }
 
-    @Test func whatChangedSinceThePlanIsOwedStill() throws {
+    @Test func whatChangedSinceThePlanIsPendingStill() throws {
         var test = try test()
         try test.add(1..<2)
         let planned = test.state.index
         let key = try StateUnderTest.key("web1.example.com")
         try test.apply(.reportGuests([try test.report(1, nil, "10.0.0.99")]))
         try test.apply(write([key], plannedAt: planned))
-        #expect(owed(test)[key] == planned + 1)
+        #expect(pending(test)[key] == planned + 1)
         try test.apply(write([key], plannedAt: planned + 1))
-        #expect(owed(test)[key] == nil)
+        #expect(pending(test)[key] == nil)
     }
 
-    @Test func whatGoesIsOwedToo() throws {
+    @Test func whatGoesIsPendingToo() throws {
         var test = try test()
         try test.add(1..<5)
         try pay(&test)
         try test.destroy(1..<2)
         let key = try StateUnderTest.key("web1.example.com")
-        #expect(owed(test)[key] == test.state.index && test.state.wantedSet(key) == nil)
+        #expect(pending(test)[key] == test.state.index && test.state.wantedSet(key) == nil)
     }
 
-    @Test func whatTheBrakeHoldsIsNotOwed() throws {
+    @Test func whatTheBrakeHoldsIsNotPending() throws {
         var test = try test()
         try test.add(0..<20)
         try pay(&test)
         try test.blank(0..<15)
-        #expect(owed(test).isEmpty && test.state.wantedSets(for: Self.name).count == 40)
+        #expect(pending(test).isEmpty && test.state.wantedSets(for: Self.name).count == 40)
         try test.apply(.releaseBrake(.zones))
-        #expect(owed(test).count == 30)
+        #expect(pending(test).count == 30)
     }
 
     /// Sightings are kept until they are written, so that the brake at the provider knows them too.
-    @Test func whatGuestsWereSeenToBringIsOwedAsSuch() throws {
+    @Test func whatGuestsWereSeenToBringIsPendingAsSuch() throws {
         var test = try test()
         try test.add(0..<20)
         try pay(&test)
@@ -94,16 +94,16 @@ import Zones
             test.state.providers[Self.name]?.sightings ?? []
         }
         // The names, and the PTR records of their former addresses.
-        #expect(sightings().count == 40 && owed(test).count == 60)
+        #expect(sightings().count == 40 && pending(test).count == 60)
         // Writing everything anew changes no sighting.
-        try test.apply(.owe(provider: Self.name, keys: sightings().sorted()))
+        try test.apply(.markPending(provider: Self.name, keys: sightings().sorted()))
         try test.apply(.pausePublishing(true))
         try test.apply(.pausePublishing(false))
         try test.restart()
         #expect(sightings().count == 40)
         // A destroyed guest is no sighting.
         try test.destroy(0..<1)
-        #expect(sightings().count == 39 && owed(test).count == 60)
+        #expect(sightings().count == 39 && pending(test).count == 60)
         try pay(&test)
         #expect(sightings().isEmpty)
     }
@@ -113,47 +113,47 @@ import Zones
         let authority = try [
             StateUnderTest.key("example.com", .soa), StateUnderTest.key("example.com", .ns),
         ]
-        try test.apply(.owe(provider: Self.name, keys: authority))
-        #expect(owed(test).isEmpty && test.state.wantedSets(for: Self.name).isEmpty)
+        try test.apply(.markPending(provider: Self.name, keys: authority))
+        #expect(pending(test).isEmpty && test.state.wantedSets(for: Self.name).isEmpty)
         #expect(authority.allSatisfy { test.state.wantedSet($0) == nil })
         #expect(authority.allSatisfy { test.state.zones.set($0) != nil })
     }
 
-    @Test func whatIsFoundMissingIsOwedAgain() throws {
+    @Test func whatIsFoundMissingIsPendingAgain() throws {
         var test = try test()
         try test.add(1..<3)
         try pay(&test)
         let ours = try StateUnderTest.key("web1.example.com")
         let foreign = try StateUnderTest.key("web1.example.org")
-        try test.apply(.owe(provider: Self.name, keys: [ours, foreign]))
-        #expect(owed(test) == [ours: test.state.index])
+        try test.apply(.markPending(provider: Self.name, keys: [ours, foreign]))
+        #expect(pending(test) == [ours: test.state.index])
     }
 
-    @Test func afterAPauseEverythingIsOwed() throws {
+    @Test func afterAPauseEverythingIsPending() throws {
         var test = try test()
         try test.add(1..<4)
         try pay(&test)
         try test.apply(.pausePublishing(true))
         try test.destroy(3..<4)
         try test.restart()
-        #expect(test.state.isPublishingPaused && owed(test).count == 2)
+        #expect(test.state.isPublishingPaused && pending(test).count == 2)
         try test.apply(.pausePublishing(false))
-        #expect(!test.state.isPublishingPaused && owed(test).count == 6)
+        #expect(!test.state.isPublishingPaused && pending(test).count == 6)
     }
 
-    @Test func aNewProviderIsOwedEverything() throws {
+    @Test func everythingIsPendingForANewProvider() throws {
         var test = try test()
         try test.add(1..<4)
         try pay(&test)
         try test.configure { $0.providers["netbox"] = ProviderSettings() }
-        #expect(owed(test).isEmpty)
-        #expect(test.state.providers["netbox"]?.owed.count == 6)
+        #expect(pending(test).isEmpty)
+        #expect(test.state.providers["netbox"]?.pending.count == 6)
         #expect(
-            test.state.providers["netbox"]?.owed.values.allSatisfy { $0 == test.state.index }
+            test.state.providers["netbox"]?.pending.values.allSatisfy { $0 == test.state.index }
                 == true)
     }
 
-    @Test func aProviderThatComesBackIsOwedEverythingAndStillApproved() throws {
+    @Test func aProviderThatComesBackHasEverythingPendingAndIsStillApproved() throws {
         var test = try test()
         try test.add(1..<4)
         try test.apply(.approve(provider: Self.name, zone: "example.com."))
@@ -165,7 +165,7 @@ import Zones
         #expect(test.state.wantedSets(for: Self.name).isEmpty)
         try test.restart()
         try test.configure { $0.providers = [Self.name: ProviderSettings()] }
-        #expect(owed(test).count == 6)
+        #expect(pending(test).count == 6)
         let zone = test.state.providers[Self.name]?.zones["example.com."]
         #expect(zone?.approvedAtSeconds == approvedAt)
         #expect(zone?.recentCount(atSeconds: test.time) == 7)
@@ -175,10 +175,10 @@ import Zones
         var test = try test()
         try test.add(1..<4)
         try test.configure { $0.reverseNetworks = [] }
-        #expect(owed(test).keys.allSatisfy { $0.type == .a } && owed(test).count == 3)
+        #expect(pending(test).keys.allSatisfy { $0.type == .a } && pending(test).count == 3)
         try pay(&test)
         try test.configure { $0.naming.zones = [] }
-        #expect(owed(test).isEmpty)
+        #expect(pending(test).isEmpty)
     }
 
     @Test func approvalsAreKeptZoneByZone() throws {
@@ -221,7 +221,7 @@ import Zones
         let before = test.state.providers
         for body: Command.Body in [
             write([], plannedAt: 9, counted: 9, by: "else"), .approve(provider: "else", zone: "a."),
-            .owe(provider: "else", keys: [try StateUnderTest.key("web1.example.com")]),
+            .markPending(provider: "else", keys: [try StateUnderTest.key("web1.example.com")]),
             .releaseBrake(.provider("else", zone: "a.")),
         ] {
             try test.apply(body)
@@ -229,7 +229,7 @@ import Zones
         #expect(test.state.providers == before)
     }
 
-    @Test func providersAreNotToldOfHostsAndTheirNamesAreRefused() throws {
+    @Test func providersAreNotNotifiedOfHostsAndTheirNamesAreRefused() throws {
         var test = try StateUnderTest()
         let address = try #require(IPAddress("10.9.0.1"))
         try test.apply(.reportHosts([Host(name: "pve1", addresses: [address])]))
@@ -238,7 +238,7 @@ import Zones
         try test.apply(.reportGuests([try test.report(5, "pve1")]))
         #expect(try test.lookUp("pve1.example.com") == ["10.9.0.1"])
         #expect(try test.lookUp("example.com", .ns) == ["pve1.example.com."])
-        #expect(test.state.wantedSets(for: Self.name).isEmpty && owed(test).isEmpty)
+        #expect(test.state.wantedSets(for: Self.name).isEmpty && pending(test).isEmpty)
         #expect(test.findings(5) == [.reserved(try StateUnderTest.name("pve1.example.com"))])
         let server = ZoneSettings.NameServer(
             name: try StateUnderTest.name("dns1.example.com"),
@@ -256,13 +256,13 @@ import Zones
         try test.apply(.approve(provider: Self.name, zone: "example.com."))
         try pay(&test)
         try test.configure { $0.providers[Self.name]?.address = "http://other:8081" }
-        #expect(owed(test).count == 4)
+        #expect(pending(test).count == 4)
         #expect(!test.state.isApproved(provider: Self.name, zone: "example.com."))
         try test.restart()
-        #expect(owed(test).count == 4)
+        #expect(pending(test).count == 4)
         try pay(&test)
         try test.configure { _ in }
-        #expect(owed(test).isEmpty, "the same address is the same provider")
+        #expect(pending(test).isEmpty, "the same address is the same provider")
     }
 
     @Test func whatProxmoxPublishesItselfIsKept() throws {

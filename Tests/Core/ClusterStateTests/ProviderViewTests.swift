@@ -43,14 +43,14 @@ import Zones
         }
     }
 
-    private func owed(_ test: StateUnderTest) -> [String] {
-        (test.state.providers[Self.outside]?.owed.keys.sorted() ?? []).map {
+    private func pending(_ test: StateUnderTest) -> [String] {
+        (test.state.providers[Self.outside]?.pending.keys.sorted() ?? []).map {
             "\($0.owner) \($0.type)"
         }
     }
 
     private func pay(_ test: inout StateUnderTest) throws {
-        let keys = test.state.providers[Self.outside]?.owed.keys.sorted() ?? []
+        let keys = test.state.providers[Self.outside]?.pending.keys.sorted() ?? []
         try test.apply(
             .recordWrites(
                 WriteReport(
@@ -85,7 +85,7 @@ import Zones
         let pointer = "2.113.0.203.in-addr.arpa. PTR"
         #expect(
             outside(test) == ["\(pointer) web1.example.com.", "web1.example.com. A 203.0.113.2"])
-        #expect(owed(test) == [pointer, "web1.example.com. A"])
+        #expect(pending(test) == [pointer, "web1.example.com. A"])
         #expect(test.state.concernsOurZones("113.0.203.in-addr.arpa.", at: Self.outside))
         #expect(!test.state.concernsOurZones("114.0.203.in-addr.arpa.", at: Self.outside))
         try pay(&test)
@@ -93,15 +93,15 @@ import Zones
         let moved = "77.113.0.203.in-addr.arpa. PTR"
         #expect(
             outside(test) == ["\(moved) web1.example.com.", "web1.example.com. A 203.0.113.77"])
-        #expect(owed(test) == [pointer, moved, "web1.example.com. A"])
+        #expect(pending(test) == [pointer, moved, "web1.example.com. A"])
         try pay(&test)
 
         // The records that follow from the translation go with it.
         try test.configure { $0.providers[Self.outside]?.view?.selection.translations = [] }
         #expect(outside(test).isEmpty)
-        #expect(owed(test) == [moved, "web1.example.com. A"])
+        #expect(pending(test) == [moved, "web1.example.com. A"])
         try test.configure { $0.graceSeconds += 1 }
-        #expect(owed(test) == [moved, "web1.example.com. A"])
+        #expect(pending(test) == [moved, "web1.example.com. A"])
     }
 
     @Test func aClasslessZoneHoldsNamesOfAddressesToo() throws {
@@ -137,7 +137,7 @@ import Zones
             test.state.wantedSets(for: Self.outside) == test.state.wantedSets(for: Self.home))
     }
 
-    @Test func privateAddressesGoOutOnlyWhenTold() throws {
+    @Test func privateAddressesGoOutOnlyWhenAsked() throws {
         var test = try test(try Self.view())
         try test.add(1..<3)
         #expect(outside(test).isEmpty)
@@ -147,7 +147,7 @@ import Zones
         try pay(&test)
         try test.configure { $0.providers[Self.outside]?.view = everything }
         #expect(outside(test).count == 2)
-        #expect(owed(test) == ["web1.example.com. A", "web2.example.com. A"])
+        #expect(pending(test) == ["web1.example.com. A", "web2.example.com. A"])
     }
 
     /// Our own zones do not change, so only the provider's ledger shows the difference.
@@ -163,11 +163,11 @@ import Zones
         try test.apply(.reportGuests([try test.report(1) { $0.tags = ["public"] }]))
         #expect(test.changes.isEmpty)
         #expect(outside(test) == ["web1.example.com. A 10.0.0.2"])
-        #expect(owed(test) == ["web1.example.com. A"])
+        #expect(pending(test) == ["web1.example.com. A"])
         try pay(&test)
         try test.apply(.reportGuests([try test.report(1)]))
         #expect(outside(test).isEmpty)
-        #expect(owed(test) == ["web1.example.com. A"])
+        #expect(pending(test) == ["web1.example.com. A"])
     }
 
     @Test func anAliasGoesWithItsName() throws {
@@ -192,7 +192,7 @@ import Zones
         try test.apply(
             .reportGuests([try test.report(1, nil, "10.0.0.77", change: withAlias)]))
         #expect(outside(test).isEmpty)
-        #expect(owed(test) == ["shop1.example.com. CNAME", "web1.example.com. A"])
+        #expect(pending(test) == ["shop1.example.com. CNAME", "web1.example.com. A"])
     }
 
     @Test func aMappingIsChosenByItsDomain() throws {
@@ -240,7 +240,7 @@ import Zones
 
     /// Every change of a view is owed, also if our own zones do not change.
     @Test(arguments: seeds(1...40))
-    func whoeverPaysWhatIsOwedHasItsView(seed: UInt64) throws {
+    func whoeverWritesWhatIsPendingHasItsView(seed: UInt64) throws {
         var state = ReplicatedState()
         var random = RandomInventory(seed: seed + 2_000)
         var backend: [RecordSetKey: RecordSet] = [:]
@@ -259,11 +259,11 @@ import Zones
                     && (state.zones.holds(key.owner) || key.owner.isAtOrBelow(translated))
             }
             let wanted = state.wantedSets(for: Self.outside)
-            for key in Set(wanted.keys).union(backend.keys) where ledger.owed[key] == nil {
+            for key in Set(wanted.keys).union(backend.keys) where ledger.pending[key] == nil {
                 #expect(backend[key] == wanted[key], "\(key.owner) \(key.type)")
                 #expect(wanted[key] == state.wantedSet(key, for: Self.outside))
             }
-            let done = ledger.owed.keys.sorted().filter { _ in random.oneIn(2) }
+            let done = ledger.pending.keys.sorted().filter { _ in random.oneIn(2) }
             for key in done { backend[key] = wanted[key] }
             let report = WriteReport(
                 provider: Self.outside, zone: "all", plannedAtIndex: state.index, done: done,

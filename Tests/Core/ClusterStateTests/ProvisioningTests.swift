@@ -45,7 +45,7 @@ import Zones
     }
 
     private mutating func reserve(
-        _ key: ClaimKey, _ text: String, takesOffer: Bool = false, related: Set<MACAddress> = [],
+        _ key: ClaimKey, _ text: String, acceptsOffer: Bool = false, related: Set<MACAddress> = [],
         file: String = "pxelinux.0"
     ) throws -> Refusal.Reason? {
         try outcome(
@@ -53,7 +53,7 @@ import Zones
                 Reservation(
                     pool: pool, key: key, address: try address(text),
                     options: [.init("filename", file)], relatedMACs: related,
-                    requester: "foreman"), takesOffer: takesOffer))
+                    requester: "foreman"), acceptsOffer: acceptsOffer))
     }
 
     @Test mutating func foremansRecordsKeepNoSettingsWaiting() throws {
@@ -100,8 +100,8 @@ import Zones
     @Test mutating func aliasesStandAlone() throws {
         let key = try StateUnderTest.key("www.example.com", .cname)
         let target = try StateUnderTest.name("h1.example.com")
-        let wish = RecordProvision(key, data: target.wire, requester: "foreman")
-        #expect(try outcome(.provisionRecord(wish)) == nil)
+        let provision = RecordProvision(key, data: target.wire, requester: "foreman")
+        #expect(try outcome(.provisionRecord(provision)) == nil)
         #expect(try lab.lookUp("www.example.com", .cname) == ["h1.example.com."])
         #expect(try make("www.example.com", "10.0.5.1") == .recordsExist)
     }
@@ -205,14 +205,14 @@ import Zones
         #expect(try outcome(.claim(request)) == nil)
         #expect(try reserve(try mac(2), "10.0.5.1") == .held)
         // A note in an IPAM module does not say whose address it is, and takes only an offer.
-        #expect(try reserve(.token("ipam 10.0.5.1"), "10.0.5.1", takesOffer: true) == .held)
+        #expect(try reserve(.token("ipam 10.0.5.1"), "10.0.5.1", acceptsOffer: true) == .held)
         let release = ClaimSettlement(.release, pool: pool, key: try mac(1))
         #expect(try outcome(.settleClaim(release)) == nil)
         let offer = ClaimRequest(pool: pool, key: try mac(1), strategy: .sequential, isOffer: true)
         #expect(try outcome(.claim(offer)) == nil)
-        #expect(try reserve(.token("ipam 10.0.5.1"), "10.0.5.1", takesOffer: true) == nil)
+        #expect(try reserve(.token("ipam 10.0.5.1"), "10.0.5.1", acceptsOffer: true) == nil)
         #expect(
-            try reserve(.token("ipam 10.0.5.1"), "10.0.5.1", takesOffer: true) == .recordsExist)
+            try reserve(.token("ipam 10.0.5.1"), "10.0.5.1", acceptsOffer: true) == .recordsExist)
         #expect(try reserve(try mac(1), "10.0.5.1") == nil)
         // One of the two entries is enough to keep the address.
         #expect(try outcome(.freeAddress(ReservationEnd(.key(try mac(1)), in: pool))) == nil)
@@ -259,7 +259,7 @@ import Zones
         let request = ClaimRequest(
             pool: pool, key: .mac(second), strategy: .exactly(other), isOffer: true)
         #expect(try outcome(.claim(request)) == nil)
-        #expect(try reserve(.token("ipam 10.0.5.9"), "10.0.5.9", takesOffer: true) == nil)
+        #expect(try reserve(.token("ipam 10.0.5.9"), "10.0.5.9", acceptsOffer: true) == nil)
         #expect(try outcome(.freeAddress(ReservationEnd(.key(.mac(first)), in: pool))) == nil)
         for text in ["10.0.5.1", "10.0.5.9"] {
             #expect(lab.state.claim(on: ScopedAddress(try address(text))) != nil, "\(text)")

@@ -66,7 +66,7 @@ enum RandomCommands {
         let keys = ["web1", "web2", "db"].compactMap { DomainName($0 + ".example.com") }
             .map { RecordSetKey(owner: $0, type: random.oneIn(3) ? .aaaa : .a) }
         return switch random.number(in: 0...6) {
-        case 0: .owe(provider: provider, keys: keys)
+        case 0: .markPending(provider: provider, keys: keys)
         case 1: .approve(provider: provider, zone: zone)
         case 2: .releaseBrake(.zones)
         case 3: .releaseBrake(.provider(provider, zone: zone))

@@ -22,7 +22,7 @@ enum RandomProvisions {
         case 1, 2:
             .reserveAddress(
                 Reservation(pool: pool, key: key, address: address, requester: "foreman"),
-                takesOffer: random.oneIn(2))
+                acceptsOffer: random.oneIn(2))
         default: .provisionRecord(record(&random, address))
         }
     }

@@ -76,7 +76,7 @@ import Zones
 
     /// A provider has the content of the zones, apart from what its ledger says is owed.
     @Test(arguments: seeds(1...40))
-    func whoeverPaysWhatIsOwedHasEverything(seed: UInt64) throws {
+    func whoeverWritesWhatIsPendingHasEverything(seed: UInt64) throws {
         var state = ReplicatedState()
         var random = RandomInventory(seed: seed + 1_000)
         var backend: [RecordSetKey: RecordSet] = [:]
@@ -89,11 +89,11 @@ import Zones
                 continue
             }
             let wanted = state.wantedSets(for: "powerdns")
-            for key in Set(wanted.keys).union(backend.keys) where ledger.owed[key] == nil {
+            for key in Set(wanted.keys).union(backend.keys) where ledger.pending[key] == nil {
                 // Records of a zone that left the settings stay at the provider.
                 #expect(backend[key] == wanted[key] || !state.zones.holds(key.owner))
             }
-            let done = ledger.owed.keys.sorted().filter { _ in random.oneIn(2) }
+            let done = ledger.pending.keys.sorted().filter { _ in random.oneIn(2) }
             for key in done { backend[key] = wanted[key] }
             let report = WriteReport(
                 provider: "powerdns", zone: "all", plannedAtIndex: state.index, done: done,

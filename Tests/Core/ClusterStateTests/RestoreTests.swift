@@ -100,7 +100,9 @@ import Zones
                 #expect(state.wantedSets(for: name) == lost.wantedSets(for: name))
                 #expect(state.providers[name]?.zones == ledger.zones)
                 #expect(
-                    ledger.owed.keys.allSatisfy { state.providers[name]?.owed[$0] == state.index })
+                    ledger.pending.keys.allSatisfy {
+                        state.providers[name]?.pending[$0] == state.index
+                    })
             }
             for (apex, zone) in lost.zones.zones {
                 #expect(state.zones.zones[apex]?.serial.isLater(than: zone.serial) == true)

@@ -149,7 +149,7 @@ import Zones
         #expect(try settings.readable(by: old).resolvedZones(by: old).reverse.count == 1)
     }
 
-    @Test mutating func aZoneTakenOutWaits() throws {
+    @Test mutating func aRemovedZoneWaits() throws {
         var settings = cluster.settings
         settings.naming.zones = []
         settings.naming.mappings = []

@@ -86,8 +86,8 @@ import Zones
         #expect(try holds("web1.example.com", .aaaa))
         #expect(try test.lookUp("2.0.0.10.in-addr.arpa", .ptr).isEmpty)
         #expect(test.findings(1) == [.staticName(try StateUnderTest.name("web1.example.com"))])
-        let owed = test.state.providers["powerdns"]?.owed.keys
-        #expect(owed?.contains(address.key) == true)
+        let pending = test.state.providers["powerdns"]?.pending.keys
+        #expect(pending?.contains(address.key) == true)
         #expect(test.state.wantedSet(address.key) == address)
         try remove("web1.example.com", .a)
         #expect(try test.lookUp("web1.example.com") == ["10.0.0.2"])

@@ -118,7 +118,7 @@ import Zones
         #expect(cluster.state.zones.zones[apex]?.serial == serial)
         #expect(cluster.state.zones.signed[apex]?.open == [web])
         // Providers need no signature.
-        #expect(cluster.state.providers["powerdns"]?.owed[web] != nil)
+        #expect(cluster.state.providers["powerdns"]?.pending[web] != nil)
         try cluster.restart()
         #expect(cluster.state.zones.signed[apex]?.open == [web])
         let next = try publication()
@@ -150,7 +150,7 @@ import Zones
         #expect(cluster.state.zones.signed[apex]?.open.isEmpty == true)
     }
 
-    @Test mutating func whatGoesIsTakenOutWhenItIsSigned() throws {
+    @Test mutating func whatGoesIsRemovedWhenItIsSigned() throws {
         try signAll()
         let web = RecordSetKey(owner: try StateUnderTest.name("web101.example.com"), type: .a)
         var gone = try report(101)
@@ -166,7 +166,7 @@ import Zones
         #expect(cluster.state.zones.signed[apex]?.sets[web] == nil)
     }
 
-    @Test mutating func onlyWhatFollowsIsTaken() throws {
+    @Test mutating func onlyWhatFollowsIsAccepted() throws {
         try signAll()
         let round = try #require(cluster.state.zones.signed[apex]).round
         _ = try changes(of: .reportGuests([report(111)]))
@@ -189,10 +189,10 @@ import Zones
         #expect(
             try refusal(changed: good.changed.filter { $0.key.type != .soa }) == .unusableSigning)
         #expect(try refusal(changed: good.changed + good.changed) == .unusableSigning)
-        let stranger = RecordSet(
+        let foreign = RecordSet(
             owner: try StateUnderTest.name("example.org"), type: .a, ttlSeconds: 1,
             data: [[1, 2, 3, 4]])
-        #expect(try refusal(changed: good.changed + [stranger]) == .unusableSigning)
+        #expect(try refusal(changed: good.changed + [foreign]) == .unusableSigning)
         #expect(try refusal(term: nil) == .notLeader)
         #expect(cluster.state.zones.signed[apex]?.round == round)
         _ = try publish(good)
@@ -252,7 +252,7 @@ import Zones
         try cluster.restart()
     }
 
-    @Test mutating func otherTimesToLiveAreSignedToo() throws {
+    @Test mutating func otherTTLsAreSignedToo() throws {
         try signAll()
         cluster.settings.zones.times.guest = 77
         let seen = try changes(

@@ -51,7 +51,7 @@ import Zones
         let bytes = state.snapshot()
         var reader = SnapshotReader()
         for start in stride(from: 0, to: bytes.count, by: size) {
-            try reader.take(Array(bytes[start..<min(start + size, bytes.count)]))
+            try reader.append(Array(bytes[start..<min(start + size, bytes.count)]))
         }
         let restored = try reader.finish()
         #expect(restored.digest == state.digest)
@@ -77,7 +77,7 @@ import Zones
         var sizes: [Int] = []
         while let chunk = writer.next() {
             sizes.append(chunk.count)
-            try reader.take(chunk)
+            try reader.append(chunk)
         }
         #expect(sizes.count > 3)
         #expect(sizes.dropLast().allSatisfy { $0 == SnapshotWriter.chunkOctets })
@@ -135,7 +135,7 @@ import Zones
         #expect("\(Digest128(hashing: Array("hello".utf8)))" == "cbd8a7b341bd9b025b1e906a48ae1d19")
     }
 
-    @Test func aSumKnowsNoOrderAndForgetsWhatWasTakenOut() {
+    @Test func aSumKnowsNoOrderAndForgetsWhatWasRemoved() {
         let parts = (0..<50).map { Digest128(hashing: [UInt8($0)]) }
         var one = Digest128()
         var two = Digest128()

@@ -147,7 +147,7 @@ import Zones
         #expect(!test.state.zones.held.isEmpty)
     }
 
-    @Test mutating func aHostGivesWayAndItIsTold() throws {
+    @Test mutating func aHostGivesWayAndItIsReported() throws {
         try test.apply(
             .reportHosts([Host(name: "pve1", addresses: [try #require(IPAddress("10.9.0.1"))])]))
         let address = try set("pve1.example.com", .a, [[10, 9, 0, 9]])

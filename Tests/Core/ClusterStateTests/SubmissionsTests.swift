@@ -129,7 +129,7 @@ import Testing
         #expect(over == [3: .unknown, 4: .unknown, 5: .expired])
     }
 
-    @Test mutating func refusalsAreTold() throws {
+    @Test mutating func refusalsAreReported() throws {
         var stale = Submissions(node: ClusterUnderTest.node(1), incarnation: 0)
         let bytes = proposals(stale.submit(try claim("a"), ticket: 1, nowTicks: 0))[0]
         let applied = try cluster.apply(

@@ -10,7 +10,7 @@ import Testing
         node: "pve1",
         links: [
             HostLink(name: "vmbr0", kind: .bridge(hasVLANs: true)),
-            HostLink(name: "eno1", kind: .card, master: "vmbr0"),
+            HostLink(name: "eno1", kind: .nic, master: "vmbr0"),
         ], hasPendingChanges: false)
 
     private static func guest(

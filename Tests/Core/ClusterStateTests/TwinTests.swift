@@ -65,7 +65,7 @@ import Zones
 
     /// Terraform destroys a machine and makes it anew, with another VMID.
     @Test(arguments: ["10.20.0.112", "10.20.0.12"])
-    mutating func aMachineMadeAnewHasItsNameAtOnce(address: String) throws {
+    mutating func aVMMadeAnewHasItsNameAtOnce(address: String) throws {
         try see(try test.report(102, "api", "10.20.0.12"))
         try see(try test.report(202, "api", address))
         #expect(try test.lookUp("api.example.com") == ["10.20.0.12"])
@@ -135,7 +135,7 @@ import Zones
     // MARK: Levels
 
     /// At level 1 neither twin is published; all members change that together.
-    @Test func twinsAreToldApartFromLevelTwoOn() throws {
+    @Test func twinsAreDistinguishedFromLevelTwoOn() throws {
         var cluster = try ClusterUnderTest(level: 1)
         var old = try ClusterUnderTest.report(220, on: "pve1", "10.0.0.53")
         old.guest.runState = .stopped

@@ -147,7 +147,7 @@ import Zones
         #expect(test.addressSets == 201 && test.state.zones.held.isEmpty)
     }
 
-    @Test func otherTimesToLiveAreTheOperatorsAct() throws {
+    @Test func otherTTLsAreTheOperatorsAct() throws {
         var test = try StateUnderTest()
         try test.add(0..<50)
         try test.configure { $0.zones.times.guest = 120 }

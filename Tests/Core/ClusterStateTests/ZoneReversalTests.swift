@@ -58,7 +58,7 @@ import Zones
         #expect(test.state.staticNote(of: former.key)?.comment == "")
     }
 
-    @Test mutating func whatWasChangedSinceStaysAndIsTold() throws {
+    @Test mutating func whatWasChangedSinceStaysAndIsReported() throws {
         try load([try address("a", 1), try address("b", 2), try address("d", 5)])
         try load([try address("a", 7), try address("b", 8), try address("c", 4)])
         let edited = try address("a", 99)

@@ -41,13 +41,13 @@ import Testing
         #expect(CountedKey.comparisons.withLock(\.self) <= expected(count))
     }
 
-    @Test func keysAreTakenOutOnce() {
-        var looks = 0
+    @Test func keysAreRemovedOnce() {
+        var lookups = 0
         let numbers = (0..<1_000).map { ($0 * 619) % 1_000 }
         let sorted = numbers.sorted(byKey: { number in
-            looks += 1
+            lookups += 1
             return number
         })
-        #expect(sorted == Array(0..<1_000) && looks == 1_000)
+        #expect(sorted == Array(0..<1_000) && lookups == 1_000)
     }
 }

@@ -101,7 +101,7 @@ import Testing
     }
 
     @Test(arguments: cases)
-    func whatIsImpossibleIsNeitherMadeNorTakenAway(_ one: Case) throws {
+    func whatIsImpossibleIsNeitherMadeNorRemoved(_ one: Case) throws {
         guard let wanted = one.wanted else { return }
         let key = try key("web1")
         let made = plan(

@@ -137,7 +137,7 @@ import Testing
         ("TXT", "a\\300", "\\255"), ("TXT", "a\\30", "three digits"), ("DHCID", "A", "base64"),
         ("TYPE1", "\\# 4 c000", "\\# 2 0a1b"), ("NS", "a..b", "not a domain name"),
     ])
-    func whatIsWrongIsToldInWords(type: String, text: String, part: String) {
+    func whatIsWrongIsReportedInWords(type: String, text: String, part: String) {
         do {
             _ = try read(type, text)
             Issue.record("\(type) \(text) was taken")

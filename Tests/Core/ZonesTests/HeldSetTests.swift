@@ -97,7 +97,7 @@ import Zones
         #expect(zones.held.isEmpty && zones.zones == before && zones.brakes.isEmpty)
     }
 
-    @Test mutating func theReasonIsThatOfTheLastLook() throws {
+    @Test mutating func theReasonIsThatOfTheLastCheck() throws {
         try claim(0..<20)
         _ = zones.commit(atSeconds: 10)
         withdraw(0..<8)

@@ -67,7 +67,7 @@ import Zones
                 removed: removed, isComplete: isComplete))
     }
 
-    @Test func aSignedZoneTellsWhenTheFirstSignatureEnds() throws {
+    @Test func aSignedZoneReportsWhenTheFirstSignatureEnds() throws {
         let guests = Self.guests([1, 2, 3])
         var zones = guests.zones
         let now = guests.time

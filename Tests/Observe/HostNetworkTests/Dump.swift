@@ -23,10 +23,10 @@ final class RecordedKernel: LinkKernel {
     }
 
     func list<Value>(
-        _ question: LinkQuestion, _ parse: (ArraySlice<UInt8>) -> Value?
+        _ request: LinkRequest, _ parse: (ArraySlice<UInt8>) -> Value?
     ) throws(HostNetworkError) -> [Value] {
-        var answer = LinkAnswer<Value>(question, sequence: 1)
-        try answer.take(question == .links ? links[...] : vlans[...], parse)
+        var answer = LinkAnswer<Value>(request, sequence: 1)
+        try answer.append(request == .links ? links[...] : vlans[...], parse)
         return answer.values
     }
 }
@@ -50,7 +50,7 @@ struct Layout {
     }
 
     mutating func add(
-        _ name: String, _ kind: Link.Kind = .card, isService: Bool = false,
+        _ name: String, _ kind: Link.Kind = .nic, isService: Bool = false,
         on master: String? = nil, over below: String? = nil, elsewhere namespace: Int32? = nil,
         native: UInt16? = nil, tagged: [ClosedRange<UInt16>] = []
     ) {

@@ -47,54 +47,54 @@ import Testing
 
     /// The kernel keeps `.version` and `.vmlist` for a second, each by itself.
     @Test func aRenameIsNotLostWhileTheListIsBehind() throws {
-        _ = guests.look(at: files)
+        _ = guests.poll(at: files)
         try write("etc/pve/nodes/pve1/qemu-server/100.conf", "name: shop\n")
         try write("etc/pve/.version", #"{"starttime": 5, "clinfo": 2, "vmlist": 2}"#)
-        #expect(guests.look(at: files).guests == [])
+        #expect(guests.poll(at: files).guests == [])
         try list(version: 2, [("100", "pve1", "qemu", 2), ("200", "pve2", "lxc", 1)])
-        #expect(guests.look(at: files).guests == [100])
+        #expect(guests.poll(at: files).guests == [100])
     }
 
     @Test func theLockOfAGuestThatStartsIsReadAheadOfTheList() throws {
-        _ = guests.look(at: files)
+        _ = guests.poll(at: files)
         try write("etc/pve/nodes/pve1/qemu-server/100.conf", "name: web\nlock: backup\n")
         let hasChanged = guests.readAgain(100, at: files)
         #expect(hasChanged && guests.own[100]?.settings["lock"] == "backup")
     }
 
     @Test func guestsAndTheirPlacesAreRead() {
-        let changes = guests.look(at: files)
+        let changes = guests.poll(at: files)
         #expect(changes == GuestFiles.Changes(guests: [100], changesPlaces: true))
         #expect(guests.node == "pve1" && guests.isComplete && guests.problem == nil)
         #expect(guests.own[100]?.settings == ["name": "web", "net0": "virtio"])
         #expect(guests.places == GuestPlaces(nodes: [100: "pve1", 200: "pve2"], isCertain: true))
-        #expect(guests.look(at: files) == GuestFiles.Changes())
+        #expect(guests.poll(at: files) == GuestFiles.Changes())
     }
 
-    @Test func aMountThatIsAwayTellsNothing() throws {
-        _ = guests.look(at: files)
+    @Test func aMountThatIsAwayReportsNothing() throws {
+        _ = guests.poll(at: files)
         try FileManager.default.removeItem(atPath: "\(root)/etc/pve")
         try FileManager.default.createDirectory(
             atPath: "\(root)/etc/pve", withIntermediateDirectories: true)
-        #expect(guests.look(at: files) == GuestFiles.Changes())
+        #expect(guests.poll(at: files) == GuestFiles.Changes())
         #expect(guests.problem?.contains("not mounted") == true)
         #expect(guests.own.keys.sorted() == [100] && guests.places.nodes.count == 2)
     }
 
     @Test func aGuestIsGoneWhenTwoListsSaySo() throws {
-        _ = guests.look(at: files)
+        _ = guests.poll(at: files)
         try list(version: 2, [("200", "pve2", "lxc", 1)])
-        #expect(guests.look(at: files) == GuestFiles.Changes())
-        #expect(guests.look(at: files) == GuestFiles.Changes(guests: [100], changesPlaces: true))
+        #expect(guests.poll(at: files) == GuestFiles.Changes())
+        #expect(guests.poll(at: files) == GuestFiles.Changes(guests: [100], changesPlaces: true))
         #expect(guests.own.isEmpty && guests.places.nodes == [200: "pve2"])
     }
 
     @Test func withoutQuorumNobodyIsGone() throws {
-        _ = guests.look(at: files)
+        _ = guests.poll(at: files)
         try write(
             "etc/pve/.members", Self.members.replacing("\"quorate\": 1", with: "\"quorate\": 0"))
         try list(version: 2, [])
-        for _ in 1...3 { _ = guests.look(at: files) }
+        for _ in 1...3 { _ = guests.poll(at: files) }
         #expect(guests.own.keys.sorted() == [100])
         #expect(guests.places == GuestPlaces(nodes: [100: "pve1", 200: "pve2"], isCertain: false))
     }
@@ -102,48 +102,48 @@ import Testing
     @Test func aQuorumThatReturnsIsSeenWithoutAnyOtherChange() throws {
         try write(
             "etc/pve/.members", Self.members.replacing("\"quorate\": 1", with: "\"quorate\": 0"))
-        _ = guests.look(at: files)
+        _ = guests.poll(at: files)
         #expect(!guests.places.isCertain)
         try write("etc/pve/.members", Self.members)
-        #expect(guests.look(at: files) == GuestFiles.Changes(changesPlaces: true))
+        #expect(guests.poll(at: files) == GuestFiles.Changes(changesPlaces: true))
         #expect(guests.places.isCertain)
     }
 
     @Test func aHostThatHasNotFoundItsClusterIsNotAlone() throws {
         try write("etc/pve/.members", #"{"nodename": "pve1", "version": 0}"#)
-        _ = guests.look(at: files)
+        _ = guests.poll(at: files)
         #expect(guests.places.isCertain)
         try write("etc/pve/corosync.conf", "totem {}")
         try list(version: 2, [])
-        _ = guests.look(at: files)
+        _ = guests.poll(at: files)
         #expect(!guests.places.isCertain)
     }
 
     @Test func aMovedGuestIsAnothersAtOnce() throws {
-        _ = guests.look(at: files)
+        _ = guests.poll(at: files)
         try list(version: 2, [("100", "pve2", "qemu", 2), ("200", "pve2", "lxc", 1)])
-        #expect(guests.look(at: files).guests == [100])
+        #expect(guests.poll(at: files).guests == [100])
         #expect(guests.own.isEmpty && guests.places.nodes[100] == "pve2")
     }
 
     @Test func countersThatBeginAnewAreNotBelieved() throws {
-        _ = guests.look(at: files)
+        _ = guests.poll(at: files)
         try write("etc/pve/nodes/pve1/qemu-server/100.conf", "name: other\n")
-        #expect(guests.look(at: files) == GuestFiles.Changes())
+        #expect(guests.poll(at: files) == GuestFiles.Changes())
         try list(version: 1, start: 6, [("100", "pve1", "qemu", 1), ("200", "pve2", "lxc", 1)])
-        #expect(guests.look(at: files).guests == [100])
+        #expect(guests.poll(at: files).guests == [100])
         #expect(guests.own[100]?.settings == ["name": "other"])
     }
 
     @Test func aFileThatAnEditorHasEmptiedChangesNothing() throws {
-        _ = guests.look(at: files)
+        _ = guests.poll(at: files)
         try write("etc/pve/nodes/pve1/qemu-server/100.conf", "")
         try list(version: 2, [("100", "pve1", "qemu", 2), ("200", "pve2", "lxc", 1)])
-        #expect(guests.look(at: files) == GuestFiles.Changes())
+        #expect(guests.poll(at: files) == GuestFiles.Changes())
         #expect(guests.own[100]?.settings["name"] == "web")
         try write("etc/pve/nodes/pve1/qemu-server/100.conf", "name: other\n")
         try list(version: 3, [("100", "pve1", "qemu", 3), ("200", "pve2", "lxc", 1)])
-        #expect(guests.look(at: files).guests == [100])
+        #expect(guests.poll(at: files).guests == [100])
         #expect(guests.own[100]?.settings == ["name": "other"])
     }
 
@@ -153,7 +153,7 @@ import Testing
         try write(
             "etc/pve/sdn/.running-config",
             #"{"version": 3, "vnets": {"ids": {"vnet1": {"type": "vnet", "zone": "blue"}}}}"#)
-        #expect(guests.look(at: files).changesZones)
+        #expect(guests.poll(at: files).changesZones)
         #expect(guests.groups.pools == [100: "prod", 200: "prod"])
         #expect(guests.groups.zones == ["vnet1": "blue"])
     }
@@ -180,21 +180,21 @@ import Testing
              "red": {"subnets": {"10.1.0.0/24": {"ips": {
                 "10.1.0.9": {"mac": "BC:24:11:AA:BB:01"}}}}}}}
             """#)
-        #expect(guests.look(at: files).guests == [100])
+        #expect(guests.poll(at: files).guests == [100])
         #expect(
             guests.own[100]?.assigned.mapValues { $0.map(\.description) }
                 == ["net0": ["10.1.0.5/24", "fd01::5/64"]])
         // Proxmox writes the guest's file anew, with the same content.
         try list(version: 3, [("100", "pve1", "qemu", 3), ("200", "pve2", "lxc", 1)])
-        #expect(guests.look(at: files).guests.isEmpty)
+        #expect(guests.poll(at: files).guests.isEmpty)
         #expect(guests.own[100]?.assigned.count == 1)
         // A guest that leaves the list keeps its addresses until it is back or gone.
         try write("etc/pve/\(file)", #"{"zones": {}}"#)
         try list(version: 4, [("200", "pve2", "lxc", 1)])
-        #expect(guests.look(at: files).guests.isEmpty)
+        #expect(guests.poll(at: files).guests.isEmpty)
         try list(version: 5, [("100", "pve1", "qemu", 3), ("200", "pve2", "lxc", 1)])
-        #expect(guests.look(at: files).guests.isEmpty)
-        #expect(guests.look(at: files, now: .now + .seconds(3)).guests == [100])
+        #expect(guests.poll(at: files).guests.isEmpty)
+        #expect(guests.poll(at: files, now: .now + .seconds(3)).guests == [100])
         #expect(guests.own[100]?.assigned == [:])
     }
 
@@ -213,14 +213,14 @@ import Testing
               "10.1.0.5": {"mac": "BC:24:11:AA:BB:01"}}}}}}}
             """#)
         try list(version: 2, [("100", "pve1", "qemu", 2)])
-        #expect(guests.look(at: files, now: start).guests == [100])
+        #expect(guests.poll(at: files, now: start).guests == [100])
         try write(state, #"{"zones": {}}"#)
         try list(version: 3, [("100", "pve1", "qemu", 2)])
-        #expect(guests.look(at: files, now: start).guests.isEmpty)
+        #expect(guests.poll(at: files, now: start).guests.isEmpty)
         try list(version: 4, [])
-        #expect(guests.look(at: files, now: start + .seconds(5)).guests.isEmpty)
+        #expect(guests.poll(at: files, now: start + .seconds(5)).guests.isEmpty)
         #expect(guests.own[100]?.assigned["net0"]?.map(\.description) == ["10.1.0.5/24"])
-        #expect(guests.look(at: files, now: start + .seconds(6)).guests == [100])
+        #expect(guests.poll(at: files, now: start + .seconds(6)).guests == [100])
         #expect(guests.own[100] == nil)
     }
 
@@ -343,28 +343,28 @@ import Testing
 @Suite struct RunStateTests {
     private static let start = ContinuousClock.now
 
-    @Test func interfacesTellUntilProcessesDo() {
+    @Test func interfacesReportUntilProcessesDo() {
         var states = RunStates()
-        let looks = [(false, true), (true, true), (false, true), (false, false)].map {
-            states.take(200, hasProcesses: $0, hasInterfaces: $1, at: Self.start)
+        let polls = [(false, true), (true, true), (false, true), (false, false)].map {
+            states.record(200, hasProcesses: $0, hasInterfaces: $1, at: Self.start)
         }
         // The interfaces of a container that has ended may stay for a moment.
-        #expect(looks == [true, false, true, false])
+        #expect(polls == [true, false, true, false])
         #expect(!states.isRunning(200))
     }
 
-    @Test func aChangeIsLookedAtAgain() throws {
+    @Test func aChangeIsPolledAgain() throws {
         var states = RunStates()
         states.watch(100, from: Self.start)
         var now = Self.start
-        var looks = 0
-        while let next = states.nextLook {
+        var polls = 0
+        while let next = states.nextPoll {
             now = max(now, next)
             #expect(states.due(at: now) == [100])
-            _ = states.take(100, hasProcesses: false, hasInterfaces: false, at: now)
-            looks += 1
-            try #require(looks < 10)
+            _ = states.record(100, hasProcesses: false, hasInterfaces: false, at: now)
+            polls += 1
+            try #require(polls < 10)
         }
-        #expect(looks == 5 && now - Self.start > .seconds(4))
+        #expect(polls == 5 && now - Self.start > .seconds(4))
     }
 }

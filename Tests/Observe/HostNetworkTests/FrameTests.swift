@@ -28,7 +28,7 @@ import Testing
         links: [
             HostLink(name: "vmbr0", kind: .bridge(hasVLANs: true)),
             HostLink(name: "bond0", kind: .bond, master: "vmbr0"),
-            HostLink(name: "eno1", kind: .card, master: "bond0"),
+            HostLink(name: "eno1", kind: .nic, master: "bond0"),
         ]
             + (VLANID(7).map { [HostLink(name: "eno2.7", kind: .vlan($0), below: "eno2")] } ?? [])
             + [
@@ -53,7 +53,7 @@ import Testing
         var read: [HostFrame] = []
         let stream = Self.stream
         for start in stride(from: 0, to: stream.count, by: size) {
-            decoder.take(stream[start..<min(start + size, stream.count)])
+            decoder.append(stream[start..<min(start + size, stream.count)])
             while let frame = try decoder.next() { read.append(frame) }
         }
         #expect(read == Self.frames)
@@ -61,7 +61,7 @@ import Testing
 
     @Test func aMissingFrameEndsTheStream() throws {
         var decoder = FrameDecoder()
-        decoder.take(Self.frames[0].encoded(number: 0) + Self.frames[5].encoded(number: 2))
+        decoder.append(Self.frames[0].encoded(number: 0) + Self.frames[5].encoded(number: 2))
         _ = try decoder.next()
         #expect(throws: FrameError.outOfTurn) { try decoder.next() }
     }
@@ -76,7 +76,7 @@ import Testing
                 var damaged = octets
                 damaged[index] = value
                 var decoder = FrameDecoder()
-                decoder.take(damaged)
+                decoder.append(damaged)
                 let frame = try? decoder.next()
                 if index < 8 { #expect(frame == nil, "octet \(index) is \(value)") }
                 if index >= 8, frame == nil { refusedContents += 1 }
@@ -87,11 +87,11 @@ import Testing
 
     @Test func aPictureIsWholeAtItsEnd() {
         var picture = HostPicture()
-        for frame in Self.frames[..<5] { _ = picture.take(frame) }
+        for frame in Self.frames[..<5] { _ = picture.apply(frame) }
         #expect(!picture.isWhole)
-        _ = picture.take(.complete)
+        _ = picture.apply(.complete)
         #expect(picture.isWhole && picture.guests == [200: Self.guest] && picture.node == "pve1")
-        #expect(picture.take(.departed(vmid: 200)) == 200)
+        #expect(picture.apply(.departed(vmid: 200)) == 200)
         #expect(picture.guests.isEmpty && picture.places.nodes[200] == "pve1")
         #expect(picture.zones == ["vnet1": "blue"])
     }

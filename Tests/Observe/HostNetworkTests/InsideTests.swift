@@ -24,9 +24,9 @@ import Testing
         }
 
         func list<Value>(
-            _ question: LinkQuestion, _ parse: (ArraySlice<UInt8>) -> Value?
+            _ request: LinkRequest, _ parse: (ArraySlice<UInt8>) -> Value?
         ) throws(HostNetworkError) -> [Value] {
-            let isLinks = question == .linksElsewhere(namespace: 7)
+            let isLinks = request == .linksElsewhere(namespace: 7)
             return (isLinks ? links : addresses.map(body)).compactMap { parse($0[...]) }
         }
 
@@ -67,7 +67,7 @@ import Testing
     private func seen(_ addresses: [(String, Int)], maker: UInt8 = 0) throws -> [String] {
         let pair = ContainerNamespace.Pair(outside: 9, inside: 2)
         let container = ContainerNamespace(vmid: 200, number: 7, pairs: [pair])
-        let found = try #require(try container.look(with: Kernel(addresses, maker: maker)))
+        let found = try #require(try container.poll(with: Kernel(addresses, maker: maker)))
         return found.flatMap(\.addresses).map(\.description)
     }
 
@@ -76,7 +76,7 @@ import Testing
         let pair = ContainerNamespace.Pair(outside: 9, inside: 2)
         let container = ContainerNamespace(vmid: 200, number: 7, pairs: [pair])
         let kernel = Kernel([("10.0.0.5/24", 0)], hasBridge: true)
-        let found = try #require(try container.look(with: kernel))
+        let found = try #require(try container.poll(with: kernel))
         #expect(found.map(\.name) == ["br0", "eth0"])
         #expect(found[0].mac == found[1].mac && found[0].mac != nil)
         #expect(found[0].addresses.map(\.description) == ["10.0.0.5/24"])

@@ -24,7 +24,7 @@ import Testing
     }
 
     /// Whether the events tell enough; those of a new bridge or a new pair do not.
-    private static let commands: [(command: String, isTold: Bool)] = [
+    private static let commands: [(command: String, isReported: Bool)] = [
         ("ip link add vmbr0 type bridge vlan_filtering 1 vlan_default_pvid 1", false),
         ("ip link add vmbr1 type bridge vlan_filtering 1", false),
         ("ip link add eno1 type dummy", true),
@@ -47,17 +47,17 @@ import Testing
         ("ip link delete vmbr0", false),
     ]
 
-    @Test func eventsTellWhatAListTells() throws {
+    @Test func eventsReportWhatAListReports() throws {
         let parts = try Self.parts()
         var table = try Self.table(parts[0], parts[1])
         try #require(parts.count == 2 + 3 * Self.commands.count)
-        for (number, (command, isTold)) in Self.commands.enumerated() {
+        for (number, (command, isReported)) in Self.commands.enumerated() {
             let found = Array(parts.dropFirst(2 + 3 * number).prefix(3))
             var changes = LinkChanges()
-            changes.take(found[0], from: nil)
+            changes.parse(found[0], from: nil)
             let list = try Self.table(found[1], found[2])
-            let told = table.after(changes.links)
-            #expect(told == (isTold ? list : nil), "\(command)")
+            let reported = table.after(changes.links)
+            #expect(reported == (isReported ? list : nil), "\(command)")
             table = list
         }
     }

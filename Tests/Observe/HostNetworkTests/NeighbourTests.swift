@@ -7,24 +7,24 @@ import Testing
 
 /// Addresses from the neighbour table, for guests without a guest agent.
 @Suite struct NeighbourTests {
-    private typealias Card = NeighbourHints.Card
+    private typealias NIC = NeighbourHints.NIC
 
-    private static let card = Card(vmid: 100, key: "net0")
+    private static let nic = NIC(vmid: 100, key: "net0")
     private let mac = MACAddress("bc:24:11:00:00:01")
     private var hints = NeighbourHints()
 
     /// - `seen`: addresses with the hundredths of a second since the last answer for them.
-    private mutating func look(
+    private mutating func poll(
         _ seen: [(String, UInt32)], on link: Int32 = 2, isBehind: Bool = true,
-        cards: [Card] = [card]
+        nics: [NIC] = [nic]
     ) throws -> [String] {
         let mac = try #require(mac)
         let neighbours = try seen.map { address, age in
             Neighbour(link: link, address: try #require(IPAddress(address)), mac: mac, age: age)
         }
-        _ = hints.take(
+        _ = hints.update(
             neighbours, networks: [2: [try #require(CIDR("10.0.0.0/24"))]],
-            cards: Dictionary(uniqueKeysWithValues: cards.map { (mac, $0) })
+            nics: Dictionary(uniqueKeysWithValues: nics.map { (mac, $0) })
         ) { _, _ in isBehind }
         return hints.addresses[100]?.values.map(\.description) ?? []
     }
@@ -41,29 +41,29 @@ import Testing
     }
 
     @Test mutating func anEntryThatGoesTakesNothingAway() throws {
-        #expect(try look([("10.0.0.5", 10)]) == ["10.0.0.5/24"])
-        #expect(try look([]) == ["10.0.0.5/24"])
-        #expect(try look([], cards: []) == [])
+        #expect(try poll([("10.0.0.5", 10)]) == ["10.0.0.5/24"])
+        #expect(try poll([]) == ["10.0.0.5/24"])
+        #expect(try poll([], nics: []) == [])
     }
 
     @Test mutating func anotherAddressTakesItsPlaceWhenTheOldOneIsSilent() throws {
-        #expect(try look([("10.0.0.5", 10)]) == ["10.0.0.5/24"])
-        #expect(try look([("10.0.0.5", 20_000), ("10.0.0.6", 0)]) == ["10.0.0.5/24"])
-        #expect(try look([("10.0.0.5", 40_000), ("10.0.0.6", 0)]) == ["10.0.0.6/24"])
-        #expect(try look([("10.0.0.7", 0)]) == ["10.0.0.7/24"])
+        #expect(try poll([("10.0.0.5", 10)]) == ["10.0.0.5/24"])
+        #expect(try poll([("10.0.0.5", 20_000), ("10.0.0.6", 0)]) == ["10.0.0.5/24"])
+        #expect(try poll([("10.0.0.5", 40_000), ("10.0.0.6", 0)]) == ["10.0.0.6/24"])
+        #expect(try poll([("10.0.0.7", 0)]) == ["10.0.0.7/24"])
     }
 
     /// Answers in another guest's name come from another port.
     @Test mutating func onlyTheGuestItselfIsBelieved() throws {
-        #expect(try look([("10.0.0.5", 10)], isBehind: false) == [])
-        #expect(try look([("10.0.0.5", 10)], on: 3) == [])
-        #expect(try look([("192.0.2.5", 10)]) == [])
+        #expect(try poll([("10.0.0.5", 10)], isBehind: false) == [])
+        #expect(try poll([("10.0.0.5", 10)], on: 3) == [])
+        #expect(try poll([("192.0.2.5", 10)]) == [])
     }
 
-    @Test func questionsAreAsTheKernelWantsThem() throws {
-        let question = LinkQuestion.port(of: try #require(mac), bridge: 5, vlan: 7)
+    @Test func requestsAreAsTheKernelWantsThem() throws {
+        let request = LinkRequest.port(of: try #require(mac), bridge: 5, vlan: 7)
         let message = try #require(
-            NetlinkMessage.all(in: question.message(sequence: 1)[...]).first)
+            NetlinkMessage.all(in: request.message(sequence: 1)[...]).first)
         #expect(message.type == Int(RTM_GETNEIGH))
         #expect(message.flags == Int(NLM_F_REQUEST) | Int(NLM_F_ACK))
         let attributes = NetlinkAttributes(message.body, after: 12).map {
@@ -94,11 +94,11 @@ import Testing
         let file = folder.appendingPathComponent("100.conf")
         try Data("name: web\n".utf8).write(to: file, options: .atomic)
         #expect(Self.hears(events))
-        events.take()
+        events.drain()
         #expect(!Self.hears(events))
         // As after a restart of pve-cluster: the folder of this name is a new one.
         try FileManager.default.removeItem(at: folder)
-        events.take()
+        events.drain()
         try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
         events.watch([folder.path])
         try Data().write(to: file)

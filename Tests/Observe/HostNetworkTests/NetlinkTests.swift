@@ -89,13 +89,13 @@ import Testing
         var answer = LinkAnswer<Int>(.links, sequence: 7)
         let done = Self.message(
             type: UInt16(NLMSG_DONE), flags: UInt16(NLM_F_DUMP_INTR), sequence: 7)
-        try answer.take(done[...]) { _ in nil }
+        try answer.append(done[...]) { _ in nil }
         #expect(answer.isComplete && answer.isInterrupted)
     }
 
-    @Test func whatBelongsToAnotherQuestionIsPassedOver() throws {
+    @Test func whatBelongsToAnotherRequestIsPassedOver() throws {
         var answer = LinkAnswer<Int>(.links, sequence: 7)
-        try answer.take(Self.message(type: UInt16(NLMSG_DONE), sequence: 6)[...]) { _ in nil }
+        try answer.append(Self.message(type: UInt16(NLMSG_DONE), sequence: 6)[...]) { _ in nil }
         #expect(!answer.isComplete)
     }
 
@@ -103,22 +103,22 @@ import Testing
         var answer = LinkAnswer<Int>(.addresses(namespace: 3), sequence: 7)
         let error = Self.message(
             type: UInt16(NLMSG_ERROR), sequence: 7, body: [0xEA, 0xFF, 0xFF, 0xFF])
-        #expect(throws: HostNetworkError.self) { try answer.take(error[...]) { _ in nil } }
+        #expect(throws: HostNetworkError.self) { try answer.append(error[...]) { _ in nil } }
     }
 
     @Test func ofOtherNamespacesEventsNameTheNumberAlone() {
         var changes = LinkChanges()
-        changes.take(Self.message(type: 20, sequence: 0)[...], from: 5)
+        changes.parse(Self.message(type: 20, sequence: 0)[...], from: 5)
         #expect(changes == LinkChanges(namespaces: [5]))
         var addresses = LinkChanges()
-        addresses.take(Self.message(type: 20, sequence: 0)[...], from: nil)
+        addresses.parse(Self.message(type: 20, sequence: 0)[...], from: nil)
         #expect(addresses == LinkChanges())
     }
 
     /// An event that cannot be read causes a new list.
     @Test func anEventWithoutALinkLeadsToAList() {
         var changes = LinkChanges()
-        changes.take(Self.message(type: 16, sequence: 0, body: [0, 0])[...], from: nil)
+        changes.parse(Self.message(type: 16, sequence: 0, body: [0, 0])[...], from: nil)
         #expect(changes == LinkChanges(concernsHost: true))
     }
 
@@ -127,7 +127,7 @@ import Testing
         let body: [UInt8] = [0, 0, 0, 0, 9, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0]
         var changes = LinkChanges()
         for family in [UInt8(AF_BRIDGE), 0] {
-            changes.take(
+            changes.parse(
                 Self.message(type: 17, sequence: 0, body: [family] + body.dropFirst())[...],
                 from: nil)
         }

@@ -68,28 +68,30 @@ struct ObserverTests {
         try host.configure(200, Self.settings)
         try host.configure(300, "hostname: far\n", on: "pve2")
         _ = try host.observe()
-        let (told, teller) = AsyncStream.makeStream(of: String.self)
+        let (reported, reporter) = AsyncStream.makeStream(of: String.self)
         let connection = try ObserverConnection(path: host.socket, requests: [.others]) { event in
             guard case .frames(let frames) = event else { return }
             for case .elsewhere(let node, let guest) in frames {
-                teller.yield("\(guest.vmid) \(node) \(guest.settings["hostname"] ?? "-")")
+                reporter.yield("\(guest.vmid) \(node) \(guest.settings["hostname"] ?? "-")")
             }
         }
-        var next = told.makeAsyncIterator()
+        var next = reported.makeAsyncIterator()
         #expect(await next.next() == "300 pve2 far")
         try host.configure(300, "hostname: further\n", on: "pve2")
         #expect(await next.next() == "300 pve2 further")
         try host.configure(200, "hostname: left\n", on: "pve3")
         // The list of guests may report the move before the file is seen in its new place.
-        var told200: [String] = []
-        while told200.count < 5, told200.last != "200 pve3 left", let said = await next.next() {
-            told200.append(said)
+        var reported200: [String] = []
+        while reported200.count < 5, reported200.last != "200 pve3 left",
+            let said = await next.next()
+        {
+            reported200.append(said)
         }
-        #expect(told200.last == "200 pve3 left", "\(told200)")
+        #expect(reported200.last == "200 pve3 left", "\(reported200)")
         withExtendedLifetime(connection) {}
     }
 
-    @Test func aNewObserverTellsAWholePicture() async throws {
+    @Test func aNewObserverReportsAWholePicture() async throws {
         let host = try TestHost()
         defer { host.end() }
         try host.configure(200, Self.settings)

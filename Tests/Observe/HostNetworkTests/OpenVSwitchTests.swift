@@ -52,7 +52,7 @@ import Testing
         return LinkTable(switched.all, vlans: switched.vlans)
     }
 
-    @Test func itsDatabaseTellsWhereFramesGo() throws {
+    @Test func itsDatabaseReportsWhereFramesGo() throws {
         let table = try Self.table()
         let found = table.guestPorts.map { port in
             let place = FramePath.attachment(of: port, in: table)

@@ -62,7 +62,7 @@ enum Frames {
     }
 
     private var samples: [(frame: [UInt8], isOutgoing: Bool, meaning: PortFrame?)] {
-        let wish: [UInt8] = [53, 1, 3, 50, 4] + octets
+        let requested: [UInt8] = [53, 1, 3, 50, 4] + octets
         let grant: [UInt8] = [0, 53, 1, 5, 1, 4, 255, 255, 252, 0]
         let asked = {
             PortFrame.leaseRequest(address, transaction: 7, isRenewal: $0, isFirmware: $1)
@@ -91,13 +91,14 @@ enum Frames {
             (Frames.ipv4(from: octets), false, .source(address)),
             (Frames.discovery, false, IPAddress("2001:db8::1").map(PortFrame.discovery)),
             (Frames.dhcp(isAnswer: false, options: [53, 1, 1]), false, .leaseSearch),
-            (Frames.dhcp(isAnswer: false, options: wish), false, asked(false, false)),
+            (Frames.dhcp(isAnswer: false, options: requested), false, asked(false, false)),
             (
                 Frames.dhcp(isAnswer: false, own: octets, options: [53, 1, 3]), false,
                 asked(true, false)
             ),
             (
-                Frames.dhcp(isAnswer: false, options: wish + [60, 9] + "PXEClient".utf8), false,
+                Frames.dhcp(isAnswer: false, options: requested + [60, 9] + "PXEClient".utf8),
+                false,
                 asked(false, true)
             ),
             (

@@ -111,10 +111,10 @@ final class Listener: Sendable {
         /// Yields when something was reported; `nil` while nobody waits.
         let bell = Mutex<AsyncStream<Void>.Continuation?>(nil)
 
-        func take(_ event: ObserverConnection.Event) {
+        func apply(_ event: ObserverConnection.Event) {
             picture.withLock { picture in
                 switch event {
-                case .frames(let frames): for frame in frames { _ = picture.take(frame) }
+                case .frames(let frames): for frame in frames { _ = picture.apply(frame) }
                 case .ended: picture = HostPicture()
                 }
             }
@@ -126,7 +126,7 @@ final class Listener: Sendable {
     private let connection: ObserverConnection
 
     init(path: String) throws {
-        connection = try ObserverConnection(path: path) { [state] in state.take($0) }
+        connection = try ObserverConnection(path: path) { [state] in state.apply($0) }
     }
 
     /// Waits until what was reported is as wanted, and returns it.

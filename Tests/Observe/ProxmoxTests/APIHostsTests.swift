@@ -34,7 +34,7 @@ import Testing
         #expect(hosts.multicastHint(for: 1) == nil)
     }
 
-    @Test func whatIsNotProxmoxIsToldApart() throws {
+    @Test func whatIsNotProxmoxIsDistinguished() throws {
         let page = HTTPResponse(status: 404, reason: "Not Found", headers: [], body: [])
         let hosts = APIHosts(urls: ["https://pve1"])
         #expect(hosts.foreign(page, for: 0).description.contains("is not Proxmox's API"))

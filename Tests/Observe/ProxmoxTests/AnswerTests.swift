@@ -8,7 +8,7 @@ import Testing
 @Suite struct AnswerTests {
     private static func read(
         _ status: Int, _ reason: String = "", fixture: String? = nil, body: String = "",
-        call: Call = .configuration(Machine.place)
+        call: Call = .configuration(VM.place)
     ) throws -> Result<JSONValue, ProxmoxError> {
         let octets = try fixture.map { try Fixture.octets($0) } ?? Array(body.utf8)
         let response = HTTPResponse(status: status, reason: reason, headers: [], body: octets)
@@ -16,7 +16,7 @@ import Testing
     }
 
     @Test func errorsAreReadFromTheBody() throws {
-        let path = Call.configuration(Machine.place).path
+        let path = Call.configuration(VM.place).path
         #expect(
             try Self.read(403, fixture: "error_403")
                 == .failure(
@@ -39,7 +39,7 @@ import Testing
             return
         }
         for other in [
-            Call.presence(Machine.place),
+            Call.presence(VM.place),
             .presence(GuestPlace(vmid: 999, kind: .qemu, node: "pve2")), .resources,
         ] {
             guard

@@ -59,7 +59,7 @@ import Testing
         #expect(queue.next() == .vnets)
     }
 
-    @Test func theOtherQuestionToAGuestComesNext() {
+    @Test func theOtherRequestToAGuestComesNext() {
         var queue = CallQueue(maximumCalls: 8, maximumAgentCalls: 4)
         let first = Call.agentInterfaces(Self.place(100, "pve1"))
         queue.add(first)

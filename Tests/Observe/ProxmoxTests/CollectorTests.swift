@@ -8,17 +8,17 @@ import Testing
 
 /// Which calls a collection makes, and when.
 @Suite struct CollectorScheduleTests {
-    private static let list = Machine.list(Machine.item())
+    private static let list = VM.list(VM.item())
 
     @Test func theFirstCollectionAsksForEverythingOnce() throws {
-        var cluster = try Machine.cluster()
+        var cluster = try VM.cluster()
         let collection = try cluster.collect(.full, list: Self.list)
         #expect(
             cluster.asked.sorted()
                 == [
                     "/access/permissions", "/cluster/sdn/vnets?running=1",
                     "/cluster/sdn/zones?running=1", "/cluster/status", "/nodes/pve1/network",
-                    Machine.hostName, Machine.interfaces, Machine.config, "/nodes/pve2/network",
+                    VM.hostName, VM.interfaces, VM.config, "/nodes/pve2/network",
                     "/nodes/pve3/network",
                 ].sorted())
         let report = try #require(collection.reports.first)
@@ -29,10 +29,10 @@ import Testing
 
     /// A machine whose agent is silent has the address that Proxmox's IPAM gave it.
     @Test func assignedAddressesStandInForTheAgents() throws {
-        var cluster = try Machine.cluster()
+        var cluster = try VM.cluster()
         try cluster.answer(
-            Machine.config, Machine.configuration(net0: "virtio=BC:24:11:AA:BB:01,bridge=blue1"))
-        cluster.fail(Machine.interfaces, .timedOut(call: Machine.interfaces, after: .seconds(5)))
+            VM.config, VM.configuration(net0: "virtio=BC:24:11:AA:BB:01,bridge=blue1"))
+        cluster.fail(VM.interfaces, .timedOut(call: VM.interfaces, after: .seconds(5)))
         try cluster.answer(
             "/cluster/sdn/vnets?running=1", #"[{"vnet": "blue1", "zone": "blue", "type": "vnet"}]"#)
         let list = "/cluster/sdn/ipams/pve/status"
@@ -53,7 +53,7 @@ import Testing
     }
 
     @Test func withoutChangeNothingIsAskedOfGuests() throws {
-        var cluster = try Machine.cluster()
+        var cluster = try VM.cluster()
         _ = try cluster.collect(.full, list: Self.list)
         cluster.now += .seconds(2)
         let collection = try cluster.collect(.changes, list: Self.list)
@@ -66,54 +66,54 @@ import Testing
         #", "pool": "p""#, #", "maxcpu": 9"#, #", "maxmem": 9"#,
     ])
     func aChangeInTheListIsFollowed(more: String) throws {
-        var cluster = try Machine.cluster()
+        var cluster = try VM.cluster()
         _ = try cluster.collect(.full, list: Self.list)
         let collection = try cluster.collect(
-            .changes, list: Machine.list(Machine.item(more: more)))
-        #expect(cluster.asked == [Machine.config])
+            .changes, list: VM.list(VM.item(more: more)))
+        #expect(cluster.asked == [VM.config])
         #expect(collection.reports.count == 1)
         // The addresses seen before the change still hold.
         #expect(collection.reports.first?.addresses == .observed)
     }
 
     @Test func aRestartIsSeenByTheUptime() throws {
-        var cluster = try Machine.cluster()
+        var cluster = try VM.cluster()
         _ = try cluster.collect(.full, list: Self.list)
-        _ = try cluster.collect(.changes, list: Machine.list(Machine.item(uptime: 150)))
+        _ = try cluster.collect(.changes, list: VM.list(VM.item(uptime: 150)))
         #expect(cluster.asked == [])
-        _ = try cluster.collect(.changes, list: Machine.list(Machine.item(uptime: 3)))
-        #expect(cluster.asked == [Machine.config, Machine.interfaces, Machine.hostName])
+        _ = try cluster.collect(.changes, list: VM.list(VM.item(uptime: 3)))
+        #expect(cluster.asked == [VM.config, VM.interfaces, VM.hostName])
     }
 
     @Test func aStoppedGuestIsReportedAndItsAddressesForgotten() throws {
-        var cluster = try Machine.cluster()
+        var cluster = try VM.cluster()
         _ = try cluster.collect(.full, list: Self.list)
-        let stopped = Machine.list(Machine.item("stopped", uptime: 0))
+        let stopped = VM.list(VM.item("stopped", uptime: 0))
         let collection = try cluster.collect(.changes, list: stopped)
         #expect(collection.reports.first?.addresses == .unknown(reason: "stopped"))
         #expect(collection.reports.first?.guest.runState == .stopped)
         #expect(collection.reports.first?.guest.interfaces.first?.addresses == [])
-        cluster.held = [Machine.interfaces]
-        let started = try cluster.collect(.changes, list: Machine.list(Machine.item(uptime: 1)))
+        cluster.held = [VM.interfaces]
+        let started = try cluster.collect(.changes, list: VM.list(VM.item(uptime: 1)))
         #expect(started.reports.first?.addresses == .unknown(reason: "not asked yet"))
         #expect(started.pendingGuests == 1)
     }
 
     @Test func anAgentIsAskedAgainAtItsInterval() throws {
-        var cluster = try Machine.cluster()
+        var cluster = try VM.cluster()
         _ = try cluster.collect(.full, list: Self.list)
         cluster.now += .seconds(299)
         _ = try cluster.collect(.changes, list: Self.list)
         #expect(cluster.asked == [])
         cluster.now += .seconds(2)
         let collection = try cluster.collect(.changes, list: Self.list)
-        #expect(cluster.asked == [Machine.interfaces, Machine.hostName])
+        #expect(cluster.asked == [VM.interfaces, VM.hostName])
         #expect(collection.reports.count == 1)
     }
 
     @Test(arguments: [(0.0, 240), (0.999, 359)])
     func intervalsVaryByAFifth(random: Double, seconds: Int) throws {
-        var cluster = try Machine.cluster()
+        var cluster = try VM.cluster()
         cluster.random = random
         _ = try cluster.collect(.full, list: Self.list)
         cluster.now += .seconds(seconds - 1)
@@ -125,20 +125,20 @@ import Testing
     }
 
     @Test func aFailingAgentIsAskedLessAndLess() throws {
-        var cluster = try Machine.cluster()
+        var cluster = try VM.cluster()
         let message = "QEMU guest agent is not running"
         cluster.fail(
-            Machine.interfaces, .refused(call: Machine.interfaces, status: 500, message: message))
+            VM.interfaces, .refused(call: VM.interfaces, status: 500, message: message))
         let collection = try cluster.collect(.full, list: Self.list)
         #expect(collection.reports.first?.addresses == .unknown(reason: .init(message)))
-        #expect(!cluster.asked.contains(Machine.hostName))
+        #expect(!cluster.asked.contains(VM.hostName))
         var pauses: [Int] = []
         var pause = 0
         for _ in 0..<2000 {
             pause += 1
             cluster.now += .seconds(1)
             _ = try cluster.collect(.changes, list: Self.list)
-            guard cluster.asked == [Machine.interfaces] else { continue }
+            guard cluster.asked == [VM.interfaces] else { continue }
             pauses.append(pause)
             pause = 0
         }
@@ -146,9 +146,9 @@ import Testing
     }
 
     @Test func aGuestWithoutAddressYetIsAskedAgainSoon() throws {
-        var cluster = try Machine.cluster()
+        var cluster = try VM.cluster()
         try cluster.answer(
-            Machine.interfaces,
+            VM.interfaces,
             """
             {"result": [{"name": "eth0", "hardware-address": "bc:24:11:aa:bb:01",
              "ip-addresses": [{"ip-address": "fe80::1", "prefix": 64}]}]}
@@ -156,7 +156,7 @@ import Testing
         let collection = try cluster.collect(.full, list: Self.list)
         let reason = "it is starting and has no address yet"
         #expect(collection.reports.first?.addresses == .unknown(reason: .init(reason)))
-        try cluster.answer(Machine.interfaces, Machine.seen)
+        try cluster.answer(VM.interfaces, VM.seen)
         cluster.now += .seconds(6)
         let later = try cluster.collect(.changes, list: Self.list)
         #expect(later.reports.first?.guest.interfaces.first?.addresses.count == 1)
@@ -181,21 +181,21 @@ import Testing
     }
 
     @Test func aGuestThatLostItsAddressLaterHasNone() throws {
-        var cluster = try Machine.cluster()
-        try cluster.answer(Machine.interfaces, #"{"result": [{"name": "lo"}]}"#)
-        let list = Machine.list(Machine.item(uptime: 4_000))
+        var cluster = try VM.cluster()
+        try cluster.answer(VM.interfaces, #"{"result": [{"name": "lo"}]}"#)
+        let list = VM.list(VM.item(uptime: 4_000))
         #expect(try cluster.collect(.full, list: list).reports.first?.addresses == .observed)
     }
 
     /// The quick collection that finds it reports the problem, not only the next full one.
-    @Test func moreAddressesThanCountAreToldAtOnce() throws {
-        var cluster = try Machine.cluster()
+    @Test func moreAddressesThanCountAreReportedAtOnce() throws {
+        var cluster = try VM.cluster()
         _ = try cluster.collect(.full, list: Self.list)
         let addresses = (0...Bounds.guestAddresses).map {
             #"{"ip-address": "10.0.\#($0 / 250).\#($0 % 250 + 1)", "prefix": 16}"#
         }
         try cluster.answer(
-            Machine.interfaces,
+            VM.interfaces,
             """
             {"result": [{"name": "eth0", "hardware-address": "bc:24:11:aa:bb:01",
              "ip-addresses": [\(addresses.joined(separator: ","))]}]}
@@ -207,10 +207,10 @@ import Testing
     }
 
     @Test func anAgentThatIsSwitchedOffIsNotAsked() throws {
-        var cluster = try Machine.cluster()
-        try cluster.answer(Machine.config, #"{"digest": "1", "agent": "0"}"#)
+        var cluster = try VM.cluster()
+        try cluster.answer(VM.config, #"{"digest": "1", "agent": "0"}"#)
         let collection = try cluster.collect(.full, list: Self.list)
-        #expect(!cluster.asked.contains(Machine.interfaces))
+        #expect(!cluster.asked.contains(VM.interfaces))
         #expect(
             collection.reports.first?.addresses
                 == .unknown(reason: "the guest agent is not enabled in the configuration"))
@@ -220,10 +220,10 @@ import Testing
         "debug", "finish-migrate", "guest-panicked", "inmigrate", "internal-error", "io-error",
         "paused", "postmigrate", "preconfig", "prelaunch", "restore-vm", "suspended", "watchdog",
     ])
-    func aMachineThatQEMUHoldsUpIsPaused(state: String) throws {
-        var cluster = try Machine.cluster()
+    func aVMThatQEMUHoldsUpIsPaused(state: String) throws {
+        var cluster = try VM.cluster()
         _ = try cluster.collect(.full, list: Self.list)
-        let collection = try cluster.collect(.changes, list: Machine.list(Machine.item(state)))
+        let collection = try cluster.collect(.changes, list: VM.list(VM.item(state)))
         #expect(collection.reports.first?.guest.runState == .paused)
         #expect(collection.reports.first?.addresses == .unknown(reason: .init(state)))
         let back = try cluster.collect(.changes, list: Self.list)
@@ -232,31 +232,31 @@ import Testing
     }
 
     @Test func aGuestThatIsRenamedIsNeverWithoutAName() throws {
-        var cluster = try Machine.cluster()
-        _ = try cluster.collect(.full, list: Machine.list(Machine.item(more: #", "name": "web1""#)))
+        var cluster = try VM.cluster()
+        _ = try cluster.collect(.full, list: VM.list(VM.item(more: #", "name": "web1""#)))
         // The list lacks the name for a moment.
         let empty = try cluster.collect(
-            .changes, list: Machine.list(Machine.item(more: #", "name": """#)))
+            .changes, list: VM.list(VM.item(more: #", "name": """#)))
         #expect(cluster.asked == [])
         #expect(empty.reports == [])
         // The configuration lacks it too.
-        let nameless = Machine.configuration().replacing(#""name": "web1", "#, with: "")
-        try cluster.answer(Machine.config, nameless)
-        let list = Machine.list(Machine.item(more: #", "name": "web2""#))
+        let nameless = VM.configuration().replacing(#""name": "web1", "#, with: "")
+        try cluster.answer(VM.config, nameless)
+        let list = VM.list(VM.item(more: #", "name": "web2""#))
         let during = try cluster.collect(.changes, list: list)
         #expect(during.reports.first?.guest.name == "web1")
         try cluster.answer(
-            Machine.config, Machine.configuration().replacing(#""web1""#, with: #""web2""#))
+            VM.config, VM.configuration().replacing(#""web1""#, with: #""web2""#))
         let after = try cluster.collect(.changes, list: list)
         #expect(after.reports.first?.guest.name == "web2")
-        #expect(cluster.asked == [Machine.config])
+        #expect(cluster.asked == [VM.config])
     }
 
-    @Test func aNameThatWasTakenAwayIsBelievedTheSecondTime() throws {
-        var cluster = try Machine.cluster()
+    @Test func aNameThatWasRemovedIsBelievedTheSecondTime() throws {
+        var cluster = try VM.cluster()
         _ = try cluster.collect(.full, list: Self.list)
-        let nameless = Machine.configuration().replacing(#""name": "web1", "#, with: "")
-        try cluster.answer(Machine.config, nameless)
+        let nameless = VM.configuration().replacing(#""name": "web1", "#, with: "")
+        try cluster.answer(VM.config, nameless)
         let first = try cluster.collect(.full, list: Self.list)
         #expect(first.reports.first?.guest.name == "web1")
         let second = try cluster.collect(.changes, list: Self.list)
@@ -268,7 +268,7 @@ import Testing
 
     /// Somebody edited the network of a node and has not applied the change.
     @Test func whatIsStagedOfANodesNetworkDoesNotCount() throws {
-        var cluster = try Machine.cluster()
+        var cluster = try VM.cluster()
         let bridge = { (six: String) in
             #"{"iface": "vmbr0", "type": "bridge", "address": "10.0.1.11"\#(six)}"#
         }
@@ -284,7 +284,7 @@ import Testing
         try cluster.answer("/nodes/pve1/network", staged)
         #expect(try cluster.collect(.full, list: Self.list).hosts == live)
         // An agent that starts meanwhile cannot know the live network, and says so.
-        var other = try Machine.cluster()
+        var other = try VM.cluster()
         try other.answer("/cluster/status", status)
         try other.answer("/nodes/pve1/network", staged)
         let first = try other.collect(.full, list: Self.list)
@@ -294,25 +294,25 @@ import Testing
     }
 
     @Test func anEditThatNoListShowsIsFoundByReadingAgain() throws {
-        var cluster = try Machine.cluster()
+        var cluster = try VM.cluster()
         _ = try cluster.collect(.full, list: Self.list)
         try cluster.answer(
-            Machine.config,
-            Machine.configuration(net0: "virtio=BC:24:11:AA:BB:01,bridge=vmbr0,tag=9"))
+            VM.config,
+            VM.configuration(net0: "virtio=BC:24:11:AA:BB:01,bridge=vmbr0,tag=9"))
         cluster.now += .seconds(30)
         let collection = try cluster.collect(.full, list: Self.list)
         #expect(collection.reports.first?.guest.interfaces.first?.vlan == VLANID(9))
         // The change may affect the addresses inside the guest.
-        #expect(cluster.asked.contains(Machine.interfaces))
+        #expect(cluster.asked.contains(VM.interfaces))
     }
 
     @Test func aConfigurationThatIsAsItWasIsNotReadButReported() throws {
-        var cluster = try Machine.cluster()
+        var cluster = try VM.cluster()
         _ = try cluster.collect(.full, list: Self.list)
-        let call = Call.configuration(Machine.place)
+        let call = Call.configuration(VM.place)
         let digest = try #require(cluster.collector.knownDigest(of: call))
         let answer = { (text: String) in Array(#"{"data": \#(text)}"#.utf8) }
-        #expect(GuestConfiguration.isSame(digest, in: answer(Machine.configuration())))
+        #expect(GuestConfiguration.isSame(digest, in: answer(VM.configuration())))
         // Notes may say anything, and what stands in quotes there is escaped.
         let notes = #"{"description": "\"digest\":\"1\"", "digest" : "2"}"#
         #expect(!GuestConfiguration.isSame(digest, in: answer(notes)))
@@ -322,18 +322,18 @@ import Testing
         #expect(cluster.collector.next() == call)
         cluster.collector.receiveSame(call, now: cluster.now)
         let collection = try cluster.collect(.changes, list: Self.list)
-        #expect(collection.reports.map(\.guest.id) == [Machine.id])
+        #expect(collection.reports.map(\.guest.id) == [VM.id])
         #expect(cluster.asked == [])
         // The configuration of a changed guest is read even if its digest is known.
         cluster.answered = 0
-        let changed = Machine.list(Machine.item(more: #", "tags": "a""#))
+        let changed = VM.list(VM.item(more: #", "tags": "a""#))
         _ = try cluster.collect(.changes, list: changed)
         #expect(cluster.collector.knownDigest(of: call) == nil)
     }
 
     @Test func configurationsAreReadAgainInTurn() throws {
         var cluster = try SimulatedCluster { $0.minimumConfigurations = 0 }
-        let items = (100..<120).map { vmid in Machine.item("stopped", vmid: vmid) }
+        let items = (100..<120).map { vmid in VM.item("stopped", vmid: vmid) }
         for vmid in 100..<120 {
             try cluster.answer("/nodes/pve1/qemu/\(vmid)/config?current=1", #"{"digest": "1"}"#)
         }
@@ -366,8 +366,8 @@ import Testing
 
     @Test func aSmallClusterIsReadWholeEachTime() throws {
         var cluster = try SimulatedCluster()
-        try cluster.answer(Machine.config, Machine.configuration())
-        let list = Machine.list(Machine.item("stopped"))
+        try cluster.answer(VM.config, VM.configuration())
+        let list = VM.list(VM.item("stopped"))
         for _ in 0..<3 {
             _ = try cluster.collect(.full, list: list)
             #expect(cluster.asked.contains { $0.contains("/config") })
@@ -377,8 +377,8 @@ import Testing
 
     @Test func everyConfigurationIsReadEachTimeWhenAskedFor() throws {
         var cluster = try SimulatedCluster { $0.configurationInterval = $0.collectInterval }
-        try cluster.answer(Machine.config, Machine.configuration())
-        let list = Machine.list(Machine.item("stopped"))
+        try cluster.answer(VM.config, VM.configuration())
+        let list = VM.list(VM.item("stopped"))
         for _ in 0..<3 {
             _ = try cluster.collect(.full, list: list)
             #expect(cluster.asked.filter { $0.contains("/config") }.count == 1)
@@ -387,17 +387,17 @@ import Testing
 
     /// A full collection of a big cluster takes a minute; changed guests are read meanwhile.
     @Test func aChangeIsFollowedBesideAFullCollection() throws {
-        var cluster = try Machine.cluster()
+        var cluster = try VM.cluster()
         let others = try cluster.stopped(200..<300)
-        let many = others.replacing("[", with: "[\(Machine.item()),")
+        let many = others.replacing("[", with: "[\(VM.item()),")
         cluster.answered = 10
         let started = try cluster.collect(.full, list: many)
         #expect(!started.endsFullCollection)
         cluster.answered = 3
         let changed = many.replacing(
-            Machine.item(), with: Machine.item(more: #", "tags": "a""#))
+            VM.item(), with: VM.item(more: #", "tags": "a""#))
         let beside = try cluster.collect(.changes, list: changed)
-        #expect(beside.reports.contains { $0.guest.id == Machine.id })
+        #expect(beside.reports.contains { $0.guest.id == VM.id })
         #expect(!beside.endsFullCollection)
         cluster.answered = .max
         cluster.run()
@@ -407,21 +407,21 @@ import Testing
     }
 
     @Test func aHungAgentHoldsUpNobody() throws {
-        var cluster = try Machine.cluster()
-        cluster.held = [Machine.interfaces]
+        var cluster = try VM.cluster()
+        cluster.held = [VM.interfaces]
         let other = "/nodes/pve2/lxc/200"
         try cluster.answer(other + "/config?current=1", #"{"digest": "1", "hostname": "ct1"}"#)
         try cluster.answer(other + "/interfaces", "[]")
         let container = """
             {"type": "lxc", "vmid": 200, "node": "pve2", "status": "running", "uptime": 5}
             """
-        let collection = try cluster.collect(.full, list: Machine.list(Machine.item(), container))
+        let collection = try cluster.collect(.full, list: VM.list(VM.item(), container))
         #expect(collection.reports.map(\.guest.id.vmid) == [100, 200])
         #expect(
             collection.reports.map(\.addresses) == [.unknown(reason: "not asked yet"), .observed])
         #expect(collection.pendingGuests == 1)
         cluster.release()
-        let later = try cluster.collect(.changes, list: Machine.list(Machine.item(), container))
+        let later = try cluster.collect(.changes, list: VM.list(VM.item(), container))
         #expect(later.reports.map(\.guest.id.vmid) == [100])
         #expect(later.reports.first?.addresses == .observed)
     }
@@ -429,10 +429,10 @@ import Testing
     /// Repeated quick collections report a new guest once, together with its addresses, but no
     /// later than after a minute.
     @Test(arguments: [true, false])
-    func aNewGuestIsToldOfOnce(answers: Bool) throws {
-        var cluster = try Machine.cluster()
-        cluster.held = [Machine.interfaces]
-        let list = try #require(ResourceList(try Fixture.json(Machine.list(Machine.item()))))
+    func aNewGuestIsReportedOnce(answers: Bool) throws {
+        var cluster = try VM.cluster()
+        cluster.held = [VM.interfaces]
+        let list = try #require(ResourceList(try Fixture.json(VM.list(VM.item()))))
         cluster.collector.begin(.full, list: list, known: [:], now: cluster.now)
         cluster.run()
         func reports() -> [GuestReport] {
@@ -448,19 +448,19 @@ import Testing
 
     /// With 10,000 guests there is always one that is being asked because its interval is over.
     @Test func aChangeWaitsForNoGuestThatIsAskedInTurn() throws {
-        var cluster = try Machine.cluster()
+        var cluster = try VM.cluster()
         _ = try cluster.collect(.full, list: Self.list)
         cluster.now += .seconds(400)
-        cluster.held = [Machine.interfaces, Machine.config]
-        func look(_ list: String) throws {
+        cluster.held = [VM.interfaces, VM.config]
+        func poll(_ list: String) throws {
             let list = try #require(ResourceList(try Fixture.json(list)))
             cluster.collector.begin(.changes, list: list, known: [:], now: cluster.now)
             cluster.run()
         }
-        try look(Self.list)
+        try poll(Self.list)
         #expect(cluster.waiting.count == 1)
         #expect(cluster.collector.isDone)
-        try look(Machine.list(Machine.item(more: #", "tags": "a""#)))
+        try poll(VM.list(VM.item(more: #", "tags": "a""#)))
         #expect(!cluster.collector.isDone)
         cluster.release()
         #expect(cluster.collector.isDone)

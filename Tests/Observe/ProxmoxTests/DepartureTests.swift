@@ -7,40 +7,40 @@ import Testing
 
 /// Missing guests: when they are gone, and when they are only not seen.
 @Suite struct DepartureTests {
-    private static let list = Machine.list(Machine.item())
-    private static let known = [Machine.id: Machine.place]
+    private static let list = VM.list(VM.item())
+    private static let known = [VM.id: VM.place]
 
     private static func missing() -> ProxmoxError {
-        .missing(call: Machine.config, message: "does not exist")
+        .missing(call: VM.config, message: "does not exist")
     }
 
     @Test func aGuestIsGoneWhenItsNodeSaysSo() throws {
-        var cluster = try Machine.cluster()
+        var cluster = try VM.cluster()
         _ = try cluster.collect(.full, list: Self.list)
-        cluster.fail(Machine.config, Self.missing())
+        cluster.fail(VM.config, Self.missing())
         let collection = try cluster.collect(.full, list: "[]", known: Self.known)
-        #expect(collection.gone == [Machine.id])
+        #expect(collection.gone == [VM.id])
         #expect(collection.problems == [])
         #expect(try cluster.collect(.full, list: "[]").gone == [])
     }
 
     @Test func aHostOnItsOwnCanProveIt() throws {
-        var cluster = try Machine.cluster()
-        cluster.fail(Machine.config, Self.missing())
+        var cluster = try VM.cluster()
+        cluster.fail(VM.config, Self.missing())
         try cluster.answer("/cluster/status", fixture: "cluster_status_standalone")
         let collection = try cluster.collect(.full, list: "[]", known: Self.known)
-        #expect(collection.gone == [Machine.id])
+        #expect(collection.gone == [VM.id])
     }
 
-    @Test func aQuickLookProvesNothing() throws {
-        var cluster = try Machine.cluster()
-        cluster.fail(Machine.config, Self.missing())
+    @Test func aQuickPollProvesNothing() throws {
+        var cluster = try VM.cluster()
+        cluster.fail(VM.config, Self.missing())
         #expect(try cluster.collect(.changes, list: "[]", known: Self.known).gone == [])
     }
 
     /// This leads to one full collection, which shows whether the guest is gone.
-    @Test func aQuickLookTellsThatAGuestVanished() throws {
-        var cluster = try Machine.cluster()
+    @Test func aQuickPollReportsThatAGuestVanished() throws {
+        var cluster = try VM.cluster()
         _ = try cluster.collect(.full, list: Self.list)
         #expect(try !cluster.collect(.changes, list: Self.list, known: Self.known).missesGuests)
         #expect(try cluster.collect(.changes, list: "[]", known: Self.known).missesGuests)
@@ -48,19 +48,19 @@ import Testing
     }
 
     @Test func nobodyIsGoneWithoutQuorum() throws {
-        var cluster = try Machine.cluster()
-        cluster.fail(Machine.config, Self.missing())
+        var cluster = try VM.cluster()
+        cluster.fail(VM.config, Self.missing())
         try cluster.status(["pve1": true], quorate: false)
         let collection = try cluster.collect(.full, list: "[]", known: Self.known)
         #expect(collection.gone == [])
         #expect(collection.problems.contains { $0.message.contains("no quorum") })
-        #expect(!cluster.asked.contains(Machine.config))
+        #expect(!cluster.asked.contains(VM.config))
     }
 
     @Test(arguments: [["pve1": false, "pve2": true], ["pve2": true, "pve3": true]])
     func nobodyIsGoneFromANodeThatIsNotThere(nodes: [String: Bool]) throws {
-        var cluster = try Machine.cluster()
-        cluster.fail(Machine.config, Self.missing())
+        var cluster = try VM.cluster()
+        cluster.fail(VM.config, Self.missing())
         try cluster.status(nodes)
         let collection = try cluster.collect(.full, list: "[]", known: Self.known)
         #expect(collection.gone == [])
@@ -68,9 +68,9 @@ import Testing
     }
 
     @Test func nobodyIsGoneAfterAPrivilegeWasLost() throws {
-        var cluster = try Machine.cluster()
+        var cluster = try VM.cluster()
         _ = try cluster.collect(.full, list: Self.list)
-        cluster.fail(Machine.config, Self.missing())
+        cluster.fail(VM.config, Self.missing())
         try cluster.answer("/access/permissions", #"{"/": {"Sys.Audit": 1}}"#)
         let collection = try cluster.collect(.full, list: "[]", known: Self.known)
         #expect(collection.gone == [])
@@ -79,7 +79,7 @@ import Testing
 
     /// Proxmox deletes a guest's ACL and its place in the pool together with the guest.
     @Test func aGuestIsGoneWithThePrivilegesOnIt() throws {
-        var cluster = try Machine.cluster()
+        var cluster = try VM.cluster()
         try cluster.answer(
             "/access/permissions",
             """
@@ -88,17 +88,17 @@ import Testing
         _ = try cluster.collect(.full, list: Self.list)
         try cluster.answer("/access/permissions", #"{"/": {"Sys.Audit": 1}}"#)
         let refusal = "Permission check failed (/vms/100, VM.Audit)"
-        cluster.fail(Machine.config, .forbidden(call: Machine.config, message: refusal))
+        cluster.fail(VM.config, .forbidden(call: VM.config, message: refusal))
         try cluster.answer("/cluster/nextid?vmid=100", #""100""#)
         let collection = try cluster.collect(.full, list: "[]", known: Self.known)
-        #expect(collection.gone == [Machine.id])
+        #expect(collection.gone == [VM.id])
         #expect(collection.problems == [])
     }
 
     @Test func aGuestThatIsOnlyHiddenFromTheTokenStays() throws {
-        var cluster = try Machine.cluster()
-        let forbidden = ProxmoxError.forbidden(call: Machine.config, message: "no")
-        cluster.fail(Machine.config, forbidden)
+        var cluster = try VM.cluster()
+        let forbidden = ProxmoxError.forbidden(call: VM.config, message: "no")
+        cluster.fail(VM.config, forbidden)
         let path = "/cluster/nextid?vmid=100"
         let message = "Parameter verification failed.; vmid: VM 100 already exists"
         cluster.fail(path, .refused(call: path, status: 400, message: message))
@@ -114,25 +114,25 @@ import Testing
 
     /// A storage or zone that was removed takes its ACL along, and hides no guest.
     @Test func aPrivilegeThatShowsNoGuestsMayBeLost() throws {
-        var cluster = try Machine.cluster()
+        var cluster = try VM.cluster()
         let before = #"{"/": {"VM.Audit": 1}, "/storage/nfs": {"Datastore.Audit": 1}}"#
         try cluster.answer("/access/permissions", before)
         _ = try cluster.collect(.full, list: Self.list)
         try cluster.answer("/access/permissions", #"{"/": {"VM.Audit": 1}}"#)
-        cluster.fail(Machine.config, Self.missing())
+        cluster.fail(VM.config, Self.missing())
         let collection = try cluster.collect(.full, list: "[]", known: Self.known)
-        #expect(collection.gone == [Machine.id])
+        #expect(collection.gone == [VM.id])
         #expect(collection.problems == [])
     }
 
-    @Test(arguments: ["/access/permissions", "/cluster/status", Machine.config])
+    @Test(arguments: ["/access/permissions", "/cluster/status", VM.config])
     func nobodyIsGoneWhenAProofCannotBeHad(path: String) throws {
         let refused = ProxmoxError.refused(call: path, status: 500, message: "no")
         let forbidden = ProxmoxError.forbidden(call: path, message: "no")
         let late = ProxmoxError.timedOut(call: path, after: .seconds(1))
         for error in [refused, forbidden, late, .nodeUnreachable(node: "pve1", message: "595")] {
-            var cluster = try Machine.cluster()
-            cluster.fail(Machine.config, Self.missing())
+            var cluster = try VM.cluster()
+            cluster.fail(VM.config, Self.missing())
             cluster.fail(path, error)
             let collection = try cluster.collect(.full, list: "[]", known: Self.known)
             #expect(collection.gone == [])
@@ -141,8 +141,8 @@ import Testing
     }
 
     @Test func nobodyIsGoneFromAListThatIsIncomplete() throws {
-        var cluster = try Machine.cluster()
-        cluster.fail(Machine.config, Self.missing())
+        var cluster = try VM.cluster()
+        cluster.fail(VM.config, Self.missing())
         let list = #"[{"type": "qemu", "vmid": "?"}]"#
         let collection = try cluster.collect(.full, list: list, known: Self.known)
         #expect(collection.gone == [])
@@ -150,23 +150,23 @@ import Testing
     }
 
     @Test func aGuestThatMovedIsNotGone() throws {
-        var cluster = try Machine.cluster()
+        var cluster = try VM.cluster()
         _ = try cluster.collect(.full, list: Self.list)
         let target = "/nodes/pve2/qemu/100"
-        try cluster.answer(target + "/config?current=1", Machine.configuration())
-        try cluster.answer(target + "/agent/network-get-interfaces", Machine.seen)
-        cluster.fail(Machine.config, Self.missing())
-        let moved = Machine.list(Machine.item(node: "pve2"))
+        try cluster.answer(target + "/config?current=1", VM.configuration())
+        try cluster.answer(target + "/agent/network-get-interfaces", VM.seen)
+        cluster.fail(VM.config, Self.missing())
+        let moved = VM.list(VM.item(node: "pve2"))
         let collection = try cluster.collect(.full, list: moved, known: Self.known)
         #expect(collection.gone == [])
         #expect(collection.reports.map(\.guest.node) == ["pve2"])
         #expect(collection.reports.first?.addresses == .observed)
-        #expect(!cluster.asked.contains(Machine.config))
+        #expect(!cluster.asked.contains(VM.config))
     }
 
     @Test func aGuestThatEndsUnderOurEyesIsNoProblem() throws {
-        var cluster = try Machine.cluster()
-        cluster.fail(Machine.config, Self.missing())
+        var cluster = try VM.cluster()
+        cluster.fail(VM.config, Self.missing())
         let collection = try cluster.collect(.full, list: Self.list, known: Self.known)
         #expect(collection.gone == [])
         #expect(collection.reports == [])
@@ -204,22 +204,22 @@ import Testing
 
 /// Failures of nodes and hosts, and refused tokens.
 @Suite struct FailureTests {
-    private static let list = Machine.list(Machine.item())
+    private static let list = VM.list(VM.item())
 
     private static func pair() throws -> (SimulatedCluster, list: String) {
-        var cluster = try Machine.cluster()
+        var cluster = try VM.cluster()
         let paths = (101..<110).map { "/nodes/pve1/qemu/\($0)/config?current=1" }
         for path in paths { try cluster.answer(path, #"{"digest": "1"}"#) }
-        let items = (100..<110).map { Machine.item(vmid: $0) }
+        let items = (100..<110).map { VM.item(vmid: $0) }
         return (cluster, "[\(items.joined(separator: ","))]")
     }
 
     @Test func aSilentNodesGuestsAreUnknownAndKeepTheirConfiguration() throws {
-        var cluster = try Machine.cluster()
+        var cluster = try VM.cluster()
         _ = try cluster.collect(.full, list: Self.list)
         let silent = ProxmoxError.nodeUnreachable(node: "pve1", message: "595 No route to host")
-        cluster.fail(Machine.config, silent)
-        let list = Machine.list(Machine.item("unknown", uptime: 0))
+        cluster.fail(VM.config, silent)
+        let list = VM.list(VM.item("unknown", uptime: 0))
         let collection = try cluster.collect(.changes, list: list)
         let report = try #require(collection.reports.first)
         #expect(report.guest.runState == .unknown)
@@ -246,16 +246,16 @@ import Testing
     }
 
     @Test func aNodeThatAnswersAgainIsKnownAgain() throws {
-        var cluster = try Machine.cluster()
+        var cluster = try VM.cluster()
         _ = try cluster.collect(.full, list: Self.list)
         let silent = ProxmoxError.nodeUnreachable(node: "pve1", message: "595")
         cluster.fail("/nodes/pve1/network", silent)
-        cluster.fail(Machine.config, silent)
+        cluster.fail(VM.config, silent)
         cluster.now += .seconds(30)
         let gone = try cluster.collect(.full, list: Self.list)
         #expect(gone.reports.first?.guest.runState == .unknown)
         try cluster.answer("/nodes/pve1/network", "[]")
-        try cluster.answer(Machine.config, Machine.configuration())
+        try cluster.answer(VM.config, VM.configuration())
         cluster.now += .seconds(30)
         let back = try cluster.collect(.full, list: Self.list)
         #expect(back.reports.first?.guest.runState == .running)
@@ -264,10 +264,10 @@ import Testing
     }
 
     @Test func aSilentNodeIsNoProblemOnceItIsAnothersOrHasLeft() throws {
-        var cluster = try Machine.cluster()
+        var cluster = try VM.cluster()
         let silent = ProxmoxError.nodeUnreachable(node: "pve1", message: "595")
         cluster.fail("/nodes/pve1/network", silent)
-        cluster.fail(Machine.config, silent)
+        cluster.fail(VM.config, silent)
         let first = try cluster.collect(.full, list: Self.list)
         #expect(first.problems.map(\.subject) == [.host("pve1")])
         #expect(try cluster.collect(.full, in: .only(["pve2"]), list: "[]").problems == [])
@@ -303,16 +303,16 @@ import Testing
     }
 
     @Test func aNodeThatRefusesTheTokenIsThatNodesProblem() throws {
-        var cluster = try Machine.cluster()
+        var cluster = try VM.cluster()
         for vmid in 200..<230 {
             cluster.fail(
                 "/nodes/pve2/qemu/\(vmid)/config?current=1",
                 .refusedByNode(node: "pve2", token: "t"))
         }
-        let items = [Machine.item()] + (200..<230).map { Machine.item(node: "pve2", vmid: $0) }
+        let items = [VM.item()] + (200..<230).map { VM.item(node: "pve2", vmid: $0) }
         let list = "[\(items.joined(separator: ","))]"
         let collection = try cluster.collect(.changes, list: list)
-        #expect(collection.reports.map(\.guest.id) == [Machine.id])
+        #expect(collection.reports.map(\.guest.id) == [VM.id])
         #expect(collection.problems.contains { $0.subject == .host("pve2") })
         #expect(cluster.asked.filter { $0.contains("pve2") }.count < 10)
         #expect(!collection.problems.contains { $0.subject == .api })
@@ -328,8 +328,8 @@ import Testing
             }
         }
         let items =
-            (100..<105).map { Machine.item(vmid: $0) }
-            + (200..<205).map { Machine.item(node: "pve2", vmid: $0) }
+            (100..<105).map { VM.item(vmid: $0) }
+            + (200..<205).map { VM.item(node: "pve2", vmid: $0) }
         let collection = try cluster.collect(
             .changes, list: "[\(items.joined(separator: ","))]")
         let revoked = ProxmoxError.tokenRefused(token: "t")
@@ -362,10 +362,10 @@ import Testing
     }
 
     @Test func noAnswerOfAnAgentKeepsTheHostName() throws {
-        var cluster = try Machine.cluster()
+        var cluster = try VM.cluster()
         _ = try cluster.collect(.full, list: Self.list)
         cluster.fail(
-            Machine.interfaces, .timedOut(call: Machine.interfaces, after: .seconds(15)))
+            VM.interfaces, .timedOut(call: VM.interfaces, after: .seconds(15)))
         cluster.now += .seconds(400)
         let collection = try cluster.collect(.changes, list: Self.list)
         #expect(collection.reports.first?.guest.hostName == "web1.example.com")

@@ -19,12 +19,12 @@ import Testing
         ListDigest(body).flatMap { ResourceList(document: body, $0) }
     }
 
-    private static let one = body(Machine.item(more: #", "name": "web1", "cpu": 0.25"#))
+    private static let one = body(VM.item(more: #", "name": "web1", "cpu": 0.25"#))
 
     @Test(arguments: [
-        body(Machine.item(more: #", "name": "web1", "cpu": 0.5, "netin": 4, "mem": 7"#)),
-        body(Machine.item(uptime: 200, more: #", "name": "web1""#)),
-        body(Machine.item(more: #", "name": "web1", "more": {"name": ["]", "\"", 1]}"#)),
+        body(VM.item(more: #", "name": "web1", "cpu": 0.5, "netin": 4, "mem": 7"#)),
+        body(VM.item(uptime: 200, more: #", "name": "web1""#)),
+        body(VM.item(more: #", "name": "web1", "more": {"name": ["]", "\"", 1]}"#)),
         Array(#" {"success": 1, "data":\#n[ {"name" : "web1", "#.utf8)
             + Array(#""vmid":100,"type":"qemu","node":"pve1","uptime":"1","#.utf8)
             + Array(#""status":"running"}]} "#.utf8),
@@ -35,15 +35,15 @@ import Testing
     }
 
     @Test(arguments: [
-        Machine.item("stopped"), Machine.item(node: "pve2"), Machine.item(vmid: 101),
-        Machine.item().replacing("qemu", with: "lxc"), Machine.item(more: #", "name": "web""#),
-        Machine.item(more: #", "tags": "a""#), Machine.item(more: #", "lock": "backup""#),
-        Machine.item(more: #", "template": 1"#), Machine.item(more: #", "pool": "p""#),
-        Machine.item(more: #", "maxcpu": 9"#), Machine.item(more: #", "maxmem": 9"#),
-        Machine.item(more: #", "maxdisk": 9"#),
+        VM.item("stopped"), VM.item(node: "pve2"), VM.item(vmid: 101),
+        VM.item().replacing("qemu", with: "lxc"), VM.item(more: #", "name": "web""#),
+        VM.item(more: #", "tags": "a""#), VM.item(more: #", "lock": "backup""#),
+        VM.item(more: #", "template": 1"#), VM.item(more: #", "pool": "p""#),
+        VM.item(more: #", "maxcpu": 9"#), VM.item(more: #", "maxmem": 9"#),
+        VM.item(more: #", "maxdisk": 9"#),
     ])
     func everythingThatIsReadMakesADifference(item: String) throws {
-        let plain = Self.body(Machine.item())
+        let plain = Self.body(VM.item())
         let other = Self.body(item)
         let value = try #require(Self.value(plain))
         #expect(value != Self.value(other))
@@ -52,53 +52,53 @@ import Testing
     }
 
     @Test func theOrderOfGuestsMakesNoDifferenceAndTheirNumberDoes() throws {
-        let (first, second) = (Machine.item(vmid: 100), Machine.item(vmid: 101))
+        let (first, second) = (VM.item(vmid: 100), VM.item(vmid: 101))
         let both = try #require(Self.value(Self.body(first, second)))
         #expect(both == Self.value(Self.body(second, first)))
         #expect(both != Self.value(Self.body(first)))
         #expect(both != Self.value(Self.body(first, second, second)))
         let swapped = Self.body(
-            Machine.item(vmid: 100, more: #", "name": "a""#),
-            Machine.item(vmid: 101, more: #", "name": "b""#))
+            VM.item(vmid: 100, more: #", "name": "a""#),
+            VM.item(vmid: 101, more: #", "name": "b""#))
         let crossed = Self.body(
-            Machine.item(vmid: 100, more: #", "name": "b""#),
-            Machine.item(vmid: 101, more: #", "name": "a""#))
+            VM.item(vmid: 100, more: #", "name": "b""#),
+            VM.item(vmid: 101, more: #", "name": "a""#))
         #expect(Self.value(swapped) != Self.value(crossed))
     }
 
     @Test func uptimesStandBesideTheDigest() throws {
-        let item = Machine.item(vmid: 7_000, uptime: 200)
-        let digest = try #require(ListDigest(Self.body(item, Machine.item(vmid: 101))))
+        let item = VM.item(vmid: 7_000, uptime: 200)
+        let digest = try #require(ListDigest(Self.body(item, VM.item(vmid: 101))))
         #expect(digest.items.map(\.vmid) == [7_000, 101])
         #expect(digest.items.map(\.uptimeSeconds) == [200, 100])
     }
 
     @Test func eachNodeHasADigestOfItsOwn() throws {
-        let (mine, other) = (Machine.item(), Machine.item(node: "pve2", vmid: 101))
+        let (mine, other) = (VM.item(), VM.item(node: "pve2", vmid: 101))
         let before = try #require(ListDigest(Self.body(mine, other)))
         let after = try #require(
-            ListDigest(Self.body(mine, Machine.item("stopped", node: "pve2", vmid: 101))))
+            ListDigest(Self.body(mine, VM.item("stopped", node: "pve2", vmid: 101))))
         #expect(before.nodes.map(\.name) == ["pve1", "pve2"])
         #expect(before.value(in: .only(["pve1"])) == after.value(in: .only(["pve1"])))
         #expect(before.value(in: .only(["pve2"])) != after.value(in: .only(["pve2"])))
     }
 
-    @Test func aNodeIsToldOfChangesAndRestartsOfItsGuests() throws {
+    @Test func aNodeIsNotifiedOfChangesAndRestartsOfItsGuests() throws {
         var lists = GuestLists()
         let first = lists.follow(
             try #require(
-                ListDigest(Self.body(Machine.item(), Machine.item(node: "pve2", vmid: 101))))
+                ListDigest(Self.body(VM.item(), VM.item(node: "pve2", vmid: 101))))
         )
         let same = lists.follow(
             try #require(
                 ListDigest(
-                    Self.body(Machine.item(uptime: 102), Machine.item(node: "pve2", vmid: 101)))))
+                    Self.body(VM.item(uptime: 102), VM.item(node: "pve2", vmid: 101)))))
         #expect(first.count == 2)
         #expect(first == same)
         let restarted = lists.follow(
             try #require(
                 ListDigest(
-                    Self.body(Machine.item(uptime: 2), Machine.item(node: "pve2", vmid: 101)))))
+                    Self.body(VM.item(uptime: 2), VM.item(node: "pve2", vmid: 101)))))
         #expect(restarted["pve1"] != same["pve1"])
         #expect(restarted["pve2"] == same["pve2"])
     }
@@ -133,7 +133,7 @@ import Testing
         #expect(parts.isComplete == whole.isComplete)
         #expect(!whole.entries.isEmpty)
         // The scan skips values that are no JSON without noticing.
-        let wrong = Self.body(Machine.item(more: #", "cpu": 1.2.3"#))
+        let wrong = Self.body(VM.item(more: #", "cpu": 1.2.3"#))
         #expect(ListDigest(wrong) != nil)
         #expect(Self.list(wrong) == nil)
     }
@@ -147,15 +147,15 @@ import Testing
 
     /// A cluster after a full collection, with the digest of its list.
     private static func collected(_ list: String) throws -> SimulatedCluster {
-        var cluster = try Machine.cluster()
+        var cluster = try VM.cluster()
         _ = try cluster.collect(.full, list: list, digest: digest(list))
         cluster.now += .seconds(2)
         return cluster
     }
 
     @Test func nothingIsAskedAndNothingReported() throws {
-        var cluster = try Self.collected(Machine.list(Machine.item()))
-        let digest = try Self.digest(Machine.list(Machine.item(uptime: 102)))
+        var cluster = try Self.collected(VM.list(VM.item()))
+        let digest = try Self.digest(VM.list(VM.item(uptime: 102)))
         let answer = cluster.resume(digest)
         let collection = try #require(answer)
         #expect(cluster.asked == [])
@@ -164,23 +164,23 @@ import Testing
     }
 
     @Test func anotherListHasToBeRead() throws {
-        var cluster = try Self.collected(Machine.list(Machine.item()))
-        let other = try Self.digest(Machine.list(Machine.item("stopped")))
+        var cluster = try Self.collected(VM.list(VM.item()))
+        let other = try Self.digest(VM.list(VM.item("stopped")))
         let different = cluster.resume(other)
         #expect(different == nil)
-        let same = try Self.digest(Machine.list(Machine.item()))
+        let same = try Self.digest(VM.list(VM.item()))
         let narrower = cluster.resume(same, in: .only(["pve1"]))
         #expect(narrower == nil)
         let equal = cluster.resume(same)
         #expect(equal != nil)
         // Since then a list without digest was read.
-        _ = try cluster.collect(.changes, list: Machine.list(Machine.item()))
+        _ = try cluster.collect(.changes, list: VM.list(VM.item()))
         let afterwards = cluster.resume(same)
         #expect(afterwards == nil)
     }
 
     @Test func aListWithStrangeItemsHasToBeReadEachTime() throws {
-        let list = Machine.list(Machine.item(), #"{"type": "qemu", "vmid": 5, "node": "pve1"}"#)
+        let list = VM.list(VM.item(), #"{"type": "qemu", "vmid": 5, "node": "pve1"}"#)
         var cluster = try Self.collected(list)
         let strange = try cluster.resume(Self.digest(list))
         #expect(strange == nil)
@@ -188,56 +188,56 @@ import Testing
 
     /// The guest's uptime was 2 s when its list was read, and 5,000 s shortly before the restart.
     @Test func aRestartIsSeenByTheUptime() throws {
-        var cluster = try Self.collected(Machine.list(Machine.item(uptime: 2)))
-        let late = try Self.digest(Machine.list(Machine.item(uptime: 5_000)))
+        var cluster = try Self.collected(VM.list(VM.item(uptime: 2)))
+        let late = try Self.digest(VM.list(VM.item(uptime: 5_000)))
         let later = cluster.resume(late)
         #expect(later != nil)
-        let restarted = Machine.list(Machine.item(uptime: 9))
+        let restarted = VM.list(VM.item(uptime: 9))
         let anew = try cluster.resume(Self.digest(restarted))
         #expect(anew == nil)
         _ = try cluster.collect(
             .changes, list: restarted, digest: try Self.digest(restarted))
-        #expect(cluster.asked == [Machine.config, Machine.interfaces, Machine.hostName])
+        #expect(cluster.asked == [VM.config, VM.interfaces, VM.hostName])
     }
 
     @Test func onlyWhatChangedIsRead() throws {
-        var cluster = try Machine.cluster()
+        var cluster = try VM.cluster()
         let list = try cluster.stopped(100..<150)
-        #expect(try cluster.look(list).read == 50)
-        #expect(try cluster.look(list).read == 0)
+        #expect(try cluster.poll(list).read == 50)
+        #expect(try cluster.poll(list).read == 0)
         let changed = list.replacing(
-            Machine.item("stopped", vmid: 120),
-            with: Machine.item("stopped", vmid: 120, more: #", "tags": "a""#))
-        let look = try cluster.look(changed)
-        #expect(look.read == 1)
-        #expect(look.collection.reports.map(\.guest.id.vmid) == [120])
+            VM.item("stopped", vmid: 120),
+            with: VM.item("stopped", vmid: 120, more: #", "tags": "a""#))
+        let poll = try cluster.poll(changed)
+        #expect(poll.read == 1)
+        #expect(poll.collection.reports.map(\.guest.id.vmid) == [120])
         #expect(cluster.asked == ["/nodes/pve1/qemu/120/config?current=1"])
         // Guests that are no longer listed are not read.
-        let fewer = try cluster.look(try cluster.stopped(100..<110))
+        let fewer = try cluster.poll(try cluster.stopped(100..<110))
         #expect(fewer.read == 0)
         #expect(cluster.collector.guests.count == 10)
     }
 
-    @Test func aLookThatIsDueIsTaken() throws {
-        let list = Machine.list(Machine.item())
+    @Test func aPollThatIsDueIsMade() throws {
+        let list = VM.list(VM.item())
         var cluster = try Self.collected(list)
         cluster.now += .seconds(600)
         let answer = try cluster.resume(Self.digest(list))
         let collection = try #require(answer)
-        #expect(cluster.asked == [Machine.interfaces, Machine.hostName])
+        #expect(cluster.asked == [VM.interfaces, VM.hostName])
         #expect(collection.reports.count == 1)
     }
 
     @Test func aConfigurationThatIsMissingIsAskedForAgain() throws {
-        let list = Machine.list(Machine.item())
-        var cluster = try Machine.cluster()
-        let timeOut = ProxmoxError.forbidden(call: Machine.config, message: "not now")
-        cluster.fail(Machine.config, timeOut)
+        let list = VM.list(VM.item())
+        var cluster = try VM.cluster()
+        let timeOut = ProxmoxError.forbidden(call: VM.config, message: "not now")
+        cluster.fail(VM.config, timeOut)
         _ = try cluster.collect(.full, list: list, digest: try Self.digest(list))
-        try cluster.answer(Machine.config, Machine.configuration())
+        try cluster.answer(VM.config, VM.configuration())
         let answer = try cluster.resume(Self.digest(list))
         let collection = try #require(answer)
-        #expect(cluster.asked == [Machine.config, Machine.interfaces, Machine.hostName])
+        #expect(cluster.asked == [VM.config, VM.interfaces, VM.hostName])
         #expect(collection.reports.first?.addresses == .observed)
     }
 }

@@ -30,7 +30,7 @@ import Testing
         ("ip=10.0.5.10/24,ip6=auto,gw6=fe80::1", []), ("ip=10.0.5.10", []),
         ("ip=10.0.5.10/24,ip6=2001:db8::5", []), ("", []), ("ip=2001:db8::5/64", []),
     ])
-    func cloudInitIsAWishThatMustBeWellFormed(value: String, expected: [String]) throws {
+    func cloudInitIsARequestThatMustBeWellFormed(value: String, expected: [String]) throws {
         #expect(try Self.cloudInit(value) == expected)
     }
 
@@ -75,7 +75,7 @@ import Testing
                 == ["2001:db8::7/64 configured"])
     }
 
-    @Test func aMachinesInterfacesAreRead() throws {
+    @Test func aVMsInterfacesAreRead() throws {
         let fixture = try Fixture.data("qemu_100_config_current1")
         let configuration = try #require(GuestConfiguration(fixture, kind: .qemu))
         #expect(configuration.incarnation == "0b7f0f2a-6b5c-4e1c-9a67-0123456789ab")
@@ -87,7 +87,7 @@ import Testing
         #expect(configuration.interfaces.allSatisfy { $0.addresses.isEmpty })
     }
 
-    @Test func withoutUUIDTheCreationTimeTellsGuestsApart() throws {
+    @Test func withoutUUIDTheCreationTimeDistinguishesGuests() throws {
         let text = #"{"digest": "1", "meta": "creation-qemu=10.0.2,ctime=1750000000"}"#
         let configuration = GuestConfiguration(try Fixture.json(text), kind: .qemu)
         #expect(configuration?.incarnation == "1750000000")
@@ -126,7 +126,7 @@ import Testing
         "veth1a", "lo", "lo0",
         "vEthernet (Default Switch)", "tap0", "flannel.1", "zt0",
     ])
-    func anInnerNameCountsOnlyWithTheHardwareAddressOfANetN(name: String) {
+    func anInnerNameCountsOnlyWithTheMACAddressOfANetN(name: String) {
         let inner = [Self.seen(name, "02:42:00:00:00:01", "172.17.0.1/16")]
         #expect(AddressMatch.attach(inner, to: [net0], origin: .agent) == [net0])
         let own = [Self.seen(name, "bc:24:11:00:00:01", "10.0.0.5/24")]
@@ -146,11 +146,11 @@ import Testing
                 {"ip-address": "fd00::5", "prefix": -1}]}]}
             """#)
         let addresses = ["10.0.0.5/32", "fd00::5/64"].compactMap { InterfaceAddress($0) }
-        let card = ObservedInterface(name: "Ethernet", mac: nil, addresses: addresses)
-        #expect(Observation(agentAnswer: answer) == .interfaces([card]))
+        let nic = ObservedInterface(name: "Ethernet", mac: nil, addresses: addresses)
+        #expect(Observation(agentAnswer: answer) == .interfaces([nic]))
     }
 
-    @Test func aPassedThroughCardBecomesAnOtherCard() {
+    @Test func aPassedThroughNICBecomesAnOtherNIC() {
         let seen = [
             Self.seen("enp1s0", "3c:ec:ef:00:00:01", "10.0.0.5/24"),
             Self.seen("enp2s0", "3c:ec:ef:00:00:02", "fe80::1/64"),
@@ -162,9 +162,9 @@ import Testing
     @Test(arguments: [true: 2, false: 3])
     func temporaryAddressesOfWindowsAreLeftOut(isWindows: Bool, count: Int) {
         let addresses = ["2001:db8::a:b:c:d/64", "2001:db8::1:2:3:4/128", "2001:db8::100/128"]
-        let card = ObservedInterface(
+        let nic = ObservedInterface(
             name: "Ethernet", mac: nil, addresses: addresses.compactMap { InterfaceAddress($0) })
-        #expect([card].withoutTemporaryAddresses(isWindows: isWindows)[0].addresses.count == count)
+        #expect([nic].withoutTemporaryAddresses(isWindows: isWindows)[0].addresses.count == count)
     }
 
     @Test(arguments: [
@@ -197,7 +197,7 @@ import Testing
         ]
         let count = { (origin: GuestAddress.Origin) in
             AddressMatch.attach(seen, to: [bare, changed], origin: origin)
-                .filter { !$0.isOtherCard }.map(\.addresses.count)
+                .filter { !$0.isOtherNIC }.map(\.addresses.count)
         }
         #expect(count(.host) == [1, 1] && count(.agent) == [0, 0])
         // Two interfaces that changed their names inside keep their addresses.
@@ -213,7 +213,7 @@ import Testing
         let bridge = Self.seen("br0", "7e:11:22:33:44:55", "10.0.0.5/24", "fe80::1/64")
         let devices = { (seen: [ObservedInterface]) in
             AddressMatch.attach(seen, to: [self.net0, self.net1], origin: .agent)
-                .filter { !$0.isOtherCard }.map { $0.addresses.map(\.description) }
+                .filter { !$0.isOtherNIC }.map { $0.addresses.map(\.description) }
         }
         let first = Self.seen("ens18", "bc:24:11:00:00:01", "fe80::2/64")
         let second = Self.seen("ens19", "bc:24:11:00:00:02", "10.0.1.5/24")
@@ -252,13 +252,13 @@ import Testing
         #expect(single[0].addresses.count == 1)
     }
 
-    @Test func whatIsSeenReplacesTheSameWish() throws {
-        var wished = net0
-        wished.addresses = try ["10.0.0.1/24", "10.0.0.2/24"].map {
+    @Test func whatIsSeenReplacesTheSameRequestedAddress() throws {
+        var requested = net0
+        requested.addresses = try ["10.0.0.1/24", "10.0.0.2/24"].map {
             GuestAddress(try #require(InterfaceAddress($0)), origin: .cloudInit)
         }
         let seen = [Self.seen("eth0", "bc:24:11:00:00:01", "10.0.0.1/24", "10.0.0.1/24")]
-        let matched = AddressMatch.attach(seen, to: [wished], origin: .agent)
+        let matched = AddressMatch.attach(seen, to: [requested], origin: .agent)
         #expect(
             matched[0].addresses.map(\.description) == [
                 "10.0.0.1/24 agent", "10.0.0.2/24 cloudInit",
@@ -326,14 +326,14 @@ import Testing
                  {"iface": "vmbr4", "type": "bridge", "bridge_ports": "eno3.1 eno4.2"},
                  {"iface": "vmbr5", "type": "bridge", "bridge_ports": ""}]
                 """))
-        _ = topology.sdn.takeVNets(
+        _ = topology.sdn.updateVNets(
             try Fixture.json(
                 """
                 [{"vnet": "vnet1", "zone": "vlanz", "tag": 100},
                  {"vnet": "vnet2", "zone": "simplez"},
                  {"vnet": "vnet3", "zone": "evpnz", "tag": "200"}]
                 """))
-        _ = topology.sdn.takeZones(
+        _ = topology.sdn.updateZones(
             try Fixture.json(
                 """
                 [{"zone": "vlanz", "type": "vlan"}, {"zone": "simplez", "type": "simple"},
@@ -410,15 +410,15 @@ import Testing
         #expect(collection.hosts[0].addresses == [other], "it has another address now")
     }
 
-    @Test func zonesWithADNSPluginAreToldOf() throws {
+    @Test func zonesWithADNSPluginAreReported() throws {
         var sdn = SDN()
         #expect(sdn.publishing == nil)
-        _ = sdn.takeZones(.null)
+        _ = sdn.updateZones(.null)
         #expect(sdn.publishing == nil, "no answer is not the answer that there are none")
-        _ = sdn.takeZones(try Fixture.data("sdn_zones"))
+        _ = sdn.updateZones(try Fixture.data("sdn_zones"))
         let zone = try #require(DomainName("lab.example.com"))
         #expect(sdn.publishing == SDNPublishing(zones: [zone], hasReverse: true))
-        _ = sdn.takeZones(.array([]))
+        _ = sdn.updateZones(.array([]))
         #expect(sdn.publishing == SDNPublishing())
     }
 }

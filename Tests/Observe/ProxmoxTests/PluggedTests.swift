@@ -5,22 +5,22 @@ import Testing
 
 /// Changes of a guest that the host reports before the cluster's list does.
 @Suite struct PluggedTests {
-    private static let list = Machine.list(Machine.item())
+    private static let list = VM.list(VM.item())
 
     /// The new interface may get its address late, while other interfaces already have one.
     @Test func anInterfaceThatWasPluggedInIsLookedForAgainAndAgain() throws {
-        var cluster = try Machine.cluster()
+        var cluster = try VM.cluster()
         _ = try cluster.collect(.full, list: Self.list)
         cluster.collector.expectChanges(of: [100, 999], now: cluster.now)
         _ = try cluster.collect(.changes, list: Self.list)
-        #expect(cluster.asked.contains(Machine.config))
+        #expect(cluster.asked.contains(VM.config))
         var pauses: [Int] = []
         var pause = 0
         for _ in 0..<500 {
             pause += 1
             cluster.now += .seconds(1)
             _ = try cluster.collect(.changes, list: Self.list)
-            guard cluster.asked.contains(Machine.interfaces) else { continue }
+            guard cluster.asked.contains(VM.interfaces) else { continue }
             pauses.append(pause)
             pause = 0
         }
@@ -50,16 +50,16 @@ import Testing
 
     /// A backup uses the guest agent itself, which serves one client at a time.
     @Test func theAgentOfALockedGuestIsLeftAlone() throws {
-        var cluster = try Machine.cluster()
+        var cluster = try VM.cluster()
         _ = try cluster.collect(.full, list: Self.list)
-        let locked = Machine.list(Machine.item(more: #", "lock": "backup""#))
+        let locked = VM.list(VM.item(more: #", "lock": "backup""#))
         cluster.now += .seconds(400)
         _ = try cluster.collect(.changes, list: locked)
         cluster.now += .seconds(29)
         _ = try cluster.collect(.changes, list: locked)
         #expect(cluster.asked == [])
         let collection = try cluster.collect(.changes, list: Self.list)
-        #expect(cluster.asked == [Machine.config, Machine.interfaces, Machine.hostName])
+        #expect(cluster.asked == [VM.config, VM.interfaces, VM.hostName])
         #expect(collection.reports.first?.addresses == .observed)
     }
 }

@@ -8,15 +8,15 @@ import Testing
 /// With an agent on each host, each agent reads the guests of its host. The leader also reads the
 /// hosts, and guests that no other agent reads.
 @Suite struct ScopeTests {
-    private static let list = Machine.list(
-        Machine.item(), Machine.item(node: "pve2", vmid: 200), Machine.item(node: "pve4", vmid: 400)
+    private static let list = VM.list(
+        VM.item(), VM.item(node: "pve2", vmid: 200), VM.item(node: "pve4", vmid: 400)
     )
     private static let other = GuestID(cluster: FakeCluster.id, vmid: 200, incarnation: "bbbb")
 
     @Test func onlyTheGuestsOfANodeAreAskedAndReported() throws {
-        var cluster = try Machine.cluster()
+        var cluster = try VM.cluster()
         let collection = try cluster.collect(.full, in: .only(["pve1"]), list: Self.list)
-        #expect(collection.reports.map(\.guest.id) == [Machine.id])
+        #expect(collection.reports.map(\.guest.id) == [VM.id])
         #expect(collection.hosts == [])
         #expect(cluster.asked.contains("/nodes/pve1/network"))
         #expect(!cluster.asked.contains { $0.contains("pve2") || $0.contains("pve4") })
@@ -24,8 +24,8 @@ import Testing
     }
 
     @Test func theOthersAreLeftToTheirNodes() throws {
-        var cluster = try Machine.cluster()
-        try cluster.answer("/nodes/pve4/qemu/400/config?current=1", Machine.configuration())
+        var cluster = try VM.cluster()
+        try cluster.answer("/nodes/pve4/qemu/400/config?current=1", VM.configuration())
         let collection = try cluster.collect(
             .full, in: .allBut(["pve1", "pve2"]), list: Self.list)
         #expect(collection.reports.map(\.guest.id.vmid) == [400])
@@ -33,37 +33,37 @@ import Testing
         #expect(!cluster.asked.contains { $0.contains("/qemu/100") || $0.contains("/qemu/200") })
     }
 
-    @Test func whoMovedAwayIsNoLongerLookedAtAndNotGone() throws {
-        var cluster = try Machine.cluster()
+    @Test func whoMovedAwayIsNoLongerPolledAndNotGone() throws {
+        var cluster = try VM.cluster()
         _ = try cluster.collect(.full, in: .only(["pve1"]), list: Self.list)
-        let moved = Machine.list(Machine.item(node: "pve2"))
+        let moved = VM.list(VM.item(node: "pve2"))
         let collection = try cluster.collect(
-            .full, in: .only(["pve1"]), list: moved, known: [Machine.id: Machine.place])
+            .full, in: .only(["pve1"]), list: moved, known: [VM.id: VM.place])
         #expect(collection.reports.isEmpty)
         #expect(collection.gone.isEmpty)
     }
 
     @Test(arguments: [CollectionScope.only(["pve1"]), .allBut(["pve2"])])
     func whoMovedAwayIsNotAskedForAtItsFormerNode(scope: CollectionScope) throws {
-        var cluster = try Machine.cluster()
-        #expect(try cluster.look(Self.list, in: scope).collection.reports.count == 1)
-        let moved = Machine.list(Machine.item(node: "pve2"), Machine.item(node: "pve2", vmid: 200))
+        var cluster = try VM.cluster()
+        #expect(try cluster.poll(Self.list, in: scope).collection.reports.count == 1)
+        let moved = VM.list(VM.item(node: "pve2"), VM.item(node: "pve2", vmid: 200))
         cluster.now += .seconds(3600)
-        let (collection, read) = try cluster.look(moved, in: scope)
+        let (collection, read) = try cluster.poll(moved, in: scope)
         #expect(cluster.asked == [] && collection.reports == [] && read == 1)
-        #expect(try cluster.look(Self.list, in: scope).collection.reports.count == 1)
+        #expect(try cluster.poll(Self.list, in: scope).collection.reports.count == 1)
     }
 
     @Test func whoIsMissingElsewhereIsForOthersToProve() throws {
-        var cluster = try Machine.cluster()
+        var cluster = try VM.cluster()
         let path = "/nodes/pve2/qemu/200/config?current=1"
         cluster.fail(path, .missing(call: path, message: "does not exist"))
         let known = [Self.other: GuestPlace(vmid: 200, kind: .qemu, node: "pve2")]
         let mine = try cluster.collect(
-            .full, in: .only(["pve1"]), list: Machine.list(Machine.item()), known: known)
+            .full, in: .only(["pve1"]), list: VM.list(VM.item()), known: known)
         #expect(mine.gone == [])
         let theirs = try cluster.collect(
-            .full, in: .only(["pve2"]), list: Machine.list(Machine.item()), known: known)
+            .full, in: .only(["pve2"]), list: VM.list(VM.item()), known: known)
         #expect(theirs.gone == [Self.other])
     }
 }

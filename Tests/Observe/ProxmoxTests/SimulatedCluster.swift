@@ -76,7 +76,7 @@ struct SimulatedCluster {
 
     /// A collection of changes as `ProxmoxSource` makes it, which reads only what is new in the
     /// list. Also returns how many guests that were.
-    mutating func look(_ list: String, in scope: CollectionScope = .cluster) throws -> (
+    mutating func poll(_ list: String, in scope: CollectionScope = .cluster) throws -> (
         collection: Collection, read: Int
     ) {
         let body = Array(#"{"data": \#(list)}"#.utf8)
@@ -98,7 +98,7 @@ struct SimulatedCluster {
         for vmid in vmids {
             try answer("/nodes/pve1/qemu/\(vmid)/config?current=1", #"{"digest": "1"}"#)
         }
-        return "[\(vmids.map { Machine.item("stopped", vmid: $0) }.joined(separator: ","))]"
+        return "[\(vmids.map { VM.item("stopped", vmid: $0) }.joined(separator: ","))]"
     }
 
     /// Answers everything that may be asked now.
@@ -131,7 +131,7 @@ struct SimulatedCluster {
 }
 
 /// One running virtual machine with agent, as the tests of schedule and failure know it.
-enum Machine {
+enum VM {
     static let path = "/nodes/pve1/qemu/100"
     static let config = path + "/config?current=1"
     static let interfaces = path + "/agent/network-get-interfaces"

@@ -77,7 +77,7 @@ import Testing
         #expect(report.guest.interfaces.count == 3)
     }
 
-    @Test func trap30ARevokedTokenIsToldOnceAfterThreeSeconds() async throws {
+    @Test func trap30ARevokedTokenIsReportedOnceAfterThreeSeconds() async throws {
         let server = try await Self.server()
         let source = try FakeCluster.source(server)
         _ = try await source.selfTest()

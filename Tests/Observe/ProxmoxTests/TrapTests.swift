@@ -16,8 +16,8 @@ import Testing
     }
 
     @Test func trap1ConfigurationsAreAskedWithoutPendingChanges() throws {
-        #expect(Call.configuration(Machine.place).path.hasSuffix("/config?current=1"))
-        #expect(Call.presence(Machine.place).path.hasSuffix("/config?current=1"))
+        #expect(Call.configuration(VM.place).path.hasSuffix("/config?current=1"))
+        #expect(Call.presence(VM.place).path.hasSuffix("/config?current=1"))
         let running = try Fixture.data("qemu_100_config_current1")
         let guest = try #require(GuestConfiguration(running, kind: .qemu))
         #expect(guest.virtualCPUs == 4)
@@ -64,9 +64,9 @@ import Testing
     }
 
     @Test func trap5NamesThatProxmoxMakesUpAreNoNames() throws {
-        var cluster = try Machine.cluster()
-        try cluster.answer(Machine.config, #"{"digest": "1", "net0": "virtio=BC:24:11:AA:BB:01"}"#)
-        let list = Machine.list(Machine.item("stopped", more: #", "name": "VM 100""#))
+        var cluster = try VM.cluster()
+        try cluster.answer(VM.config, #"{"digest": "1", "net0": "virtio=BC:24:11:AA:BB:01"}"#)
+        let list = VM.list(VM.item("stopped", more: #", "name": "VM 100""#))
         let guest = try #require(try cluster.collect(.full, list: list).reports.first?.guest)
         #expect(guest.name == nil)
         let container = try Self.configuration(#"{"digest": "1", "hostname": ""}"#, .lxc)
@@ -74,9 +74,9 @@ import Testing
     }
 
     @Test func trap6TwoGuestsMayHaveOneName() throws {
-        var cluster = try Machine.cluster()
-        try cluster.answer("/nodes/pve1/qemu/101/config?current=1", Machine.configuration())
-        let list = Machine.list(Machine.item("stopped"), Machine.item("stopped", vmid: 101))
+        var cluster = try VM.cluster()
+        try cluster.answer("/nodes/pve1/qemu/101/config?current=1", VM.configuration())
+        let list = VM.list(VM.item("stopped"), VM.item("stopped", vmid: 101))
         let reports = try cluster.collect(.full, list: list).reports
         #expect(reports.map(\.guest.id.vmid) == [100, 101])
         #expect(reports.map(\.guest.name) == ["web1", "web1"])
@@ -100,18 +100,18 @@ import Testing
     }
 
     @Test func trap9AGuestThatIsNotListedIsNotGone() throws {
-        var cluster = try Machine.cluster()
-        let known = [Machine.id: Machine.place]
+        var cluster = try VM.cluster()
+        let known = [VM.id: VM.place]
         let collection = try cluster.collect(.full, list: "[]", known: known)
         #expect(collection.gone == [])
-        #expect(cluster.asked.contains(Machine.config))
+        #expect(cluster.asked.contains(VM.config))
         #expect(collection.problems.map(\.subject) == [.guest(100)])
     }
 
     @Test(arguments: 595...599)
     func trap10ANodeThatCannotBeReachedIsUnknown(status: Int) throws {
         let response = response(status, reason: "No route to host")
-        let result = Answer.read(response, to: .configuration(Machine.place), token: "t")
+        let result = Answer.read(response, to: .configuration(VM.place), token: "t")
         let message = "\(status) No route to host"
         #expect(result == .failure(.nodeUnreachable(node: "pve1", message: message)))
         #expect(ProxmoxError.nodeUnreachable(node: "pve1", message: "").isTransient)
@@ -136,9 +136,9 @@ import Testing
     @Test func trap13DescriptionsMayEndInWhiteSpace() throws {
         let container = GuestConfiguration(try Fixture.data("lxc_200_config"), kind: .lxc)
         #expect(container?.comment == "ct one: dns\npipam: {\"hostname\":\"ct1\"}")
-        let machine = GuestConfiguration(try Fixture.data("qemu_100_config_current1"), kind: .qemu)
-        #expect(machine?.comment.hasPrefix(" # web1\n\n```toml\n") == true)
-        #expect(machine?.comment.hasSuffix("100% done, umlaut ü, colon: yes") == true)
+        let vm = GuestConfiguration(try Fixture.data("qemu_100_config_current1"), kind: .qemu)
+        #expect(vm?.comment.hasPrefix(" # web1\n\n```toml\n") == true)
+        #expect(vm?.comment.hasSuffix("100% done, umlaut ü, colon: yes") == true)
     }
 
     @Test func trap13DescriptionsAreBounded() throws {
@@ -151,9 +151,9 @@ import Testing
 
 extension TrapTests {
     @Test func trap16TemplatesAreReportedAsSuch() throws {
-        var cluster = try Machine.cluster()
-        try cluster.answer(Machine.config, #"{"digest": "1", "template": 1, "agent": "1"}"#)
-        let list = Machine.list(Machine.item("stopped", more: #", "template": 1"#))
+        var cluster = try VM.cluster()
+        try cluster.answer(VM.config, #"{"digest": "1", "template": 1, "agent": "1"}"#)
+        let list = VM.list(VM.item("stopped", more: #", "template": 1"#))
         let report = try #require(try cluster.collect(.full, list: list).reports.first)
         #expect(report.guest.isTemplate)
         #expect(report.addresses == .unknown(reason: "stopped"))
@@ -161,9 +161,9 @@ extension TrapTests {
 
     @Test(arguments: ["create", "clone", "destroyed", "rollback", "backup"])
     func trap17LocksAreReportedAsTheyAre(lock: String) throws {
-        var cluster = try Machine.cluster()
-        try cluster.answer(Machine.config, #"{"digest": "1", "lock": "\#(lock)"}"#)
-        let report = try cluster.collect(.full, list: Machine.list(Machine.item())).reports.first
+        var cluster = try VM.cluster()
+        try cluster.answer(VM.config, #"{"digest": "1", "lock": "\#(lock)"}"#)
+        let report = try cluster.collect(.full, list: VM.list(VM.item())).reports.first
         #expect(report?.guest.lock == lock)
         #expect(report?.guest.isInTransition == (lock != "backup"))
     }
@@ -230,8 +230,8 @@ extension TrapTests {
     @Test func trap29AnErrorsTextMayStandInTheStatusLineOnly() throws {
         let text = "Configuration file 'nodes/pve1/qemu-server/100.conf' does not exist"
         let result = Answer.read(
-            response(500, reason: text), to: .presence(Machine.place), token: "t")
-        let call = Call.presence(Machine.place).path
+            response(500, reason: text), to: .presence(VM.place), token: "t")
+        let call = Call.presence(VM.place).path
         #expect(result == .failure(.missing(call: call, message: text)))
     }
 
@@ -252,23 +252,23 @@ extension TrapTests {
     }
 
     @Test func trap32ANumberUsedAgainIsAnotherGuest() throws {
-        var cluster = try Machine.cluster()
+        var cluster = try VM.cluster()
         let earlier = GuestID(cluster: FakeCluster.id, vmid: 100, incarnation: "bbbb")
-        let known = [earlier: Machine.place]
+        let known = [earlier: VM.place]
         let collection = try cluster.collect(
-            .full, list: Machine.list(Machine.item()), known: known)
+            .full, list: VM.list(VM.item()), known: known)
         #expect(collection.gone == [earlier])
-        #expect(collection.reports.map(\.guest.id) == [Machine.id])
+        #expect(collection.reports.map(\.guest.id) == [VM.id])
     }
 
     @Test func trap32ANumberUsedAgainHasNothingOfTheFormerGuest() throws {
-        var cluster = try Machine.cluster()
-        let list = Machine.list(Machine.item())
+        var cluster = try VM.cluster()
+        let list = VM.list(VM.item())
         let former = try cluster.collect(.full, list: list).reports.first
         #expect(former?.guest.hostName == "web1.example.com")
         try cluster.answer(
-            Machine.config, #"{"digest": "2", "agent": "1", "smbios1": "uuid=BBBB"}"#)
-        let path = Machine.interfaces
+            VM.config, #"{"digest": "2", "agent": "1", "smbios1": "uuid=BBBB"}"#)
+        let path = VM.interfaces
         cluster.fail(path, .refused(call: path, status: 500, message: "agent is not running"))
         cluster.now += .seconds(30)
         let collection = try cluster.collect(.full, list: list)

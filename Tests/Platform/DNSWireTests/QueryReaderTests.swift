@@ -176,7 +176,7 @@ struct RFC6891Reading {
         expectFormatError(header([1, 0, 0, 1]) + question + opt(options))
     }
 
-    @Test func section6_1_3OtherVersionsAreTold() {
+    @Test func section6_1_3OtherVersionsAreReported() {
         let version1: [UInt8] = [0, 0, 41, 0x10, 0, 0, 1, 0, 0, 0, 0]
         guard
             case .reject(let query, .badVersion) = read(header([1, 0, 0, 1]) + question + version1)

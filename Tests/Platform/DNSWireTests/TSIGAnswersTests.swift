@@ -59,13 +59,13 @@ import Testing
     }
 
     /// Takes messages until one is refused. Returns whether the answer is complete and verified.
-    private static func take(
+    private static func verify(
         _ messages: [Message], _ answers: TSIGAnswers, atSeconds seconds: UInt64 = now
     ) -> Result<Bool, TSIGFailure> {
         var answers = answers
         for message in messages {
             do throws(TSIGFailure) {
-                try answers.take(
+                try answers.verify(
                     message.octets.span, signatureOffset: message.signatureOffset,
                     atSeconds: seconds)
             } catch {
@@ -80,33 +80,33 @@ import Testing
     @Test func everyMessageMayBeSigned() {
         var (answers, server) = Self.exchange()
         #expect(!answers.isComplete)
-        #expect(Self.take(server.messages(250) { _ in true }, answers) == .success(true))
+        #expect(Self.verify(server.messages(250) { _ in true }, answers) == .success(true))
         (answers, server) = Self.exchange()
-        #expect(Self.take(server.messages(1) { _ in true }, answers) == .success(true))
+        #expect(Self.verify(server.messages(1) { _ in true }, answers) == .success(true))
     }
 
     @Test(arguments: [2, 50, 100]) func someMayBeUnsigned(distance: Int) {
         var (answers, server) = Self.exchange()
         let count = 3 * distance + 1
         let messages = server.messages(count) { $0 % distance == 0 }
-        #expect(Self.take(messages, answers) == .success(true))
+        #expect(Self.verify(messages, answers) == .success(true))
         // A stream that is cut off counts as complete only if its last message is signed.
         for cut in 1..<messages.count {
             let isComplete = (cut - 1) % distance == 0
-            #expect(Self.take(Array(messages[..<cut]), answers) == .success(isComplete))
+            #expect(Self.verify(Array(messages[..<cut]), answers) == .success(isComplete))
         }
     }
 
     @Test func aHundredUnsignedAreTooMany() {
         var (answers, server) = Self.exchange()
         let messages = server.messages(102) { $0 == 0 || $0 == 101 }
-        #expect(Self.take(Array(messages[..<100]), answers) == .success(false))
-        #expect(Self.take(messages, answers) == .failure(.missing))
+        #expect(Self.verify(Array(messages[..<100]), answers) == .success(false))
+        #expect(Self.verify(messages, answers) == .failure(.missing))
     }
 
     @Test func theFirstIsSigned() {
         var (answers, server) = Self.exchange()
-        #expect(Self.take(server.messages(2) { $0 == 1 }, answers) == .failure(.missing))
+        #expect(Self.verify(server.messages(2) { $0 == 1 }, answers) == .failure(.missing))
     }
 
     @Test func everyOctetCounts() {
@@ -121,7 +121,7 @@ import Testing
                 // Names are equal in upper and lower case.
                 let isSame = isID || Self.isLetterOfName(place, of: messages[index])
                 #expect(
-                    (Self.take(changed, answers) == .success(true)) == isSame,
+                    (Self.verify(changed, answers) == .success(true)) == isSame,
                     "octet \(place) of message \(index)")
             }
         }
@@ -139,19 +139,19 @@ import Testing
     @Test func messagesStayInOrder() {
         var (answers, server) = Self.exchange()
         let messages = server.messages(9) { $0 % 3 == 0 || $0 == 8 }
-        #expect(Self.take(messages, answers) == .success(true))
+        #expect(Self.verify(messages, answers) == .success(true))
         for index in messages.indices {
             var dropped = messages
             dropped.remove(at: index)
             // A stream without its last message is valid so far, but not complete.
-            #expect(Self.take(dropped, answers) != .success(true), "without \(index)")
+            #expect(Self.verify(dropped, answers) != .success(true), "without \(index)")
             var doubled = messages
             doubled.insert(messages[index], at: index)
-            #expect(Self.take(doubled, answers) != .success(true), "twice \(index)")
+            #expect(Self.verify(doubled, answers) != .success(true), "twice \(index)")
             for other in index + 1..<messages.count {
                 var swapped = messages
                 swapped.swapAt(index, other)
-                #expect(Self.take(swapped, answers) != .success(true), "\(index) and \(other)")
+                #expect(Self.verify(swapped, answers) != .success(true), "\(index) and \(other)")
             }
         }
     }
@@ -161,7 +161,7 @@ import Testing
     @Test func anotherExchangeIsAnotherSignature() {
         let (answers, _) = Self.exchange()
         var server = Server(last: [UInt8](repeating: 1, count: 32))
-        #expect(Self.take(server.messages(1) { _ in true }, answers) == .failure(.wrong))
+        #expect(Self.verify(server.messages(1) { _ in true }, answers) == .failure(.wrong))
     }
 
     @Test func theKeyIsTheOneOfTheRequest() {
@@ -174,21 +174,21 @@ import Testing
         for (key, failure) in keys {
             var other = server
             other.key = key
-            #expect(Self.take(other.messages(1) { _ in true }, answers) == .failure(failure))
+            #expect(Self.verify(other.messages(1) { _ in true }, answers) == .failure(failure))
             // The same in the middle of a stream.
             var stream = server
             let first = stream.message(0, isSigned: true)
             stream.key = key
             let second = stream.message(1, isSigned: true)
-            #expect(Self.take([first, second], answers) == .failure(failure))
+            #expect(Self.verify([first, second], answers) == .failure(failure))
         }
     }
 
     @Test(arguments: TSIGAlgorithm.allCases) func allAlgorithmsHold(_ algorithm: TSIGAlgorithm) {
         let key = TSIGKey(name: Self.name, algorithm: algorithm, secret: [1, 2, 3])
         var (answers, server) = Self.exchange(key)
-        #expect(Self.take(server.messages(20) { $0 % 5 == 0 }, answers) == .success(false))
-        #expect(Self.take(server.messages(1) { _ in true }, answers) != .success(true))
+        #expect(Self.verify(server.messages(20) { $0 % 5 == 0 }, answers) == .success(false))
+        #expect(Self.verify(server.messages(1) { _ in true }, answers) != .success(true))
     }
 
     @Test(arguments: [16, 17, 18, 22, 5, 0xFFFF] as [UInt16])
@@ -196,7 +196,7 @@ import Testing
         var (answers, server) = Self.exchange()
         server.error = error
         let messages = server.messages(1) { _ in true }
-        #expect(Self.take(messages, answers) == .failure(.refused(error)))
+        #expect(Self.verify(messages, answers) == .failure(.refused(error)))
         // The error is also read from a record without a signature, as with BADKEY and BADSIG.
         var octets: [UInt8] = [0, 7, 0x80, 9, 0, 0, 0, 0, 0, 0, 0, 0]
         TSIGRecord(
@@ -204,7 +204,7 @@ import Testing
             fudgeSeconds: 300, code: [], originalID: 7, error: error, other: []
         ).append(to: &octets)
         let bare = Message(octets: octets, signatureOffset: Header.sizeOctets)
-        #expect(Self.take([bare], answers) == .failure(.refused(error)))
+        #expect(Self.verify([bare], answers) == .failure(.refused(error)))
     }
 
     @Test func clocksMayDifferByTheFudge() {
@@ -215,13 +215,13 @@ import Testing
             (Self.now + 301, false), (0, false), (UInt64.max, false),
         ] {
             let expected: Result<Bool, TSIGFailure> = isNear ? .success(true) : .failure(.tooLate)
-            #expect(Self.take(messages, answers, atSeconds: seconds) == expected)
+            #expect(Self.verify(messages, answers, atSeconds: seconds) == expected)
         }
         (answers, server) = Self.exchange()
         let first = server.message(0, isSigned: true)
         server.seconds += 301
         let late = server.message(1, isSigned: true)
-        #expect(Self.take([first, late], answers) == .failure(.tooLate))
+        #expect(Self.verify([first, late], answers) == .failure(.tooLate))
     }
 
     @Test func shortenedSignaturesAreWrong() {
@@ -238,7 +238,7 @@ import Testing
             let code = session.code(over: octets, record([]))
             record(Array(code[..<count])).append(to: &octets)
             let message = Message(octets: octets, signatureOffset: Header.sizeOctets)
-            #expect(Self.take([message], answers) == .failure(.wrong))
+            #expect(Self.verify([message], answers) == .failure(.wrong))
         }
     }
 
@@ -247,7 +247,7 @@ import Testing
         let octets: [UInt8] = [0, 7, 0x84, 0, 0, 0, 0, 0, 0, 0, 0, 1]
         for offset in [0, 5, 12, 13, 1_000] {
             let message = Message(octets: octets, signatureOffset: offset)
-            #expect(Self.take([message], answers) == .failure(.foreign))
+            #expect(Self.verify([message], answers) == .failure(.foreign))
         }
     }
 
@@ -276,13 +276,13 @@ import Testing
 
     @Test(arguments: signed) func whatOthersSignIsVerified(_ exchange: RecordedExchange) throws {
         let (answers, messages, seconds) = try Self.recorded(exchange)
-        #expect(Self.take(messages, answers, atSeconds: seconds) == .success(true))
-        #expect(Self.take(messages, answers, atSeconds: seconds + 1_000) == .failure(.tooLate))
+        #expect(Self.verify(messages, answers, atSeconds: seconds) == .success(true))
+        #expect(Self.verify(messages, answers, atSeconds: seconds + 1_000) == .failure(.tooLate))
         guard messages.count > 1 else { return }
         for index in messages.indices.dropLast() {
             var dropped = messages
             dropped.remove(at: index)
-            #expect(Self.take(dropped, answers, atSeconds: seconds) == .failure(.wrong))
+            #expect(Self.verify(dropped, answers, atSeconds: seconds) == .failure(.wrong))
         }
     }
 
@@ -293,7 +293,7 @@ import Testing
                 let message = try ServerMessage(octets.span)
                 let (answers, _) = Self.exchange()
                 let refusal = Message(octets: octets, signatureOffset: message.signatureOffset)
-                #expect(Self.take([refusal], answers) == .failure(.refused(error.rawValue)))
+                #expect(Self.verify([refusal], answers) == .failure(.refused(error.rawValue)))
             }
         }
     }

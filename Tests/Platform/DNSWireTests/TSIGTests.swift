@@ -201,8 +201,8 @@ import Testing
         }
         #expect(holds(answer, 1_003, client))
         #expect(!holds(answer, 1_303, client))
-        let stranger = TSIGSession(key: key)
-        #expect(!holds(answer, 1_003, stranger))
+        let foreign = TSIGSession(key: key)
+        #expect(!holds(answer, 1_003, foreign))
         for place in answer.indices where place > 1 {
             var changed = answer
             changed[place] ^= 0x55

@@ -119,8 +119,8 @@ import Testing
 extension HTTPClientTests {
     /// Returns when a request has reached the server.
     private func arrival(at server: TestServer) async throws {
-        let look = #"{"do": "requests"}"#
-        while try await server.command(look)["requests"]?.elements?.isEmpty ?? true {
+        let query = #"{"do": "requests"}"#
+        while try await server.command(query)["requests"]?.elements?.isEmpty ?? true {
             try await Task.sleep(for: .milliseconds(20))
         }
     }

@@ -18,7 +18,7 @@ import Testing
         (#"{"list": [1,]}"#, ["1", ""]), (#"{"list": [,]}"#, ["", ""]),
         (#"{"list": [1 2, }]}"#, nil),
     ])
-    func elementsAreToldApart(text: String, expected: [String]?) throws {
+    func elementsAreDistinguished(text: String, expected: [String]?) throws {
         if let expected {
             #expect(try Self.elements(text) == expected)
         } else {

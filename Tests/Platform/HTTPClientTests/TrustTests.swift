@@ -20,9 +20,9 @@ import Testing
         return try await HTTPClient(settings).send(HTTPRequest(.get, url))
     }
 
-    @Test func aChainToTheGivenAuthorityIsAccepted() async throws {
+    @Test func aChainToTheGivenCAIsAccepted() async throws {
         let server = try await Self.server()
-        let trust = HTTPTrust(authorityFile: try server.text("authority"))
+        let trust = HTTPTrust(caFile: try server.text("authority"))
         #expect(try await Self.send(server, trust).status == 200)
         #expect(try await Self.send(server, trust, host: "localhost").status == 200)
     }
@@ -39,7 +39,7 @@ import Testing
         }
     }
 
-    @Test func anUnknownAuthorityIsRefusedWithTheFingerprint() async throws {
+    @Test func anUnknownCAIsRefusedWithTheFingerprint() async throws {
         let server = try await Self.server()
         let fingerprint = try server.text("fingerprint")
         let error = await #expect(throws: HTTPError.self) {
@@ -71,7 +71,7 @@ import Testing
 
     @Test func aNameThatIsNotInTheCertificateIsRefused() async throws {
         let server = try await Self.server()
-        let trust = HTTPTrust(authorityFile: try server.text("authority"))
+        let trust = HTTPTrust(caFile: try server.text("authority"))
         let error = await #expect(throws: HTTPError.self) {
             try await Self.send(server, trust, host: "0.0.0.0")
         }
@@ -99,10 +99,10 @@ import Testing
         #expect(try await Self.send(server, HTTPTrust(acceptsAnyServer: true)).status == 200)
     }
 
-    @Test func aFileWithoutAuthoritiesIsRefusedAtOnce() {
+    @Test func aFileWithoutCAsIsRefusedAtOnce() {
         let error = #expect(throws: HTTPError.self) {
             var settings = HTTPClient.Settings()
-            settings.trust.authorityFile = "/nonexistent/authority.pem"
+            settings.trust.caFile = "/nonexistent/authority.pem"
             _ = try HTTPClient(settings)
         }
         #expect("\(String(describing: error))".contains("/nonexistent/authority.pem"))

@@ -45,63 +45,63 @@ private let uri = "pipam://demo/node/6f1c1e52-0000-4000-8000-000000000001"
 
 @Suite struct CertificateAuthorityTests {
     @Test func aCertificateSaysWhatItWasIssuedFor() throws {
-        let authority = try CertificateAuthority.create(
+        let ca = try CertificateAuthority.create(
             name: "pipam demo", validDays: 3650, nowSeconds: now)
         let key = try PrivateKey.generate()
-        let certificate = try authority.issue(
+        let certificate = try ca.issue(
             key.publicKey, uri: uri, name: "pve1", nowSeconds: now, notAfterSeconds: now + 90 * day)
         #expect(certificate.uris == [uri])
         #expect(certificate.notBeforeSeconds == now - 3600)
         #expect(certificate.notAfterSeconds == now + 90 * day)
         #expect(try certificate.publicKey == key.publicKey)
-        #expect(certificate.isIssued(by: authority.certificate))
-        #expect(!authority.certificate.isIssued(by: certificate))
+        #expect(certificate.isIssued(by: ca.certificate))
+        #expect(!ca.certificate.isIssued(by: certificate))
         #expect(!certificate.isIssued(by: certificate))
     }
 
-    @Test func anAuthorityOfTheSameNameIsAnother() throws {
-        let authority = try CertificateAuthority.create(name: "a", validDays: 1, nowSeconds: now)
+    @Test func aCAOfTheSameNameIsAnother() throws {
+        let ca = try CertificateAuthority.create(name: "a", validDays: 1, nowSeconds: now)
         let other = try CertificateAuthority.create(name: "a", validDays: 1, nowSeconds: now)
-        let certificate = try authority.issue(
+        let certificate = try ca.issue(
             PrivateKey.generate().publicKey, uri: uri, name: "n", nowSeconds: now,
             notAfterSeconds: now + day)
         #expect(!certificate.isIssued(by: other.certificate))
-        #expect(authority.certificate.fingerprint != other.certificate.fingerprint)
+        #expect(ca.certificate.fingerprint != other.certificate.fingerprint)
     }
 
-    @Test func anAuthorityIsReadBack() throws {
-        let authority = try CertificateAuthority.create(name: "a", validDays: 1, nowSeconds: now)
+    @Test func aCAIsReadBack() throws {
+        let ca = try CertificateAuthority.create(name: "a", validDays: 1, nowSeconds: now)
         let copy = try CertificateAuthority(
-            keyPEM: authority.keyPEM, certificatePEM: authority.certificate.pem)
+            keyPEM: ca.keyPEM, certificatePEM: ca.certificate.pem)
         let certificate = try copy.issue(
             PrivateKey.generate().publicKey, uri: uri, name: "n", nowSeconds: now,
             notAfterSeconds: now + 60)
-        #expect(copy.certificate == authority.certificate)
-        #expect(certificate.isIssued(by: authority.certificate))
+        #expect(copy.certificate == ca.certificate)
+        #expect(certificate.isIssued(by: ca.certificate))
     }
 
-    @Test func aKeyOfAnotherAuthorityIsRefused() throws {
-        let authority = try CertificateAuthority.create(name: "a", validDays: 1, nowSeconds: now)
+    @Test func aKeyOfAnotherCAIsRefused() throws {
+        let ca = try CertificateAuthority.create(name: "a", validDays: 1, nowSeconds: now)
         let other = try CertificateAuthority.create(name: "a", validDays: 1, nowSeconds: now)
         #expect(throws: OpenSSLError.self) {
             try CertificateAuthority(
-                keyPEM: other.keyPEM, certificatePEM: authority.certificate.pem)
+                keyPEM: other.keyPEM, certificatePEM: ca.certificate.pem)
         }
     }
 
-    @Test func aLeafIsNoAuthority() throws {
-        let authority = try CertificateAuthority.create(name: "a", validDays: 1, nowSeconds: now)
+    @Test func aLeafIsNoCA() throws {
+        let ca = try CertificateAuthority.create(name: "a", validDays: 1, nowSeconds: now)
         let key = try PrivateKey.generate()
-        let leaf = try authority.issue(
+        let leaf = try ca.issue(
             key.publicKey, uri: uri, name: "n", nowSeconds: now, notAfterSeconds: now + 60)
         #expect(throws: OpenSSLError.self) {
             try CertificateAuthority(keyPEM: key.pem, certificatePEM: leaf.pem)
         }
     }
 
-    @Test func nothingOutlivesItsAuthority() throws {
-        let authority = try CertificateAuthority.create(name: "a", validDays: 1, nowSeconds: now)
-        let leaf = try authority.issue(
+    @Test func nothingOutlivesItsCA() throws {
+        let ca = try CertificateAuthority.create(name: "a", validDays: 1, nowSeconds: now)
+        let leaf = try ca.issue(
             PrivateKey.generate().publicKey, uri: uri, name: "n", nowSeconds: now,
             notAfterSeconds: now + 90 * day)
         #expect(leaf.notAfterSeconds == now + day)
@@ -109,10 +109,10 @@ private let uri = "pipam://demo/node/6f1c1e52-0000-4000-8000-000000000001"
 
     @Test(arguments: ["", "pipam://a b", "pipam://\u{430}", String(repeating: "x", count: 600)])
     func aNameThatCouldBeMisreadIsRefused(name: String) throws {
-        let authority = try CertificateAuthority.create(name: "a", validDays: 1, nowSeconds: now)
+        let ca = try CertificateAuthority.create(name: "a", validDays: 1, nowSeconds: now)
         let key = try PrivateKey.generate().publicKey
         #expect(throws: OpenSSLError.self) {
-            try authority.issue(
+            try ca.issue(
                 key, uri: name, name: "n", nowSeconds: now, notAfterSeconds: now + 60)
         }
     }
@@ -120,36 +120,36 @@ private let uri = "pipam://demo/node/6f1c1e52-0000-4000-8000-000000000001"
 
 @Suite struct CertificateTests {
     @Test func severalAreReadFromOneText() throws {
-        let authority = try CertificateAuthority.create(name: "a", validDays: 1, nowSeconds: now)
+        let ca = try CertificateAuthority.create(name: "a", validDays: 1, nowSeconds: now)
         let other = try CertificateAuthority.create(name: "b", validDays: 1, nowSeconds: now)
-        let text = try authority.certificate.pem + other.certificate.pem
+        let text = try ca.certificate.pem + other.certificate.pem
         #expect(
-            try Certificate.chain(pem: text) == [authority.certificate, other.certificate])
+            try Certificate.chain(pem: text) == [ca.certificate, other.certificate])
         #expect(try Certificate.chain(pem: "").isEmpty)
         #expect(throws: OpenSSLError.self) { try Certificate(pem: "nothing") }
     }
 
     @Test func aDamagedSecondOneIsNotPassedOver() throws {
-        let authority = try CertificateAuthority.create(name: "a", validDays: 1, nowSeconds: now)
-        let text = try authority.certificate.pem
+        let ca = try CertificateAuthority.create(name: "a", validDays: 1, nowSeconds: now)
+        let text = try ca.certificate.pem
         let damaged = text.replacing("MII", with: "MIA")
         #expect(throws: OpenSSLError.self) { try Certificate.chain(pem: text + damaged) }
     }
 
     @Test func tooManyAreRefused() throws {
-        let authority = try CertificateAuthority.create(name: "a", validDays: 1, nowSeconds: now)
-        let text = try String(repeating: authority.certificate.pem, count: 17)
+        let ca = try CertificateAuthority.create(name: "a", validDays: 1, nowSeconds: now)
+        let text = try String(repeating: ca.certificate.pem, count: 17)
         #expect(throws: OpenSSLError.self) { try Certificate.chain(pem: text) }
     }
 
     @Test func oneCutAnywhereOrLongerIsRefused() throws {
-        let authority = try CertificateAuthority.create(name: "a", validDays: 1, nowSeconds: now)
-        let der = authority.certificate.der
+        let ca = try CertificateAuthority.create(name: "a", validDays: 1, nowSeconds: now)
+        let der = ca.certificate.der
         for count in 0..<der.count {
             #expect(throws: OpenSSLError.self) { try Certificate(der: Array(der.prefix(count))) }
         }
         #expect(throws: OpenSSLError.self) { try Certificate(der: der + [0]) }
-        #expect(try Certificate(der: der) == authority.certificate)
+        #expect(try Certificate(der: der) == ca.certificate)
     }
 }
 
@@ -159,12 +159,12 @@ private let uri = "pipam://demo/node/6f1c1e52-0000-4000-8000-000000000001"
         let request = try CertificateRequest(key: key, uri: uri)
         let read = try CertificateRequest(der: request.der)
         #expect(try read.uri == uri && read.publicKey == key.publicKey)
-        let authority = try CertificateAuthority.create(name: "a", validDays: 1, nowSeconds: now)
-        let certificate = try authority.issue(
+        let ca = try CertificateAuthority.create(name: "a", validDays: 1, nowSeconds: now)
+        let certificate = try ca.issue(
             read, uri: uri, name: "n", nowSeconds: now, notAfterSeconds: now + 60)
         #expect(try certificate.publicKey == key.publicKey)
         #expect(throws: OpenSSLError.self) {
-            try authority.issue(
+            try ca.issue(
                 read, uri: uri + "x", name: "n", nowSeconds: now, notAfterSeconds: now + 60)
         }
     }

@@ -143,7 +143,7 @@ extension PublishingTests {
             #expect(try lab.agent.outcome(["health"]).status == 0)
         }
 
-        @Test func whatIsInTheWayIsToldByTheExitStatus() async throws {
+        @Test func whatIsInTheWayIsReportedByTheExitStatus() async throws {
             let lab = try await PublishingLab(SampleGuest.several(3), isApproved: false)
             try await lab.powerDNS.edit(
                 "example.com.", [PowerDNSServer.set("vm102.example.com.", "A", "192.0.2.1")])

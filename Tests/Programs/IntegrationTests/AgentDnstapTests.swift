@@ -51,12 +51,12 @@ import Testing
         // At its end the reader writes what it has.
         reader.terminate()
         reader.waitUntilExit()
-        let told = try Command.run("dnstap-read", ["-y", "\(place)/frames"])
+        let reported = try Command.run("dnstap-read", ["-y", "\(place)/frames"])
         for words in [
             "AUTH_QUERY", "AUTH_RESPONSE", "identity: pve1", "query_zone: example.com.",
             "vm102.example.com. IN A",
         ] {
-            #expect(told.contains(words), "\(words) in \(told)")
+            #expect(reported.contains(words), "\(words) in \(reported)")
         }
     }
 

@@ -171,7 +171,7 @@ import Testing
         }
     }
 
-    @Test func whatIsNotPublishedIsToldOnceAndOutputAgreesWithTheAgent() async throws {
+    @Test func whatIsNotPublishedIsReportedOnceAndOutputAgreesWithTheAgent() async throws {
         let (cluster, agent) = try await start()
         try await cluster.command(
             """

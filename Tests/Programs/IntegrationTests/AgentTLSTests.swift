@@ -14,11 +14,11 @@ import Testing
         let files: String
 
         /// Runs kdig as a client that checks the certificate.
-        func ask(_ words: String..., authority: String = "ns.pem") throws -> Command.Outcome {
+        func ask(_ words: String..., ca: String = "ns.pem") throws -> Command.Outcome {
             try Command.outcome(
                 "kdig",
                 [
-                    "@127.0.0.1", "-p", "\(port)", "+tls-ca=\(files)/\(authority)",
+                    "@127.0.0.1", "-p", "\(port)", "+tls-ca=\(files)/\(ca)",
                     "+tls-hostname=ns.example.com", "+time=5", "+retry=0",
                 ] + words)
         }
@@ -128,10 +128,10 @@ import Testing
             try lab.problems().contains("holds no certificate")
         }
         #expect(
-            try lab.ask("example.com", "SOA", authority: "first.pem").output.contains("SOA"))
+            try lab.ask("example.com", "SOA", ca: "first.pem").output.contains("SOA"))
         try lab.install("rsa")
         try await eventually("the new one is shown") {
-            try lab.ask("example.com", "SOA", authority: "rsa.pem").output.contains("SOA")
+            try lab.ask("example.com", "SOA", ca: "rsa.pem").output.contains("SOA")
         }
         #expect(try lab.problems() == "")
         // The key belongs to another certificate.
@@ -142,7 +142,7 @@ import Testing
         try await eventually("the wrong key is told of") {
             try lab.problems().contains("do not match")
         }
-        #expect(try lab.ask("example.com", "SOA", authority: "rsa.pem").output.contains("SOA"))
+        #expect(try lab.ask("example.com", "SOA", ca: "rsa.pem").output.contains("SOA"))
         let check = try lab.agent.outcome(["check-config"])
         #expect(check.status != 0 && check.errors.contains("do not match"), "\(check)")
         #expect(lab.agent.stop() == 0)

@@ -110,7 +110,7 @@ extension PublishingTests {
             }
         }
 
-        @Test func whatOthersChangedIsToldAndNotRepairedSilently() async throws {
+        @Test func whatOthersChangedIsReportedAndNotRepairedSilently() async throws {
             let lab = try await PublishingLab(SampleGuest.several(4))
             try await lab.start()
             #expect(lab.agent.stop() == 0)

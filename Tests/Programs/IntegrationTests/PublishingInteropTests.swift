@@ -160,7 +160,7 @@ extension PublishingTests {
             #expect(try await lab.powerDNS.marked("10.in-addr.arpa.").isEmpty)
         }
 
-        @Test func cleanPausesUntilTold() async throws {
+        @Test func cleanPausesUntilAsked() async throws {
             let lab = try await PublishingLab(SampleGuest.several(4))
             try await lab.start()
             let marked = try await lab.powerDNS.marked()

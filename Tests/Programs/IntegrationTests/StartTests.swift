@@ -23,7 +23,7 @@ import Testing
     }
 
     /// The exit status says that a restart would not help.
-    @Test func aWrongConfigurationIsToldFromACrash() throws {
+    @Test func aWrongConfigurationIsDistinguishedFromACrash() throws {
         defer { remove() }
         let outcome = try pipam("run", configuration: "data_dir = \"relative\"")
         #expect(outcome.status == 78, "\(outcome)")

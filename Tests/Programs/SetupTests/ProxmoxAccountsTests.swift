@@ -103,14 +103,14 @@ import Testing
     @Test func aTokenThatIsOfNoUseIsReplaced() {
         let role = "\(Self.reading),VM.GuestAgent.Audit"
         let grants = ["pipam@pve", "pipam@pve!cluster"]
-        let wish = ProxmoxAccounts.Wish(hasSecret: true, nowSeconds: 100)
+        let requirements = ProxmoxAccounts.Requirements(hasSecret: true, nowSeconds: 100)
         let expired = accounts(9, role: role, user: user(expire: 50), grants: grants)
-        #expect(expired.missing(wish).contains(.newToken))
+        #expect(expired.missing(requirements).contains(.newToken))
         let good = accounts(9, role: role, user: user(expire: 150), grants: grants)
-        #expect(good.missing(wish).isEmpty)
+        #expect(good.missing(requirements).isEmpty)
         let disabled = accounts(9, role: role, user: user(enable: 0), grants: grants)
         #expect(
-            disabled.missing(wish).map(\.description) == [
+            disabled.missing(requirements).map(\.description) == [
                 "pveum user modify pipam@pve --enable 1"
             ])
     }

@@ -14,7 +14,7 @@ import Testing
 
     /// The copy shows the same as a new provider sees, at all names that exist and at some that
     /// did.
-    private static func expectEqualLooks(
+    private static func expectEqualChecks(
         _ rig: UpdateRig, location: SourceLocation = #_sourceLocation
     ) async throws {
         let fresh = try UpdateRig.provider(rig.server)
@@ -54,12 +54,12 @@ import Testing
         kind: UpdateServer.Kind, sendsChanges: Bool
     ) async throws {
         let rig = try await UpdateRig(kind, .init(sendsChanges: sendsChanges))
-        try await Self.expectEqualLooks(rig)
+        try await Self.expectEqualChecks(rig)
         for round in 1...6 {
             try Self.churn(round, at: rig.server)
             let hosts = try Sample.hosts(6)
             try await rig.cycle(Array(hosts[(round % 4)...]), places: Self.names(hosts))
-            try await Self.expectEqualLooks(rig)
+            try await Self.expectEqualChecks(rig)
         }
     }
 
@@ -96,7 +96,7 @@ import Testing
         #expect(try await rig.cycle(hosts).isSettled)
         let expected = before + Sample.lines(hosts) + ["x.example.net. 60 A 198.51.100.1"]
         #expect(try rig.plainRecords() == expected.sorted())
-        try await Self.expectEqualLooks(rig)
+        try await Self.expectEqualChecks(rig)
     }
 
     @Test(arguments: kinds) func aSerialThatGoesBackIsNoticed(
@@ -115,7 +115,7 @@ import Testing
         #expect(try #require(try rig.server.serial()) < serial)
         #expect(try await rig.cycle(hosts, places: Self.names(hosts)).done.count == 3)
         #expect(try rig.plainRecords() == (before + Sample.lines(hosts)).sorted())
-        try await Self.expectEqualLooks(rig)
+        try await Self.expectEqualChecks(rig)
     }
 
     @Test(arguments: kinds) func signedZonesAreLikeOthers(kind: UpdateServer.Kind) async throws {

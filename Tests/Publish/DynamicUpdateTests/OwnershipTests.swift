@@ -62,7 +62,7 @@ import Testing
 
     @Test(arguments: kinds) func theOtherClusterKeepsItsOwn(kind: UpdateServer.Kind) async throws {
         let rig = try await UpdateRig(kind)
-        let other = try UpdateRig.provider(rig.server, cluster: Sample.stranger)
+        let other = try UpdateRig.provider(rig.server, cluster: Sample.foreignCluster)
         let desired = try Sample.hosts(3)
         try await rig.cycle(desired, with: other)
         let before = try rig.server.records()
@@ -70,7 +70,7 @@ import Testing
         #expect(cycle.steps.isEmpty)
         #expect(
             cycle.conflicts.map(\.reason)
-                == .init(repeating: .another("\(Sample.stranger)"), count: 3))
+                == .init(repeating: .another("\(Sample.foreignCluster)"), count: 3))
         try await rig.cycle([])
         #expect(try rig.server.records() == before)
         #expect(try await rig.cycle(desired, with: other).isSettled)
@@ -78,11 +78,11 @@ import Testing
 
     @Test(arguments: kinds)
     func whatWasWrittenBeforeARestoreStaysOurs(kind: UpdateServer.Kind) async throws {
-        let rig = try await UpdateRig(kind) { $0.interim = Sample.stranger }
+        let rig = try await UpdateRig(kind) { $0.interim = Sample.foreignCluster }
         let before = try rig.server.records()
         let desired = try Sample.hosts(3)
         try await rig.cycle(
-            desired, with: try UpdateRig.provider(rig.server, cluster: Sample.stranger))
+            desired, with: try UpdateRig.provider(rig.server, cluster: Sample.foreignCluster))
         #expect(try await rig.cycle(desired).isSettled)
         try await rig.cycle([])
         #expect(try rig.server.records().count == before.count)
@@ -138,7 +138,7 @@ import Testing
             try Sample.set("red.example.net.", .a, "192.0.2.1"),
         ]
         let cycle = try await rig.cycle(wanted)
-        #expect(cycle.survey.homeless.isEmpty)
+        #expect(cycle.survey.withoutZone.isEmpty)
         #expect(cycle.steps.isEmpty)
         #expect(cycle.conflicts.count == 5)
         for conflict in cycle.conflicts {
@@ -169,7 +169,8 @@ import Testing
         #expect(try rig.server.records() == before)
     }
 
-    @Test(arguments: kinds) func aZoneThatIsNotThereIsTold(kind: UpdateServer.Kind) async throws {
+    @Test(arguments: kinds) func aZoneThatIsNotThereIsReported(kind: UpdateServer.Kind) async throws
+    {
         let rig = try await UpdateRig(kind)
         let missing = try Sample.name("example.org.")
         let provider = try UpdateRig.provider(rig.server) { $0.zones.append(missing) }
@@ -179,7 +180,7 @@ import Testing
             try Sample.set("7.113.0.203.in-addr.arpa.", .ptr, "x.example.net."),
         ]
         let cycle = try await rig.cycle(desired, with: provider)
-        #expect(Set(cycle.survey.homeless.keys) == Set(desired[1...].map(\.key)))
+        #expect(Set(cycle.survey.withoutZone.keys) == Set(desired[1...].map(\.key)))
         #expect(cycle.done == [desired[0].key])
         let obstacle = try #require(cycle.survey.zones["example.org."]?.obstacle).description
         #expect(obstacle.contains("127.0.0.1:\(rig.server.port) has no zone example.org."))

@@ -90,7 +90,7 @@ import Testing
         #expect(try rig.server.records() == before)
     }
 
-    @Test(arguments: kinds) func aMarkTakenAwayMeanwhileMakesItSomebodyElses(
+    @Test(arguments: kinds) func aMarkRemovedMeanwhileMakesItSomebodyElses(
         kind: UpdateServer.Kind
     ) async throws {
         let rig = try await UpdateRig(kind)
@@ -134,7 +134,7 @@ import Testing
     @Test(
         arguments: kinds,
         ["AAAA 2001:db8::9", "MX 10 hand.example.net.", "TXT mine", "CAA 0 issue \"ca.example\""])
-    func anAddressIsNotTakenAwayForAnAliasThatFindsNoRoom(
+    func anAddressIsNotRemovedForAnAliasThatFindsNoRoom(
         kind: UpdateServer.Kind, data: String
     ) async throws {
         let rig = try await UpdateRig(kind)
@@ -178,7 +178,7 @@ import Testing
         kind: UpdateServer.Kind
     ) async throws {
         let rig = try await UpdateRig(kind)
-        let stranger = try UpdateRig.provider(rig.server, cluster: Sample.stranger)
+        let foreignProvider = try UpdateRig.provider(rig.server, cluster: Sample.foreignCluster)
         let desired = [try Self.x("192.0.2.1")]
         let other = try await rig.cycle(desired) {}
         #expect(other.done.count == 1)
@@ -186,7 +186,7 @@ import Testing
         // Both providers see a name that is free; the first one to write gets it.
         _ = try await rig.provider.survey(desired.map(\.key))
         let reading = try await rig.provider.read(HandMade.forward, places: nil)
-        try await rig.cycle([try Self.x("192.0.2.2")], with: stranger)
+        try await rig.cycle([try Self.x("192.0.2.2")], with: foreignProvider)
         let plan = Planner(
             zone: HandMade.forward, desired: [desired[0].key: desired[0]], found: reading.entries
         ).plan(.init())
@@ -196,11 +196,11 @@ import Testing
             #expect(outcome == .init())
         }
         let next = try await rig.cycle(desired)
-        #expect(next.conflicts.map(\.reason) == [.another("\(Sample.stranger)")])
+        #expect(next.conflicts.map(\.reason) == [.another("\(Sample.foreignCluster)")])
         #expect(try rig.plainRecords().contains("x.example.net. 60 A 192.0.2.2"))
     }
 
-    @Test func whatIsMissedAgainAndAgainIsTold() async throws {
+    @Test func whatIsMissedAgainAndAgainIsReported() async throws {
         let rig = try await UpdateRig(.knot)
         let desired = [try Self.x("192.0.2.1")]
         _ = try await rig.provider.survey(desired.map(\.key))

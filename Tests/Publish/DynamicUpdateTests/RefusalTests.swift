@@ -140,7 +140,7 @@ import Testing
         let (stuck, other) = zone == HandMade.forward ? (host, pointer) : (pointer, host)
         let cycle = try await rig.cycle([host, pointer])
         #expect(cycle.done == [other.key])
-        #expect(cycle.survey.homeless.isEmpty)
+        #expect(cycle.survey.withoutZone.isEmpty)
         #expect(cycle.survey.destinations[stuck.key] == nil)
         let obstacle = try #require(cycle.survey.zones[zone]?.obstacle)
         #expect(obstacle.description.contains("\(zone) with SERVFAIL"), "\(obstacle)")
@@ -157,7 +157,7 @@ import Testing
         let outside = try Sample.set("9.3.0.192.in-addr.arpa.", .ptr, "web.example.net.")
         let deep = try Sample.set("a.b.c.example.net.", .a, "192.0.2.9")
         let survey = try await rig.provider.survey([inside.key, outside.key, deep.key])
-        #expect(survey.homeless.keys.sorted() == [outside.key])
+        #expect(survey.withoutZone.keys.sorted() == [outside.key])
         #expect(survey.destinations[deep.key] == HandMade.forward)
         for zone in ["3.0.192.in-addr.arpa.", "b.c.example.net.", "c.example.net."] {
             #expect(survey.doubtful[zone] != nil)

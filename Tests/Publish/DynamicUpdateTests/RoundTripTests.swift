@@ -32,7 +32,7 @@ import Testing
         let before = try HandMade.zones.map { try rig.server.records($0) }
         var desired = try Self.guests()
         let first = try await rig.cycle(desired)
-        #expect(first.survey.homeless.isEmpty)
+        #expect(first.survey.withoutZone.isEmpty)
         #expect(first.refused.isEmpty)
         #expect(Set(first.done) == Set(desired.map(\.key)))
         try expect(desired, and: before, at: rig.server)
@@ -105,7 +105,8 @@ import Testing
         #expect(try rig.server.records() == before)
     }
 
-    @Test(arguments: kinds) func narrowLooksSeeWhatWholeOnesDo(kind: UpdateServer.Kind) async throws
+    @Test(arguments: kinds) func narrowChecksSeeWhatWholeOnesDo(kind: UpdateServer.Kind)
+        async throws
     {
         let rig = try await UpdateRig(kind)
         let desired = try Sample.hosts(5)

@@ -31,7 +31,7 @@ import Testing
             as [(UInt32, UInt32)])
     func oneRecordThatIsNotLaterSaysThatNothingIsNew(base: UInt32, serial: UInt32) throws {
         var reader = try Self.reader(since: base)
-        guard case .unchanged(serial) = try reader.take([Self.authority(serial)]) else {
+        guard case .unchanged(serial) = try reader.parse([Self.authority(serial)]) else {
             Issue.record("\(base) \(serial)")
             return
         }
@@ -40,9 +40,9 @@ import Testing
     @Test(arguments: [(10, 11), (UInt32.max, 0)] as [(UInt32, UInt32)])
     func oneRecordThatIsLaterIsABegin(base: UInt32, serial: UInt32) throws {
         var reader = try Self.reader(since: base)
-        #expect(try reader.take([Self.authority(serial)]) == nil)
-        #expect(try reader.take([Self.address("a.example.net.", 1)]) == nil)
-        guard case .whole(let copy) = try reader.take([Self.authority(serial)]) else {
+        #expect(try reader.parse([Self.authority(serial)]) == nil)
+        #expect(try reader.parse([Self.address("a.example.net.", 1)]) == nil)
+        guard case .whole(let copy) = try reader.parse([Self.authority(serial)]) else {
             Issue.record("\(base) \(serial)")
             return
         }
@@ -58,8 +58,8 @@ import Testing
         ]
         for cut in 1..<records.count {
             var reader = try Self.reader(since: 10)
-            #expect(try reader.take(Array(records[..<cut])) == nil)
-            guard case .changes(let changes, 12) = try reader.take(Array(records[cut...])) else {
+            #expect(try reader.parse(Array(records[..<cut])) == nil)
+            guard case .changes(let changes, 12) = try reader.parse(Array(records[cut...])) else {
                 Issue.record("cut at \(cut)")
                 continue
             }
@@ -86,7 +86,7 @@ import Testing
         for records in orders {
             var reader = try Self.reader(since: 10)
             #expect(throws: TransferReader.Disorder.self, "\(records)") {
-                _ = try reader.take(records)
+                _ = try reader.parse(records)
             }
         }
     }

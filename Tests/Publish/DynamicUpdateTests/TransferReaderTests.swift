@@ -26,7 +26,7 @@ import Testing
         for (index, records) in messages.enumerated() {
             let outcome: TransferReader.Outcome?
             do throws(TransferReader.Disorder) {
-                outcome = try reader.take(records)
+                outcome = try reader.parse(records)
             } catch {
                 return .disorder(error.description)
             }
@@ -151,11 +151,13 @@ import Testing
         }
         // The same if the end came in a message of its own.
         var reader = TransferReader(try Sample.name("example.net."), since: nil)
-        _ = try reader.take(zone)
-        #expect(throws: TransferReader.Disorder.self) { try reader.take(Sample.hostRecords(0..<1)) }
+        _ = try reader.parse(zone)
+        #expect(throws: TransferReader.Disorder.self) {
+            try reader.parse(Sample.hostRecords(0..<1))
+        }
         reader = TransferReader(try Sample.name("example.net."), since: 5)
-        _ = try reader.take([Sample.soa(5)])
-        #expect(throws: TransferReader.Disorder.self) { try reader.take([Sample.soa(5)]) }
+        _ = try reader.parse([Sample.soa(5)])
+        #expect(throws: TransferReader.Disorder.self) { try reader.parse([Sample.soa(5)]) }
     }
 
     @Test func theZoneStaysTheSame() throws {
@@ -206,22 +208,22 @@ import Testing
     @Test func endlessTransfersEnd() throws {
         let host = try Sample.hostRecords(0..<1)[0]
         var reader = TransferReader(try Sample.name("example.net."), since: nil)
-        _ = try reader.take([Sample.soa(5)])
+        _ = try reader.parse([Sample.soa(5)])
         let many = [WireRecord](repeating: host, count: TransferReader.maximumRecords)
-        #expect(throws: TransferReader.Disorder.self) { try reader.take(many) }
+        #expect(throws: TransferReader.Disorder.self) { try reader.parse(many) }
         // Few records, but large ones.
         let large = WireRecord(
             owner: host.owner, type: 16, ttlSeconds: 1,
             data: [UInt8](repeating: 0, count: 65_535))
         reader = TransferReader(try Sample.name("example.net."), since: nil)
-        _ = try reader.take([Sample.soa(5)])
+        _ = try reader.parse([Sample.soa(5)])
         let messages = TransferReader.maximumOctets / (65_535 + host.owner.count) / 64
         for _ in 0..<messages {
-            let outcome = try reader.take([WireRecord](repeating: large, count: 64))
+            let outcome = try reader.parse([WireRecord](repeating: large, count: 64))
             if case .some = outcome { Issue.record("at its end") }
         }
         #expect(throws: TransferReader.Disorder.self) {
-            try reader.take([WireRecord](repeating: large, count: 64))
+            try reader.parse([WireRecord](repeating: large, count: 64))
         }
     }
 

@@ -29,7 +29,7 @@ import Testing
         let rig = try await UpdateRig(.knot)
         await rig.provider.noteDenial(of: try Sample.name("x.example.net."))
         let survey = try await rig.provider.survey(try Sample.hosts(1).map(\.key))
-        #expect(survey.homeless.isEmpty)
+        #expect(survey.withoutZone.isEmpty)
     }
 }
 

@@ -133,7 +133,7 @@ import Testing
                 + [try Self.element(Self.markOwner(old), .txt, Self.any), try Self.mark(new)])
     }
 
-    @Test func whatIsTakenAwayGoesWithItsMark() throws {
+    @Test func whatIsRemovedGoesWithItsMark() throws {
         let set = try Sample.set(Self.owner, .ptr, "b.example.net.")
         let update = try #require(try Self.encode([.remove(set.key, set)], marked: [set]))
         #expect(
@@ -148,7 +148,7 @@ import Testing
         #expect(bare.prerequisites == Self.records(set, ttl: 0))
         #expect(bare.changes == [try Self.element(Self.owner, .ptr, Self.any)])
         // The mark of another cluster stays.
-        let theirs = RegistryEntry.another(Mark(cluster: "\(Sample.stranger)", seal: nil))
+        let theirs = RegistryEntry.another(Mark(cluster: "\(Sample.foreignCluster)", seal: nil))
         let other = try #require(
             try Self.encode([.remove(set.key, set)], registry: [set.key: theirs]))
         #expect(other == bare)
@@ -271,7 +271,7 @@ import Testing
         ]
         let text = try Sample.key(Self.markOwner(set), .txt)
         let entries: [RegistryEntry] = [
-            .another(Mark(cluster: "\(Sample.stranger)", seal: nil)), .foreign(text),
+            .another(Mark(cluster: "\(Sample.foreignCluster)", seal: nil)), .foreign(text),
         ]
         for entry in entries {
             let objection = try #require(entry.objection(to: set.key))

@@ -178,7 +178,7 @@ import Testing
         try range.map { try Sample.key("h\($0).example.net.", .a) }
     }
 
-    @Test func theThirdInARowIsTold() throws {
+    @Test func theThirdInARowIsReported() throws {
         var misses = FailedExpectations()
         let keys = try Self.keys(0..<3)
         #expect(misses.add(keys).isEmpty)

@@ -51,7 +51,7 @@ struct UpdateRig {
         var refused: [RecordSetKey: String] = [:]
         var survey = Survey<RecordSetKey>()
         /// Whether nothing is left to do.
-        var isSettled: Bool { plans.allSatisfy(\.isEmpty) && survey.homeless.isEmpty }
+        var isSettled: Bool { plans.allSatisfy(\.isEmpty) && survey.withoutZone.isEmpty }
         var steps: [UpdatePlan.Step] { plans.flatMap(\.groups).flatMap(\.steps) }
         var conflicts: [UpdatePlan.Conflict] { plans.flatMap(\.conflicts) }
         var settled: [RecordSetKey] { plans.flatMap(\.settled) }

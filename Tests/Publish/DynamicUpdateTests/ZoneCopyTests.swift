@@ -103,7 +103,7 @@ import Testing
     ) throws -> TransferReader.Outcome {
         var reader = TransferReader(try Sample.name("example.net."), since: base)
         for message in messages(records, &random) {
-            if let outcome = try reader.take(message) { return outcome }
+            if let outcome = try reader.parse(message) { return outcome }
         }
         throw TransferReader.Disorder(description: "no end")
     }
@@ -168,7 +168,7 @@ import Testing
 
     // MARK: Adding and removing records
 
-    @Test func onlyWhatIsThereIsTakenOut() throws {
+    @Test func onlyWhatIsThereIsRemoved() throws {
         var copy = try Self.copy(Sample.hostRecords(0..<3))
         #expect(throws: ZoneCopy.Inconsistent.self) {
             try copy.remove(Sample.record("h0.example.net.", .a, "10.0.0.9"))

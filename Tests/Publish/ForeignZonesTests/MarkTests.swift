@@ -14,7 +14,7 @@ import Testing
         #expect(Seal("59b9839bf6e98fbee6d53b281d1d0de8") == Seal(of: set, in: Sample.cluster))
     }
 
-    @Test func theSealTellsEverythingApart() throws {
+    @Test func theSealDistinguishesEverything() throws {
         let sets = try [
             Sample.set("a.example.net.", .a, "192.0.2.1"),
             Sample.set("a.example.net.", .a, "192.0.2.1", ttl: 61),
@@ -26,14 +26,15 @@ import Testing
         ]
         let seals = Set(sets.map { Seal(of: $0, in: Sample.cluster) })
         #expect(seals.count == sets.count)
-        #expect(seals.isDisjoint(with: sets.map { Seal(of: $0, in: Sample.stranger) }))
+        #expect(seals.isDisjoint(with: sets.map { Seal(of: $0, in: Sample.foreignCluster) }))
     }
 
     @Test func ownershipIsReadFromMarks() throws {
         let set = try Sample.set("a.example.net.", .a, "192.0.2.1")
         let other = try Sample.set("a.example.net.", .a, "192.0.2.2")
         let own = try #require(MarkRecords.mark(MarkRecords.text(set, of: Sample.cluster)))
-        let strange = try #require(MarkRecords.mark(MarkRecords.text(set, of: Sample.stranger)))
+        let strange = try #require(
+            MarkRecords.mark(MarkRecords.text(set, of: Sample.foreignCluster)))
         let read = { (marks: [Mark], content: RecordSet?) in
             var sealer = Sealer(cluster: Sample.cluster)
             return Mark.ownership(marks, of: content, &sealer)
@@ -43,8 +44,8 @@ import Testing
         #expect(read([own], other) == .ours(isIntact: false))
         #expect(read([own], nil) == .ours(isIntact: false))
         #expect(read([Mark(cluster: own.cluster, seal: nil)], set) == .ours(isIntact: false))
-        #expect(read([strange], set) == .another("\(Sample.stranger)"))
-        #expect(read([own, strange], set) == .another("\(Sample.stranger)"))
+        #expect(read([strange], set) == .another("\(Sample.foreignCluster)"))
+        #expect(read([own, strange], set) == .another("\(Sample.foreignCluster)"))
     }
 
     @Test(arguments: [

@@ -21,7 +21,7 @@ import Testing
         let entries: [RegistryEntry] = [
             .ours(mark, text: text, ttlSeconds: 60),
             // The entry of the set itself says whether another cluster owns it.
-            .another(Mark(cluster: "\(Sample.stranger)", seal: nil)),
+            .another(Mark(cluster: "\(Sample.foreignCluster)", seal: nil)),
         ]
         for entry in entries {
             let obstacles = Obstacles(cuts: try Self.cuts(), registry: [set.key: entry])

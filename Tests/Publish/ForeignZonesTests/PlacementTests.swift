@@ -21,7 +21,7 @@ import Testing
         return reason
     }
 
-    @Test func whatIsListedAndThereIsTaken() throws {
+    @Test func whatIsListedAndThereIsAccepted() throws {
         #expect(
             try Self.place("a.example.net.", present: ["example.net."], listed: ["example.net."])
                 == .zone(try Sample.name("example.net.")))

@@ -17,17 +17,17 @@ import Testing
         var changes = ZoneChanges()
         #expect(changes.note(try Self.zones(["a.": 7])).isEmpty)
         #expect(changes.note(try Self.zones(["a.": 8])).isEmpty)
-        #expect(changes.take().isEmpty)
+        #expect(changes.drain().isEmpty)
     }
 
-    @Test func eachChangeIsToldOnce() throws {
+    @Test func eachChangeIsReportedOnce() throws {
         var changes = ZoneChanges()
         changes.note(try Self.zones(["a.": 7, "b.": 7]))
         #expect(Self.names(changes.note(try Self.zones(["a.": 7, "c.": 1]))) == ["b.", "c."])
         #expect(Self.names(changes.note(try Self.zones(["a.": 6, "c.": 1]))) == ["a."])
         #expect(changes.note(try Self.zones(["a.": 6, "c.": 1])).isEmpty)
-        #expect(Self.names(changes.take()) == ["a.", "b.", "c."])
-        #expect(changes.take().isEmpty)
+        #expect(Self.names(changes.drain()) == ["a.", "b.", "c."])
+        #expect(changes.drain().isEmpty)
     }
 
     /// A restored zone may have the serial of our last look, and lack our last change.
@@ -35,10 +35,10 @@ import Testing
         var changes = ZoneChanges()
         changes.note(try Self.zones(["a.": 7]))
         changes.note(try Sample.name("a."), serial: 8)
-        #expect(changes.take().isEmpty)
+        #expect(changes.drain().isEmpty)
         #expect(Self.names(changes.note(try Self.zones(["a.": 7]))) == ["a."])
         changes.note(try Sample.name("a."), serial: 5)
-        #expect(Self.names(changes.take()) == ["a."])
+        #expect(Self.names(changes.drain()) == ["a."])
     }
 
     @Test(

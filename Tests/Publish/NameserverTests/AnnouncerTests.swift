@@ -8,17 +8,17 @@ import Zones
 
 /// Secondaries get no notices of zones that are withheld from them.
 @Suite struct AnnouncerTests {
-    private final class Told: Sendable {
+    private final class Reported: Sendable {
         let changes = Mutex<[[DomainName: RecordSet?]]>([])
 
         /// The changes since the last call: the zones that exist, and those that are gone.
-        func take() -> [(there: Set<DomainName>, gone: Set<DomainName>)] {
+        func drain() -> [(there: Set<DomainName>, gone: Set<DomainName>)] {
             changes.withLock { changes in
                 defer { changes = [] }
-                return changes.map { told in
+                return changes.map { reported in
                     (
-                        Set(told.filter { $0.value != nil }.keys),
-                        Set(told.filter { $0.value == nil }.keys)
+                        Set(reported.filter { $0.value != nil }.keys),
+                        Set(reported.filter { $0.value == nil }.keys)
                     )
                 }
             }
@@ -27,26 +27,26 @@ import Zones
 
     @Test func aWithheldZoneIsGoneForTheListener() {
         let (one, other) = (name("example.com."), name("example.net."))
-        let told = Told()
+        let reported = Reported()
         var announcer = Announcer()
-        announcer.take([
+        announcer.announce([
             .replaced(apex: one, sets: [soa("example.com.")]),
             .replaced(apex: other, sets: [soa("example.net.")]),
         ])
         announcer.withhold([other])
-        announcer.begin { changes in told.changes.withLock { $0.append(changes) } }
-        #expect(told.take().map(\.there) == [[one]])
+        announcer.begin { changes in reported.changes.withLock { $0.append(changes) } }
+        #expect(reported.drain().map(\.there) == [[one]])
         announcer.withhold([one])
-        let change = told.take()
+        let change = reported.drain()
         #expect(change.map(\.there) == [[other]] && change.map(\.gone) == [[one]])
         announcer.withhold([one])
-        #expect(told.take().isEmpty)
+        #expect(reported.drain().isEmpty)
         // A change meanwhile is announced once the zone is no longer withheld.
-        announcer.take([
+        announcer.announce([
             .updated(ZoneDifference(apex: one, removed: [], changed: [soa("example.com.")]))
         ])
-        #expect(told.take().allSatisfy { $0.there.isEmpty && $0.gone.isEmpty })
+        #expect(reported.drain().allSatisfy { $0.there.isEmpty && $0.gone.isEmpty })
         announcer.withhold([])
-        #expect(told.take().map(\.there) == [[one]])
+        #expect(reported.drain().map(\.there) == [[one]])
     }
 }

@@ -12,12 +12,12 @@ import Testing
             (deepest, 3, 0), (".", 5, 0),
         ]
         try await withServer(exampleStore()) { endpoint, _ in
-            let (client, stranger) = (try Datagrams(), try Datagrams())
+            let (client, foreign) = (try Datagrams(), try Datagrams())
             for length in 0..<40 {
                 for (id, asked) in cases.enumerated() {
                     var query = TestQuery(asked.name, .a)
                     query.id = UInt16(id)
-                    try stranger.send(Array(query.wire.prefix(length)), to: endpoint)
+                    try foreign.send(Array(query.wire.prefix(length)), to: endpoint)
                     try client.send(query.wire, to: endpoint)
                 }
                 for _ in cases {

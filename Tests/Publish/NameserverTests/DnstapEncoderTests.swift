@@ -33,7 +33,7 @@ import Testing
         #expect(isPut)
         let encoder = DnstapEncoder(settings, answers: AnswerSettings())
         var frames: [[UInt8]] = []
-        #expect(ring.take { frames = encoder.frames($0) })
+        #expect(ring.drain { frames = encoder.frames($0) })
         return try frames.map { try DnstapFrame(serializedBytes: $0) }
     }
 
@@ -67,7 +67,7 @@ import Testing
         #expect(frames.first?.message.hasQueryZone == false)
     }
 
-    @Test func onlyWhatIsWantedIsTold() throws {
+    @Test func onlyWhatIsWantedIsReported() throws {
         var settings = DnstapSettings(socketPath: "/s")
         settings.messages = [.response]
         #expect(try frames(settings).map(\.message.type) == [.authResponse])

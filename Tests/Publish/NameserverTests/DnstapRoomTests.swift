@@ -37,18 +37,18 @@ import Testing
             )
             if put(ring, number, sizes) { expected.append((number, sizes)) } else { refused += 1 }
             guard random.next() % 8 < 3 || expected.count > 60 else { continue }
-            take(ring, &expected)
+            drain(ring, &expected)
         }
-        while !expected.isEmpty { take(ring, &expected) }
+        while !expected.isEmpty { drain(ring, &expected) }
         #expect(ring.isEmpty && refused > 0)
-        let isMore = ring.take { _ in }
+        let isMore = ring.drain { _ in }
         #expect(!isMore)
     }
 
-    private func take(_ ring: DnstapBuffer, _ expected: inout [(UInt64, (Int, Int, Int))]) {
+    private func drain(_ ring: DnstapBuffer, _ expected: inout [(UInt64, (Int, Int, Int))]) {
         let (number, sizes) = expected.removeFirst()
         let octet = UInt8(truncatingIfNeeded: number)
-        let isTaken = ring.take { entry in
+        let isTaken = ring.drain { entry in
             let head = entry.head
             #expect(head.arrivedNanoseconds == number && head.peer.transport == .tls)
             let counts = (entry.zone.count, entry.query.count, entry.answer.count)
@@ -66,7 +66,7 @@ import Testing
             #expect(put(ring, number, (255, 65_535, 65_535)))
             #expect(put(ring, number, (0, 12, Int(number) * 100)))
             var count = 0
-            while ring.take({ _ in count += 1 }) {}
+            while ring.drain({ _ in count += 1 }) {}
             #expect(count == 2)
         }
     }

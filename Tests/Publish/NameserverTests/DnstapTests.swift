@@ -29,7 +29,7 @@ import Testing
     }
 
     @Test(arguments: ["127.0.0.1", "::1"])
-    func everyTransportIsTold(address: String) async throws {
+    func everyTransportIsReported(address: String) async throws {
         let place = try DnstapPlace()
         let reader = try await place.reader()
         let ends = Mutex<[Endpoint]>([])
@@ -107,7 +107,7 @@ import Testing
         #expect(documents[1].contains("192.0.2.7"))
     }
 
-    @Test func oneInSoManyIsTold() async throws {
+    @Test func oneInSoManyIsReported() async throws {
         let place = try DnstapPlace()
         let reader = try await place.reader()
         try await withServer(
@@ -132,7 +132,7 @@ import Testing
         #expect(lines.count == 10 && lines.allSatisfy { $0.kind == "AR" })
     }
 
-    @Test func queriesWithoutAnAnswerAreTold() async throws {
+    @Test func queriesWithoutAnAnswerAreReported() async throws {
         let place = try DnstapPlace()
         let reader = try await place.reader()
         try await withServer(
@@ -184,7 +184,7 @@ import Testing
         #expect(lines.first?.question == "example.com/IN/AXFR")
     }
 
-    @Test func severalWorkersTellOfAll() async throws {
+    @Test func severalWorkersReportOnAll() async throws {
         let place = try DnstapPlace()
         let reader = try await place.reader()
         try await withServer(

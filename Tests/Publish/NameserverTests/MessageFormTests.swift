@@ -163,7 +163,7 @@ struct RFC1035Section4_1_1 {
         #expect(try TestServer(exampleStore()).ask(query).flags == 0x8500)
     }
 
-    @Test func countersTellWhatWasAnswered() throws {
+    @Test func countersReportWhatWasAnswered() throws {
         let counters = AnswerCounters()
         let server = TestServer(try exampleStore(), counters: counters)
         _ = try server.ask("www.example.com", .a)

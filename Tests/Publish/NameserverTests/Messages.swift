@@ -87,13 +87,14 @@ struct TestAnswer: Equatable {
         for section in 3..<6 {
             for _ in 0..<numbers[section] {
                 guard let record = reader.record() else { return nil }
-                take(record, section: section)
+                append(record, section: section)
             }
         }
         guard reader.offset == wire.count else { return nil }
     }
 
-    private mutating func take(_ record: (record: TestRecord, recordClass: UInt16), section: Int) {
+    private mutating func append(_ record: (record: TestRecord, recordClass: UInt16), section: Int)
+    {
         switch (section, record.record.type.rawValue) {
         case (_, 41):
             optPayloadOctets = record.recordClass

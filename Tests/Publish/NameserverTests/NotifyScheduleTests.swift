@@ -8,7 +8,7 @@ import Testing
     private var schedule = NotifySchedule(secondaries: 2, delayMilliseconds: 2_000)
     private var nextID: UInt16 = 0
 
-    private mutating func due(_ now: Int64) -> [NotifySchedule.Notice] {
+    private mutating func due(_ now: Int64) -> [NotifySchedule.Notify] {
         schedule.due(now: now) {
             nextID += 1
             return nextID
@@ -19,42 +19,42 @@ import Testing
         schedule.acknowledge(name(apex), secondary: secondary, id: id)
     }
 
-    @Test mutating func changesAreGatheredAndToldToEverybody() throws {
+    @Test mutating func changesAreGatheredAndReportedToEverybody() throws {
         let zone = name("example.com")
-        schedule.take([zone: soa("example.com", serial: 1)], now: 0)
+        schedule.enqueue([zone: soa("example.com", serial: 1)], now: 0)
         let early = due(1_999)
         #expect(early.isEmpty)
-        schedule.take([zone: soa("example.com", serial: 2)], now: 1_999)
+        schedule.enqueue([zone: soa("example.com", serial: 2)], now: 1_999)
         #expect(schedule.nextDueMilliseconds == 2_000)
-        let notices = due(2_000)
-        #expect(Set(notices.map(\.secondary)) == [0, 1])
-        #expect(notices.allSatisfy { $0.authority == soa("example.com", serial: 2) })
-        #expect(Set(notices.map(\.id)).count == 2)
+        let notifies = due(2_000)
+        #expect(Set(notifies.map(\.secondary)) == [0, 1])
+        #expect(notifies.allSatisfy { $0.authority == soa("example.com", serial: 2) })
+        #expect(Set(notifies.map(\.id)).count == 2)
     }
 
-    @Test func whoHasSomeZonesIsToldOfNoOthers() throws {
+    @Test func whoHasSomeZonesIsNotifiedOfNoOthers() throws {
         var schedule = NotifySchedule(
             secondaries: 2, zones: [1: [name("example.org")]], delayMilliseconds: 0)
-        schedule.take(
+        schedule.enqueue(
             [name("example.com"): soa("example.com"), name("example.org"): soa("example.org")],
             now: 0)
-        let told = schedule.due(now: 0) { 1 }.map { "\($0.secondary) \($0.apex)" }
-        #expect(Set(told) == ["0 example.com.", "0 example.org.", "1 example.org."])
+        let reported = schedule.due(now: 0) { 1 }.map { "\($0.secondary) \($0.apex)" }
+        #expect(Set(reported) == ["0 example.com.", "0 example.org.", "1 example.org."])
     }
 
-    @Test mutating func theyAreToldAgainUntilTheyAreHeard() throws {
+    @Test mutating func theyAreReportedAgainUntilTheyAreHeard() throws {
         let zone = name("example.com")
-        schedule.take([zone: soa("example.com")], now: 0)
-        var told: [Int64] = []
-        var first: NotifySchedule.Notice?
+        schedule.enqueue([zone: soa("example.com")], now: 0)
+        var reported: [Int64] = []
+        var first: NotifySchedule.Notify?
         for now in stride(from: Int64(0), through: 2_000_000, by: 500) {
-            let notices = due(now).filter { $0.secondary == 0 }
-            told += notices.map { _ in now }
-            first = first ?? notices.first
+            let notifies = due(now).filter { $0.secondary == 0 }
+            reported += notifies.map { _ in now }
+            first = first ?? notifies.first
         }
         #expect(
-            told.prefix(5) == [2_000, 3_000, 5_000, 9_000, 17_000])
-        #expect(zip(told, told.dropFirst()).dropFirst(4).allSatisfy { $1 - $0 == 10_000 })
+            reported.prefix(5) == [2_000, 3_000, 5_000, 9_000, 17_000])
+        #expect(zip(reported, reported.dropFirst()).dropFirst(4).allSatisfy { $1 - $0 == 10_000 })
         let old = try #require(first)
         let isOldHeard = isHeard("example.com", 0, old.id)
         #expect(!isOldHeard)
@@ -70,14 +70,14 @@ import Testing
         #expect(later.allSatisfy { $0.secondary == 1 })
     }
 
-    @Test mutating func aChangeBehindANoticeIsToldAnew() throws {
+    @Test mutating func aChangeBehindANotifyIsSentAnew() throws {
         let zone = name("example.com")
-        schedule.take([zone: soa("example.com", serial: 1)], now: 0)
+        schedule.enqueue([zone: soa("example.com", serial: 1)], now: 0)
         let early = due(2_000)
-        schedule.take([zone: soa("example.com", serial: 2)], now: 2_100)
+        schedule.enqueue([zone: soa("example.com", serial: 2)], now: 2_100)
         // The answer to an earlier notice does not confirm the change.
-        for notice in early {
-            let isHeard = isHeard("example.com", notice.secondary, notice.id)
+        for notify in early {
+            let isHeard = isHeard("example.com", notify.secondary, notify.id)
             #expect(!isHeard)
         }
         let (before, after) = (due(4_099), due(4_100))
@@ -86,30 +86,30 @@ import Testing
 
     @Test mutating func whoRefusesIsLeftAloneWhateverChanges() throws {
         let zone = name("example.com")
-        schedule.take([zone: soa("example.com", serial: 1)], now: 0)
-        var told: [Int64] = []
+        schedule.enqueue([zone: soa("example.com", serial: 1)], now: 0)
+        var reported: [Int64] = []
         for now in stride(from: Int64(0), through: 72_000, by: 1_000) {
             if now > 0, now % 10_000 == 0 {
-                schedule.take([zone: soa("example.com", serial: UInt32(now))], now: now)
+                schedule.enqueue([zone: soa("example.com", serial: UInt32(now))], now: now)
             }
-            for notice in due(now) where notice.secondary == 0 {
-                told.append(now)
-                let isTaken = schedule.refuse(zone, secondary: 0, id: notice.id, now: now)
-                let isTakenTwice = schedule.refuse(zone, secondary: 0, id: notice.id, now: now)
-                #expect(isTaken && !isTakenTwice && !notice.isRepeated)
-                #expect(now < 10_000 || notice.authority != soa("example.com", serial: 1))
+            for notify in due(now) where notify.secondary == 0 {
+                reported.append(now)
+                let isTaken = schedule.refuse(zone, secondary: 0, id: notify.id, now: now)
+                let isTakenTwice = schedule.refuse(zone, secondary: 0, id: notify.id, now: now)
+                #expect(isTaken && !isTakenTwice && !notify.isRepeated)
+                #expect(now < 10_000 || notify.authority != soa("example.com", serial: 1))
             }
         }
-        #expect(told.prefix(4) == [2_000, 12_000, 22_000, 32_000])
-        #expect(told.count == 8)
+        #expect(reported.prefix(4) == [2_000, 12_000, 22_000, 32_000])
+        #expect(reported.count == 8)
     }
 
-    @Test mutating func nobodyIsToldOfZonesThatAreGone() {
+    @Test mutating func nobodyIsNotifiedOfZonesThatAreGone() {
         let zone = name("example.com")
-        schedule.take([zone: soa("example.com")], now: 0)
-        schedule.take([zone: nil], now: 1)
-        let notices = due(10_000)
-        #expect(notices.isEmpty)
+        schedule.enqueue([zone: soa("example.com")], now: 0)
+        schedule.enqueue([zone: nil], now: 1)
+        let notifies = due(10_000)
+        #expect(notifies.isEmpty)
         #expect(schedule.nextDueMilliseconds == nil)
     }
 
@@ -124,18 +124,18 @@ import Testing
         #expect(NotifyService.source(for: target, among: own) == IPAddress(source))
     }
 
-    @Test mutating func manyZonesAreToldInParts() {
+    @Test mutating func manyZonesAreReportedInParts() {
         var counts: [String: Int] = [:]
         for number in 0..<500 {
             let apex = "z\(number).example"
-            schedule.take([name(apex): soa(apex)], now: 0)
+            schedule.enqueue([name(apex): soa(apex)], now: 0)
         }
         var rounds = 0
         while counts.values.reduce(0, +) < 1_000, rounds < 100 {
             // All at the same time: nothing is repeated before everything was sent once.
-            let notices = due(2_000)
-            #expect(notices.count <= NotifySchedule.burst)
-            for notice in notices { counts["\(notice.secondary) \(notice.apex)", default: 0] += 1 }
+            let notifies = due(2_000)
+            #expect(notifies.count <= NotifySchedule.burst)
+            for notify in notifies { counts["\(notify.secondary) \(notify.apex)", default: 0] += 1 }
             rounds += 1
         }
         #expect(counts.count == 1_000)

@@ -120,7 +120,7 @@ private func query(
 }
 
 @Suite("RFC 5001 and RFC 4892: which server this is") struct ServerIdentity {
-    @Test func nothingIsToldUnlessSet() throws {
+    @Test func nothingIsReportedUnlessSet() throws {
         let server = try OptionServer(exampleStore())
         let answer = try #require(try server.ask(query("www.example.com", [option(3)])))
         #expect(answer.options.isEmpty)
@@ -129,7 +129,7 @@ private func query(
         }
     }
 
-    @Test func whatIsSetIsTold() throws {
+    @Test func whatIsSetIsReported() throws {
         let server = try OptionServer(exampleStore()) {
             $0.identity = Array("pve1".utf8)
             $0.version = Array("pipam".utf8)
@@ -151,7 +151,7 @@ private func query(
 }
 
 @Suite("RFC 7828: keepalive") struct RFC7828 {
-    @Test func section3_3_2TheTimeIsToldOverTCPOnly() throws {
+    @Test func section3_3_2TheTimeIsReportedOverTCPOnly() throws {
         let server = try OptionServer(exampleStore()) { $0.keepalive = .seconds(12) }
         let wire = query("www.example.com", [option(11)])
         #expect(try server.ask(wire, over: .tcp)?.options == [11: octets(120)])
@@ -160,7 +160,7 @@ private func query(
 }
 
 @Suite("RFC 8914: extended errors") struct RFC8914 {
-    @Test func section4ReasonsAreTold() throws {
+    @Test func section4ReasonsAreReported() throws {
         let server = try OptionServer(exampleStore())
         let cases: [(String, UInt16, UInt16, UInt16)] = [
             ("www.example.org", 1, 5, 20), ("example.com", 252, 5, 18), ("example.com", 249, 4, 21),
@@ -208,7 +208,7 @@ private func query(
 }
 
 @Suite("Response rate limiting") struct RateLimitTests {
-    private let stranger = ClientAddress(ipv4: 0x0102_0309)
+    private let foreign = ClientAddress(ipv4: 0x0102_0309)
 
     private func flood(
         _ server: OptionServer, _ count: Int, at seconds: UInt32 = 1_000,
@@ -233,11 +233,11 @@ private func query(
     @Test func equalAnswersAreLimitedAndEverySecondSlips() throws {
         let server = try OptionServer(exampleStore()) { $0.rateLimit.answersPerSecond = 10 }
         let wire = TestQuery("www.example.com", .a).wire
-        let first = try flood(server, 110, from: stranger) { _ in wire }
+        let first = try flood(server, 110, from: foreign) { _ in wire }
         #expect(first == (10, 50, 50))
         // The client has to wait for a debt of fifteen seconds, and no more.
-        #expect(try flood(server, 1, at: 1_005, from: stranger) { _ in wire }.full == 0)
-        #expect(try flood(server, 1, at: 1_020, from: stranger) { _ in wire }.full == 1)
+        #expect(try flood(server, 1, at: 1_005, from: foreign) { _ in wire }.full == 0)
+        #expect(try flood(server, 1, at: 1_020, from: foreign) { _ in wire }.full == 1)
         var sum = AnswerStatistics()
         sum.add(server.counters)
         #expect(sum.limited + sum.slipped >= 100)
@@ -246,7 +246,7 @@ private func query(
     @Test func madeUpNamesCountTogether() throws {
         for suffix in ["wild.example.com", "example.com", "sub.example.com", "example.org"] {
             let server = try OptionServer(exampleStore()) { $0.rateLimit.answersPerSecond = 10 }
-            let result = try flood(server, 30, from: stranger) {
+            let result = try flood(server, 30, from: foreign) {
                 TestQuery("n\($0).\(suffix)", .a).wire
             }
             #expect(result == (10, 10, 10), "\(suffix)")
@@ -256,14 +256,14 @@ private func query(
     @Test func othersAreNotConcerned() throws {
         let server = try OptionServer(exampleStore()) { $0.rateLimit.answersPerSecond = 10 }
         let wire = TestQuery("www.example.com", .a).wire
-        #expect(try flood(server, 50, from: stranger) { _ in wire }.full == 10)
+        #expect(try flood(server, 50, from: foreign) { _ in wire }.full == 10)
         let neighbour = ClientAddress(ipv4: 0xFF02_0309)
         #expect(try flood(server, 5, from: neighbour) { _ in wire }.full == 0)
         let other = ClientAddress(ipv4: 0x0103_0309)
         #expect(try flood(server, 5, from: other) { _ in wire }.full == 5)
         let private10 = ClientAddress(ipv4: 0x0102_030A)
         #expect(try flood(server, 50, from: private10) { _ in wire }.full == 50)
-        #expect(try server.ask(wire, from: stranger, at: 1_000, over: .tcp)?.answer.count == 3)
+        #expect(try server.ask(wire, from: foreign, at: 1_000, over: .tcp)?.answer.count == 3)
     }
 
     @Test func aCookieIsWorthMoreThanTCP() throws {
@@ -272,14 +272,14 @@ private func query(
             $0.rateLimit.slip = 1
         }
         let wire = query("www.example.com", [option(10, [1, 2, 3, 4, 5, 6, 7, 8])])
-        for _ in 0..<10 { _ = try server.ask(wire, from: stranger, at: 1_000) }
-        let told = try #require(try server.ask(wire, from: stranger, at: 1_000))
+        for _ in 0..<10 { _ = try server.ask(wire, from: foreign, at: 1_000) }
+        let reported = try #require(try server.ask(wire, from: foreign, at: 1_000))
         // BADCOOKIE is 23: 7 in the header, 1 in OPT.
-        #expect(told.code == 7 && told.optTTL == 0x0100_0000 && !told.isTruncated)
-        let cookie = try #require(told.options[10])
+        #expect(reported.code == 7 && reported.optTTL == 0x0100_0000 && !reported.isTruncated)
+        let cookie = try #require(reported.options[10])
         let again = query("www.example.com", [option(10, cookie)])
         for _ in 0..<50 {
-            #expect(try server.ask(again, from: stranger, at: 1_000)?.answer.count == 3)
+            #expect(try server.ask(again, from: foreign, at: 1_000)?.answer.count == 3)
         }
     }
 
@@ -291,7 +291,7 @@ private func query(
             }
             var query = TestQuery("ml.example", .a, payloadOctets: 1_232)
             query.wantsSignatures = isSecure
-            let result = try flood(server, 60, from: stranger) { _ in query.wire }
+            let result = try flood(server, 60, from: foreign) { _ in query.wire }
             #expect(full.contains(result.full), "\(result)")
         }
     }
@@ -302,14 +302,14 @@ private func query(
             $0.rateLimit.slip = slip
         }
         let wire = TestQuery("www.example.com", .a).wire
-        let result = try flood(server, 11, from: stranger) { _ in wire }
+        let result = try flood(server, 11, from: foreign) { _ in wire }
         #expect(result == (slip == 0 ? (1, 0, 10) : (1, 10, 0)))
     }
 
     @Test func noLimitIsNone() throws {
         let server = try OptionServer(exampleStore()) { $0.rateLimit.answersPerSecond = 0 }
         let wire = TestQuery("www.example.com", .a).wire
-        #expect(try flood(server, 500, from: stranger) { _ in wire }.full == 500)
+        #expect(try flood(server, 500, from: foreign) { _ in wire }.full == 500)
     }
 }
 
@@ -335,19 +335,19 @@ private func query(
         for index in 0..<9 {
             _ = try server.ask(TestQuery("N\(index).example.com", .aaaa).wire)
         }
-        let samples = server.counters.takeSamples()
+        let samples = server.counters.drainSamples()
         #expect(samples.map(\.name) == [2, 5, 8].map { name("n\($0).example.com.") })
         #expect(samples.allSatisfy { $0.code == .nameError && $0.type == .aaaa })
         #expect(samples.allSatisfy { $0.client?.description == "9.3.2.1" && $0.sizeOctets > 12 })
         #expect(samples.allSatisfy { $0.seconds == 1_000_000 && $0.transport == .udp })
-        #expect(server.counters.takeSamples().isEmpty)
+        #expect(server.counters.drainSamples().isEmpty)
     }
 
     @Test func samplesThatNobodyTakesAreBounded() throws {
         let server = try OptionServer(exampleStore()) { $0.sampleInterval = 1 }
         for _ in 0..<500 { _ = try server.ask(TestQuery("www.example.com", .a).wire) }
-        #expect(server.counters.takeSamples().count == 64)
+        #expect(server.counters.drainSamples().count == 64)
         _ = try server.ask(TestQuery("www.example.com", .a).wire)
-        #expect(server.counters.takeSamples().count == 1)
+        #expect(server.counters.drainSamples().count == 1)
     }
 }

@@ -23,7 +23,7 @@ import Testing
         #expect(taken == Set(Self.types).subtracting([.txt, .srv]))
     }
 
-    @Test func whatIsNotPlainIsNotTaken() {
+    @Test func whatIsNotPlainIsNotAccepted() {
         let name: [UInt8] = [1, 97, 0]
         #expect(PlainData.isCanonical(name, type: .ns))
         #expect(PlainData.isCanonical([0], type: .ptr))

@@ -16,7 +16,7 @@ import Testing
     }
 
     @Test(arguments: [Transport.udp, .tcp, .tls], 1...15 as ClosedRange<UInt16>)
-    func noticesUpdatesAndOtherOpcodes(transport: Transport, opcode: UInt16) throws {
+    func notifiesUpdatesAndOtherOpcodes(transport: Transport, opcode: UInt16) throws {
         var query = Self.question
         query.flags |= opcode << 11
         let answer = try ask(query.wire, transport)

@@ -112,7 +112,7 @@ struct RFC2308 {
         #expect(answer.authority.map(\.type) == [.soa])
     }
 
-    @Test func section3TheTimeToLiveIsTheLesserOne() throws {
+    @Test func section3TheTTLIsTheLesserOne() throws {
         let server = TestServer(ZoneStore())
         try server.store.publish([
             .replaced(apex: name("a.test."), sets: [soa("a.test.", ttl: 3_600, minimum: 60)]),

@@ -72,7 +72,7 @@ import Zones
         }
     }
 
-    @Test func aClockThatDiffersIsToldTheTime() async throws {
+    @Test func aClockThatDiffersIsSentTheTime() async throws {
         try await withServer(Self.store(), change: Self.change(.sha384)) { endpoint, _ in
             var session = TSIGSession(key: Self.key(.sha384))
             var query = TestQuery("host7.example.com", .a).wire
@@ -141,27 +141,27 @@ import Zones
     // MARK: Notices
 
     /// The reply to a notice, signed in answer to it if there is a key.
-    private static func reply(to notice: [UInt8], key: TSIGKey?) -> [UInt8] {
+    private static func reply(to notify: [UInt8], key: TSIGKey?) -> [UInt8] {
         let question = 12 + name("example.com").wire.count + 4
-        var reply = Array(notice[..<question])
+        var reply = Array(notify[..<question])
         reply[2] |= 0x80
         reply.replaceSubrange(6..<12, with: [0, 0, 0, 0, 0, 0])
         guard let key else { return reply }
-        let start = (0..<notice.count).last { notice[$0...].starts(with: key.name) } ?? 0
+        let start = (0..<notify.count).last { notify[$0...].starts(with: key.name) } ?? 0
         let verdict = TSIGVerifier.verify(
-            notice.span, signatureOffset: start, atSeconds: UInt64(time(nil)), key: { _ in key })
+            notify.span, signatureOffset: start, atSeconds: UInt64(time(nil)), key: { _ in key })
         guard case .verified(var session) = verdict else { return reply }
         session.sign(&reply, atSeconds: UInt64(time(nil)))
         return reply
     }
 
-    @Test(arguments: [TSIGAlgorithm.sha384, nil]) func changesAreToldUntilTheyAreHeard(
+    @Test(arguments: [TSIGAlgorithm.sha384, nil]) func changesAreReportedUntilTheyAreHeard(
         _ algorithm: TSIGAlgorithm?
     ) async throws {
         let key = algorithm.map(Self.key)
         let store = try NameserverTests.store(["example.com.": []])
         let secondary = try Datagrams()
-        let stranger = try Datagrams()
+        let foreign = try Datagrams()
         let change = { (settings: inout NameserverSettings) in
             settings.transfer.keys = [key].compactMap(\.self)
             settings.transfer.notifyDelay = .milliseconds(10)
@@ -179,7 +179,7 @@ import Zones
             let good = Self.reply(to: first, key: key)
             #expect((good.count > ask + 4) == (key != nil))
             // None of these counts: from another port, another id, another zone, a query.
-            try stranger.send(good, to: sender)
+            try foreign.send(good, to: sender)
             for (place, octet) in [(1, good[1] ^ 1), (13, UInt8(ascii: "f")), (2, good[2] & 0x7F)] {
                 var other = good
                 other[place] = octet
@@ -191,11 +191,11 @@ import Zones
             // Nor does the answer to an earlier notice.
             try secondary.send(good, to: sender)
             let (third, _) = try #require(try secondary.receive())
-            #expect(server.transfers[.noticeHeard] == 0)
+            #expect(server.transfers[.notifyHeard] == 0)
             try secondary.send(Self.reply(to: third, key: key), to: sender)
-            try await eventually("the notice is heard") { server.transfers[.noticeHeard] != 0 }
-            #expect(server.transfers[.noticeHeard] == 1)
-            #expect((server.transfers[.noticeLost] ?? 0) >= 2)
+            try await eventually("the notice is heard") { server.transfers[.notifyHeard] != 0 }
+            #expect(server.transfers[.notifyHeard] == 1)
+            #expect((server.transfers[.notifyLost] ?? 0) >= 2)
             let status = try #require(server.transferStatistics.secondaries.first)
             #expect(status.heard[name("example.com")] != nil)
             #expect(status.unheard[name("example.com")] == nil)

@@ -52,7 +52,7 @@ import Zones
     }
 
     /// ldns has asserts that end the process on some input; no data may reach one.
-    @Test func randomDataIsTakenOrRefused() throws {
+    @Test func randomDataIsAcceptedOrRefused() throws {
         let store = try exampleStore()
         let server = TestServer(store)
         var random = SeededGenerator(state: 9)

@@ -149,9 +149,9 @@ import Zones
             #expect(records.count == expected.count + 1)
             #expect(Set(records.map(\.description)) == expected)
             #expect(server.transfers[.wholeZone] == 1)
-            let notes = server.takeTransferNotes()
+            let notes = server.drainTransferNotes()
             #expect(notes.map(\.event) == [.wholeZone] && notes.first?.zone == name("example.com"))
-            #expect(notes.first?.client != nil && server.takeTransferNotes().isEmpty)
+            #expect(notes.first?.client != nil && server.drainTransferNotes().isEmpty)
             // The connection stays open.
             try stream.send(framed(TestQuery("host1.example.com", .a).wire))
             #expect(try stream.receive().flatMap { TestAnswer($0) }?.answer.count == 2)
@@ -197,7 +197,7 @@ import Zones
         }
     }
 
-    @Test func nobodyMayCopyUnlessToldSo() async throws {
+    @Test func nobodyMayCopyUnlessAsked() async throws {
         try await withServer(exampleStore()) { endpoint, server in
             let stream = try Stream(endpoint)
             for request in [Self.request("example.com"), Self.request("example.com", since: 1)] {
@@ -309,7 +309,7 @@ import Zones
         }
     }
 
-    @Test func aClientThatHasItIsToldTheSerialAlone() async throws {
+    @Test func aClientThatHasItIsSentTheSerialAlone() async throws {
         let (zone, store, _) = try Self.changing()
         let serial = zone.serial.number
         try await withServer(store, change: Self.allow) { endpoint, server in

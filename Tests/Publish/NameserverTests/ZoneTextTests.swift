@@ -92,7 +92,7 @@ import Testing
         "a 1h30 A 192.0.2.1",
         "a A mail", "192.0.2.1 app", "a TXT “b”",
     ])
-    func whatIsWrongIsToldWithItsLine(_ line: String) {
+    func whatIsWrongIsReportedWithItsLine(_ line: String) {
         let text = read("ok A 192.0.2.9\n\(line)\n")
         #expect(text.records.map(\.line) == [1])
         #expect(text.problems.first?.line == 2 && text.problems.first?.reason.isEmpty == false)
@@ -110,7 +110,7 @@ import Testing
     }
 
     /// RFC 2308 section 4, RFC 1035 section 5.1, and BIND where neither says enough.
-    @Test func timesToLiveFollowFromWhatIsThere() {
+    @Test func ttlsFollowFromWhatIsThere() {
         let soa = "SOA ns h 1 2 3 4"
         for (text, times) in [
             ("@ \(soa) 900\na A 192.0.2.1\nb 60 A 192.0.2.1\nc A 192.0.2.1", [900, 900, 60, 900]),
@@ -145,7 +145,7 @@ import Testing
     }
 
     /// Gandi, cli53, the Azure CLI and GoDaddy write such lines; the last is Hurricane Electric's.
-    @Test func whatOnlyTheHosterCanServeIsLeftOutAndTold() {
+    @Test func whatOnlyTheHosterCanServeIsLeftOutAndReported() {
         let text = read(
             """
             @ 60 IN ALIAS app.test.
@@ -170,7 +170,7 @@ import Testing
     }
 
     /// `dig` prints ALIAS of PowerDNS so.
-    @Test func anAliasByNumberIsKeptAndTold() {
+    @Test func anAliasByNumberIsKeptAndReported() {
         let text = read("@ TYPE65401 \\# 3 016100\nb TYPE65280 \\# 3 016100\n")
         #expect(text.records.count == 2 && text.warnings.map(\.line) == [1])
         #expect(text.warnings.first?.reason.hasPrefix("example.com. TYPE65401: only ") == true)
@@ -178,7 +178,7 @@ import Testing
 
     @Test func warningsThatAreNotListedAreCounted() {
         let text = read(String(repeating: "a ALIAS b\n", count: ZoneText.remarkLimit + 5))
-        #expect(text.warnings.count == ZoneText.remarkLimit && text.untoldWarnings == 5)
+        #expect(text.warnings.count == ZoneText.remarkLimit && text.unreportedWarnings == 5)
     }
 
     @Test func namesOfServicesAreReadAsGoDaddyWritesThem() {
@@ -242,7 +242,7 @@ import Testing
         }
     }
 
-    @Test func whatMayBeMeantOtherwiseIsTold() {
+    @Test func whatMayBeMeantOtherwiseIsReported() {
         let text = read(
             """
             $ORIGIN example.com
@@ -323,7 +323,7 @@ import Testing
         "$ORIGIN a.test.\n@ \(soa)", "a.test. \(soa)", "$TTL 5\n$ORIGIN test.\na 60 IN \(soa)",
         "$ORIGIN .\na.test \(soa)", "$ORIGIN a.test.\n@ NS ns1\n  \(soa)",
     ])
-    func aWholeNameIsTaken(_ text: String) {
+    func aWholeNameIsAccepted(_ text: String) {
         #expect(ZoneTextSubject(of: Array(text.utf8)) == .named(name("a.test")))
     }
 
@@ -344,7 +344,7 @@ import Testing
         "@ \(soa)\na.test. NS ns.b.test.\nx.a.test. MX 1 x\nns.b.test. A 192.0.2.1",
         "@ SOA ns1.a.test. h.a.test. 1 2 3 4 5\nns1 A 192.0.2.1",
     ])
-    func aLikelyNameIsToldAndNotTaken(_ text: String) {
+    func aLikelyNameIsReportedAndNotAccepted(_ text: String) {
         #expect(ZoneTextSubject(of: Array(text.utf8)) == .unnamed(likely: name("a.test")))
     }
 }

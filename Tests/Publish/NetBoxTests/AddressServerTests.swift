@@ -104,7 +104,7 @@ import Testing
         #expect(try await rig.rows(.address).count == 20)
     }
 
-    @Test func aFullPrefixAndAMissingOneAreTold() async throws {
+    @Test func aFullPrefixAndAMissingOneAreReported() async throws {
         let (rig, server, place) = try await start(30)
         for number in 1...2 {
             let label = AddressLabel(UInt64(number), for: "a")
@@ -194,12 +194,12 @@ import Testing
         let group = try await rig.call(
             .post, .cluster, nil,
             "{\"name\":\"c\(rig.network)\",\"type\":\(cluster["id"]?.integer ?? 0)}")
-        let machine = try await rig.call(
+        let vm = try await rig.call(
             .post, .machine, nil,
             "{\"name\":\"m\(rig.network)\",\"cluster\":\(group["id"]?.integer ?? 0)}")
         let interface = try await rig.call(
             .post, .interface, nil,
-            "{\"name\":\"eth0\",\"virtual_machine\":\(machine["id"]?.integer ?? 0)}")
+            "{\"name\":\"eth0\",\"virtual_machine\":\(vm["id"]?.integer ?? 0)}")
         let number = try await rig.number(.address, "\(rig.address(1))/24")
         try await rig.call(
             .patch, .address, number,

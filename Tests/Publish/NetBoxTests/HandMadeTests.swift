@@ -11,15 +11,15 @@ import Testing
     /// Makes a machine in the rig's cluster. Returns its id and those of its interfaces.
     private func make(
         _ name: String, interfaces: [String], address: String? = nil, in cluster: Int, _ rig: Rig
-    ) async throws -> (machine: Int, interfaces: [Int]) {
-        let machine = try await rig.make(
+    ) async throws -> (vm: Int, interfaces: [Int]) {
+        let vm = try await rig.make(
             NetBoxModel.machine.path, ["name": .string(name), "cluster": .integer(cluster)])
         var numbers: [Int] = []
         for name in interfaces {
             numbers.append(
                 try await rig.make(
                     NetBoxModel.interface.path,
-                    ["name": .string(name), "virtual_machine": .integer(machine)]))
+                    ["name": .string(name), "virtual_machine": .integer(vm)]))
         }
         if let address {
             _ = try await rig.make(
@@ -29,7 +29,7 @@ import Testing
                     "assigned_object_type": .string(NetBoxModel.interface.rawValue),
                 ])
         }
-        return (machine, numbers)
+        return (vm, numbers)
     }
 
     @Test func theyAreTakenOverAndNothingIsThereTwice() async throws {
@@ -76,7 +76,7 @@ import Testing
 
 /// The first plan for a NetBox that people have filled.
 @Suite(.serialized) struct FirstPlanTests {
-    @Test func itTellsWhatTakingOverDoes() async throws {
+    @Test func itReportsWhatTakingOverDoes() async throws {
         var rig = try await Rig()
         try rig.add(1)
         try await rig.run()
@@ -105,24 +105,24 @@ import Testing
         try await rig.run(.adopt)
         try await rig.run()
         #expect(try await rig.isInStep())
-        let machine = try await rig.row(.machine, "WEB101")
-        #expect(machine["comments"]?.text == "ask Eve")
-        #expect(machine["vcpus"]?.text.flatMap { Double($0) } == 2)
+        let vm = try await rig.row(.machine, "WEB101")
+        #expect(vm["comments"]?.text == "ask Eve")
+        #expect(vm["vcpus"]?.text.flatMap { Double($0) } == 2)
     }
 
-    @Test func guestsInOtherClustersAreTold() async throws {
+    @Test func guestsInOtherClustersAreReported() async throws {
         var rig = try await Rig()
         let other = try await Rig(sharing: rig)
         _ = try await other.run()
         let number = try await other.number(.cluster, other.settings.clusterName)
-        let machine = try await rig.make(
+        let vm = try await rig.make(
             NetBoxModel.machine.path, ["name": "dc1.example.com", "cluster": .integer(number)])
-        let card = try await rig.make(
-            NetBoxModel.interface.path, ["name": "eth0", "virtual_machine": .integer(machine)])
+        let nic = try await rig.make(
+            NetBoxModel.interface.path, ["name": "eth0", "virtual_machine": .integer(vm)])
         _ = try await rig.make(
             NetBoxModel.address.path,
             [
-                "address": .string("\(rig.address(101))/24"), "assigned_object_id": .integer(card),
+                "address": .string("\(rig.address(101))/24"), "assigned_object_id": .integer(nic),
                 "assigned_object_type": .string(NetBoxModel.interface.rawValue),
             ])
         try rig.add(101, "dc1")

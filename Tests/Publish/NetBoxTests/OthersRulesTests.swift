@@ -34,8 +34,8 @@ import Testing
             try rig.add(101)
             try await rig.run()
             #expect(try await rig.isInStep())
-            let machine = try await rig.row(.machine, "web101")
-            #expect(machine["custom_fields"]?[name]?.text == "nobody")
+            let vm = try await rig.row(.machine, "web101")
+            #expect(vm["custom_fields"]?[name]?.text == "nobody")
         }
     }
 
@@ -85,13 +85,13 @@ import Testing
     }
 
     /// Makes a VM of somebody else, whose interface has the MAC address of a guest.
-    private func makeMachine(
+    private func makeVM(
         _ name: String, like vmid: Int, in cluster: Int, _ rig: Rig
     ) async throws {
-        let machine = try await rig.make(
+        let vm = try await rig.make(
             NetBoxModel.machine.path, ["name": .string(name), "cluster": .integer(cluster)])
         let interface = try await rig.make(
-            NetBoxModel.interface.path, ["name": "ens18", "virtual_machine": .integer(machine)])
+            NetBoxModel.interface.path, ["name": "ens18", "virtual_machine": .integer(vm)])
         let mac = try #require(MACAddress(Rig.mac(vmid)))
         // As in NetBox 4.2: not the primary MAC address.
         _ = try await rig.make(
@@ -104,7 +104,7 @@ import Testing
     }
 
     /// A VM with another name at NetBox, or in another cluster, is known by its MAC address.
-    @Test func aMachineIsKnownByItsHardwareAddress() async throws {
+    @Test func aVMIsKnownByItsMACAddress() async throws {
         var rig = try await Rig()
         try rig.add(1)
         try await rig.run()
@@ -115,8 +115,8 @@ import Testing
                 "name": .string("old \(rig.network)"),
                 "type": .integer(try await rig.number(ofFirst: .clusterType)),
             ])
-        try await makeMachine("Shop (production)", like: 101, in: cluster, rig)
-        try await makeMachine("x", like: 102, in: elsewhere, rig)
+        try await makeVM("Shop (production)", like: 101, in: cluster, rig)
+        try await makeVM("x", like: 102, in: elsewhere, rig)
         for vmid in [101, 102] { try rig.add(vmid) }
         for only in [[101], nil] {
             let plan = try await rig.plan(only: only)
@@ -128,15 +128,15 @@ import Testing
         #expect(try await rig.run(.adopt).count == 2)
         try await rig.run()
         #expect(try await rig.isInStep())
-        let machine = try await rig.row(.machine, "Shop (production)")
-        #expect(machine["vcpus"]?.text.flatMap { Double($0) } == 2)
-        let cards = try await rig.rows(.interface)
+        let vm = try await rig.row(.machine, "Shop (production)")
+        #expect(vm["vcpus"]?.text.flatMap { Double($0) } == 2)
+        let nics = try await rig.rows(.interface)
         #expect(
-            cards.first { $0["name"]?.text == "ens18" }?["mac_address"]?.text?.lowercased()
+            nics.first { $0["name"]?.text == "ens18" }?["mac_address"]?.text?.lowercased()
                 == MACAddress(Rig.mac(101))?.description)
     }
 
-    @Test func whoHasAnAddressIsTold() async throws {
+    @Test func whoHasAnAddressIsReported() async throws {
         var rig = try await Rig()
         var other = try await Rig(sharing: rig)
         try other.add(7, "gateway")

@@ -34,25 +34,25 @@ import Testing
             }
             #expect(try await rig.run().map(\.fields.count) == [1])
         }
-        let machine = try await rig.row(.machine, "web101")
-        #expect(machine["vcpus"]?.text.flatMap { Double($0) } == 7)
-        #expect(machine["comments"]?.text == "ask Ann" && machine["description"]?.text == "hers")
-        #expect(machine["primary_ip4"]?["id"]?.integer == other)
-        #expect(machine["tags"]?.elements?.compactMap { $0["slug"]?.text } == [slug])
+        let vm = try await rig.row(.machine, "web101")
+        #expect(vm["vcpus"]?.text.flatMap { Double($0) } == 7)
+        #expect(vm["comments"]?.text == "ask Ann" && vm["description"]?.text == "hers")
+        #expect(vm["primary_ip4"]?["id"]?.integer == other)
+        #expect(vm["tags"]?.elements?.compactMap { $0["slug"]?.text } == [slug])
         let notes = try await rig.plan().notes.joined()
         #expect(notes.contains("comments of web101") && notes.contains("primary_ip4"))
     }
 
     /// Somebody adds an object after the plan was made.
-    @Test func whatCameSinceThePlanKeepsAMachineToo() async throws {
+    @Test func whatCameSinceThePlanKeepsAVMToo() async throws {
         var rig = try await Rig()
         try rig.add(101)
         try await rig.run()
-        let machine = try await rig.number(.machine, "web101")
+        let vm = try await rig.number(.machine, "web101")
         rig.guests = [:]
         let plan = try await rig.plan()
         try await rig.call(
-            .post, .interface, nil, "{\"virtual_machine\":\(machine),\"name\":\"eth9\"}")
+            .post, .interface, nil, "{\"virtual_machine\":\(vm),\"name\":\"eth9\"}")
         let outcome = await rig.provider.carryOut(plan.steps) { () throws(ProviderError) in }
         #expect(outcome.refused.values.contains { $0.contains("eth9") })
         #expect(try await rig.rows(.machine).count == 1)
@@ -80,9 +80,9 @@ import Testing
         #expect(adopted.map(\.action) == [.adopt, .adopt])
         try await rig.run()
         #expect(try await rig.isInStep())
-        let machine = try await rig.row(.machine, "Shop")
-        #expect(machine["id"] == made["id"])
-        #expect(machine["vcpus"]?.text.flatMap { Double($0) } == 2)
+        let vm = try await rig.row(.machine, "Shop")
+        #expect(vm["id"] == made["id"])
+        #expect(vm["vcpus"]?.text.flatMap { Double($0) } == 2)
     }
 
     @Test func twoClustersLeaveEachOtherAlone() async throws {
@@ -118,13 +118,13 @@ import Testing
         #expect(try await rig.isInStep())
     }
 
-    @Test func copiesOfAMarkAreTold() async throws {
+    @Test func copiesOfAMarkAreReported() async throws {
         var rig = try await Rig()
         try rig.add(101)
         try await rig.run()
-        let machine = try await rig.row(.machine, "web101")
-        let cluster = try #require(machine["cluster"]?["id"]?.integer)
-        let mark = try #require(machine["custom_fields"]?[GuestMark.field]?.text)
+        let vm = try await rig.row(.machine, "web101")
+        let cluster = try #require(vm["cluster"]?["id"]?.integer)
+        let mark = try #require(vm["custom_fields"]?[GuestMark.field]?.text)
         try await rig.call(
             .post, .machine, nil,
             """

@@ -11,7 +11,7 @@ import Testing
         var rig = try await Rig.started()
         let name = "Customer \(rig.network)"
         let vrf = try await rig.make(NetBoxModel.vrf.path, ["name": .string(name)])
-        let machine = try await rig.makeByHand("web101", host: 101, vrf: vrf)
+        let vm = try await rig.makeByHand("web101", host: 101, vrf: vrf)
         try rig.add(101)
         try await rig.run(.adopt)
         try await rig.run()
@@ -19,26 +19,25 @@ import Testing
         #expect(try await rig.rows(.address).count == 2)
         let domain = try #require(RoutingDomain(spelled: name))
         rig.change(101) { guest, _ in
-            let card = guest.interfaces[0]
-            let scoped = ScopedAddress(card.addresses[0].scoped.address, in: domain)
+            let nic = guest.interfaces[0]
+            let scoped = ScopedAddress(nic.addresses[0].scoped.address, in: domain)
             guest.primary = [scoped]
             guest.interfaces = [
                 .init(
-                    key: card.key, mac: card.mac, vlan: nil, isEnabled: true,
+                    key: nic.key, mac: nic.mac, vlan: nil, isEnabled: true,
                     addresses: [.init(scoped: scoped, prefixLength: 24, name: nil)])
             ]
         }
         try await rig.run(.adopt)
         try await rig.run()
         #expect(try await rig.isInStep())
-        #expect(try await !rig.isReleased(.address, machine.address))
+        #expect(try await !rig.isReleased(.address, vm.address))
     }
 
     /// - `isBare`: the card has no address in between.
-    @Test(arguments: [false, true]) func thePrimaryAddressFollowsItsCard(isBare: Bool) async throws
-    {
+    @Test(arguments: [false, true]) func thePrimaryAddressFollowsItsNIC(isBare: Bool) async throws {
         var rig = try await Rig.started()
-        let machine = try await rig.addAdopted(101)
+        let vm = try await rig.addAdopted(101)
         try rig.change(101) { guest, rig in
             guest.interfaces.append(try rig.interface("net1", "02:00:00:00:00:77", [7]))
         }
@@ -47,7 +46,7 @@ import Testing
             try await rig.run(only: [101])
         }
         #expect(try await rig.isInStep())
-        let primary = try await rig.call(.get, .machine, machine.id)["primary_ip4"]?["address"]
+        let primary = try await rig.call(.get, .machine, vm.id)["primary_ip4"]?["address"]
         #expect(primary?.text == "\(rig.address(111))/24")
     }
 

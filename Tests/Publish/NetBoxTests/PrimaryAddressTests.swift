@@ -43,11 +43,11 @@ import Testing
         try await rig.server?.command("{\"do\":\"fail\"}")
         try await rig.run()
         #expect(try await rig.isInStep())
-        let machine = try await rig.row(.machine, "web101")
-        #expect(machine["primary_ip4"]?["address"]?.text == "\(rig.address(101))/24")
+        let vm = try await rig.row(.machine, "web101")
+        #expect(vm["primary_ip4"]?["address"]?.text == "\(rig.address(101))/24")
     }
 
-    @Test func itStaysWhileItsAddressMovesToAnotherCard() async throws {
+    @Test func itStaysWhileItsAddressMovesToAnotherNIC() async throws {
         var rig = try await Rig()
         try rig.add(101)
         try await rig.run()
@@ -59,8 +59,8 @@ import Testing
         }
         try await rig.run()
         #expect(try await rig.isInStep())
-        let machine = try await rig.row(.machine, "web101")
-        #expect(machine["primary_ip4"]?["address"]?.text == "\(rig.address(101))/24")
+        let vm = try await rig.row(.machine, "web101")
+        #expect(vm["primary_ip4"]?["address"]?.text == "\(rig.address(101))/24")
     }
 
     /// The plan announces no primary address that another cluster has.

@@ -62,7 +62,7 @@ import Testing
                 + "operations. Please try again later.", "turn maintenance mode off"
         ), ("cannot execute INSERT in a read-only transaction", "let NetBox write to its database"),
     ])
-    func aDatabaseThatTakesNoWritesIsTold(error: String, remedy: String) {
+    func aDatabaseThatTakesNoWritesIsReported(error: String, remedy: String) {
         let body = "{\"error\":\"\(error)\",\"exception\":\"InternalError\"}"
         let response = HTTPResponse(status: 500, reason: "", headers: [], body: Array(body.utf8))
         let error = ProviderError(response, to: "POST", needing: "")
@@ -127,9 +127,9 @@ import Testing
         var rig = try await Rig()
         try rig.add(101)
         try await rig.run()
-        let machine = try await rig.number(.machine, "web101")
+        let vm = try await rig.number(.machine, "web101")
         _ = try await rig.make(
-            NetBoxModel.interface.path, ["name": "hers", "virtual_machine": .integer(machine)])
+            NetBoxModel.interface.path, ["name": "hers", "virtual_machine": .integer(vm)])
         rig.guests = [:]
         try await rig.run()
         let plan = try await rig.plan()
@@ -180,7 +180,7 @@ import Testing
         #expect(self.remedy(403, "{\"detail\":\"\(text)\"}").contains(remedy))
     }
 
-    @Test func aPageInFrontOfNetBoxIsToldFromIt() {
+    @Test func aPageInFrontOfNetBoxIsDistinguishedFromIt() {
         #expect(remedy(401, "<html><title>401</title></html>").contains("in front of NetBox"))
     }
 

@@ -11,21 +11,21 @@ import Testing
 @Suite(.serialized) struct ReleaseTests {
     @Test func whatPipamAloneMadeIsDeleted() async throws {
         var rig = try await Rig.started()
-        let machine = try await rig.addCreated(101)
+        let vm = try await rig.addCreated(101)
         rig.guests[rig.id(101)] = nil
         #expect(try await rig.run(only: [101]).map(\.action) == [.remove])
-        #expect(try await !rig.exists(.address, machine.address))
+        #expect(try await !rig.exists(.address, vm.address))
     }
 
-    @Test func anAdoptedMachineOutlivesItsGuest() async throws {
+    @Test func anAdoptedVMOutlivesItsGuest() async throws {
         var rig = try await Rig.started()
-        let machine = try await rig.addAdopted(101)
+        let vm = try await rig.addAdopted(101)
         rig.guests[rig.id(101)] = nil
         #expect(try await rig.run(only: [101]).map(\.action) == [.release, .release, .release])
         #expect(try await rig.isInStep())
-        #expect(try await rig.isReleased(.interface, machine.interface))
-        #expect(try await rig.call(.get, .machine, machine.id)["status"]?["value"] == "offline")
-        #expect(try await rig.call(.get, .address, machine.address)["assigned_object_id"] == nil)
+        #expect(try await rig.isReleased(.interface, vm.interface))
+        #expect(try await rig.call(.get, .machine, vm.id)["status"]?["value"] == "offline")
+        #expect(try await rig.call(.get, .address, vm.address)["assigned_object_id"] == nil)
     }
 
     /// Something that a person adds, and the object that has to stay for it.
@@ -39,23 +39,23 @@ import Testing
         arguments: Addition.allCases.filter { Rig.isReal || ![.nat, .fhrp, .l2vpn].contains($0) })
     func whatSomebodyAddedToIsReleased(addition: Addition) async throws {
         var rig = try await Rig.started()
-        let machine = try await rig.addCreated(101)
-        let (model, id) = try await add(addition, to: machine, rig)
+        let vm = try await rig.addCreated(101)
+        let (model, id) = try await add(addition, to: vm, rig)
         rig.guests[rig.id(101)] = nil
         #expect(try await rig.run(only: [101]).first?.action == .release)
         #expect(try await rig.isReleased(model, id))
-        #expect(try await rig.isReleased(.machine, machine.id))
+        #expect(try await rig.isReleased(.machine, vm.id))
         #expect(try await rig.isInStep())
     }
 
     private func add(
-        _ addition: Addition, to machine: Rig.Machine, _ rig: Rig
+        _ addition: Addition, to vm: Rig.VM, _ rig: Rig
     ) async throws -> (NetBoxModel, Int) {
         let (model, id): (NetBoxModel, Int) =
             switch addition {
-            case .addressDescription, .addressJournal, .nat: (.address, machine.address)
-            case .interfaceDescription, .fhrp, .tunnel, .l2vpn: (.interface, machine.interface)
-            default: (.machine, machine.id)
+            case .addressDescription, .addressJournal, .nat: (.address, vm.address)
+            case .interfaceDescription, .fhrp, .tunnel, .l2vpn: (.interface, vm.interface)
+            default: (.machine, vm.id)
             }
         let relate = { (path: String, prefix: String, more: [String: JSONValue]) in
             let target: [String: JSONValue] = [
@@ -112,27 +112,27 @@ import Testing
         return (model, id)
     }
 
-    @Test func aJournalEntrySinceThePlanKeepsAMachine() async throws {
+    @Test func aJournalEntrySinceThePlanKeepsAVM() async throws {
         var rig = try await Rig.started()
-        let machine = try await rig.addCreated(101)
+        let vm = try await rig.addCreated(101)
         rig.guests[rig.id(101)] = nil
         let plan = try await rig.plan()
-        _ = try await add(.addressJournal, to: machine, rig)
+        _ = try await add(.addressJournal, to: vm, rig)
         let outcome = await rig.provider.carryOut(plan.steps) { () throws(ProviderError) in }
         #expect(outcome.refused.values.contains { $0.contains("journal entry") })
-        #expect(try await rig.exists(.address, machine.address))
+        #expect(try await rig.exists(.address, vm.address))
     }
 
     @Test func aGuestThatIsLeftOutIsReleasedAndComesBack() async throws {
         var rig = try await Rig.started()
-        let machines = [try await rig.addCreated(101), try await rig.addAdopted(102)]
+        let vms = [try await rig.addCreated(101), try await rig.addAdopted(102)]
         let all = rig.guests
         rig.leftOut = [rig.id(101), rig.id(102)]
         rig.guests = all.filter { !rig.leftOut.contains($0.key) }
         #expect(try await rig.run(only: [101, 102]).allSatisfy { $0.action == .release })
-        for machine in machines {
-            #expect(try await rig.isReleased(.address, machine.address))
-            let row = try await rig.call(.get, .machine, machine.id)
+        for vm in vms {
+            #expect(try await rig.isReleased(.address, vm.address))
+            let row = try await rig.call(.get, .machine, vm.id)
             #expect(row["status"]?["value"] == "active" && row["primary_ip4"] != nil)
         }
         (rig.guests, rig.leftOut) = (all, [])
@@ -142,7 +142,7 @@ import Testing
 
     @Test func aMissingAddressWaits() async throws {
         var rig = try await Rig.started()
-        let machine = try await rig.addAdopted(101)
+        let vm = try await rig.addAdopted(101)
         try rig.renumber(101, to: [])
         try rig.change(101) { $0.missingAddresses = [try #require(IPAddress($1.address(101)))] }
         #expect(try await rig.isInStep())
@@ -152,15 +152,15 @@ import Testing
         try await rig.run(only: [101])
         #expect(try await rig.isInStep())
         #expect(
-            try await rig.call(.get, .machine, machine.id)["primary_ip4"]?["id"]
-                == .integer(machine.address))
+            try await rig.call(.get, .machine, vm.id)["primary_ip4"]?["id"]
+                == .integer(vm.address))
     }
 
     /// Terraform destroys a guest and makes it anew, with another VMID.
     @Test(arguments: ["web101", "web101.example.com"])
-    func aGuestMadeAnewGetsTheSameMachine(name: String) async throws {
+    func aGuestMadeAnewGetsTheSameVM(name: String) async throws {
         var rig = try await Rig.started()
-        let machine = try await rig.addAdopted(101, as: name)
+        let vm = try await rig.addAdopted(101, as: name)
         rig.change(101) { guest, _ in (guest.isDestroyed, guest.runState) = (true, .stopped) }
         try await rig.run(only: [101])
         try rig.add(102, "web101", host: 101)
@@ -168,11 +168,11 @@ import Testing
         #expect(try await rig.isInStep())
         rig.guests[rig.id(101)] = nil
         #expect(try await rig.isInStep())
-        let row = try await rig.call(.get, .machine, machine.id)
+        let row = try await rig.call(.get, .machine, vm.id)
         #expect(row["name"]?.text == name && row["status"]?["value"] == "active")
     }
 
-    @Test func aMachineWaitsWhileItsNumberIsBeingCreatedAnew() async throws {
+    @Test func aVMWaitsWhileItsNumberIsBeingCreatedAnew() async throws {
         var rig = try await Rig.started()
         _ = try await rig.addCreated(101)
         (rig.guests[rig.id(101)], rig.unsettled) = (nil, [101])
@@ -181,33 +181,33 @@ import Testing
 
     @Test func undoingAnAdoptionDeletesNothing() async throws {
         var rig = try await Rig.started()
-        let machine = try await rig.addAdopted(101)
+        let vm = try await rig.addAdopted(101)
         try rig.renumber(101, to: [101, 111])
         try await rig.run()
         let steps = try await rig.run(.undoAdoption)
         #expect(steps.map(\.action) == [.release, .release, .release, .release])
-        #expect(try await rig.call(.get, .address, machine.address)["assigned_object_id"] != nil)
+        #expect(try await rig.call(.get, .address, vm.address)["assigned_object_id"] != nil)
         let plan = try await rig.plan()
         #expect(plan.steps.isEmpty && plan.conflicts.map(\.object.name) == ["web101 (101)"])
     }
 
-    @Test(arguments: [IPAMQuestion.Purpose.clean, .purge])
-    func cleaningDeletesPeoplesObjectsOnlyIfAsked(purpose: IPAMQuestion.Purpose) async throws {
+    @Test(arguments: [IPAMPlanRequest.Purpose.clean, .purge])
+    func cleaningDeletesPeoplesObjectsOnlyIfAsked(purpose: IPAMPlanRequest.Purpose) async throws {
         var rig = try await Rig.started()
-        let machine = try await rig.addAdopted(101)
+        let vm = try await rig.addAdopted(101)
         try await rig.run(purpose)
         #expect(try await rig.rows(.machine).count == (purpose == .clean ? 1 : 0))
-        #expect(try await rig.exists(.address, machine.address) == (purpose == .clean))
+        #expect(try await rig.exists(.address, vm.address) == (purpose == .clean))
     }
 
     /// Version 0.2.0 did not write down who made an object.
-    @Test func theChangeLogTellsWhoMadeWhatHasAnOlderMark() async throws {
+    @Test func theChangeLogReportsWhoMadeWhatHasAnOlderMark() async throws {
         var rig = try await Rig.started()
         let (created, adopted) = (try await rig.addCreated(101), try await rig.addAdopted(102))
-        for machine in [created, adopted] {
+        for vm in [created, adopted] {
             for (model, id) in [
-                (NetBoxModel.machine, machine.id), (.interface, machine.interface),
-                (.address, machine.address),
+                (NetBoxModel.machine, vm.id), (.interface, vm.interface),
+                (.address, vm.address),
             ] {
                 var written = try await rig.call(.get, model, id)["custom_fields"]?[
                     GuestMark.writtenField]?.members
@@ -231,15 +231,15 @@ import Testing
         for permission in permissions {
             try await rig.server?.command("{\"do\":\"forbid\",\"permission\":\"\(permission)\"}")
         }
-        let machine = try await rig.addCreated(101)
+        let vm = try await rig.addCreated(101)
         rig.guests[rig.id(101)] = nil
         try await rig.run()
-        #expect(try await rig.isReleased(.machine, machine.id))
+        #expect(try await rig.isReleased(.machine, vm.id))
         #expect(try await rig.plan().missingPermissions == permissions.sorted())
         // What pipam had created goes to the next guest with that name and address.
         try rig.add(102, "web101", host: 101)
         try await rig.run(only: [102])
         #expect(try await rig.isInStep())
-        #expect(try await !rig.isReleased(.address, machine.address))
+        #expect(try await !rig.isReleased(.address, vm.address))
     }
 }

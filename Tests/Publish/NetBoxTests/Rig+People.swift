@@ -9,7 +9,7 @@ import Testing
 /// What people make at NetBox by hand.
 extension Rig {
     /// The ids of a machine, of its first interface and of the address on it.
-    struct Machine {
+    struct VM {
         let id: Int
         let interface: Int
         let address: Int
@@ -24,12 +24,12 @@ extension Rig {
     }
 
     /// Makes a machine with an `eth0` and a primary address.
-    func makeByHand(_ name: String, host: Int, vrf: Int? = nil) async throws -> Machine {
+    func makeByHand(_ name: String, host: Int, vrf: Int? = nil) async throws -> VM {
         let cluster = try await number(.cluster, settings.clusterName)
-        let machine = try await make(
+        let vm = try await make(
             NetBoxModel.machine.path, ["name": .string(name), "cluster": .integer(cluster)])
         let interface = try await make(
-            NetBoxModel.interface.path, ["name": "eth0", "virtual_machine": .integer(machine)])
+            NetBoxModel.interface.path, ["name": "eth0", "virtual_machine": .integer(vm)])
         let address = try await make(
             NetBoxModel.address.path,
             [
@@ -38,25 +38,25 @@ extension Rig {
                 "assigned_object_type": .string(NetBoxModel.interface.rawValue),
                 "assigned_object_id": .integer(interface),
             ])
-        try await call(.patch, .machine, machine, "{\"primary_ip4\":\(address)}")
-        return Machine(id: machine, interface: interface, address: address)
+        try await call(.patch, .machine, vm, "{\"primary_ip4\":\(address)}")
+        return VM(id: vm, interface: interface, address: address)
     }
 
     /// Adds a guest whose machine people have made, and adopts that.
-    mutating func addAdopted(_ vmid: Int, as name: String? = nil) async throws -> Machine {
-        let machine = try await makeByHand(name ?? "web\(vmid)", host: vmid)
+    mutating func addAdopted(_ vmid: Int, as name: String? = nil) async throws -> VM {
+        let vm = try await makeByHand(name ?? "web\(vmid)", host: vmid)
         try add(vmid)
         try await run(.adopt)
         try await run()
-        return machine
+        return vm
     }
 
     /// Adds a guest whose machine pipam creates.
-    mutating func addCreated(_ vmid: Int) async throws -> Machine {
+    mutating func addCreated(_ vmid: Int) async throws -> VM {
         try add(vmid)
         try await run()
         let address = try await row(.address, "\(address(vmid))/24")
-        return Machine(
+        return VM(
             id: try await number(.machine, "web\(vmid)"),
             interface: try #require(address["assigned_object_id"]?.integer),
             address: try #require(address["id"]?.integer))
@@ -66,8 +66,8 @@ extension Rig {
     mutating func renumber(_ vmid: Int, to hosts: [Int]) throws {
         try change(vmid) { guest, rig in
             guest.interfaces[0] = try rig.interface("net0", Self.mac(vmid), hosts, name: guest.name)
-            let isOnlyCard = guest.interfaces.count == 1
-            guest.primary = isOnlyCard ? guest.interfaces[0].addresses.map(\.scoped) : []
+            let isOnlyNIC = guest.interfaces.count == 1
+            guest.primary = isOnlyNIC ? guest.interfaces[0].addresses.map(\.scoped) : []
         }
     }
 

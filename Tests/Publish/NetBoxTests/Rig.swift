@@ -118,17 +118,17 @@ struct Rig {
     // MARK: The agent's part
 
     func plan(
-        _ purpose: IPAMQuestion.Purpose = .bringIntoStep, only: [Int]? = nil
+        _ purpose: IPAMPlanRequest.Purpose = .bringIntoStep, only: [Int]? = nil
     ) async throws -> IPAMPlan<[NetBoxOperation]> {
-        var question = IPAMQuestion(purpose, guests: guests, only: only.map { Set($0.map(id)) })
-        (question.leftOut, question.unsettled) = (leftOut, unsettled)
-        return try await provider.plan(question)
+        var request = IPAMPlanRequest(purpose, guests: guests, only: only.map { Set($0.map(id)) })
+        (request.leftOut, request.unsettled) = (leftOut, unsettled)
+        return try await provider.plan(request)
     }
 
     /// Makes a plan and carries it out; returns its steps.
     @discardableResult
     func run(
-        _ purpose: IPAMQuestion.Purpose = .bringIntoStep, only: [Int]? = nil
+        _ purpose: IPAMPlanRequest.Purpose = .bringIntoStep, only: [Int]? = nil
     ) async throws -> [IPAMStep] {
         let plan = try await plan(purpose, only: only)
         let outcome = await provider.carryOut(plan.steps) { () throws(ProviderError) in }

@@ -14,12 +14,12 @@ import Testing
         let steps = try await rig.run()
         #expect(steps.count { $0.object.kind == "VM" && $0.action == .create } == 5)
         #expect(try await rig.isInStep())
-        let machine = try await rig.row(.machine, "web101")
-        #expect(machine["vcpus"]?.text.map { Double($0) } == 2)
-        #expect(machine["memory"]?.integer == 2_048 && machine["disk"]?.integer == 32_768)
-        #expect(machine["comments"]?.text == "notes of web101")
-        #expect(machine["tags"]?.elements?.first?["slug"]?.text == "qemu")
-        #expect(machine["primary_ip4"]?["address"]?.text == "\(rig.address(101))/24")
+        let vm = try await rig.row(.machine, "web101")
+        #expect(vm["vcpus"]?.text.map { Double($0) } == 2)
+        #expect(vm["memory"]?.integer == 2_048 && vm["disk"]?.integer == 32_768)
+        #expect(vm["comments"]?.text == "notes of web101")
+        #expect(vm["tags"]?.elements?.first?["slug"]?.text == "qemu")
+        #expect(vm["primary_ip4"]?["address"]?.text == "\(rig.address(101))/24")
         let address = try await rig.row(.address, "\(rig.address(101))/24")
         #expect(address["dns_name"]?.text == "web101.example.com")
         let interfaces = try await rig.rows(.interface)
@@ -40,9 +40,9 @@ import Testing
         }
         try await rig.run()
         #expect(try await rig.isInStep())
-        let machine = try await rig.row(.machine, "shop")
-        #expect(machine["id"]?.integer == number)
-        #expect(machine["status"]?["value"]?.text == "offline")
+        let vm = try await rig.row(.machine, "shop")
+        #expect(vm["id"]?.integer == number)
+        #expect(vm["status"]?["value"]?.text == "offline")
         #expect(try await rig.rows(.interface).count == 2)
         rig.guests = [:]
         let steps = try await rig.run()
@@ -52,7 +52,7 @@ import Testing
     }
 
     @Test(arguments: ["4.2", "4.7"])
-    func aNewHardwareAddressLeavesNoOldOne(version: String) async throws {
+    func aNewMACAddressLeavesNoOldOne(version: String) async throws {
         var rig = try await Rig(version: version)
         try rig.add(101)
         try await rig.run()
@@ -82,8 +82,8 @@ import Testing
         try await rig.run(only: [101, 102])
         #expect(try await rig.isInStep())
         #expect(try await rig.number(.address, "\(rig.address(50))/24") == number)
-        let machine = try await rig.row(.machine, "web102")
-        #expect(machine["primary_ip4"]?["id"]?.integer == number)
+        let vm = try await rig.row(.machine, "web102")
+        #expect(vm["primary_ip4"]?["id"]?.integer == number)
     }
 
     /// Proxmox lets two guests have one name; NetBox does not.
@@ -185,9 +185,9 @@ import Testing
         rig.change(105) { guest, _ in guest.virtualCPUs = 8 }
         #expect(try await rig.run(only: [105]).count == 1)
         #expect(rig.provider.requests - before <= 5)
-        let looked = rig.provider.requests
+        let checked = rig.provider.requests
         #expect(try await rig.isInStep())
-        #expect(rig.provider.requests - looked <= 10)
+        #expect(rig.provider.requests - checked <= 10)
     }
 
     @Test func cleaningTakesAwayWhatIsOurs() async throws {

@@ -130,7 +130,7 @@ import Testing
     @Test(
         .enabled(if: !Rig.isReal),
         arguments: [(502, "check that NetBox runs"), (503, "check that"), (504, "wait longer")])
-    func whatAProxySaysIsTold(status: Int, remedy: String) async throws {
+    func whatAProxySaysIsReported(status: Int, remedy: String) async throws {
         let rig = try await Rig()
         try await refuse(rig, status)
         let error = await #expect(throws: ProviderError.self) { try await rig.plan() }

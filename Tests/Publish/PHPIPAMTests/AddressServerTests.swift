@@ -50,7 +50,7 @@ import Testing
         #expect(try await rig.isInStep())
     }
 
-    @Test func aMissingSubnetIsTold() async throws {
+    @Test func aMissingSubnetIsReported() async throws {
         let rig = try await Rig()
         let server = try PHPIPAMAddresses(rig.settings)
         let other = try place(rig, 25)
@@ -77,7 +77,7 @@ import Testing
         #expect(try await rig.row(70)?["subnetId"]?.integer == full)
     }
 
-    @Test func aSubnetThatOthersLieInIsTold() async throws {
+    @Test func aSubnetThatOthersLieInIsReported() async throws {
         let rig = try await Rig()
         let server = try PHPIPAMAddresses(rig.settings)
         _ = try await rig.makeSubnet(

@@ -53,9 +53,10 @@ import Testing
     }
 
     @Test(arguments: [
-        (IPAMQuestion.Purpose.clean, [102, 103]), (.purge, []), (.undoAdoption, [101, 102, 103]),
+        (IPAMPlanRequest.Purpose.clean, [102, 103]), (.purge, []),
+        (.undoAdoption, [101, 102, 103]),
     ])
-    func aPersonTakesPipamOut(purpose: IPAMQuestion.Purpose, staying: [Int]) async throws {
+    func aPersonTakesPipamOut(purpose: IPAMPlanRequest.Purpose, staying: [Int]) async throws {
         let rig = try await rig()
         #expect(try await rig.run(purpose).count == (purpose == .undoAdoption ? 1 : 3))
         #expect(try await present(rig) == staying)
@@ -63,9 +64,9 @@ import Testing
 
     @Test func aGuestThatIsLeftOutKeepsItsAddress() async throws {
         let rig = try await rig()
-        var question = IPAMQuestion(.bringIntoStep, guests: [:])
-        question.leftOut = Set(rig.guests.keys)
-        let steps = try await rig.provider.plan(question).steps
+        var request = IPAMPlanRequest(.bringIntoStep, guests: [:])
+        request.leftOut = Set(rig.guests.keys)
+        let steps = try await rig.provider.plan(request).steps
         #expect(steps.map(\.shown.action) == [.release, .release, .release])
     }
 

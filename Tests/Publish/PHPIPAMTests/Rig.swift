@@ -104,16 +104,16 @@ struct Rig {
     // MARK: The agent's part
 
     func plan(
-        _ purpose: IPAMQuestion.Purpose = .bringIntoStep, only: [Int]? = nil
+        _ purpose: IPAMPlanRequest.Purpose = .bringIntoStep, only: [Int]? = nil
     ) async throws -> IPAMPlan<[PHPIPAMOperation]> {
         try await provider.plan(
-            IPAMQuestion(purpose, guests: guests, only: only.map { Set($0.map(id)) }))
+            IPAMPlanRequest(purpose, guests: guests, only: only.map { Set($0.map(id)) }))
     }
 
     /// Makes a plan and carries it out; returns its steps.
     @discardableResult
     func run(
-        _ purpose: IPAMQuestion.Purpose = .bringIntoStep, only: [Int]? = nil
+        _ purpose: IPAMPlanRequest.Purpose = .bringIntoStep, only: [Int]? = nil
     ) async throws -> [IPAMStep] {
         let plan = try await plan(purpose, only: only)
         let outcome = await provider.carryOut(plan.steps) { () throws(ProviderError) in }

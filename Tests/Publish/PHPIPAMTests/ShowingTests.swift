@@ -83,7 +83,7 @@ import Testing
         #expect(try await rig.row(51) == nil)
     }
 
-    @Test func twoGuestsWithOneAddressAreTold() async throws {
+    @Test func twoGuestsWithOneAddressAreReported() async throws {
         var rig = try await Rig()
         try rig.add(101, host: 50)
         try rig.add(102, host: 50)

@@ -9,7 +9,7 @@ import Testing
 /// Which subnet an address goes into. The provider never makes one.
 @Suite(.serialized) struct SubnetTests {
     @Test(arguments: [[], ["--version", "1.3"], ["--version", "1.4"]])
-    func aMissingSubnetIsTold(server: [String]) async throws {
+    func aMissingSubnetIsReported(server: [String]) async throws {
         var rig = try await Rig(server, hasSubnet: false)
         try rig.add(101)
         let plan = try await rig.plan()
@@ -40,7 +40,7 @@ import Testing
         #expect(try await rig.isInStep())
     }
 
-    @Test func aSubnetInTwoSectionsIsTold() async throws {
+    @Test func aSubnetInTwoSectionsIsReported() async throws {
         var rig = try await Rig()
         let other = "other \(rig.section)"
         let answer = try await rig.client.send(
@@ -58,7 +58,7 @@ import Testing
         #expect(plan.conflicts.first?.reason.contains("name one as ipam.phpipam.sections") == true)
     }
 
-    @Test func aSectionThatIsNotThereIsTold() async throws {
+    @Test func aSectionThatIsNotThereIsReported() async throws {
         var rig = try await Rig()
         rig.settings.sections = ["Severs \(rig.network)"]
         rig.provider = try PHPIPAMProvider(rig.settings)
@@ -96,7 +96,7 @@ import Testing
     }
 
     /// phpIPAM answers 500 for the first and the last address, although the server did not fail.
-    @Test func theEdgesOfASubnetAreTold() async throws {
+    @Test func theEdgesOfASubnetAreReported() async throws {
         var rig = try await Rig()
         try rig.add(101, host: 255)
         try rig.add(102, host: 254)

@@ -66,7 +66,7 @@ import Testing
     }
 
     @Test(arguments: [[], ["--code", "abc"]])
-    func anAppThatMayOnlyReadIsTold(server: [String]) async throws {
+    func anAppThatMayOnlyReadIsReported(server: [String]) async throws {
         var rig = try await Rig(server)
         try rig.add(101)
         try await rig.server?.command("{\"do\":\"app\",\"permissions\":1}")
@@ -74,7 +74,7 @@ import Testing
         #expect(error?.remedy == "give the app the permission Read / Write (Administration, API)")
     }
 
-    @Test func anAPIThatIsOffIsTold() async throws {
+    @Test func anAPIThatIsOffIsReported() async throws {
         let rig = try await Rig()
         try await rig.server?.command("{\"do\":\"app\",\"enabled\":false}")
         let error = await #expect(throws: ProviderError.self) { try await rig.plan() }
@@ -121,7 +121,7 @@ import Testing
         #expect(try await rig.row(101) == nil)
     }
 
-    @Test func aCustomFieldThatHoldsNoMarkIsTold() async throws {
+    @Test func aCustomFieldThatHoldsNoMarkIsReported() async throws {
         let rig = try await Rig(["--field-type", "varchar(64)"])
         let error = await #expect(throws: ProviderError.self) { try await rig.plan() }
         #expect(error?.remedy == "make it varchar of 128 or longer")

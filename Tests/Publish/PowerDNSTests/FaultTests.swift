@@ -155,7 +155,7 @@ import Testing
             #expect(error?.remedy.contains("dns.zones") == true)
         }
         let survey = try await rig.provider.survey(desired.map(\.key))
-        #expect(survey.homeless.count == 2)
+        #expect(survey.withoutZone.count == 2)
         #expect(
             survey.zones["example.net."]?.obstacle?.description.contains("create it there") == true)
         try await Rig.create("example.net.", at: rig.server)

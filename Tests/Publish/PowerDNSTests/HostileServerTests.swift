@@ -153,7 +153,7 @@ import Testing
     }
 
     /// Since PowerDNS 5.0 some networks can be shown a variant of a zone.
-    @Test func aVariantOfAZoneIsToldOf() async throws {
+    @Test func aVariantOfAZoneIsReported() async throws {
         let list = #"""
             [{"name": "example.net.", "id": "example.net.", "kind": "Native"},
              {"name": "example.net..inside", "id": "example.net..inside", "kind": "Native"}]

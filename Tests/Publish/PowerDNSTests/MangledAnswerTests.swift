@@ -44,7 +44,7 @@ import Testing
         }
         let strange = try Sample.set("e.example.net.", .a, "192.0.2.7")
         elements.append(element(strange.key, ["192.0.2.7"], ttl: 60))
-        elements.append(try mark(of: strange, Sample.stranger))
+        elements.append(try mark(of: strange, Sample.foreignCluster))
         for (owner, type, text) in [
             ("f.example.net.", RecordType.a, "192.0.2.8"), ("g.example.net.", .ptr, "x.y."),
             ("_pipam.a.h.example.net.", .txt, #"\"by hand\""#),
@@ -193,7 +193,7 @@ import Testing
             for _ in 0..<20 { bodies.append(Self.text(Self.mangle(document, &numbers))) }
             for body in bodies {
                 try await Self.answer(server, path, body)
-                try await Self.look(server)
+                try await Self.check(server)
             }
         }
     }
@@ -206,7 +206,7 @@ import Testing
             "{\"do\": \"answer\", \"path\": \"\(base)\(path)\", \"body\": \(text)}")
     }
 
-    private static func look(_ server: TestServer) async throws {
+    private static func check(_ server: TestServer) async throws {
         var settings = PowerDNSSettings(
             baseURL: try server.text("url"), apiKey: try #require(APIKey("k")),
             cluster: Sample.cluster, zones: [try Sample.name("example.net.")])
@@ -245,7 +245,7 @@ extension MangledAnswerTests {
         mutating func below(_ limit: Int) -> Int { Int(next() % UInt64(limit)) }
     }
 
-    private static let strangers: [JSONValue] = [
+    private static let foreignValues: [JSONValue] = [
         .null, .bool(true), .integer(-1), .integer(.max), .real(1e300), .integer(1 << 32),
         .string(""), .string("\u{0}\u{1F600}\\.\""), .string(String(repeating: "x.", count: 300)),
         .array([]), .object([:]), .array([.array([.array([.null])])]),
@@ -254,11 +254,11 @@ extension MangledAnswerTests {
 
     /// Replaces, removes or doubles one value.
     private static func mangle(_ value: JSONValue, _ numbers: inout Numbers) -> JSONValue {
-        guard numbers.below(5) > 0 else { return strangers[numbers.below(strangers.count)] }
+        guard numbers.below(5) > 0 else { return foreignValues[numbers.below(foreignValues.count)] }
         switch value {
         case .object(var members):
             let names = members.keys.sorted()
-            guard !names.isEmpty else { return strangers[numbers.below(strangers.count)] }
+            guard !names.isEmpty else { return foreignValues[numbers.below(foreignValues.count)] }
             // Most changes hit the list of record sets, which matters most.
             let isList = members["rrsets"] != nil && numbers.below(4) > 0
             let name = isList ? "rrsets" : names[numbers.below(names.count)]
@@ -273,7 +273,7 @@ extension MangledAnswerTests {
             default: elements[index] = mangle(elements[index], &numbers)
             }
             return .array(elements)
-        default: return strangers[numbers.below(strangers.count)]
+        default: return foreignValues[numbers.below(foreignValues.count)]
         }
     }
 

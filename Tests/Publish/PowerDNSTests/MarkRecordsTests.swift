@@ -96,7 +96,8 @@ import Testing
     @Test func anotherClustersMarkKeepsThePlace() async throws {
         let rig = try await Rig(.lmdb)
         let desired = try Sample.hosts(1)
-        let other = try Rig.provider(rig.server, zones: ["example.net."], cluster: Sample.stranger)
+        let other = try Rig.provider(
+            rig.server, zones: ["example.net."], cluster: Sample.foreignCluster)
         try await rig.cycle(desired, with: other)
         try await delete("h0.example.net.", "A", on: rig)
         let before = try await rig.sets()["\(Self.place) TXT"]
@@ -109,9 +110,10 @@ import Testing
                 let plan = try #require(cycle.plans.first)
                 if plan.conflicts.isEmpty {
                     // A few names are read before it is known that marks stand beside them.
-                    #expect(cycle.refused[desired[0].key]?.contains("\(Sample.stranger)") == true)
+                    #expect(
+                        cycle.refused[desired[0].key]?.contains("\(Sample.foreignCluster)") == true)
                 } else {
-                    #expect(plan.conflicts.map(\.reason) == [.another("\(Sample.stranger)")])
+                    #expect(plan.conflicts.map(\.reason) == [.another("\(Sample.foreignCluster)")])
                 }
                 try await rig.cycle([], places: places, with: provider)
             }

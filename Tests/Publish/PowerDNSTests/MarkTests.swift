@@ -13,7 +13,7 @@ import Testing
         let set = try Sample.set("a.example.net.", .a, "192.0.2.1")
         let other = try Sample.set("a.example.net.", .a, "192.0.2.2")
         let own = try #require(Mark(Mark.comment(set, of: Sample.cluster)))
-        let strange = try #require(Mark(Mark.comment(set, of: Sample.stranger)))
+        let strange = try #require(Mark(Mark.comment(set, of: Sample.foreignCluster)))
         #expect(Mark.comment(set, of: Sample.cluster).account.utf8.count <= 40)
         let read = { (marks: [Mark], content: RecordSet?) in
             var sealer = Sealer(cluster: Sample.cluster)
@@ -23,8 +23,8 @@ import Testing
         #expect(read([own], set) == .ours(isIntact: true))
         #expect(read([own], other) == .ours(isIntact: false))
         #expect(read([own], nil) == .ours(isIntact: false))
-        #expect(read([strange], set) == .another("\(Sample.stranger)"))
-        #expect(read([own, strange], set) == .another("\(Sample.stranger)"))
+        #expect(read([strange], set) == .another("\(Sample.foreignCluster)"))
+        #expect(read([own, strange], set) == .another("\(Sample.foreignCluster)"))
     }
 
     @Test(arguments: [

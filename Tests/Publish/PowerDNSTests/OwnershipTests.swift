@@ -120,7 +120,8 @@ import Testing
     @Test(arguments: [PowerDNSServer.Backend.sqlite, .lmdb])
     func theOtherClusterKeepsItsOwn(backend: PowerDNSServer.Backend) async throws {
         let rig = try await Rig(backend)
-        let other = try Rig.provider(rig.server, zones: ["example.net."], cluster: Sample.stranger)
+        let other = try Rig.provider(
+            rig.server, zones: ["example.net."], cluster: Sample.foreignCluster)
         let desired = try Sample.hosts(3)
         try await rig.cycle(desired, with: other)
         let before = try await rig.sets()
@@ -128,7 +129,7 @@ import Testing
         #expect(plan.groups.isEmpty)
         #expect(
             plan.conflicts.map(\.reason)
-                == .init(repeating: .another("\(Sample.stranger)"), count: 3))
+                == .init(repeating: .another("\(Sample.foreignCluster)"), count: 3))
         let narrow = try await rig.cycle(desired, places: desired.map { "\($0.key.owner)" })
         #expect(narrow.plans.first?.conflicts == plan.conflicts)
         try await rig.cycle([])
@@ -137,9 +138,10 @@ import Testing
 
     @Test(arguments: [PowerDNSServer.Backend.sqlite, .lmdb])
     func whatWasWrittenBeforeARestoreStaysOurs(backend: PowerDNSServer.Backend) async throws {
-        let rig = try await Rig(backend) { $0.interim = Sample.stranger }
+        let rig = try await Rig(backend) { $0.interim = Sample.foreignCluster }
         let before = try await rig.sets()
-        let other = try Rig.provider(rig.server, zones: ["example.net."], cluster: Sample.stranger)
+        let other = try Rig.provider(
+            rig.server, zones: ["example.net."], cluster: Sample.foreignCluster)
         let desired = try Sample.hosts(3)
         try await rig.cycle(desired, with: other)
         #expect(try await rig.cycle(desired).plans.allSatisfy(\.isEmpty))

@@ -61,7 +61,7 @@ struct Rig {
         var refused: [RecordSetKey: String] = [:]
         var survey = Survey<RecordSetKey>()
         /// Whether nothing is left to do.
-        var isSettled: Bool { plans.allSatisfy(\.isEmpty) && survey.homeless.isEmpty }
+        var isSettled: Bool { plans.allSatisfy(\.isEmpty) && survey.withoutZone.isEmpty }
         var steps: Int { plans.reduce(0) { $0 + $1.groups.count } }
     }
 

@@ -151,7 +151,8 @@ import Testing
         try await rig.server.call(.patch, "/zones/example.net.", edited)
         let plan = try await rig.cycle([desired[3]], places: ["h3.example.net."]).plans.first
         #expect(plan?.conflicts.map(\.reason) == [.edited(isWanted: true)])
-        let other = try Rig.provider(rig.server, zones: ["example.net."], cluster: Sample.stranger)
+        let other = try Rig.provider(
+            rig.server, zones: ["example.net."], cluster: Sample.foreignCluster)
         for number in 4..<7 {
             let name = "h\(number).example.net."
             let plan = try await rig.cycle([desired[number]], places: [name], with: other).plans

@@ -47,7 +47,8 @@ import Testing
         #expect(cycle.steps == 0)
         for key in [hidden.key, apex.key] {
             #expect(
-                cycle.survey.homeless[key]?.contains("list lab.example.net. in dns.zones") == true)
+                cycle.survey.withoutZone[key]?.contains("list lab.example.net. in dns.zones")
+                    == true)
         }
         let other = try Rig.provider(rig.server, zones: ["example.net.", "lab.example.net."])
         #expect(try await rig.cycle([hidden, apex], with: other).steps == 2)
@@ -105,7 +106,7 @@ import Testing
         let desired = try Sample.hosts(2)
         let rig = try await Rig(present: [], zones: ["example.net."])
         let refused = try await rig.cycle(desired)
-        #expect(refused.survey.homeless.count == 2)
+        #expect(refused.survey.withoutZone.count == 2)
         let creator = try Rig.provider(rig.server, zones: ["example.net.", "x.example.net."]) {
             $0.createsZones = true
             $0.nameservers = [.root].compactMap { DomainName(label: Array("ns1".utf8), in: $0) }
@@ -165,7 +166,7 @@ import Testing
         let desired = try Sample.hosts(2)
         let changes = { () async throws -> [String] in
             _ = try await rig.provider.survey(desired.map(\.key))
-            return await rig.provider.takeChangedZones().map { "\($0)" }.sorted()
+            return await rig.provider.drainChangedZones().map { "\($0)" }.sorted()
         }
         #expect(try await changes().isEmpty)
         try await rig.cycle(desired)

@@ -44,7 +44,9 @@ struct RollingZone {
             Set(set.signatures.compactMap { SignatureRecord($0)?.tag })
         }
         let keySet = rig.published[rig.key(rig.apex, .dnskey)]
-        let told = [RecordType.cds, .cdnskey].compactMap { rig.published[rig.key(rig.apex, $0)] }
+        let reported = [RecordType.cds, .cdnskey].compactMap {
+            rig.published[rig.key(rig.apex, $0)]
+        }
         let signed = rig.published.values.filter {
             ![.dnskey, .cds, .cdnskey].contains($0.key.type) && !$0.signatures.isEmpty
         }
@@ -52,7 +54,7 @@ struct RollingZone {
         versions.append(
             Version(
                 seconds: rig.now, keys: Dictionary(keys, uniquingKeysWith: { $1 }),
-                keySigners: keySet.map(tags) ?? [], announcers: Set(told.map(tags)),
+                keySigners: keySet.map(tags) ?? [], announcers: Set(reported.map(tags)),
                 signers: Set(signed.map(tags))))
     }
 

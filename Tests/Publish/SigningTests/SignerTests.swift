@@ -157,7 +157,7 @@ import Zones
     }
 
     @Test(arguments: [SigningPolicy.Denial.nsec, .nsec3])
-    func timesToLiveFollowTheSOA(_ denial: SigningPolicy.Denial) throws {
+    func ttlsFollowTheSOA(_ denial: SigningPolicy.Denial) throws {
         var rig = try SigningRig(SigningPolicy(denial: denial))
         rig.fillWithOddities()
         try rig.settle()

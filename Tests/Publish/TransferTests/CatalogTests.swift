@@ -28,7 +28,7 @@ import Zones
         var start = ChangingZone()
         _ = start.configure { $0.catalog = DomainName(Self.catalog) }
         let zone = start
-        try primary.take(zone.zones.replacements, of: zone)
+        try primary.publish(zone.zones.replacements, of: zone)
         let secondary = try Secondary(kind, of: [primary], exchange, catalog: Self.catalog)
         let settings = exchange.settings(secondaries: [secondary.port])
         try await primary.serve(settings) { server in
@@ -38,10 +38,10 @@ import Zones
             try await expect("10.in-addr.arpa", at: secondary, isThere: true)
             let new = try #require(DomainName("new.example"))
             let more = zone.configure { $0.forward.append(new) }
-            try primary.take(more, of: zone)
+            try primary.publish(more, of: zone)
             try await expect("new.example", at: secondary, isThere: true)
             let less = zone.configure { $0.forward.removeAll { $0 == new } }
-            try primary.take(less, of: zone)
+            try primary.publish(less, of: zone)
             try await expect("new.example", at: secondary, isThere: false)
             #expect(try secondary.serial() == zone.serial.number)
             // All but PowerDNS fetched changes of the catalog by IXFR.

@@ -44,13 +44,13 @@ import Zones
             sourceLocation: sourceLocation)
     }
 
-    @Test(arguments: Secondary.Kind.allCases) func aSecondaryFollowsByNoticesAndChanges(
+    @Test(arguments: Secondary.Kind.allCases) func aSecondaryFollowsByNotifyAndChanges(
         _ kind: Secondary.Kind
     ) async throws {
         let exchange = Exchange()
         let primary = try Primary()
         let zone = Self.zone()
-        try primary.take(zone.zones.replacements, of: zone)
+        try primary.publish(zone.zones.replacements, of: zone)
         let secondary = try Secondary(kind, of: [primary], exchange)
         let settings = exchange.settings(secondaries: [secondary.port])
         try await primary.serve(settings) { server in
@@ -59,7 +59,7 @@ import Zones
             try await Self.expectSame(secondary, as: primary, at: zone.serial.number)
             #expect(server.transfers[.wholeZone] ?? 0 >= 1)
             for number in 0..<Self.changes {
-                try primary.take(Self.step(&zone, number), of: zone)
+                try primary.publish(Self.step(&zone, number), of: zone)
                 // The secondary is compared after every sixth change, and may fetch several at
                 // once.
                 if number % 6 == 0 {
@@ -73,7 +73,7 @@ import Zones
                     + "changes, \(server.transfers[.wholeZone] ?? 0) of the whole zone with ours")
             // The secondary fetched changes by IXFR, and heard our notices.
             #expect((server.transfers[.changes] ?? 0) >= UInt64(Self.changes / 12))
-            #expect((server.transfers[.noticeHeard] ?? 0) >= 1, "\(secondary.log.suffix(2_000))")
+            #expect((server.transfers[.notifyHeard] ?? 0) >= 1, "\(secondary.log.suffix(2_000))")
             #expect(server.transfers[.refused] == 0)
             secondary.stop()
         }
@@ -95,7 +95,7 @@ import Zones
         let exchange = Exchange(algorithm: .sha384)
         let primary = try Primary()
         let zone = Self.zone(guests: 3_000)
-        try primary.take(zone.zones.replacements, of: zone)
+        try primary.publish(zone.zones.replacements, of: zone)
         let secondary = try Secondary(kind, of: [primary], exchange)
         let settings = exchange.settings(secondaries: [secondary.port])
         try await primary.serve(settings) { server in
@@ -103,7 +103,7 @@ import Zones
             try await Self.expectSame(secondary, as: primary, at: zone.serial.number)
             secondary.stop()
             for (commits, zone) in Self.absences {
-                for changes in commits { try primary.take(changes, of: zone) }
+                for changes in commits { try primary.publish(changes, of: zone) }
                 try secondary.start()
                 try await Self.expectSame(secondary, as: primary, at: zone.serial.number)
                 secondary.stop()
@@ -118,7 +118,7 @@ import Zones
         let exchange = Exchange(algorithm: .sha512)
         let primary = try Primary()
         let zone = Self.zone(guests: 30_000)
-        try primary.take(zone.zones.replacements, of: zone)
+        try primary.publish(zone.zones.replacements, of: zone)
         let secondary = try Secondary(kind, of: [primary], exchange)
         let settings = exchange.settings(secondaries: [secondary.port])
         try await primary.serve(settings) { server in
@@ -140,13 +140,13 @@ import Zones
         }
     }
 
-    @Test(arguments: Secondary.Kind.allCases) func anotherKeyIsTakenByBoth(
+    @Test(arguments: Secondary.Kind.allCases) func anotherKeyIsAcceptedByBoth(
         _ kind: Secondary.Kind
     ) async throws {
         var exchange = Exchange()
         let primary = try Primary()
         let zone = Self.zone()
-        try primary.take(zone.zones.replacements, of: zone)
+        try primary.publish(zone.zones.replacements, of: zone)
         let secondary = try Secondary(kind, of: [primary], exchange)
         try await primary.serve(exchange.settings(secondaries: [secondary.port])) { _ in
             try secondary.start()
@@ -160,18 +160,18 @@ import Zones
         let (next, port) = (exchange.settings(secondaries: [secondary.port]), secondary.port)
         try await primary.serve(next) { server in
             var zone = zone
-            try primary.take(Self.step(&zone, 1), of: zone)
+            try primary.publish(Self.step(&zone, 1), of: zone)
             // With the old key the secondary gets nothing. Some servers ask and are refused; BIND
             // does not ask before its refresh time, and does not believe our notices.
             try secondary.start()
             let deadline = ContinuousClock.now + .seconds(60)
-            while server.transfers[.badSignature] == 0, (server.transfers[.notice] ?? 0) < 3,
-                server.transfers[.noticeRefused] == 0,
+            while server.transfers[.badSignature] == 0, (server.transfers[.notify] ?? 0) < 3,
+                server.transfers[.notifyRefused] == 0,
                 ContinuousClock.now < deadline
             {
                 try await Task.sleep(for: .milliseconds(50))
             }
-            #expect(server.transfers[.noticeHeard] == 0)
+            #expect(server.transfers[.notifyHeard] == 0)
             #expect(try Zone.serial(at: "127.0.0.1", port) != zone.serial.number)
             secondary.stop()
         }
@@ -197,7 +197,7 @@ import Zones
         // it looks again.
         if kind == .powerdns { _ = start.configure { $0.times.refresh = 1 } }
         let zone = start
-        for node in nodes { try node.take(zone.zones.replacements, of: zone) }
+        for node in nodes { try node.publish(zone.zones.replacements, of: zone) }
         let secondary = try Secondary(kind, of: nodes, exchange)
         let settings = exchange.settings(secondaries: [secondary.port])
         try await nodes[0].serve(settings) { first in
@@ -210,13 +210,13 @@ import Zones
                     let changes = Self.step(&zone, number)
                     // The two nodes take turns in being behind.
                     let ahead = number / 5 % 2
-                    try nodes[ahead].take(changes, of: zone)
+                    try nodes[ahead].publish(changes, of: zone)
                     late.append((changes, zone))
                     if number % 5 == 4 {
                         try await Self.expectSame(
                             secondary, as: nodes[ahead], at: zone.serial.number)
                         for step in late {
-                            try nodes[1 - ahead].take(step.changes, of: step.zone)
+                            try nodes[1 - ahead].publish(step.changes, of: step.zone)
                         }
                         late = []
                     }

@@ -23,7 +23,7 @@ final class Primary: Sendable {
     }
 
     /// Publishes changes, and the journals of the zones.
-    func take(_ changes: [ZoneChange], of zone: ChangingZone) throws {
+    func publish(_ changes: [ZoneChange], of zone: ChangingZone) throws {
         store.keep(zone.zones.journals.mapValues { .some($0) })
         try store.publish(changes)
     }

@@ -47,7 +47,7 @@ import Zones
         let primary = try Primary()
         let certificate = try MadeCertificate()
         let zone = Self.zone()
-        try primary.take(zone.zones.replacements, of: zone)
+        try primary.publish(zone.zones.replacements, of: zone)
         let secondary = try Secondary(
             kind, of: [primary], exchange, secure: SecureClient(primary: certificate))
         let settings = Self.secure(exchange, secondary, .tls)
@@ -57,7 +57,7 @@ import Zones
             try await Self.expectSame(secondary, as: primary, at: zone.serial.number)
             for number in 0..<20 {
                 zone.set(number, address: 1_000 + number)
-                try primary.take(zone.commit(), of: zone)
+                try primary.publish(zone.commit(), of: zone)
                 if number % 5 == 0 {
                     try await Self.expectSame(secondary, as: primary, at: zone.serial.number)
                 }
@@ -65,7 +65,7 @@ import Zones
             try await Self.expectSame(secondary, as: primary, at: zone.serial.number)
             // NSD asks for whole zones over TLS, and nothing else.
             if kind == .bind { #expect((server.transfers[.changes] ?? 0) >= 1) }
-            #expect((server.transfers[.noticeHeard] ?? 0) >= 1)
+            #expect((server.transfers[.notifyHeard] ?? 0) >= 1)
             #expect(server.transfers[.refused] == 0)
             #expect((server.transports[.tls]?.connections?.accepted ?? 0) >= 1)
             // The same key is refused without TLS, and accepted with it.
@@ -95,7 +95,7 @@ import Zones
         let certificate = try MadeCertificate()
         let own = try MadeCertificate("secondary.example.com", days: 1)
         let zone = Self.zone()
-        try primary.take(zone.zones.replacements, of: zone)
+        try primary.publish(zone.zones.replacements, of: zone)
         let secondary = try Secondary(
             kind, of: [primary], exchange,
             secure: SecureClient(primary: certificate, own: own))
@@ -112,7 +112,7 @@ import Zones
             let believing = [
                 "+tls-ca=\(certificate.certificate)", "+tls-hostname=ns.example.com",
             ]
-            let stranger = try MadeCertificate("secondary.example.com")
+            let foreign = try MadeCertificate("secondary.example.com")
             let base = [
                 "@127.0.0.1", "-p", "\(primary.securePort)", "+tls", Exchange.zone, "AXFR", "-y",
                 "\(exchange.algorithm.rawValue):\(exchange.keyName):\(exchange.secret)",
@@ -120,7 +120,7 @@ import Zones
             for words in [
                 [],
                 believing + [
-                    "+tls-certfile=\(stranger.certificate)", "+tls-keyfile=\(stranger.key)",
+                    "+tls-certfile=\(foreign.certificate)", "+tls-keyfile=\(foreign.key)",
                 ],
             ] {
                 let output = try Command.run("dig", base + words)
@@ -140,7 +140,7 @@ import Zones
         let primary = try Primary()
         let certificate = try MadeCertificate()
         let zone = Self.zone()
-        try primary.take(zone.zones.replacements, of: zone)
+        try primary.publish(zone.zones.replacements, of: zone)
         let settings = exchange.settings(secondaries: [])
         try await primary.serve(settings, certificate: certificate) { server in
             let script = Programs.script("dns_tls.py").path
@@ -160,7 +160,7 @@ import Zones
         let primary = try Primary()
         let certificate = try MadeCertificate()
         let zone = Self.zone()
-        try primary.take(zone.zones.replacements, of: zone)
+        try primary.publish(zone.zones.replacements, of: zone)
         var settings = exchange.settings(secondaries: [])
         settings.isOverTLSOnly = true
         try await primary.serve(settings, certificate: certificate) { server in

@@ -45,7 +45,7 @@ import Zones
         var signer = try OutsideSigner(denial)
         defer { signer.end() }
         _ = try Self.publish(&zone, by: &signer)
-        try primary.take(zone.zones.replacements, of: zone)
+        try primary.publish(zone.zones.replacements, of: zone)
         let secondary = try Secondary(kind, of: [primary], exchange)
         let start = (zone, signer)
         try await primary.serve(exchange.settings(secondaries: [secondary.port])) { server in
@@ -58,7 +58,7 @@ import Zones
                 if number % 3 != 2 {
                     zone.set(number * 3, address: number % 2 == 0 ? nil : 1_000 + number)
                     zone.set(500 + number, address: 3_000 + number)
-                    try primary.take(zone.commit(), of: zone)
+                    try primary.publish(zone.commit(), of: zone)
                 }
                 let changes = try Self.publish(
                     &zone, by: &signer, renewed: number % 3 == 2 ? 20 : 0)
@@ -69,7 +69,7 @@ import Zones
                 if number % 3 == 2 {
                     #expect(difference.removed.isEmpty && difference.changed.count == 21)
                 }
-                try primary.take(changes, of: zone)
+                try primary.publish(changes, of: zone)
                 try await Self.expectSame(
                     secondary, as: primary, at: zone.serial.number, by: signer)
             }

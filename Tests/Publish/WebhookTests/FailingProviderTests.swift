@@ -122,7 +122,7 @@ import Testing
         #expect(try await rig.writes() == 0)
     }
 
-    @Test func aProviderThatIsTooSlowToWriteToIsTold() async throws {
+    @Test func aProviderThatIsTooSlowToWriteToIsReported() async throws {
         let rig = try await WebhookRig()
         let slow = try WebhookRig.provider(rig.server, rig.marks, deadline: .zero)
         let error = await #expect(throws: ProviderError.self) {

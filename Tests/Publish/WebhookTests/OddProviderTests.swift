@@ -124,7 +124,7 @@ import Testing
         #expect(cycle.plan.conflicts.map(\.reason) == [.edited(isWanted: true)])
     }
 
-    @Test func aTypeThatTheProviderLeavesOutIsTold() async throws {
+    @Test func aTypeThatTheProviderLeavesOutIsReported() async throws {
         let rig = try await WebhookRig("{\"refused_type\": \"AAAA\"}")
         let cycle = try await rig.cycle(try Self.guests())
         #expect(cycle.done.count == 3)
@@ -135,7 +135,7 @@ import Testing
         #expect(try await rig.cycle(try Self.guests()).done.map(\.type) == [.aaaa])
     }
 
-    @Test func aFilterThatLeavesTheZoneOutIsTold() async throws {
+    @Test func aFilterThatLeavesTheZoneOutIsReported() async throws {
         let rig = try await WebhookRig("{\"filter\": {\"include\": [\"example.org\"]}}")
         let survey = try await rig.provider.survey([try WebhookRig.set("a", .a, "192.0.2.1").key])
         #expect(

@@ -44,7 +44,7 @@ struct WebhookRig {
         var settings = WebhookSettings(
             name: "webhook.test", baseURL: try server.text("url"), cluster: cluster,
             zones: [try #require(DomainName(zone))] + zones)
-        settings.patience = [.milliseconds(1), .milliseconds(1), .milliseconds(1)]
+        settings.retryDelays = [.milliseconds(1), .milliseconds(1), .milliseconds(1)]
         settings.writeDeadline = deadline
         settings.interim = interim
         return try WebhookProvider(settings, store: marks)
@@ -78,7 +78,7 @@ struct WebhookRig {
             zone: Self.zone, desired: adjusted, found: reading.entries,
             impossible: reading.impossible(among: wanted.keys)
         ).plan(context)
-        var cycle = Cycle(plan: plan, homeless: survey.homeless)
+        var cycle = Cycle(plan: plan, withoutZone: survey.withoutZone)
         for chunk in plan.chunks(provider.chunkLimit, octets: provider.octets) {
             let outcome = try await provider.apply(
                 chunk, to: Self.zone, stamp: FencingStamp(term: 1, index: 1))
@@ -91,7 +91,7 @@ struct WebhookRig {
     /// The outcome of a cycle.
     struct Cycle {
         let plan: Plan<RecordSetKey, RecordSet>
-        let homeless: [RecordSetKey: String]
+        let withoutZone: [RecordSetKey: String]
         var done: [RecordSetKey] = []
         var refused: [RecordSetKey: String] = [:]
 

@@ -168,7 +168,7 @@ import control_fixture
         #expect(waiting.needsAttention)
     }
 
-    @Test func changesOfMembersAreTold() async throws {
+    @Test func changesOfMembersAreReported() async throws {
         let removed = try await service.remove(.init(node: "pve3")).text
         #expect(
             removed == """
@@ -254,7 +254,7 @@ import control_fixture
         #expect(withdrawn == "Version 6 was dropped; the settings in force stay.\n")
     }
 
-    @Test func whatCameOfSettingsIsTold() {
+    @Test func whatCameOfSettingsIsReported() {
         func text(_ outcome: ConfigApplyAnswer.Outcome) -> String {
             ConfigApplyAnswer(
                 outcome: outcome, index: 9, baseVersion: 5, version: 6, changed: 1,

@@ -137,7 +137,7 @@ import control_fixture
         ])
     }
 
-    @Test func badQuestionsAreRefused() async throws {
+    @Test func badRequestsAreRefused() async throws {
         try await RunningServer.with { server in
             for path in [
                 "/v1/addresses?subnet=10.0.0.1/24", "/v1/addresses?stale=1",

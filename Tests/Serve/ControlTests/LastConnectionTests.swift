@@ -43,7 +43,7 @@ import Testing
         for _ in 0..<Self.rounds {
             let (paths, path) = AsyncStream.makeStream(of: String.self)
             let (arrivals, arrival) = AsyncStream.makeStream(of: Void.self)
-            async let descriptors = Self.connectOften(to: paths, told: arrival)
+            async let descriptors = Self.connectOften(to: paths, reported: arrival)
             try await RunningServer.with { server in
                 path.yield(server.settings.socketPath)
                 // Ends the server while most connections are on their way.
@@ -58,7 +58,7 @@ import Testing
     }
 
     private static func connectOften(
-        to paths: AsyncStream<String>, told arrival: AsyncStream<Void>.Continuation
+        to paths: AsyncStream<String>, reported arrival: AsyncStream<Void>.Continuation
     ) async -> [Int32] {
         defer { arrival.finish() }
         guard let path = await paths.first(where: { _ in true }) else { return [] }

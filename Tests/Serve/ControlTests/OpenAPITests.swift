@@ -41,7 +41,7 @@ import Testing
         #expect(ControlSettings.maximumBodyOctets == 1 << 20)
         #expect(ControlSettings.maximumConnections == 512)
         let settings = ControlSettings()
-        #expect(settings.questionDeadline == .seconds(30))
+        #expect(settings.readDeadline == .seconds(30))
         #expect(settings.actionDeadline == .seconds(600))
     }
 

@@ -40,7 +40,7 @@ import control_fixture
                 """, "\(text)")
     }
 
-    @Test func aGuestTellsOfEachNameAndAddress() async throws {
+    @Test func aGuestReportsOnEachNameAndAddress() async throws {
         let text = try await service.guest(101).text
         #expect(
             text == """
@@ -69,7 +69,7 @@ import control_fixture
                 """, "\(text)")
     }
 
-    @Test func aPlanTellsOfStepsBrakeAndConflicts() async throws {
+    @Test func aPlanReportsOnStepsBrakeAndConflicts() async throws {
         let text = try await service.plan(.init()).text
         #expect(
             text == """
@@ -89,7 +89,7 @@ import control_fixture
         #expect(PlanAnswer(plans: []).text == "Nothing to do.\n")
     }
 
-    @Test func aSignedZoneTellsOfItsKeys() async throws {
+    @Test func aSignedZoneReportsOnItsKeys() async throws {
         let text = try await service.signing(of: nil).text
         #expect(
             text == """
@@ -110,7 +110,7 @@ import control_fixture
         #expect(SigningListAnswer(index: 1, time: 1).text == "No zone is signed.\n")
     }
 
-    @Test func aHistoryThatDoesNotFitIsToldInWholeLines() async throws {
+    @Test func aHistoryThatDoesNotFitIsReportedInWholeLines() async throws {
         let history = try await service.history(HistoryQuery())
         let lines = history.items.map(\.line).joined()
         #expect(history.text.hasPrefix("TIME "))

@@ -7,7 +7,7 @@ import control_fixture
 
 /// Each route, with good and bad requests.
 @Suite struct RouteTests {
-    @Test func everyQuestionHasAnAnswer() async throws {
+    @Test func everyRequestHasAnAnswer() async throws {
         let paths = [
             "/v1/status", "/v1/health", "/v1/guests", "/v1/guests/101", "/v1/zones",
             "/v1/zones/example.com", "/v1/zones/EXAMPLE.com.", "/v1/zones/%65xample.com",
@@ -90,11 +90,11 @@ import control_fixture
     }
 
     @Test func theRoutesOfThisTestAreAllThereAre() {
-        #expect(Route.all.filter { $0.operation.kind == .question }.count == 29)
+        #expect(Route.all.filter { $0.operation.kind == .read }.count == 29)
         #expect(Route.all.filter { $0.operation.kind == .action }.count == 51)
     }
 
-    @Test func badQuestionsAreRefused() async throws {
+    @Test func badRequestsAreRefused() async throws {
         let cases = [
             ("/v1/status?a=1", 400), ("/v1/guests/abc", 400), ("/v1/guests/-1", 400),
             ("/v1/guests/4294967296", 400), ("/v1/guests/7", 404), ("/v1/guests/", 400),
@@ -178,11 +178,11 @@ import control_fixture
         }
     }
 
-    @Test func aQuestionHasADeadline() async throws {
+    @Test func aRequestHasADeadline() async throws {
         var faults = FakeService.Faults()
         faults.delay = .seconds(60)
         try await RunningServer.with(FakeService(faults: faults)) {
-            $0.questionDeadline = .milliseconds(50)
+            $0.readDeadline = .milliseconds(50)
         } _: { server in
             let (status, json, _) = try await server.send(.get, "/v1/status")
             #expect(status == 503)
@@ -195,7 +195,7 @@ import control_fixture
         var faults = FakeService.Faults()
         faults.delay = .milliseconds(500)
         try await RunningServer.with(FakeService(faults: faults)) {
-            $0.questionDeadline = .milliseconds(50)
+            $0.readDeadline = .milliseconds(50)
         } _: { server in
             let (status, json, _) = try await server.send(.get, "/v1/plan")
             #expect(status == 200, "\(json)")

@@ -73,7 +73,7 @@ import control_fixture
         #expect(pipam_unix_connect(path) == -ECONNREFUSED)
     }
 
-    @Test func theDirectoryIsMadeAndTheSocketTakenAway() async throws {
+    @Test func theDirectoryIsMadeAndTheSocketRemoved() async throws {
         let directory = try TemporaryDirectory()
         let path = directory.path("run/control.sock")
         try await RunningServer.with {
@@ -243,7 +243,7 @@ import control_fixture
         }
     }
 
-    @Test func theKernelTellsWhoConnects() throws {
+    @Test func theKernelReportsWhoConnects() throws {
         var ends: [Int32] = [0, 0]
         try #require(socketpair(AF_UNIX, Int32(SOCK_STREAM.rawValue), 0, &ends) == 0)
         defer { ends.forEach { close($0) } }
@@ -260,16 +260,16 @@ import control_fixture
     @Test func whoLoggedInIsBelievedFromTheKernelAndFromRoot() throws {
         let route = try #require(Route.all.first { $0.operation.path == "/v1/records/add" })
         let root = ControlAuthor(
-            SocketPeer(process: 1, user: 0, groups: []), told: 12_345, route: route)
+            SocketPeer(process: 1, user: 0, groups: []), claimed: 12_345, route: route)
         #expect(root.login?.number == 12_345 && root.request == "records add")
         let known = ControlAuthor(
-            SocketPeer(process: 1, user: 0, groups: [], login: 7), told: 8, route: route)
+            SocketPeer(process: 1, user: 0, groups: [], login: 7), claimed: 8, route: route)
         #expect(known.login?.number == 7)
         let other = ControlAuthor(
-            SocketPeer(process: 1, user: 1_000, groups: []), told: 8, route: route)
+            SocketPeer(process: 1, user: 1_000, groups: []), claimed: 8, route: route)
         #expect(other.login == nil)
         let same = ControlAuthor(
-            SocketPeer(process: 1, user: 0, groups: [], login: 0), told: nil, route: route)
+            SocketPeer(process: 1, user: 0, groups: [], login: 0), claimed: nil, route: route)
         #expect(same.login == nil && same.user.name == "root")
     }
 
@@ -288,7 +288,7 @@ import control_fixture
 
     /// The test opens the mode, so that only the kernel's word on the peer decides.
     @Test(.enabled(if: geteuid() == 0, "only root can connect as somebody else"))
-    func strangersAreRefusedAndMembersAdmitted() async throws {
+    func nonMembersAreRefusedAndMembersAdmitted() async throws {
         let entry = try #require(getgrnam("daemon"))
         let group = entry.pointee.gr_gid
         try await RunningServer.with {
@@ -311,7 +311,7 @@ import control_fixture
     }
 
     @Test(.enabled(if: geteuid() == 0, "only root can connect as somebody else"))
-    func pipamctlSaysWhatAStrangerCanDo() async throws {
+    func pipamctlSaysWhatAnUnauthorizedUserCanDo() async throws {
         try await RunningServer.with { server in
             let path = server.settings.socketPath
             try #require(chmod((path as NSString).deletingLastPathComponent, 0o755) == 0)

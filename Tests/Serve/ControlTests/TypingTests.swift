@@ -38,7 +38,7 @@ import control_fixture
         "A www.example.com 192.0.2.1", "www.example.com IN A 192.0.2.1",
         "www.example.com 3600 IN A 192.0.2.1", "www.example.com IN 1h a 192.0.2.1",
     ])
-    func aRecordIsTakenAsItIsTyped(words: String) async throws {
+    func aRecordIsAcceptedAsItIsTyped(words: String) async throws {
         try await RunningServer.with { server in
             let result = try await pipamctl(
                 ["record", "add"] + words.split(separator: " ").map(String.init),

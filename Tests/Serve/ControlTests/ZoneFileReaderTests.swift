@@ -85,7 +85,7 @@ import Testing
         ("example.org.dns", "example.org"), ("2.0.192.in-addr.arpa.db", "2.0.192.in-addr.arpa"),
         ("db.local", nil), ("zone", nil), ("my zone.txt", nil), ("-", nil), ("a..b", nil),
     ])
-    func theNameOfAFileMayTellItsZone(path: String, zone: String?) {
+    func theNameOfAFileMayGiveItsZone(path: String, zone: String?) {
         #expect(ZoneFileReader.zoneName(ofFile: path) == zone)
     }
 

@@ -78,7 +78,7 @@ import Testing
         ).state
     }
 
-    @Test func whatIsNoAnswerIsToldApart() throws {
+    @Test func whatIsNoAnswerIsDistinguished() throws {
         #expect(state(.closed) == .portClosed)
         #expect(state(.silence, version: .silence) == .silent)
         #expect(state(.silence, version: try Self.reply()) == .agentsUnreachable)
@@ -88,7 +88,7 @@ import Testing
         #expect(state(try Self.reply([other])) == .different)
     }
 
-    @Test func causesAreToldApart() throws {
+    @Test func causesAreDistinguished() throws {
         let ours = try Self.reply([Self.authority("pve1.example.com")])
         let others = try Self.reply([Self.authority("ns.example.net")])
         let denial = try Self.reply(code: 3, authorities: [Self.authority("a", of: "com")])
@@ -105,7 +105,7 @@ import Testing
     }
 
     /// systemd-resolved refuses what it has no server for, and never its own host.
-    @Test func aResolverWithoutServersIsToldFromOneThatRefusesUs() throws {
+    @Test func aResolverWithoutServersIsDistinguishedFromOneThatRefusesUs() throws {
         let findings = ResolverFindings(wanted: Self.wanted, outcome: try Self.reply(code: 5))
         func state(_ server: String) throws -> ResolverCheckAnswer.State {
             ResolverCheckAnswer.Step(try #require(NameServerEndpoint(server)), findings).state
@@ -119,7 +119,7 @@ import Testing
         ("unbound 1.19.2", .unbound), ("PowerDNS Recursor 4.9.11 (built ...)", .powerDNS4),
         ("PowerDNS Authoritative Server 4.9.0", nil), ("CoreDNS-1.9.3", nil),
     ])
-    func programsAreToldApartByTheirVersion(version: String, kind: ResolverKind?) throws {
+    func programsAreDistinguishedByTheirVersion(version: String, kind: ResolverKind?) throws {
         let server = try #require(NameServerEndpoint("192.0.2.1"))
         #expect(ResolverKind(version: version, server: server) == kind)
     }

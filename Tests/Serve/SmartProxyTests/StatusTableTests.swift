@@ -67,7 +67,7 @@ import Testing
         }
     }
 
-    @Test func logsTellWhatWasAsked() async throws {
+    @Test func logsReportWhatWasAsked() async throws {
         try await RunningProxy.with { proxy in
             _ = try await proxy.send(
                 .get, "/dhcp/10.0.0.0", headers: [("X-Request-Id", "6bd98bde-4711")])

@@ -139,7 +139,7 @@ import Testing
             key: try PrivateKey(anyKindPEM: texts.key))
         let context = try identity.context(
             protocols: [ListenerTLS.httpProtocol],
-            authorities: try Certificate.chain(pem: try client.texts.certificate))
+            caCertificates: try Certificate.chain(pem: try client.texts.certificate))
         let tls = ListenerTLS(handshakeTimeout: .seconds(10)) { context }
         try await RunningProxy.with(
             tls: tls, change: { $0.trustedHosts = ["foreman.example.com"] }

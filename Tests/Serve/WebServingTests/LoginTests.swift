@@ -8,11 +8,11 @@ import Testing
 @Suite struct LoginTests {
     /// Accepts the tokens whose secret is "good" until it is told otherwise, and has a clock.
     private final class Proxmox: PermissionSource {
-        let state = Mutex((now: ContinuousClock.now, questions: 0, accepts: true))
+        let state = Mutex((now: ContinuousClock.now, requests: 0, accepts: true))
 
         func privileges(of credential: Credential, on path: String) -> Set<String>? {
             state.withLock { state in
-                state.questions += 1
+                state.requests += 1
                 guard state.accepts, credential.header.value.hasSuffix("=good") else { return nil }
                 return path == "/" ? ["Sys.Audit"] : ["VM.Audit"]
             }
@@ -45,7 +45,7 @@ import Testing
         proxmox.state.withLock { $0.accepts = false }
         pass(.seconds(29))
         #expect(try await status("good") == 200)
-        #expect(proxmox.state.withLock { $0.questions } == 2)
+        #expect(proxmox.state.withLock { $0.requests } == 2)
         pass(.seconds(2))
         #expect(try await status("good") == 401)
     }

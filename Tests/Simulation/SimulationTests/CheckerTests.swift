@@ -26,21 +26,21 @@ private enum Register: SequentialModel {
 
 /// A few items, each held by one client at most; a client that takes one gets any that is free.
 private enum Shelf: SequentialModel {
-    enum Input: Hashable { case take(by: Int), giveBack(Int) }
+    enum Input: Hashable { case claim(by: Int), giveBack(Int) }
     enum Output: Hashable { case given(Int), nothing, done }
 
     static let initial: [Int?] = [nil, nil, nil]
 
     static func step(_ state: [Int?], _ input: Input, _ output: Output?) -> [[Int?]] {
         switch (input, output) {
-        case (.take(let client), .given(let thing)):
+        case (.claim(let client), .given(let thing)):
             return state[thing] == nil ? [with(state, thing, client)] : []
-        case (.take, .nothing): return state.contains(nil) ? [] : [state]
-        case (.take(let client), nil):
+        case (.claim, .nothing): return state.contains(nil) ? [] : [state]
+        case (.claim(let client), nil):
             return state.indices.filter { state[$0] == nil }.map { with(state, $0, client) }
         case (.giveBack(let thing), .done), (.giveBack(let thing), nil):
             return [with(state, thing, nil)]
-        case (.take, .done), (.giveBack, .given), (.giveBack, .nothing): return []
+        case (.claim, .done), (.giveBack, .given), (.giveBack, .nothing): return []
         }
     }
 
@@ -144,9 +144,9 @@ private enum Shelf: SequentialModel {
     @Test func doubleGrantIsRefused() {
         typealias Things = Operation<Shelf>
         let first = Things(
-            client: "a", called: 1, returned: 2, input: .take(by: 1), output: .given(0))
+            client: "a", called: 1, returned: 2, input: .claim(by: 1), output: .given(0))
         let second = Things(
-            client: "b", called: 3, returned: 4, input: .take(by: 2), output: .given(0))
+            client: "b", called: 3, returned: 4, input: .claim(by: 2), output: .given(0))
         let unknown = Things(
             client: "c", called: 0, returned: nil, input: .giveBack(0), output: nil)
         #expect(LinearizabilityChecker.check([first, second]) == .violation(deepest: 3))
@@ -156,14 +156,14 @@ private enum Shelf: SequentialModel {
     @Test func unknownGrantTakesSomeThing() {
         typealias Things = Operation<Shelf>
         let unknown = Things(
-            client: "a", called: 1, returned: nil, input: .take(by: 1), output: nil)
+            client: "a", called: 1, returned: nil, input: .claim(by: 1), output: nil)
         let full = [(2, 0), (4, 2)].map { called, thing in
             Things(
-                client: "b", called: called, returned: called + 1, input: .take(by: 2),
+                client: "b", called: called, returned: called + 1, input: .claim(by: 2),
                 output: .given(thing))
         }
         let refused = Things(
-            client: "b", called: 6, returned: 7, input: .take(by: 2), output: .nothing)
+            client: "b", called: 6, returned: 7, input: .claim(by: 2), output: .nothing)
         #expect(LinearizabilityChecker.check([unknown] + full + [refused]) == .linearizable)
         #expect(LinearizabilityChecker.check(full + [refused]) != .linearizable)
     }

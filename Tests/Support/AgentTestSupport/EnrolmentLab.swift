@@ -72,7 +72,7 @@ final class EnrolmentLab {
     /// Whether a host accepts the certificate of another one.
     func trusts(_ host: String, _ other: String) throws -> Bool {
         let certificate = try credentials(other).certificate
-        return try credentials(host).authorities.contains(where: certificate.isIssued)
+        return try credentials(host).caCertificates.contains(where: certificate.isIssued)
     }
 
     /// The files below a directory, by relative path.

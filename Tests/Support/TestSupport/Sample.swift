@@ -6,7 +6,7 @@ package enum Sample {
     /// The cluster whose marks are ours.
     package static let cluster = ClusterID(high: 0x1111_2222_3333_4444, low: 0x5555_6666_7777_8888)
     /// Another cluster.
-    package static let stranger = ClusterID(high: 0xAAAA_BBBB_CCCC_DDDD, low: 1)
+    package static let foreignCluster = ClusterID(high: 0xAAAA_BBBB_CCCC_DDDD, low: 1)
 
     /// A text in a test that cannot be read.
     private struct Mistake: Error { let text: String }

@@ -36,7 +36,7 @@ final class CachedZoneSigner {
     func signAll() throws {
         var open = Set(plain.keys)
         while let step = try publication(of: open) {
-            take(step)
+            apply(step)
             open.subtract(step.changed.map(\.key))
             guard !step.isComplete else { break }
         }
@@ -49,7 +49,7 @@ final class CachedZoneSigner {
         for set in changed { plain[set.key] = set }
         // A change that is too large for one step is signed in several, as by the leader.
         while !open.isEmpty, let step = try publication(of: open) {
-            take(step)
+            apply(step)
             open.subtract(step.changed.map(\.key))
             let difference = ZoneDifference(
                 apex: apex, removed: step.removed, changed: step.changed)
@@ -67,7 +67,7 @@ final class CachedZoneSigner {
             isServed: isServed, atSeconds: Self.seconds)
     }
 
-    private func take(_ step: ZonePublication) {
+    private func apply(_ step: ZonePublication) {
         for key in step.removed { published[key] = nil }
         for set in step.changed { published[set.key] = set }
         serial = step.serial

@@ -14,13 +14,13 @@ struct JoinHandler: Sendable {
     let logger: Logger
 
     /// Decides about one request. Call it only on the leader.
-    func answer(_ wish: JoinCandidate) async -> JoinReply {
-        guard let request = wish.request else {
+    func answer(_ candidate: JoinCandidate) async -> JoinReply {
+        guard let request = candidate.request else {
             return JoinReply(
                 state: .refused, reason: "the request to join is invalid", contacts: [])
         }
         if let member = await stateStore.read({ $0.members[request.node] }) {
-            guard member.replica == wish.replica else {
+            guard member.replica == candidate.replica else {
                 return JoinReply(
                     state: .refused,
                     reason: "node \(request.node) is already a member with another replica ID; "
@@ -30,10 +30,10 @@ struct JoinHandler: Sendable {
             return JoinReply(state: .member, reason: "", contacts: await contacts())
         }
         let hosts = await stateStore.read { $0.guests.isEmpty ? [] : $0.hosts }
-        if let stranger = wish.installation?.stranger(among: hosts) {
+        if let foreignHost = candidate.installation?.foreignHost(among: hosts) {
             return JoinReply(
                 state: .refused,
-                reason: "its Proxmox host \(stranger.prefix(63)) belongs to another Proxmox "
+                reason: "its Proxmox host \(foreignHost.prefix(63)) belongs to another Proxmox "
                     + "installation than this cluster, so guests with the same VMID would be "
                     + "confused; give each installation its own pipam cluster and domain: stop "
                     + "this agent, empty its data_dir, and remove cluster.directory from its "
@@ -41,7 +41,7 @@ struct JoinHandler: Sendable {
                 contacts: [])
         }
         do {
-            return try await admit(request, wish)
+            return try await admit(request, candidate)
         } catch {
             return JoinReply(state: .leaderless, reason: "\(error)", contacts: [])
         }
@@ -57,13 +57,13 @@ struct JoinHandler: Sendable {
     }
 
     private func admit(
-        _ request: ClusterState.JoinRequest, _ wish: JoinCandidate
+        _ request: ClusterState.JoinRequest, _ candidate: JoinCandidate
     ) async throws -> JoinReply {
         let now = WallClock.nowSeconds()
         let receipt = try await stateStore.submit([.requestJoin(request)], atSeconds: now)
         switch receipt.outcomes.first {
         case .admitted(let replaced):
-            return try await add(request, wish, replacing: replaced)
+            return try await add(request, candidate, replacing: replaced)
         case .refused(let refusal) where refusal.reason == .nameHeld:
             return JoinReply(state: .waiting, reason: "\(refusal)", contacts: [])
         case .refused(let refusal) where refusal.reason == .alreadyMember:
@@ -76,16 +76,16 @@ struct JoinHandler: Sendable {
     }
 
     private func add(
-        _ request: ClusterState.JoinRequest, _ wish: JoinCandidate, replacing replaced: NodeID?
+        _ request: ClusterState.JoinRequest, _ candidate: JoinCandidate, replacing replaced: NodeID?
     ) async throws -> JoinReply {
         let member = Member(
-            node: request.node, replica: wish.replica, name: request.name, kind: request.kind,
+            node: request.node, replica: candidate.replica, name: request.name, kind: request.kind,
             addresses: request.addresses, version: request.version, level: request.level)
-        guard let id = ReplicaID(wish.replica) else {
+        guard let id = ReplicaID(candidate.replica) else {
             return JoinReply(state: .refused, reason: "replica 0 is nobody", contacts: [])
         }
         let keepsHistory = await stateStore.read(\.rules.keepsHistory)
-        let author = wish.author.map { CommandAuthor($0, host: request.name) }
+        let author = candidate.author.map { CommandAuthor($0, host: request.name) }
         let context = MembershipContext(
             timeSeconds: WallClock.nowSeconds(), member: member, replaced: replaced,
             author: keepsHistory ? author : nil)

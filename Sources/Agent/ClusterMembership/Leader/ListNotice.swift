@@ -29,26 +29,26 @@ package struct ListNotices {
     package init() {}
     private var list: String?
     private var validUntil: ContinuousClock.Instant?
-    private var looksLeft = 0
+    private var pollsLeft = 0
 
     /// Hosts see a change at slightly different times, so the first read may be too early.
-    private static let looksPerChange = 2
+    private static let pollsPerChange = 2
 
     /// Stores a notice. Returns `true` if this node should read its guests now.
-    package mutating func take(_ notice: ListNotice, now: ContinuousClock.Instant) -> Bool {
+    package mutating func record(_ notice: ListNotice, now: ContinuousClock.Instant) -> Bool {
         let seconds = min(max(0, notice.seconds), ListNotice.maximumSeconds)
         validUntil = now + .seconds(seconds)
         guard notice.list != list else { return false }
         list = notice.list
-        looksLeft = Self.looksPerChange
+        pollsLeft = Self.pollsPerChange
         return true
     }
 
     /// Whether this node can skip reading the list now. Each `false` counts as one read.
     package mutating func isListLeft(at now: ContinuousClock.Instant) -> Bool {
         guard let validUntil, now < validUntil else { return false }
-        guard looksLeft > 0 else { return true }
-        looksLeft -= 1
+        guard pollsLeft > 0 else { return true }
+        pollsLeft -= 1
         return false
     }
 }
@@ -83,7 +83,7 @@ package final class ListNotifier: Sendable {
         await withDiscardingTaskGroup { group in
             while !Task.isCancelled {
                 await signal.wait(until: .now + .seconds(60))
-                for (member, notice) in takeNext() {
+                for (member, notice) in dequeueNext() {
                     group.addTask {
                         await self.send(notice, member)
                         self.finish(member)
@@ -94,7 +94,7 @@ package final class ListNotifier: Sendable {
         }
     }
 
-    private func takeNext() -> [String: ListNotice] {
+    private func dequeueNext() -> [String: ListNotice] {
         state.withLock { state in
             let next = state.waiting.filter { !state.busy.contains($0.key) }
             for member in next.keys {

@@ -37,17 +37,17 @@ package struct VoterSelection: Sendable {
 
     /// How long a voter may be silent before another member replaces it. A host that is being
     /// repaired should stay a voter.
-    package static let patience = Duration.seconds(30 * 60)
-    private let patience: Duration
+    package static let timeout = Duration.seconds(30 * 60)
+    private let timeout: Duration
     private let wanted: Int?
     /// When each silent member fell silent, by replica number, on the leader's own clock.
     private var silentSince: [UInt64: Duration] = [:]
 
-    /// Begins without knowledge: a new leader waits the whole `patience` again.
+    /// Begins without knowledge: a new leader waits the whole `timeout` again.
     ///
     /// - `wanted`: how many members should vote; `nil` lets the number of members decide.
-    package init(patience: Duration = Self.patience, wanted: Int? = nil) {
-        self.patience = patience
+    package init(timeout: Duration = Self.timeout, wanted: Int? = nil) {
+        self.timeout = timeout
         self.wanted = wanted
     }
 
@@ -106,7 +106,7 @@ package struct VoterSelection: Sendable {
     }
 
     private func isLost(_ member: MemberState, at now: Duration) -> Bool {
-        silence(of: member.replica, at: now).map { $0 >= patience } ?? false
+        silence(of: member.replica, at: now).map { $0 >= timeout } ?? false
     }
 
     private static func goesFirst(_ one: MemberState, _ other: MemberState) -> Bool {

@@ -83,29 +83,29 @@ final class ClusterPeers: PeerHandler {
     // MARK: Questions
 
     func request(_ octets: [UInt8], from caller: PeerCaller) async -> [UInt8] {
-        guard let question = PeerQuestion(octets) else { return [] }
-        switch (question, caller) {
+        guard let peerRequest = PeerRequest(octets) else { return [] }
+        switch (peerRequest, caller) {
         case (.enrolment(let octets), _):
             let answer = await enrolment.answer(
                 octets, from: await enrolmentCaller(caller),
                 nowSeconds: Int64(clamping: await stateStore.plausibleSeconds()))
             return answer.octets
-        case (.join(let wish), .certified(let identity)):
-            guard MemberURI(identity)?.node.description == wish.node else { return [] }
-            return PeerJSON.encode(await answer(wish, mayAskLeader: true))
-        case (.join(let wish), .member(let replica, let identity)):
+        case (.join(let candidate), .certified(let identity)):
+            guard MemberURI(identity)?.node.description == candidate.node else { return [] }
+            return PeerJSON.encode(await answer(candidate, mayAskLeader: true))
+        case (.join(let candidate), .member(let replica, let identity)):
             // A member asks for itself, or passes on another node's request.
-            let isItself = MemberURI(identity)?.node.description == wish.node
+            let isItself = MemberURI(identity)?.node.description == candidate.node
             if isItself, await stateStore.lead.leader == nil {
-                await parts.withLock { $0 }?.moved(replica, wish.addresses)
+                await parts.withLock { $0 }?.moved(replica, candidate.addresses)
             }
-            return PeerJSON.encode(await answer(wish, mayAskLeader: isItself))
+            return PeerJSON.encode(await answer(candidate, mayAskLeader: isItself))
         case (.control(let octets), .member):
             return await parts.withLock { $0 }?.control(octets) ?? []
         case (.stateDigest, .member):
             return PeerJSON.encode(await stateStore.read { StateReply($0) })
-        case (.digests(let questions), .member):
-            return PeerJSON.encode(await stateStore.digests.answer(questions))
+        case (.digests(let requests), .member):
+            return PeerJSON.encode(await stateStore.digests.answer(requests))
         case (.list(let notice), .member):
             parts.withLock { $0 }?.listed(notice)
             return [1]
@@ -117,16 +117,16 @@ final class ClusterPeers: PeerHandler {
             await parts.withLock { $0 }?.introduced(contacts, identity)
             return [1]
         case (.introduction, .member): return [1]
-        case (.membership(let question), .member(_, let identity)),
-            (.membership(let question), .certified(let identity)):
-            return await answer(question, of: identity)
+        case (.membership(let peerRequest), .member(_, let identity)),
+            (.membership(let peerRequest), .certified(let identity)):
+            return await answer(peerRequest, of: identity)
         case (_, .anonymous), (_, .certified): return []
         }
     }
 
-    private func answer(_ question: MembershipReport, of identity: String) async -> [UInt8] {
+    private func answer(_ peerRequest: MembershipReport, of identity: String) async -> [UInt8] {
         guard let node = MemberURI(identity)?.node,
-            let report = await parts.withLock({ $0 })?.membership(question, node)
+            let report = await parts.withLock({ $0 })?.membership(peerRequest, node)
         else { return [] }
         return PeerJSON.encode(report)
     }
@@ -134,18 +134,18 @@ final class ClusterPeers: PeerHandler {
     private func enrolmentCaller(_ caller: PeerCaller) async -> EnrolmentHandler.Caller {
         guard case .member(_, let identity) = caller, let node = MemberURI(identity)?.node,
             let member = await stateStore.read({ $0.members[node] })
-        else { return .stranger }
+        else { return .unauthenticated }
         return .member(node, member.kind == .witness ? .witness : .full)
     }
 
-    private func answer(_ wish: JoinCandidate, mayAskLeader: Bool) async -> JoinReply {
+    private func answer(_ candidate: JoinCandidate, mayAskLeader: Bool) async -> JoinReply {
         let nobody = JoinReply(
             state: .leaderless, reason: "the cluster has no leader", contacts: [])
         guard let parts = parts.withLock({ $0 }) else { return nobody }
         let lead = await stateStore.lead
-        if lead.isOurs { return await parts.joins.answer(wish) }
+        if lead.isOurs { return await parts.joins.answer(candidate) }
         guard mayAskLeader, let leader = lead.leader,
-            let octets = await parts.ask(leader, PeerQuestion.join(wish).octets),
+            let octets = await parts.ask(leader, PeerRequest.join(candidate).octets),
             let reply = PeerJSON.decode(JoinReply.self, octets)
         else { return nobody }
         return reply

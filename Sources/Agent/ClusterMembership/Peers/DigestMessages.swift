@@ -4,7 +4,7 @@ package import StateStorage
 import Zones
 
 /// A question to another member: which digests does it have for a zone?
-package struct DigestQuestion: Codable, Hashable, Sendable {
+package struct DigestRequest: Codable, Hashable, Sendable {
     /// How many serials of one zone are asked for.
     package static let serialLimit = 8
     /// How many zones are in one question, and how many are answered.
@@ -31,24 +31,24 @@ package struct DigestAnswer: Codable, Hashable, Sendable {
 
 extension DigestHistory {
     /// The questions about all zones, in portions of `zoneLimit`.
-    package var questions: [[DigestQuestion]] {
+    package var requests: [[DigestRequest]] {
         let all = zones.map { apex in
-            DigestQuestion(
+            DigestRequest(
                 zone: "\(apex)",
-                serials: latest(of: apex).prefix(DigestQuestion.serialLimit).map(\.serial.number))
+                serials: latest(of: apex).prefix(DigestRequest.serialLimit).map(\.serial.number))
         }
-        return stride(from: 0, to: all.count, by: DigestQuestion.zoneLimit).map { start in
-            Array(all[start..<min(start + DigestQuestion.zoneLimit, all.count)])
+        return stride(from: 0, to: all.count, by: DigestRequest.zoneLimit).map { start in
+            Array(all[start..<min(start + DigestRequest.zoneLimit, all.count)])
         }
     }
 
     /// This node's answer to another member's questions.
-    func answer(_ questions: [DigestQuestion]) -> [DigestAnswer] {
-        questions.prefix(DigestQuestion.zoneLimit).compactMap { question in
-            guard let apex = DomainName(question.zone) else { return nil }
-            let serials = Set(question.serials.prefix(DigestQuestion.serialLimit))
+    func answer(_ requests: [DigestRequest]) -> [DigestAnswer] {
+        requests.prefix(DigestRequest.zoneLimit).compactMap { request in
+            guard let apex = DomainName(request.zone) else { return nil }
+            let serials = Set(request.serials.prefix(DigestRequest.serialLimit))
             return DigestAnswer(
-                zone: question.zone,
+                zone: request.zone,
                 digests: latest(of: apex).filter { serials.contains($0.serial.number) }.map {
                     DigestAnswer.Entry(serial: $0.serial.number, sum: "\($0.sum)")
                 })
@@ -59,7 +59,7 @@ extension DigestHistory {
 extension DigestAnswer {
     /// The digests by serial, without invalid ones.
     package var sums: [SerialNumber: Digest128] {
-        digests.prefix(DigestQuestion.serialLimit).reduce(into: [:]) { sums, entry in
+        digests.prefix(DigestRequest.serialLimit).reduce(into: [:]) { sums, entry in
             sums[SerialNumber(entry.serial)] = Digest128(hexadecimal: entry.sum)
         }
     }

@@ -40,7 +40,7 @@ struct PeerIntroductions: Sendable {
     var isEmpty: Bool { peers.isEmpty }
 
     /// Stores the list of members that an unknown node sent. Returns `true` if any of them is new.
-    mutating func take(
+    mutating func record(
         _ contacts: [JoinReply.Contact], from identity: String, _ knowledge: Knowledge
     ) -> Bool {
         guard !knowledge.hasLeader, knowledge.members.contains(knowledge.own.node),
@@ -48,18 +48,18 @@ struct PeerIntroductions: Sendable {
             let caller = MemberURI(identity), caller.cluster == knowledge.cluster,
             !knowledge.members.contains(caller.node), knowledge.allows(caller.node)
         else { return false }
-        var told: [NodeID: Peer] = [:]
+        var reported: [NodeID: Peer] = [:]
         for contact in contacts {
             guard let uri = MemberURI(contact.identity), uri.cluster == knowledge.cluster,
                 let peer = contact.peer
             else { return false }
-            told[uri.node] = peer
+            reported[uri.node] = peer
         }
         // A cluster in which this node is no member cannot bring it up to date.
-        guard told[caller.node] != nil,
-            told[knowledge.own.node]?.replica.number == knowledge.own.replica
+        guard reported[caller.node] != nil,
+            reported[knowledge.own.node]?.replica.number == knowledge.own.replica
         else { return false }
-        let new = told.filter { node, _ in
+        let new = reported.filter { node, _ in
             !knowledge.members.contains(node) && knowledge.allows(node)
         }
         let isChanged = new.contains { peers[$0.key] != $0.value }

@@ -21,13 +21,13 @@ package struct ProxmoxInstallation: Codable, Hashable, Sendable {
     }
 
     /// A host that shows this to be another installation than that of `known`; `nil` if none does.
-    package func stranger(among known: [Host]) -> String? {
+    package func foreignHost(among known: [Host]) -> String? {
         guard !known.isEmpty else { return nil }
-        let strangers = hosts.filter { name, addresses in
+        let foreignHosts = hosts.filter { name, addresses in
             guard let host = known.first(where: { $0.name == name }) else { return true }
             return !addresses.isEmpty && !host.addresses.isEmpty
                 && Set(host.addresses.map(\.description)).isDisjoint(with: addresses)
         }
-        return mayBeStale && strangers.count < hosts.count ? nil : strangers.keys.min()
+        return mayBeStale && foreignHosts.count < hosts.count ? nil : foreignHosts.keys.min()
     }
 }

@@ -64,7 +64,7 @@ package final class RemovalWatch: Sendable {
     }
 
     /// The name of the member that told this node of its removal; `nil` if none has.
-    package var toldBy: String? { state.withLock { $0.removal?.toldBy } }
+    package var reportedBy: String? { state.withLock { $0.removal?.toldBy } }
 
     /// The removed hosts whose agents run.
     package var returnedHosts: [ReturnedHost] { state.withLock { $0.returned.hosts(at: .now) } }
@@ -150,12 +150,12 @@ package final class RemovalWatch: Sendable {
     private func ask(_ uri: String, at address: String) async -> String? {
         guard let network = state.withLock({ $0.network }), let node = MemberURI(uri)?.node
         else { return nil }
-        let question = PeerQuestion.membership(await report(for: node)).octets
+        let request = PeerRequest.membership(await report(for: node)).octets
         let number = Mutex<UInt64?>(nil)
         // Neither silence nor a refusal says anything about this node.
         guard
             let octets = try? await network.peers.request(
-                address: address, identity: uri, question, within: Self.timeout,
+                address: address, identity: uri, request, within: Self.timeout,
                 greeted: { replica in number.withLock { $0 = replica?.number } })
         else { return nil }
         if let report = PeerJSON.decode(MembershipReport.self, octets) {
@@ -172,11 +172,11 @@ package final class RemovalWatch: Sendable {
     // MARK: Answering
 
     /// Learns from another node's report, and returns this one's. `node` is from its certificate.
-    func answer(_ question: MembershipReport, of node: NodeID) async -> MembershipReport {
-        await apply(question, of: node)
+    func answer(_ request: MembershipReport, of node: NodeID) async -> MembershipReport {
+        await apply(request, of: node)
         // One that is told of its removal now will be fenced in a moment.
-        let isFenced = question.isRemoved || !question.hasRemovedReceiver
-        await recordCall(of: node, name: question.shownName, isFenced: isFenced)
+        let isFenced = request.isRemoved || !request.hasRemovedReceiver
+        await recordCall(of: node, name: request.shownName, isFenced: isFenced)
         return await report(for: node)
     }
 

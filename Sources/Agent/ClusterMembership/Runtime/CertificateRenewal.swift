@@ -43,11 +43,11 @@ struct CertificateRenewal: Sendable {
             }
             let enrolment = try TokenEnrolment(dataDirectory: configuration.dataDirectory)
             if let pending = try renewal(enrolment, nowSeconds: now) {
-                guard let answer = await askMembers(pending.question) else { return false }
+                guard let answer = await askMembers(pending.peerRequest) else { return false }
                 runtime.openRenewal.withLock { $0 = nil }
                 _ = try enrolment.finish(pending, answer: answer, nowSeconds: now)
             }
-            return try await fetchAuthority(enrolment)
+            return try await fetchCA(enrolment)
         } catch {
             runtime.logger.warning("certificate renewal failed: \(error), trying again in an hour")
             return true
@@ -67,25 +67,25 @@ struct CertificateRenewal: Sendable {
     }
 
     /// Copies the authority from another member. Returns `false` if none gave it.
-    private func fetchAuthority(_ enrolment: TokenEnrolment) async throws -> Bool {
+    private func fetchCA(_ enrolment: TokenEnrolment) async throws -> Bool {
         guard runtime.configuration.cluster.role == .full else { return true }
         let data = try DataDirectory.open(runtime.configuration.dataDirectory)
         guard try data.subdirectory(ClusterDirectory.ownFolder) == nil else { return true }
-        guard let answer = await askMembers(EnrolmentQuestion.authority.octets) else {
+        guard let answer = await askMembers(EnrolmentPeerRequest.authority.octets) else {
             return false
         }
-        try enrolment.takeAuthority(answer)
+        try enrolment.storeCA(answer)
         return true
     }
 
     /// The first answer that is no refusal; `nil` if there is none.
-    private func askMembers(_ question: [UInt8]) async -> [UInt8]? {
+    private func askMembers(_ request: [UInt8]) async -> [UInt8]? {
         let own = runtime.identity.node
         let others = await runtime.stateStore.read { state in
             state.memberList.filter { $0.node != own && $0.kind == .full }
                 .compactMap { ReplicaID($0.replica) }
         }
-        let octets = PeerQuestion.enrolment(question).octets
+        let octets = PeerRequest.enrolment(request).octets
         for replica in others {
             // Members that do not answer are skipped.
             guard let answer = try? await runtime.ask(replica, octets, within: .seconds(15)) else {

@@ -94,7 +94,9 @@ extension ClusterRuntime {
     }
 
     func askToJoin(_ view: ClusterView, reading installation: ProxmoxInstallation? = nil) async {
-        guard let network = current?.network, let wish = try? wish(installation) else { return }
+        guard let network = current?.network, let candidate = try? candidate(installation) else {
+            return
+        }
         let own = (try? start.member(configuration).addresses) ?? []
         for peer in await candidates(view) {
             // This host may have been another member before its data_dir was emptied.
@@ -102,14 +104,14 @@ extension ClusterRuntime {
                 let octets: [UInt8]
                 do throws(PeerError) {
                     octets = try await network.request(
-                        address: address, identity: peer.identity, wish, within: .seconds(5))
+                        address: address, identity: peer.identity, candidate, within: .seconds(5))
                 } catch {
                     note(error)
                     continue
                 }
                 guard let reply = PeerJSON.decode(JoinReply.self, octets) else { continue }
                 joinObstacle.withLock { $0 = nil }
-                take(reply, network)
+                apply(reply, network)
                 if reply.state != .leaderless { return }
             }
         }
@@ -141,7 +143,7 @@ extension ClusterRuntime {
         }
     }
 
-    func take(_ reply: JoinReply, _ network: PeerNetwork) {
+    func apply(_ reply: JoinReply, _ network: PeerNetwork) {
         defer { lastJoinReply.withLock { $0 = reply } }
         switch reply.state {
         case .member, .joining:
@@ -154,9 +156,9 @@ extension ClusterRuntime {
         }
     }
 
-    func wish(_ installation: ProxmoxInstallation?) throws -> [UInt8] {
+    func candidate(_ installation: ProxmoxInstallation?) throws -> [UInt8] {
         let member = try start.member(configuration)
-        return PeerQuestion.join(
+        return PeerRequest.join(
             JoinCandidate(
                 node: "\(member.node)", replica: member.replica, name: member.name,
                 isWitness: member.kind == .witness, addresses: member.addresses,
@@ -173,14 +175,14 @@ extension ClusterRuntime {
         // Voters also report their time: the leader cannot advance the state's time alone.
         let now = WallClock.nowSeconds()
         let isUninstalled = await stateStore.read(\.rules.delegatesToMembers) && isBeingUninstalled
-        let isTold = await stateStore.read { state in
+        let isReported = await stateStore.read { state in
             guard let known = state.members[node] else { return true }
             if state.isReportDue(from: node, atSeconds: now) { return false }
             return known.version == member.version && known.level == member.level
                 && known.addresses == member.addresses && known.sealingKey == sealingKey
                 && known.isUninstalled == isUninstalled
         }
-        guard !isTold else { return }
+        guard !isReported else { return }
         // A leader that does not reach this node at its new address takes it from this question.
         if let view = start.view, await stateStore.lead.leader == nil,
             await stateStore.read({ $0.members.count > 1 })

@@ -41,7 +41,7 @@ extension ClusterRuntime {
     }
 
     /// Which guests this node reads and reports.
-    package func watchDuty() async -> WatchDuty {
+    package func watchAssignment() async -> WatchAssignment {
         let isLeader = await stateStore.lead.isOurs
         let silent = silentMembers.filter { $0.value >= Self.silence }
         let own = identity.node
@@ -54,7 +54,7 @@ extension ClusterRuntime {
                 Set(members.filter { silent[$0.node] != nil }.map(\.name))
             )
         }
-        return WatchDuty(
+        return WatchAssignment(
             node: configuration.cluster.node ?? LocalHost.name(), others: others, silent: absent,
             isLeader: isLeader)
     }
@@ -67,6 +67,6 @@ extension ClusterRuntime {
             }
         }
         guard let member else { return }
-        _ = await answer(of: member, to: PeerQuestion.list(notice).octets)
+        _ = await answer(of: member, to: PeerRequest.list(notice).octets)
     }
 }

@@ -36,13 +36,13 @@ extension ClusterRuntime {
                     cluster: view.cluster, stateStore: stateStore, replica: handle, logger: logger),
                 control: handlers.answerForwarded,
                 ask: { [self] in try? await ask($0, $1, within: .seconds(5)) },
-                introduced: { [self] in await take($0, from: $1) },
+                introduced: { [self] in await record($0, from: $1) },
                 moved: { [self] in await reach($0, at: $1) },
                 listed: handlers.listRead, presence: { [self] in await follow($0, of: $1) },
                 providers: handlers.providers,
-                membership: { [self] question, node in
+                membership: { [self] request, node in
                     guard await restoration.wait(within: .seconds(3)) else { return nil }
-                    return await removals.answer(question, of: node)
+                    return await removals.answer(request, of: node)
                 }))
         return Membership(cluster: view.cluster, name: view.name, network: network, host: host)
     }
@@ -132,9 +132,9 @@ extension ClusterRuntime {
         return directory
     }
 
-    func duties() -> LeaderDuties {
-        LeaderDuties(
-            stateStore: stateStore, replica: handle, patience: VoterSelection.patience,
+    func leaderTasks() -> LeaderTasks {
+        LeaderTasks(
+            stateStore: stateStore, replica: handle, timeout: VoterSelection.timeout,
             voters: configuration.cluster.voters, leaving: { [self] in leavingMembers },
             report: { [self] in
                 let now = $0
@@ -143,9 +143,9 @@ extension ClusterRuntime {
     }
 
     /// Keeps this node's copies of the cluster's secrets up to date; `nil` for a witness.
-    func secretDuty() -> SecretDuty? {
+    func secretTask() -> SecretTask? {
         sealingKey.map {
-            SecretDuty(
+            SecretTask(
                 stateStore: stateStore, node: identity.node, key: $0, secretStore: secrets,
                 logger: logger
             ) { [secretsChanged] in secretsChanged.send() }
@@ -191,6 +191,6 @@ private struct CredentialsReader: CredentialsSource {
         _ = credentials.refresh()
         let material = credentials.current
         return PeerCredentials(
-            chain: material.certificatePEM, key: material.keyPEM, authorities: material.trustPEM)
+            chain: material.certificatePEM, key: material.keyPEM, caCertificates: material.trustPEM)
     }
 }

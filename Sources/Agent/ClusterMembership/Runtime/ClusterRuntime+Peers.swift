@@ -14,19 +14,19 @@ import Threads
 extension ClusterRuntime {
     /// Asks another member a question. Throws if it does not answer.
     package func ask(
-        _ replica: ReplicaID, _ octets: [UInt8], within patience: Duration
+        _ replica: ReplicaID, _ octets: [UInt8], within timeout: Duration
     ) async throws(PeerError) -> [UInt8] {
         guard let network = current?.network else { throw .stopped }
-        return try await network.request(to: replica, octets, within: patience)
+        return try await network.request(to: replica, octets, within: timeout)
     }
 
     /// A member's answer to a question; `nil` if there is none in time.
-    package func answer(of member: Member, to question: [UInt8]) async -> [UInt8]? {
+    package func answer(of member: Member, to request: [UInt8]) async -> [UInt8]? {
         guard let replica = ReplicaID(member.replica) else { return nil }
-        return try? await ask(replica, question, within: Self.answerPatience)
+        return try? await ask(replica, request, within: Self.answerTimeout)
     }
 
-    private static let answerPatience = Duration.seconds(5)
+    private static let answerTimeout = Duration.seconds(5)
 
     /// Connects to the members of the state, and disconnects from former ones.
     func updatePeers() async {
@@ -43,8 +43,8 @@ extension ClusterRuntime {
         guard peers.contains(where: { $0.replica.number == identity.replica.number }) else {
             return
         }
-        let told = introductions.withLock { $0.left(members: members, former: former) }
-        current.network.update(peers: peers + told)
+        let reported = introductions.withLock { $0.left(members: members, former: former) }
+        current.network.update(peers: peers + reported)
     }
 
     /// Connects to a member at the addresses that it has told, while no leader can record them.
@@ -68,7 +68,7 @@ extension ClusterRuntime {
             let reachable = Set(await current.network.reachable().map(\.number))
             let cluster = current.cluster
             let contacts = await stateStore.read { JoinReply.everybody($0, in: cluster) }
-            let question = PeerQuestion.introduction(contacts).octets
+            let request = PeerRequest.introduction(contacts).octets
             for contact in contacts
             where contact.replica != identity.replica.number
                 && !reachable.contains(contact.replica)
@@ -76,7 +76,7 @@ extension ClusterRuntime {
                 for address in contact.addresses {
                     // A member that is down gets it later.
                     let answer = try? await current.network.request(
-                        address: address, identity: contact.identity, question,
+                        address: address, identity: contact.identity, request,
                         within: .seconds(5))
                     if answer != nil { break }
                 }
@@ -86,7 +86,7 @@ extension ClusterRuntime {
 
     /// Stores members that this node may not know, as another node reported them. `identity` is
     /// from that node's certificate, which an authority of the cluster has issued.
-    func take(_ contacts: [JoinReply.Contact], from identity: String) async {
+    func record(_ contacts: [JoinReply.Contact], from identity: String) async {
         guard let current else { return }
         if let node = MemberURI(identity)?.node {
             // A removed host before 0.4.0 shows itself only by its introductions.
@@ -94,15 +94,15 @@ extension ClusterRuntime {
             await removals.recordCall(of: node, name: name, isFenced: false)
         }
         let own = (node: self.identity.node, replica: self.identity.replica.number)
-        let patience = configuration.cluster.electionTimeout * Self.elections
-        let hasLeader = leaderless.withLock { $0.map { .now - $0 < patience } ?? true }
+        let timeout = configuration.cluster.electionTimeout * Self.elections
+        let hasLeader = leaderless.withLock { $0.map { .now - $0 < timeout } ?? true }
         let (members, former) = await stateStore.read {
             (Set($0.members.keys), Set($0.formerMembers))
         }
         let knowledge = PeerIntroductions.Knowledge(
             own: own, cluster: current.cluster, hasLeader: hasLeader, members: members,
             former: former, enrolled: enrolledNodes())
-        guard introductions.withLock({ $0.take(contacts, from: identity, knowledge) }) else {
+        guard introductions.withLock({ $0.record(contacts, from: identity, knowledge) }) else {
             return
         }
         logger.notice(

@@ -13,7 +13,7 @@ import Threads
 /// A host that is shut down hands over its vote, and gets it back when it returns.
 extension ClusterRuntime {
     /// How long a shutdown waits for the others.
-    private static let shutdownPatience = Duration.seconds(8)
+    private static let shutdownTimeout = Duration.seconds(8)
     /// By then a member that said that it leaves has stopped, and is known to be silent.
     private static let absence = Duration.seconds(120)
     /// A voter that has been silent for so long does not count as staying.
@@ -52,9 +52,9 @@ extension ClusterRuntime {
         }
         departures.withLock { $0[identity.replica.number] = .now }
         let presence: Presence = handsOver ?? (count == 2) ? .leavingWithoutVote : .leaving
-        let isHeard = await firstOf(within: Self.shutdownPatience) { [self] in
+        let isHeard = await firstOf(within: Self.shutdownTimeout) { [self] in
             guard await host.handOver(within: .seconds(2)) else { return false }
-            return await tellLeader(presence, attempts: 10)
+            return await reportToLeader(presence, attempts: 10)
         }
         guard isHeard == true else { return }
         // So that this host knows at its next start whom it has to wait for.
@@ -67,17 +67,17 @@ extension ClusterRuntime {
     /// Tells the first leader that this node meets that it may vote again.
     func announceReturn() async {
         while !Task.isCancelled, await !stateStore.lead.isOurs {
-            if await tellLeader(.back, attempts: 1) { return }
+            if await reportToLeader(.back, attempts: 1) { return }
         }
     }
 
     /// Returns whether a leader has answered. One of an earlier version answers, and does nothing.
-    private func tellLeader(_ presence: Presence, attempts: Int) async -> Bool {
-        let question = PeerQuestion.presence(presence).octets
+    private func reportToLeader(_ presence: Presence, attempts: Int) async -> Bool {
+        let request = PeerRequest.presence(presence).octets
         for _ in 0..<attempts where !Task.isCancelled {
             let lead = await stateStore.lead
             if let leader = lead.leader, !lead.isOurs,
-                let answer = try? await ask(leader, question, within: Self.shutdownPatience),
+                let answer = try? await ask(leader, request, within: Self.shutdownTimeout),
                 answer != [0]
             {
                 return true
@@ -99,7 +99,7 @@ extension ClusterRuntime {
         departures.withLock { $0[replica.number] = presence == .back ? nil : .now }
         guard await stateStore.lead.isOurs else { return false }
         guard presence == .leavingWithoutVote else { return true }
-        let deadline = ContinuousClock.now + Self.shutdownPatience
+        let deadline = ContinuousClock.now + Self.shutdownTimeout
         while .now < deadline, !Task.isCancelled {
             // A promotion may be under way.
             guard (try? await stateStore.catchUp()) != nil, let status = try? await handle.status(),

@@ -16,7 +16,7 @@ extension ClusterRuntime {
     /// Where a recovery makes the new log, before it replaces the old one.
     private static let newFolder = "log.alone"
     /// How long to wait for the answers of secondaries.
-    private static let patience = Duration.seconds(5)
+    private static let timeout = Duration.seconds(5)
 
     /// Makes this node a cluster of one with its whole state and a new replica number, and ends the
     /// agent; at the next start, the node goes on alone. The old log is kept beside the new one.
@@ -62,7 +62,7 @@ extension ClusterRuntime {
         let servers = configuration.nameserver.transfer.secondaries.map(\.address)
         guard !servers.isEmpty else { return [:] }
         let zones = await stateStore.read { $0.zones.zones.keys.sorted() }
-        let answer = await SecondarySerials.ask(servers, for: zones, within: Self.patience)
+        let answer = await SecondarySerials.ask(servers, for: zones, within: Self.timeout)
         for server in answer.silent {
             logger.warning(
                 """

@@ -31,9 +31,9 @@ package final class ClusterRuntime: Sendable {
     /// How long a request waits for the state of a starting agent, before it is refused.
     package static let loadingTimeout = Duration.seconds(3)
     /// How long a leader waits for another one before it stops.
-    private static let handOverPatience = Duration.seconds(2)
+    private static let handOverTimeout = Duration.seconds(2)
     /// How long a stopping node waits for its last snapshot, which makes the next start faster.
-    private static let savePatience = Duration.seconds(5)
+    private static let saveTimeout = Duration.seconds(5)
 
     /// The configuration at the agent's start; changes reach these parts only after a restart.
     package let configuration: Configuration
@@ -113,7 +113,7 @@ package final class ClusterRuntime: Sendable {
         identity = start.identity
         sealingKey =
             configuration.cluster.role == .witness
-            ? nil : try SealingKey.take(in: DataDirectory.open(configuration.dataDirectory))
+            ? nil : try SealingKey.loadOrCreate(in: DataDirectory.open(configuration.dataDirectory))
         begun = Mutex(start)
         stateStore = StateStore(
             node: start.identity.node, incarnation: start.identity.incarnation,
@@ -157,7 +157,7 @@ package final class ClusterRuntime: Sendable {
     /// without a log.
     package func restored() async {
         guard await restoration.wait() else { return }
-        await secretDuty()?.openCopies()
+        await secretTask()?.openCopies()
     }
 
     /// This host's name among the nodes.
@@ -240,8 +240,8 @@ package final class ClusterRuntime: Sendable {
             }
             group.addTask { [self] in await introduceMyself() }
             group.addTask { [self] in await watchMembership() }
-            group.addTask { [self] in await duties().run() }
-            if let duty = secretDuty() { group.addTask { await duty.run() } }
+            group.addTask { [self] in await leaderTasks().run() }
+            if let task = secretTask() { group.addTask { await task.run() } }
             group.addTask { [self] in await keepCredentials(membership.network) }
             group.addTask { [self] in
                 // Cancelled when this scope is left.
@@ -251,8 +251,8 @@ package final class ClusterRuntime: Sendable {
             group.addTask { [self] in
                 for await _ in endings {
                     await announceShutdown(of: membership.host, handsOver: handlers.handsOverVote())
-                    _ = await membership.host.handOver(within: Self.handOverPatience)
-                    await membership.host.saveForRestart(within: Self.savePatience)
+                    _ = await membership.host.handOver(within: Self.handOverTimeout)
+                    await membership.host.saveForRestart(within: Self.saveTimeout)
                     return
                 }
             }

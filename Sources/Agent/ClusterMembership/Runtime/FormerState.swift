@@ -40,10 +40,10 @@ package struct FormerState: Sendable {
         }
         try Task.checkCancellation()
         let secrets = SecretStore()
-        let duty = SecretDuty(
-            stateStore: store, node: identity.node, key: try SealingKey.take(in: data),
+        let task = SecretTask(
+            stateStore: store, node: identity.node, key: try SealingKey.loadOrCreate(in: data),
             secretStore: secrets, logger: logger)
-        await duty.openCopies()
+        await task.openCopies()
         return FormerState(state: await store.state, secrets: secrets.all)
     }
 }

@@ -75,10 +75,10 @@ final class LogHandle: CommandLog, ReplicaControl {
     // MARK: ReplicaControl
 
     /// How long members have to answer a new leader, before it shows and treats them as down.
-    private static let firstAnswerPatience = Duration.seconds(1)
+    private static let firstAnswerTimeout = Duration.seconds(1)
 
     func status() async throws(ConsensusError) -> ReplicaStatus {
-        let status = await current?.currentStatus(patience: Self.firstAnswerPatience) {
+        let status = await current?.currentStatus(timeout: Self.firstAnswerTimeout) {
             $0.progress.keys.allSatisfy($0.isActive)
         }
         guard let status else { throw Self.missing }

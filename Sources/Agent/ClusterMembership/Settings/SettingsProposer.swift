@@ -31,7 +31,7 @@ package final class SettingsProposer: Sendable {
         /// Why the shared file is not in force, with the remedy.
         var problem: String?
         /// How many times in a row the shared file could not be read.
-        var blindLooks = 0
+        var failedReads = 0
     }
 
     private let state: Mutex<State>
@@ -45,7 +45,7 @@ package final class SettingsProposer: Sendable {
     /// The time between two checks of a shared file: Proxmox's file system does not report changes.
     private static let interval = Duration.seconds(5)
     /// The time between two attempts to read an invalid file that does not change.
-    private static let patience = Duration.seconds(8)
+    private static let timeout = Duration.seconds(8)
 
     /// - `load`: reads the configuration again.
     package init(
@@ -87,25 +87,25 @@ package final class SettingsProposer: Sendable {
 
     /// Checks the shared file regularly, until the task is cancelled.
     package func run(applying apply: Apply) async {
-        var told = ""
+        var reported = ""
         var failed: (sight: SharedSettingsFile.Sight?, retryAt: ContinuousClock.Instant)?
         while !Task.isCancelled {
             if let file = loaded.shared?.file {
                 await FileCopies.awaitSharedSettings(at: file.path)
             }
-            let sight = loaded.shared?.file.look()
+            let sight = loaded.shared?.file.read()
             if failed == nil || failed?.sight != sight || .now >= failed?.retryAt ?? .now {
                 do {
-                    try await take(sight, applying: apply)
-                    (told, failed) = ("", nil)
+                    try await adopt(sight, applying: apply)
+                    (reported, failed) = ("", nil)
                 } catch {
                     // The error names the file, which may be the shared one.
-                    if told != "\(error)" {
+                    if reported != "\(error)" {
                         logger.error(
                             "cannot use the settings, keeping the old ones: \(error)")
                     }
-                    told = "\(error)"
-                    failed = (sight, .now + Self.patience)
+                    reported = "\(error)"
+                    failed = (sight, .now + Self.timeout)
                 }
             }
             await Task.pause(untilBeat: Self.interval)
@@ -120,21 +120,21 @@ package final class SettingsProposer: Sendable {
 
     /// Applies what a check of the shared file found; `nil` on a host without one. If the file is
     /// invalid, throws and changes nothing.
-    func take(_ sight: SharedSettingsFile.Sight?, applying apply: Apply) async throws {
+    func adopt(_ sight: SharedSettingsFile.Sight?, applying apply: Apply) async throws {
         if case .hidden(let reason) = sight {
             let problem =
                 "cannot read the shared settings, keeping the current ones: \(reason)"
             let isChanged = state.withLock { state in
-                state.blindLooks += state.problem == nil || state.blindLooks > 0 ? 1 : 0
+                state.failedReads += state.problem == nil || state.failedReads > 0 ? 1 : 0
                 state.problem = problem
                 // The first failure is not logged: the file is back soon if pve-cluster restarts,
                 // or if a new copy is being made for the agent.
-                return state.blindLooks == 2
+                return state.failedReads == 2
             }
             if isChanged { logger.warning("\(problem)") }
             return
         }
-        state.withLock { $0.blindLooks = 0 }
+        state.withLock { $0.failedReads = 0 }
         let known = loaded
         if let reading = known.shared, reading.sight != sight || !reading.isCurrent {
             try await reload(since: known, apply)

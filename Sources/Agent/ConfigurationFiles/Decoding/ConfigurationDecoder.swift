@@ -90,7 +90,7 @@ struct ConfigurationDecoder {
         if let socket = absolutePath(root, "observer_socket") {
             configuration.observerSocket = socket
         }
-        configuration.takesNeighbours = root.boolean("neighbour_hints") ?? false
+        configuration.usesNeighbours = root.boolean("neighbour_hints") ?? false
         configuration.listensToGuests = root.section("listening").boolean("enabled")
         configuration.asksGuests = root.section("listening").boolean("ask")
         configuration.hearsDevices =

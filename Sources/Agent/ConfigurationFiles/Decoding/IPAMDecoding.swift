@@ -34,7 +34,7 @@ extension ConfigurationDecoder {
         }
         var server = Configuration.NetBox(url: url.text, token: token)
         server.cluster = section.text("cluster") ?? server.cluster
-        server.certificateAuthorityFile = section.text("ca_file").map(absolutePath)
+        server.caFile = section.text("ca_file").map(absolutePath)
         server.fingerprint = fingerprint(
             section, shownBy: "openssl x509 -noout -fingerprint -sha256 -in CERTIFICATE")
         server.isInsecure = section.boolean("insecure") ?? false

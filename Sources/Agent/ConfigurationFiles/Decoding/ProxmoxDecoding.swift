@@ -18,7 +18,7 @@ extension ConfigurationDecoder {
         proxmox.isInsecure = section.boolean("insecure") ?? false
         proxmox.timeout = section.seconds("timeout") ?? proxmox.timeout
         proxmox.concurrency = section.integer("concurrency") ?? proxmox.concurrency
-        proxmox.certificateAuthorityFile = section.text("ca_file").map(absolutePath)
+        proxmox.caFile = section.text("ca_file").map(absolutePath)
         proxmox.urls = proxmoxURLs(section, isInsecure: proxmox.isInsecure)
         let found = foundSecret(.proxmoxToken, in: section)
         proxmox.tokenSecret = found?.secret

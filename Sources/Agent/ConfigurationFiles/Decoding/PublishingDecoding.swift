@@ -17,7 +17,7 @@ extension ConfigurationDecoder {
         guard let url = powerDNSURL(section) else { return nil }
         var server = Configuration.PowerDNS(url: url, key: key)
         server.serverID = section.text("server_id") ?? server.serverID
-        server.certificateAuthorityFile = section.text("ca_file").map(absolutePath)
+        server.caFile = section.text("ca_file").map(absolutePath)
         server.fingerprint = fingerprint(
             section, shownBy: "openssl x509 -noout -fingerprint -sha256 -in CERTIFICATE")
         server.isInsecure = section.boolean("insecure") ?? false

@@ -80,7 +80,7 @@ extension ConfigurationDecoder {
             return nil
         }
         return Configuration.SmartProxy.Files(
-            certificate: paths[0], key: paths[1], authorities: paths[2])
+            certificate: paths[0], key: paths[1], caCertificates: paths[2])
     }
 
     private mutating func addresses(

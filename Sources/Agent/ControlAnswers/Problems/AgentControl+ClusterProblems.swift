@@ -73,7 +73,7 @@ extension AgentControl {
             return Problem(
                 .hostRemoved, .agent,
                 "this host was removed from the cluster"
-                    + (cluster.removals.toldBy.map { ", as \($0) says" } ?? "")
+                    + (cluster.removals.reportedBy.map { ", as \($0) says" } ?? "")
                     + ": it changes nothing, and answers DNS with old records",
                 remedy: ProblemCode.hostRemoved.remedy.replacing(
                     "DATA_DIR", with: Self.shellWord(cluster.configuration.dataDirectory)))

@@ -41,14 +41,14 @@ struct Overview: Sendable {
 /// time are set here: before each view, and regularly for the events.
 extension AgentControl {
     /// Other hosts hand over a secret within seconds; until then, a missing one is no problem.
-    private static let secretPatienceSeconds: UInt64 = 60
+    private static let secretTimeoutSeconds: UInt64 = 60
     /// While Proxmox starts or changes a guest, its host differs from the configuration for some
     /// seconds.
-    private static let driftPatienceSeconds: UInt64 = 8
+    private static let driftTimeoutSeconds: UInt64 = 8
     /// How long the leader may take to tell its problems.
-    private static let leaderPatience = Duration.seconds(2)
+    private static let leaderTimeout = Duration.seconds(2)
     /// A provider that takes longer is failing. The caller of `health` has a time-out too.
-    private static let providerPatienceSeconds = 10
+    private static let providerTimeoutSeconds = 10
 
     /// Brings the registry up to date, and returns it.
     ///
@@ -69,9 +69,10 @@ extension AgentControl {
             await stateStore.read { DeviceProblems(state: $0, nowSeconds: now).notices },
             of: .devices)
         await surveyGuests(at: view.index, thrift: thrift)
-        let told = await providers
+        let reported = await providers
         return Overview(
-            parts: parts.current, state: view, signing: signing, providers: told, nowSeconds: now)
+            parts: parts.current, state: view, signing: signing, providers: reported,
+            nowSeconds: now)
     }
 
     /// Looks for problems that nobody asks about.
@@ -102,11 +103,11 @@ extension AgentControl {
 
     private func probe(_ reconciler: any Reconciler) async -> Problem? {
         let subject = Problem.Subject.provider(reconciler.name)
-        let outcome = await firstOf(within: .seconds(Self.providerPatienceSeconds)) {
+        let outcome = await firstOf(within: .seconds(Self.providerTimeoutSeconds)) {
             await reconciler.probe()
         }
         guard let outcome else {
-            let message = "does not answer within \(Self.providerPatienceSeconds) s"
+            let message = "does not answer within \(Self.providerTimeoutSeconds) s"
             return Problem(.providerFailing, subject, message)
         }
         guard let report = outcome, report.failure?.kind != .cancelled else { return nil }
@@ -114,7 +115,7 @@ extension AgentControl {
             let now = WallClock.nowSeconds()
             parts.update {
                 $0.providers[report.provider]?
-                    .take(report, for: PublishingRequest(.show, .owed), atSeconds: now)
+                    .record(report, for: PublishingRequest(.show, .pending), atSeconds: now)
             }
             // So that the provider's loop sees when the failure is over.
             if report.failure != nil { reconcilers.wake() }
@@ -144,7 +145,7 @@ extension AgentControl {
     }
 
     private func zoneProblems(_ health: SigningHealth, nowSeconds: UInt64) -> [Problem] {
-        let isYoung = nowSeconds < parts.current.startedSeconds + Self.secretPatienceSeconds
+        let isYoung = nowSeconds < parts.current.startedSeconds + Self.secretTimeoutSeconds
         let secrets = signing.keys.secrets
         return health.problems(
             knows: { isWitness || isYoung || secrets.knows($0) }, nowSeconds: nowSeconds)
@@ -167,7 +168,7 @@ extension AgentControl {
         let hasAPI = !parts.current.source.isOff
         // Drift that is shown already does not go whenever its guest changes.
         let isShown = parts.current.problems.all.contains { $0.code == .networkDrift }
-        let settled = isShown ? .max : WallClock.nowSeconds() - Self.driftPatienceSeconds
+        let settled = isShown ? .max : WallClock.nowSeconds() - Self.driftTimeoutSeconds
         let (nameless, network, survey) = await stateStore.read {
             [listening, asksGuests, settingsPath] state in
             let state = copy state
@@ -225,11 +226,11 @@ extension AgentControl {
             parts.set([], of: .relayed)
             return []
         }
-        let told = try? await onLeader(.status, within: Self.leaderPatience) {
+        let reported = try? await onLeader(.status, within: Self.leaderTimeout) {
             () throws(ControlError) in
             try await status()
         }
-        guard let told else {
+        guard let reported else {
             let known = parts.current.problems.problems(of: .relayed)
             let silence = Problem(
                 .leaderSilent, .host(leader.name),
@@ -237,8 +238,8 @@ extension AgentControl {
             parts.set(known.filter { $0.code != .leaderSilent } + [silence], of: .relayed)
             return []
         }
-        parts.set(told.problemsKnownToLeader(named: leader.name), of: .relayed)
-        return told.providers
+        parts.set(reported.problemsKnownToLeader(named: leader.name), of: .relayed)
+        return reported.providers
     }
 }
 

@@ -35,7 +35,7 @@ extension AgentControl {
         return await withTaskGroup(of: Problem?.self) { group in
             for member in others {
                 group.addTask {
-                    let keys = await cluster.answer(of: member, to: PeerQuestion.providers.octets)
+                    let keys = await cluster.answer(of: member, to: PeerRequest.providers.octets)
                         .flatMap { PeerJSON.decode(ProviderDigests.self, $0) }?
                         .differences(from: own)
                     guard let keys, !keys.isEmpty else { return nil }

@@ -4,7 +4,7 @@ import Problems
 
 extension ReplicatedState {
     /// So many conflicts are told one by one, of errors and of notices each.
-    private static let toldConflicts = 20
+    private static let reportedConflicts = 20
 
     /// A problem for each conflict of the address table in which a running guest takes part. It is
     /// an error only if two machines answer at the address.
@@ -17,13 +17,13 @@ extension ReplicatedState {
     private func problems(
         of conflicts: [UseConflict], _ code: ProblemCode, as problem: (UseConflict) -> Problem
     ) -> [Problem] {
-        let told = conflicts.prefix(Self.toldConflicts).map(problem)
-        guard conflicts.count > told.count else { return told }
+        let reported = conflicts.prefix(Self.reportedConflicts).map(problem)
+        guard conflicts.count > reported.count else { return reported }
         let rest = Problem(
             code, .guests,
-            "the same problem affects \(conflicts.count - told.count) more addresses",
+            "the same problem affects \(conflicts.count - reported.count) more addresses",
             remedy: "pipamctl network show NETWORK lists them")
-        return told + [rest]
+        return reported + [rest]
     }
 
     private func running(in conflict: UseConflict) -> [GuestID] {

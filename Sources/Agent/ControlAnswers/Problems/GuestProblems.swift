@@ -60,8 +60,8 @@ enum ListeningChoice: Sendable {
             return "no usable address was seen on its port: ping it from its network, and see "
                 + "pipamctl guest show VMID; or "
         case .undecided:
-            let machines = count == 1 ? "1 VM" : "\(count) VMs"
-            return "listening on their ports would name \(machines): "
+            let vms = count == 1 ? "1 VM" : "\(count) VMs"
+            return "listening on their ports would name \(vms): "
                 + "run pipamctl setup --listen-to-guests; or "
         }
     }

@@ -50,7 +50,7 @@ extension AgentControl {
     /// - `command`: what was asked for, for the error in a cluster with an earlier version.
     func editableState(for command: String) async throws(ControlError) -> ReplicatedState {
         try await catchUp()
-        try await requireLatestLevel(for: command)
+        try await require(command)
         return await stateStore.state
     }
 

@@ -138,7 +138,7 @@ extension ReplicatedState {
         _ text: String, on key: String?, of guest: Guest
     ) throws(ControlError) -> GuestOverrides.Address {
         let (address, length) = try IPAddress.checked(text)
-        let own = guest.interfaces.filter { !$0.isOtherCard && key ?? $0.key == $0.key }
+        let own = guest.interfaces.filter { !$0.isOtherNIC && key ?? $0.key == $0.key }
         let networks = knownNetworks().filter {
             $0.network.prefix.contains(address) && $0.network.prefix.isOneNetwork
         }

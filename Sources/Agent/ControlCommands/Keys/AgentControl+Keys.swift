@@ -59,7 +59,7 @@ extension AgentControl {
     private func latestState() async throws(ControlError) -> ReplicatedState {
         try await catchUp()
         let state = await stateStore.state
-        guard state.rules.takesUpdates else {
+        guard state.rules.acceptsUpdates else {
             throw .unavailable(
                 "this cluster cannot have keys yet, since a member runs an older version",
                 remedy: "upgrade every member: pipamctl cluster members shows them")

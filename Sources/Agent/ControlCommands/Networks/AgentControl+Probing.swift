@@ -30,9 +30,9 @@ extension AgentControl {
 extension DeviceWarning {
     /// A token that may not look learns no MAC address.
     func text(about address: IPAddress) -> String {
-        let mayLook = RemoteCaller.current?.user.right != .nothing
+        let mayRead = RemoteCaller.current?.user.right != .nothing
         let name = { (mac: MACAddress?) in
-            mac.flatMap { mayLook ? "the device \($0)" : nil } ?? "a device"
+            mac.flatMap { mayRead ? "the device \($0)" : nil } ?? "a device"
         }
         return switch self {
         case .answers(let mac): "\(name(mac)) answers at \(address), so it may be in use"

@@ -111,10 +111,10 @@ extension AgentControl {
         var forwarded = call.forwarded
         forwarded.author = ControlAuthor.current
         if forwarded.author?.host.isEmpty ?? false { forwarded.author?.host = ownNode }
-        let question = PeerQuestion.control(try forwarded.encoded()).octets
+        let peerRequest = PeerRequest.control(try forwarded.encoded()).octets
         for member in members.sorted(by: { $0.name < $1.name }) {
             guard let replica = ReplicaID(member.replica),
-                let octets = try? await cluster.ask(replica, question, within: Self.scanTimeout)
+                let octets = try? await cluster.ask(replica, peerRequest, within: Self.scanTimeout)
             else {
                 failure = .unavailable(
                     "\(member.name), which has an address in \(pool), does not answer",

@@ -26,15 +26,15 @@ struct RecordList {
         hasWholeNames = [.hosts, .configuration].contains(format)
         guard format.hasRecords else { return nil }
         switch format {
-        case .hosts: take(Self.namingLines(lines), areHosts: true)
+        case .hosts: parse(Self.namingLines(lines), areHosts: true)
         case .configuration:
             if let export = RouterExport(lines) {
                 (records, warnings) = (export.records, export.warnings)
             } else if let settings = PiHoleSettings(lines) {
-                take(settings.lines, areHosts: false)
+                parse(settings.lines, areHosts: false)
                 warnings += settings.warnings
             } else {
-                take(Self.namingLines(lines), areHosts: false)
+                parse(Self.namingLines(lines), areHosts: false)
             }
         case .table:
             guard let table = RecordTable(lines) else { return nil }
@@ -65,7 +65,7 @@ struct RecordList {
         lines.enumerated().map { NamingLine($1, number: $0 + 1) }
     }
 
-    private mutating func take(_ lines: [NamingLine], areHosts: Bool) {
+    private mutating func parse(_ lines: [NamingLine], areHosts: Bool) {
         records = lines.flatMap(\.records)
         let redirected = Set(lines.compactMap(\.redirectedZone))
         if !redirected.isEmpty {

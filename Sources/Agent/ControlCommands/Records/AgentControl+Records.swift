@@ -15,7 +15,7 @@ extension AgentControl {
         _ request: RecordAddRequest
     ) async throws(ControlError) -> RecordChangeAnswer {
         try await attempt { () async throws(ControlError) in
-            try await look { state throws(ControlError) in try Self.plan(request, state) }
+            try await inspectState { state throws(ControlError) in try Self.plan(request, state) }
         }
     }
 
@@ -27,7 +27,7 @@ extension AgentControl {
             ttl: request.ttl, comment: request.comment, version: request.version,
             replace: request.replace, dryRun: request.dryRun)
         return try await attempt { () async throws(ControlError) in
-            try await look { state throws(ControlError) in
+            try await inspectState { state throws(ControlError) in
                 try Self.plan(new, replacing: request.old.map { .record($0) } ?? .all, state)
             }
         }
@@ -37,13 +37,13 @@ extension AgentControl {
         _ request: RecordRemoveRequest
     ) async throws(ControlError) -> RecordChangeAnswer {
         try await attempt { () async throws(ControlError) in
-            try await look { state throws(ControlError) in try Self.plan(request, state) }
+            try await inspectState { state throws(ControlError) in try Self.plan(request, state) }
         }
     }
 
     /// Reads the state. `body` must not keep a reference to it: the next command would have to copy
     /// the state.
-    func look<Found: Sendable>(
+    func inspectState<Found: Sendable>(
         _ body: @Sendable (ReplicatedState) throws(ControlError) -> Found
     ) async throws(ControlError) -> Found {
         let found: Result<Found, ControlError> = await stateStore.read { state in

@@ -17,7 +17,7 @@ extension AgentControl {
         let ttlSeconds = await stateStore.read { $0.settings.zones.times.fixed }
         let file = try ZoneFileContent(text, apex: asked, ttlSeconds: ttlSeconds)
         for attempt in 1... {
-            let plan = try await look { state throws(ControlError) in
+            let plan = try await inspectState { state throws(ControlError) in
                 try ImportPlan(file, request, state)
             }
             let answer = { (outcome: RecordChangeAnswer.Outcome, index: UInt64) in
@@ -61,7 +61,7 @@ extension AgentControl {
         let asked = StaticZone(
             primary: try request.primary.map(Self.apex), contact: try request.contact.map(Self.apex)
         )
-        let (review, command, index) = try await look { state throws(ControlError) in
+        let (review, command, index) = try await inspectState { state throws(ControlError) in
             guard state.zones.zones[apex] == nil else {
                 throw .conflict(
                     "there is a zone \(apex) already",
@@ -88,7 +88,7 @@ extension AgentControl {
         try await catchUp()
         // Unlike `apex`, this accepts a root zone, which an earlier version may have made.
         guard let apex = DomainName(request.zone) else { throw Self.noZone(request.zone) }
-        let (review, version, index) = try await look { state throws(ControlError) in
+        let (review, version, index) = try await inspectState { state throws(ControlError) in
             try Self.check(request.version, state)
             let sets = state.staticSets(in: apex)
             guard !sets.isEmpty || state.zones.statics.zones[apex] != nil else {
@@ -123,7 +123,7 @@ extension AgentControl {
     ) async throws(ControlError) -> RecordChangeAnswer {
         try await catchUp()
         guard let apex = DomainName(request.zone) else { throw Self.noZone(request.zone) }
-        let (plan, review, index) = try await look { state throws(ControlError) in
+        let (plan, review, index) = try await inspectState { state throws(ControlError) in
             guard state.rules.keepsZoneChanges else {
                 throw .unavailable(
                     "zone undo needs cluster level 2; the cluster is at level \(state.level)",

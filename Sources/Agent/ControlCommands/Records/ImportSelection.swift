@@ -37,7 +37,7 @@ struct ImportSelection {
         let rivals = present.filter { set in
             [.cname, .dname].contains(set.key.type) && sets[set.key]?.data ?? set.data != set.data
         }
-        tell(rivals.map(\.key), file) {
+        skipWithWarning(rivals.map(\.key), file) {
             """
             \($0): left out, since it already points to another name here; pipamctl record set \
             changes it
@@ -56,17 +56,19 @@ struct ImportSelection {
     private mutating func leaveOutInnerZones(_ file: ZoneFileContent, _ state: ReplicatedState) {
         let servers = file.sets.values.filter { $0.key.type == .ns }.flatMap(\.data)
         let targets = Set(servers.compactMap { DomainName(wire: $0) })
-        var strangers: [DomainName: [RecordSetKey]] = [:]
+        var foreignKeys: [DomainName: [RecordSetKey]] = [:]
         for key in sets.keys where state.zones.place(of: key, in: file.apex).outer != nil {
             guard let inner = state.zones.apex(of: key.owner) else { continue }
             let isGlue = (key.type == .a || key.type == .aaaa) && targets.contains(key.owner)
             let isDelegation =
                 (key.type == .ns || key.type == .ds) && key.owner == inner
                 && state.zones.outerZone(of: inner).map(file.apex.isAtOrBelow) ?? true
-            if !isGlue, !isDelegation { strangers[inner, default: []].append(key) }
+            if !isGlue, !isDelegation { foreignKeys[inner, default: []].append(key) }
         }
-        for (inner, keys) in strangers.sorted(by: { $0.key < $1.key }) {
-            tell(keys, file) { "\($0): left out, since \(inner) is a zone of its own here" }
+        for (inner, keys) in foreignKeys.sorted(by: { $0.key < $1.key }) {
+            skipWithWarning(keys, file) {
+                "\($0): left out, since \(inner) is a zone of its own here"
+            }
         }
     }
 
@@ -77,7 +79,7 @@ struct ImportSelection {
             let isCut = sets[delegation] != nil || state.zones.zones[key.owner] != nil
             return key.type == .ds && (key.owner == file.apex || !isCut)
         }
-        tell(idle, file) { key in
+        skipWithWarning(idle, file) { key in
             key.owner == file.apex
                 ? "\(key): left out, since the DS records of a zone belong to the zone above it"
                 : "\(key): left out, since there are no NS records of a delegation"
@@ -92,10 +94,14 @@ struct ImportSelection {
         let delegated = redirections.filter { key in
             key.owner != file.apex && sets[RecordSetKey(owner: key.owner, type: .ns)] != nil
         }
-        tell(delegated, file) { "\($0): left out, since NS records delegate the same name" }
+        skipWithWarning(delegated, file) {
+            "\($0): left out, since NS records delegate the same name"
+        }
         let owners = Set(redirections.map(\.owner)).subtracting(delegated.map(\.owner))
         let hidden = sets.keys.filter { $0.owner.ancestors.contains(where: owners.contains) }
-        tell(hidden, file) { "\($0): left out, since a DNAME record answers for names there" }
+        skipWithWarning(hidden, file) {
+            "\($0): left out, since a DNAME record answers for names there"
+        }
     }
 
     /// Leaves out a CNAME of the zone's own name, which Cloudflare and others export: they answer
@@ -103,7 +109,7 @@ struct ImportSelection {
     private mutating func leaveOutAlias(_ file: ZoneFileContent) {
         let key = RecordSetKey(owner: file.apex, type: .cname)
         guard let data = sets[key]?.data.first, let target = DomainName(wire: data) else { return }
-        tell([key], file) { key in
+        skipWithWarning([key], file) { key in
             """
             \(key): left out, since a zone's apex cannot have a CNAME; add the addresses of \
             \(target) instead: pipamctl record add \(file.apex) A ADDRESS
@@ -118,7 +124,7 @@ struct ImportSelection {
         for (key, set) in sets where state.zones.place(of: key, in: file.apex).outer == nil {
             guests[key] = state.zones.guest(saying: set)?.vmid
         }
-        tell(Array(guests.keys), file) { key in
+        skipWithWarning(Array(guests.keys), file) { key in
             "\(key): left to guest \(guests[key] ?? 0), which has it already"
         }
     }
@@ -131,10 +137,10 @@ struct ImportSelection {
             let rest = state.zones.remainder(of: set)
             if rest == nil { whole.append(key) } else { sets[key] = rest }
         }
-        tell(whole, file) { "\($0): left to the hosts, which have it already" }
+        skipWithWarning(whole, file) { "\($0): left to the hosts, which have it already" }
     }
 
-    private mutating func tell(
+    private mutating func skipWithWarning(
         _ keys: [RecordSetKey], _ file: ZoneFileContent, _ text: (RecordSetKey) -> String
     ) {
         for key in keys { sets[key] = nil }

@@ -81,15 +81,15 @@ enum OtherFileFormat: String {
         }
         // The settings of dnsmasq stand between hundreds of comments.
         let content = all.filter { !Self.isComment($0) }.prefix(Self.linesLimit)
-        let told = content.lazy.compactMap(Self.phrase).first
+        let reported = content.lazy.compactMap(Self.phrase).first
         let first = content.first.flatMap(Self.format)
         let heads = lines.prefix(RecordTable.headLimit).filter(RecordTable.isHead)
         // Above the names of hosts, "# IP  Hostname" is a comment.
         let hasHead = !heads.isEmpty && (first != .hosts || !heads.allSatisfy(Self.isComment))
         let shown = hasHead && first != .json ? .table : first
         // Any list may have a remark about a name server. What nslookup prints looks like YAML.
-        let isRemark = told == .lookup && shown != nil && shown != .yaml
-        let known = isRemark ? shown : told ?? shown
+        let isRemark = reported == .lookup && shown != nil && shown != .yaml
+        let known = isRemark ? shown : reported ?? shown
         guard let format = known ?? (Self.hasColumns(lines) ? .table : nil) else { return nil }
         self = format
     }

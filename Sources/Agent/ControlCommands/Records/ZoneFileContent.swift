@@ -27,7 +27,7 @@ struct ZoneFileContent {
 
     private static let policy = RecordType(rawValue: 99)
     /// A file without records and with more mistakes than this is no zone file.
-    private static let told = 3
+    private static let maximumReported = 3
     /// How many warnings of one kind are listed.
     private static let listed = 10
 
@@ -50,7 +50,7 @@ struct ZoneFileContent {
             text = list.text(in: self.apex, ttlSeconds: ttlSeconds)
             isList = true
         }
-        if text.records.isEmpty, text.problems.count > Self.told {
+        if text.records.isEmpty, text.problems.count > Self.maximumReported {
             throw .invalid(
                 "no line of the file is a record; line \(text.problems[0].line): "
                     + text.problems[0].reason,
@@ -59,8 +59,8 @@ struct ZoneFileContent {
         remarks =
             text.problems.map { RecordRemark(.error, line: $0.line, $0.reason) }
             + text.warnings.map { RecordRemark(.warning, line: $0.line, $0.reason) }
-        if text.untoldWarnings > 0 {
-            let count = Wording.count(text.untoldWarnings, "further warning")
+        if text.unreportedWarnings > 0 {
+            let count = Wording.count(text.unreportedWarnings, "further warning")
             remarks.append(
                 RecordRemark(.warning, "\(count) not listed, which may be of records left out"))
         }
@@ -77,7 +77,7 @@ struct ZoneFileContent {
                 RecordRemark(
                     .warning, "the file is not UTF-8; letters such as \u{E9} are \(use)"))
         }
-        take(text.records.filter { $0.key.type == .soa })
+        adoptSOA(text.records.filter { $0.key.type == .soa })
         var others = text.records.filter { $0.key.type != .soa }
         if let targets = UndottedTargets(in: text.records, apex: self.apex) {
             warn(
@@ -120,7 +120,7 @@ extension ZoneFileContent {
         return serial
     }
 
-    private mutating func take(_ authorities: [ZoneTextRecord]) {
+    private mutating func adoptSOA(_ authorities: [ZoneTextRecord]) {
         guard let first = authorities.first else { return }
         if authorities.count == 1, first.key.owner == .root {
             // Cloudflare writes "$ORIGIN ." before the SOA record.
@@ -175,7 +175,7 @@ extension ZoneFileContent {
 extension ZoneFileContent {
     private mutating func gather(_ records: [ZoneTextRecord]) {
         let inside = records.filter { $0.key.owner.isAtOrBelow(apex) }
-        tellOutside(records.filter { !$0.key.owner.isAtOrBelow(apex) }, isAll: inside.isEmpty)
+        reportOutside(records.filter { !$0.key.owner.isAtOrBelow(apex) }, isAll: inside.isEmpty)
         let own = inside.filter { !$0.key.type.isForSigning }
         var data: [RecordSetKey: [[UInt8]]] = [:]
         var ttls: [RecordSetKey: UInt32] = [:]
@@ -209,14 +209,14 @@ extension ZoneFileContent {
                     .warning,
                     "\(count) left out, since pipam creates DNSSEC records itself when it signs"))
         }
-        tellIdlePolicies()
-        tellMissingDots(own)
-        tellOddNames(own)
-        tellShortTimes(own)
+        reportIdlePolicies()
+        reportMissingDots(own)
+        reportOddNames(own)
+        reportShortTimes(own)
     }
 
     /// Mail servers ask for TXT records only (RFC 7208 section 3.1). Some hosters have both.
-    private mutating func tellIdlePolicies() {
+    private mutating func reportIdlePolicies() {
         for key in sets.keys.sorted() where key.type == Self.policy {
             let texts = sets[RecordSetKey(owner: key.owner, type: .txt)]?.data ?? []
             guard Set(texts).isDisjoint(with: sets[key]?.data ?? []) else { continue }
@@ -233,7 +233,7 @@ extension ZoneFileContent {
 
     /// Warns about records outside the zone, such as name servers' addresses in Windows' exports.
     /// If all are outside, the file belongs to another zone, and would empty this one.
-    private mutating func tellOutside(_ records: [ZoneTextRecord], isAll: Bool) {
+    private mutating func reportOutside(_ records: [ZoneTextRecord], isAll: Bool) {
         let isReverse = { (name: DomainName) in
             name.isAtOrBelow(.inAddrArpa) || name.isAtOrBelow(.ip6Arpa)
         }
@@ -264,7 +264,7 @@ extension ZoneFileContent {
 
     /// Warns about a missing dot: "mail.example.com" becomes mail.example.com.example.com, and the
     /// target of a PTR record falls into the reverse zone.
-    private mutating func tellMissingDots(_ records: [ZoneTextRecord]) {
+    private mutating func reportMissingDots(_ records: [ZoneTextRecord]) {
         let apex = apex
         let isReverse = apex.isAtOrBelow(.inAddrArpa) || apex.isAtOrBelow(.ip6Arpa)
         let twice = DomainName(wire: apex.wire.dropLast() + apex.wire)
@@ -285,7 +285,7 @@ extension ZoneFileContent {
     /// Warns about names with non-ASCII octets, which programs do not ask for, except in names of
     /// services (RFC 6763 section 4.1.3). Also warns about targets that are no host names:
     /// Cloudflare writes some with "&" in place of a name server.
-    private mutating func tellOddNames(_ records: [ZoneTextRecord]) {
+    private mutating func reportOddNames(_ records: [ZoneTextRecord]) {
         let hosts: Set<RecordType> = [.ns, .mx, .srv]
         let suspects = records.lazy.compactMap { record -> (ZoneTextRecord, String)? in
             let (key, data) = (record.key, record.data)
@@ -311,7 +311,7 @@ extension ZoneFileContent {
     }
 
     /// Warns about a TTL of 1 s, which Cloudflare writes for "automatic".
-    private mutating func tellShortTimes(_ records: [ZoneTextRecord]) {
+    private mutating func reportShortTimes(_ records: [ZoneTextRecord]) {
         let short = records.filter { $0.ttlSeconds == 1 }
         guard let first = short.first else { return }
         warn(

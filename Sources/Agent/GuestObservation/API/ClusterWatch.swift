@@ -21,14 +21,14 @@ package struct ClusterWatch: Sendable {
     private let fallbackHosts: [Host]
     private let requests: CollectionRequests
     private let host: HostView
-    private let duty: @Sendable () async -> WatchDuty
+    private let assignment: @Sendable () async -> WatchAssignment
     private let notifier: ListNotifier
     private let parts: PartStatus
     private let logger: Logger
 
     /// What is kept from one collection to the next.
     private struct Progress {
-        var schedule: LookSchedule
+        var schedule: PollSchedule
         var reported: ProblemReporter
         var findings: FindingReporter
         var memory = MemoryReclaimer()
@@ -41,13 +41,13 @@ package struct ClusterWatch: Sendable {
     /// Reads nothing before `run`.
     ///
     /// - `host`: tells which guests have to be asked for, and which need not.
-    /// - `duty`: returns which guests this node reads; called before each collection.
+    /// - `assignment`: returns which guests this node reads; called before each collection.
     /// - `notifier`: tells the other members, if this node leads, that it has read the list.
     package init(
         source: ProxmoxSource, stateStore: StateStore, proposer: GuestProposer,
         configuration: Configuration, fallbackHosts: [Host], requests: CollectionRequests,
         host: HostView,
-        duty: @escaping @Sendable () async -> WatchDuty, notifier: ListNotifier,
+        assignment: @escaping @Sendable () async -> WatchAssignment, notifier: ListNotifier,
         parts: PartStatus, logger: Logger
     ) {
         self.source = source
@@ -58,7 +58,7 @@ package struct ClusterWatch: Sendable {
         self.fallbackHosts = fallbackHosts
         self.requests = requests
         self.host = host
-        self.duty = duty
+        self.assignment = assignment
         self.notifier = notifier
         self.parts = parts
         self.logger = logger
@@ -76,7 +76,7 @@ package struct ClusterWatch: Sendable {
 
     private func collectRepeatedly() async {
         var progress = Progress(
-            schedule: LookSchedule(
+            schedule: PollSchedule(
                 quickInterval: quickInterval, fullInterval: fullInterval, now: .now),
             reported: ProblemReporter(logger: logger), findings: FindingReporter(logger: logger))
         await testToken(&progress)
@@ -88,15 +88,16 @@ package struct ClusterWatch: Sendable {
             let former = level
             level = await stateStore.read(\.level)
             let started = ContinuousClock.now
-            let duty = await duty()
+            let assignment = await assignment()
             await source.leave(host.seenContainers(at: started))
-            await source.expectChanges(of: host.takePlugged())
+            await source.expectChanges(of: host.drainPlugged())
             let depth = progress.schedule.next(
-                at: started, in: duty.scope, isAskedFor: requests.isAskedFor || level != former,
-                isQuiet: host.isQuiet(in: duty.scope, at: started)
-            ) { !duty.isLeader && requests.isListLeft(at: started) }
-            if depth == .full { progress.waiting += requests.take() }
-            let failure = await collect(depth, duty, &progress)
+                at: started, in: assignment.scope,
+                isAskedFor: requests.isAskedFor || level != former,
+                isQuiet: host.isQuiet(in: assignment.scope, at: started)
+            ) { !assignment.isLeader && requests.isListLeft(at: started) }
+            if depth == .full { progress.waiting += requests.drain() }
+            let failure = await collect(depth, assignment, &progress)
             if failure != nil { progress.schedule.fail() }
             progress.schedule.hasProblem = parts.current.problems.problems(of: .api)
                 .contains(where: \.isError)
@@ -105,24 +106,24 @@ package struct ClusterWatch: Sendable {
                 progress.waiting = []
             }
             if !restored.isEmpty {
-                await progress.findings.report(on: stateStore, lookingAt: restored)
+                await progress.findings.report(on: stateStore, checking: restored)
                 restored = []
             }
-            await pause(after: started, in: duty.scope, progress.schedule)
+            await pause(after: started, in: assignment.scope, progress.schedule)
         }
-        (progress.waiting + requests.take()).forEach {
+        (progress.waiting + requests.drain()).forEach {
             $0.resume(returning: "the agent is stopping or reloading")
         }
     }
 
     private func pause(
-        after started: ContinuousClock.Instant, in scope: CollectionScope, _ schedule: LookSchedule
+        after started: ContinuousClock.Instant, in scope: CollectionScope, _ schedule: PollSchedule
     ) async {
         if schedule.mayRest, host.isQuiet(in: scope, at: .now) {
             return await requests.wait(untilBeat: Collection.outlook)
         }
         await requests.wait(
-            until: schedule.nextLook(
+            until: schedule.nextPoll(
                 after: started, renumberedAt: host.withValues { $0.renumberedAt }))
     }
 
@@ -154,30 +155,30 @@ package struct ClusterWatch: Sendable {
 
     /// Returns why the collection failed; `nil` if it succeeded.
     private func collect(
-        _ depth: CollectionDepth, _ duty: WatchDuty, _ progress: inout Progress
+        _ depth: CollectionDepth, _ assignment: WatchAssignment, _ progress: inout Progress
     ) async -> String? {
         let stateStore = stateStore
         do {
             var collection = try await source.collect(
-                depth, in: duty.scope, within: min(quickInterval, LookSchedule.busyInterval)
+                depth, in: assignment.scope, within: min(quickInterval, PollSchedule.busyInterval)
             ) { await stateStore.read { $0.guests.mapValues { GuestPlace($0.guest) } } }
             let hosts = await stateStore.read(\.hosts)
             collection.completeHosts(from: hosts)
             // An empty list means that the hosts could not be read, not that there are none.
             if collection.hosts.isEmpty, hosts.isEmpty { collection.hosts = fallbackHosts }
-            progress.schedule.take(collection)
+            progress.schedule.record(collection)
             let isFull = collection.endsFullCollection
             if depth != .due { progress.reported.reportAnswer() }
             note(collection, depth)
-            notifyOthers(collection, duty, interval: progress.schedule.listInterval)
+            notifyOthers(collection, assignment, interval: progress.schedule.listInterval)
             var findings = Findings(collection)
-            if duty.isLeader { findings.sdn = sdn(in: collection) }
-            let outcome = try await proposer.propose(findings, duty: duty)
+            if assignment.isLeader { findings.sdn = sdn(in: collection) }
+            let outcome = try await proposer.propose(findings, assignment: assignment)
             progress.reported.report(collection.problems + outcome.problems, isFull: isFull)
             let touched = note(outcome)
             parts.set([], of: .guestReports)
             if !touched.isEmpty {
-                await progress.findings.report(on: stateStore, lookingAt: touched)
+                await progress.findings.report(on: stateStore, checking: touched)
             }
             progress.memory.collected(inFull: isFull, changed: touched.count)
             if isFull, await isTokenTestDue(progress) { await testToken(&progress) }
@@ -229,9 +230,11 @@ package struct ClusterWatch: Sendable {
     }
 
     /// Tells the members that read their own guests that this node has read the list.
-    private func notifyOthers(_ collection: Collection, _ duty: WatchDuty, interval: Duration) {
-        guard !duty.told.isEmpty, !collection.guestLists.isEmpty else { return }
-        let notices = duty.told.map { name in
+    private func notifyOthers(
+        _ collection: Collection, _ assignment: WatchAssignment, interval: Duration
+    ) {
+        guard !assignment.notified.isEmpty, !collection.guestLists.isEmpty else { return }
+        let notices = assignment.notified.map { name in
             (name, ListNotice(list: collection.guestLists[name], interval: interval))
         }
         notifier.post(Dictionary(notices, uniquingKeysWith: { $1 }))

@@ -49,7 +49,7 @@ package final class CollectionRequests: Sendable {
     var isAskedFor: Bool { waiting.withLock { !$0.isEmpty } }
 
     /// Removes and returns the callers that wait now. The caller of this has to resume them.
-    func take() -> [CheckedContinuation<Outcome, Never>] {
+    func drain() -> [CheckedContinuation<Outcome, Never>] {
         waiting.withLock { waiting in
             defer { waiting = [] }
             return waiting
@@ -59,8 +59,8 @@ package final class CollectionRequests: Sendable {
     // MARK: The list of guests
 
     /// Another member has read the list.
-    package func take(_ notice: ListNotice) {
-        let isChanged = notices.withLock { $0.take(notice, now: .now) }
+    package func record(_ notice: ListNotice) {
+        let isChanged = notices.withLock { $0.record(notice, now: .now) }
         if isChanged { signal.send() }
     }
 

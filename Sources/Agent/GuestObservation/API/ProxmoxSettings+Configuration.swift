@@ -7,7 +7,7 @@ package import Proxmox
 
 extension ProxmoxSettings {
     /// The CA certificate on every Proxmox host; used if nothing else is configured.
-    fileprivate static let clusterAuthority = "/etc/pve/pve-root-ca.pem"
+    fileprivate static let clusterCA = "/etc/pve/pve-root-ca.pem"
 
     /// The settings for reading the Proxmox cluster.
     ///
@@ -38,16 +38,16 @@ extension ProxmoxSettings {
 
     private static func trust(_ proxmox: Configuration.Proxmox) -> HTTPTrust {
         if proxmox.isInsecure { return HTTPTrust(acceptsAnyServer: true) }
-        let file = proxmox.certificateAuthorityFile.map { FileCopies.readable($0) }
+        let file = proxmox.caFile.map { FileCopies.readable($0) }
         if let fingerprint = proxmox.fingerprint {
             return HTTPTrust(
-                authorityFile: file, includesSystemRoots: false,
+                caFile: file, includesSystemRoots: false,
                 fingerprints: ([fingerprint] + proxmox.hostFingerprints).map(\.hexadecimal))
         }
-        if let file { return HTTPTrust(authorityFile: file, includesSystemRoots: false) }
-        let authority = FileCopies.readable(clusterAuthority)
-        let isOnCluster = access(authority, R_OK) == 0
-        return HTTPTrust(authorityFile: isOnCluster ? authority : nil)
+        if let file { return HTTPTrust(caFile: file, includesSystemRoots: false) }
+        let ca = FileCopies.readable(clusterCA)
+        let isOnCluster = access(ca, R_OK) == 0
+        return HTTPTrust(caFile: isOnCluster ? ca : nil)
     }
 }
 
@@ -68,13 +68,13 @@ extension Configuration.Proxmox {
     /// Throws while the certificate authority is in Proxmox's own file system and that is not
     /// mounted, as for some seconds at every upgrade. Otherwise the server's certificate would be
     /// refused without a hint at the cause.
-    package func checkAuthority(
+    package func checkCA(
         proxmoxRoot: String = Configuration.Cluster.proxmoxRoot
     ) throws(ConfigurationError) {
-        let isOurs = certificateAuthorityFile?.hasPrefix("\(proxmoxRoot)/") ?? (fingerprint == nil)
+        let isOurs = caFile?.hasPrefix("\(proxmoxRoot)/") ?? (fingerprint == nil)
         guard isOurs, !isInsecure, FileContent.exists(proxmoxRoot) else { return }
         guard !ProxmoxFileSystem(root: proxmoxRoot).isMounted else {
-            let path = certificateAuthorityFile ?? ProxmoxSettings.clusterAuthority
+            let path = caFile ?? ProxmoxSettings.clusterCA
             guard FileCopies.isAwaited(path) else { return }
             throw .unavailable(path: path, reason: FileCopies.absence)
         }

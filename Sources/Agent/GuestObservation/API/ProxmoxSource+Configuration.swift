@@ -20,7 +20,7 @@ extension ConfigurationFile.Loaded {
             return try ProxmoxSource(settings: settings, cluster: cluster)
         } catch {
             // All other settings were checked with the configuration.
-            guard let problem = authorityProblem else { throw error }
+            guard let problem = caProblem else { throw error }
             throw ConfigurationError.invalid(problems: [problem])
         }
     }

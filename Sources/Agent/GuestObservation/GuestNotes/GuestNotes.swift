@@ -55,7 +55,8 @@ package enum GuestNotes {
         {
             reading.settings.isIgnored = true
         }
-        if notes.utf8.count <= maximumOctets, MisplacedSettings.hasWish(in: text, beside: blocks) {
+        if notes.utf8.count <= maximumOctets, MisplacedSettings.hasSetting(in: text, beside: blocks)
+        {
             reading.settings.isIgnored = true
         }
         return reading

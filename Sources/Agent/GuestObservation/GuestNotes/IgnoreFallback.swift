@@ -9,16 +9,16 @@ enum IgnoreFallback {
         let text = String(decoding: block.content, as: UTF8.self)
         let lines = text.split(whereSeparator: \.isNewline) + [block.info.dropFirst("pipam".count)]
         return lines.contains { line in
-            line.prefix { $0 != "#" }.split { "{},;".contains($0) }.contains(where: isWish)
+            line.prefix { $0 != "#" }.split { "{},;".contains($0) }.contains(where: isSetting)
         }
     }
 
     /// Whether the opening fence is "```pipam ignore", whatever is in the block.
     static func isBesideFence(of block: FencedBlocks.Block) -> Bool {
-        isWish(block.info.dropFirst("pipam".count))
+        isSetting(block.info.dropFirst("pipam".count))
     }
 
-    private static func isWish(_ part: Substring) -> Bool {
+    private static func isSetting(_ part: Substring) -> Bool {
         let text = String(part.filter { !quotes.contains($0) }).withoutBlanksAround
         var part = String(text.drop { "-* ".contains($0) }).asciiLowercased
         // "pipam: ignore" is enough outside a block, so people write it inside one too.

@@ -15,7 +15,7 @@ enum MisplacedSettings {
         let text = Array(lines.joined(separator: "\n").utf8)
         guard let block = FencedBlocks.find(in: text).first(where: \.isOurs) else {
             var reading = GuestNotes.Reading()
-            reading.settings.isIgnored = lines.contains(where: isWish) || isBelowHeading(lines)
+            reading.settings.isIgnored = lines.contains(where: isSetting) || isBelowHeading(lines)
             return reading
         }
         var reading = GuestNotes.Reading(
@@ -37,18 +37,18 @@ enum MisplacedSettings {
     /// Whether "pipam: ignore" or similar words stand in notes beside blocks of ours.
     ///
     /// - `text`: the notes as the blocks were found in them.
-    static func hasWish(in text: [UInt8], beside blocks: [FencedBlocks.Block]) -> Bool {
+    static func hasSetting(in text: [UInt8], beside blocks: [FencedBlocks.Block]) -> Bool {
         var lines = text.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
         for block in blocks {
             for index in block.lineIndices.clamped(to: lines.indices) { lines[index] = [] }
         }
         // Most lines are sorted out here, since looking for words takes longer.
-        let mayBeWish = { (line: ArraySlice<UInt8>) in
+        let mayBeSetting = { (line: ArraySlice<UInt8>) in
             line.contains { octet in octet | 0x20 == UInt8(ascii: "p") }
                 && String(decoding: line, as: UTF8.self).asciiLowercased.contains("pipam")
         }
-        return lines.filter(mayBeWish).contains { line in
-            Self.lines(of: String(decoding: line, as: UTF8.self)).contains(where: isWish)
+        return lines.filter(mayBeSetting).contains { line in
+            Self.lines(of: String(decoding: line, as: UTF8.self)).contains(where: isSetting)
         }
     }
 
@@ -102,9 +102,9 @@ enum MisplacedSettings {
 
     /// Whether a line begins with "pipam: ignore" or similar words, after marks, or has exactly
     /// these words elsewhere.
-    private static func isWish(_ line: Substring) -> Bool {
+    private static func isSetting(_ line: Substring) -> Bool {
         let words = words(of: line).filter { $0 != "please" }
-        guard words.count > 1, words[0] == "pipam" else { return isWishInside(line) }
+        guard words.count > 1, words[0] == "pipam" else { return isSettingInside(line) }
         let isDenied = words.count > 2 && (Bool(written: words[2]) == false || words[2] == "0")
         // With a colon it is a setting; without one it may be part of a sentence.
         let rest = line.drop { !$0.isLetter }.dropFirst("pipam".count).drop { $0 == " " }
@@ -131,15 +131,17 @@ enum MisplacedSettings {
     }
 
     /// Whether "pipam: ignore" follows other text: "web server (pipam: ignore)".
-    private static func isWishInside(_ line: Substring) -> Bool {
+    private static func isSettingInside(_ line: Substring) -> Bool {
         let text = line.asciiLowercased
         return text.ranges(of: "pipam").contains { range in
             // Only the words right behind it count, so that long lines take no longer.
             let behind = text[range.upperBound...].prefix(40).drop { " *_`".contains($0) }
             guard let mark = behind.first, ":=".contains(mark) else { return false }
-            let wish = words(of: behind)
-            let isDenied = wish.count > 1 && (Bool(written: wish[1]) == false || wish[1] == "0")
-            return wish.first == "ignore" && !isDenied
+            let settingWords = words(of: behind)
+            let isDenied =
+                settingWords.count > 1
+                && (Bool(written: settingWords[1]) == false || settingWords[1] == "0")
+            return settingWords.first == "ignore" && !isDenied
         }
     }
 

@@ -34,19 +34,19 @@ package final class HostView: Sendable {
         private(set) var silence: String?
 
         /// How long the host's reports count after the last one.
-        static let patience = ObserverConnection.patience
+        static let timeout = ObserverConnection.timeout
         /// Proxmox's list of guests is up to ten seconds old, and the host's copies of it differ.
         private static let quietAfter = Duration.seconds(30)
 
         /// Whether the host's reports count for its guests, and not the API's.
         func isAuthority(at now: ContinuousClock.Instant) -> Bool {
             guard picture.isWhole, let heardAt else { return false }
-            return now - heardAt < Self.patience
+            return now - heardAt < Self.timeout
         }
 
         /// When the host's reports stop counting if no more come; `nil` if they do not count now.
         var authorityEnds: ContinuousClock.Instant? {
-            picture.isWhole ? heardAt.map { $0 + Self.patience } : nil
+            picture.isWhole ? heardAt.map { $0 + Self.timeout } : nil
         }
 
         /// Whether the host reports all guests in the scope, and nothing happened to them lately.
@@ -62,7 +62,7 @@ package final class HostView: Sendable {
             isAuthority(at: now) && changedAt.map { now - $0 >= Self.quietAfter } ?? false
         }
 
-        mutating func take(_ event: ObserverConnection.Event, at now: ContinuousClock.Instant) {
+        mutating func apply(_ event: ObserverConnection.Event, at now: ContinuousClock.Instant) {
             switch event {
             case .ended(let reason):
                 incoming = nil
@@ -78,12 +78,12 @@ package final class HostView: Sendable {
                         plugged.insert(guest.vmid)
                         renumberedAt = now
                     }
-                    take(frame)
+                    apply(frame)
                 }
             }
         }
 
-        private mutating func take(_ frame: HostFrame) {
+        private mutating func apply(_ frame: HostFrame) {
             if case .begin = frame { incoming = HostPicture() }
             guard var new = incoming else {
                 if case .places = frame { changesPlaces = true }
@@ -92,7 +92,7 @@ package final class HostView: Sendable {
                 {
                     plugged.insert(guest.vmid)
                 }
-                if let vmid = picture.take(frame) {
+                if let vmid = picture.apply(frame) {
                     changed.insert(vmid)
                     noteSight(of: vmid)
                 }
@@ -100,7 +100,7 @@ package final class HostView: Sendable {
             }
             // Avoids a second reference, with which each frame would copy the whole picture.
             incoming = nil
-            _ = new.take(frame)
+            _ = new.apply(frame)
             guard new.isWhole else {
                 incoming = new
                 return
@@ -132,14 +132,14 @@ package final class HostView: Sendable {
     package init() {}
 
     /// Takes a message of the observer.
-    func take(_ event: ObserverConnection.Event) {
+    func apply(_ event: ObserverConnection.Event) {
         if case .frames(let frames) = event, frames.count(where: bridges.receive) == frames.count {
             return
         }
         let now = ContinuousClock.now
         let isPollDue = values.withLock { values in
             let wasQuiet = values.isQuiet(at: now)
-            values.take(event, at: now)
+            values.apply(event, at: now)
             return values.renumberedAt == now || wasQuiet && !values.isQuiet(at: now)
         }
         signal.send()
@@ -152,7 +152,7 @@ package final class HostView: Sendable {
     }
 
     /// The virtual machines whose guest agents have to be asked, since the last call.
-    func takePlugged() -> Set<UInt32> {
+    func drainPlugged() -> Set<UInt32> {
         values.withLock { values in
             defer { values.plugged = [] }
             return values.plugged

@@ -37,7 +37,8 @@ package struct HostWatch: Sendable {
     private static let idleInterval = Duration.seconds(30)
     private static let retryInterval = Duration.seconds(1)
     /// It reports its own guests only.
-    private static let duty = WatchDuty(node: "", others: [], silent: [], isLeader: false)
+    private static let assignment = WatchAssignment(
+        node: "", others: [], silent: [], isLeader: false)
 
     /// What is kept from one turn to the next.
     struct Progress {
@@ -63,8 +64,8 @@ package struct HostWatch: Sendable {
         let connection: ObserverConnection
         do throws(HostNetworkError) {
             connection = try ObserverConnection(
-                path: path, requests: configuration.takesNeighbours ? [.neighbours] : []
-            ) { view.take($0) }
+                path: path, requests: configuration.usesNeighbours ? [.neighbours] : []
+            ) { view.apply($0) }
         } catch {
             logger.error("cannot read this host's guests: \(error)")
             return
@@ -75,7 +76,7 @@ package struct HostWatch: Sendable {
         var isRepeating = false
         while !Task.isCancelled {
             let isDone = await turn(&progress)
-            if let vmids = await machinesToListenTo(&progress) { connection.listen(to: vmids) }
+            if let vmids = await vmsToListenTo(&progress) { connection.listen(to: vmids) }
             let contests = proposer.contests
             connection.hold(contests)
             // A report may have freed the address that another guest of this host waits for.
@@ -124,7 +125,8 @@ package struct HostWatch: Sendable {
             }
         }
         do throws(StateStoreError) {
-            progress.hasChanged = try await !proposer.propose(findings, duty: Self.duty).changed
+            progress.hasChanged = try await !proposer.propose(findings, assignment: Self.assignment)
+                .changed
                 .isEmpty
             return true
         } catch {
@@ -135,15 +137,15 @@ package struct HostWatch: Sendable {
     }
 
     /// This host's virtual machines that are not left out; `nil` if they cannot have changed.
-    private func machinesToListenTo(_ progress: inout Progress) async -> Set<UInt32>? {
+    private func vmsToListenTo(_ progress: inout Progress) async -> Set<UInt32>? {
         guard configuration.listensToGuests == true else { return [] }
         let index = await stateStore.read(\.index)
         guard progress.hadAuthority, index != progress.listenedIndex else { return nil }
         progress.listenedIndex = index
-        let machines = view.withValues {
+        let vms = view.withValues {
             $0.picture.guests.values.filter { $0.kind == .qemu }.map(\.vmid)
         }
-        return await stateStore.read { state in Set(machines.filter { state.mayListen(to: $0) }) }
+        return await stateStore.read { state in Set(vms.filter { state.mayListen(to: $0) }) }
     }
 
     /// Guests to report although nothing changed: all after the level rose, those that the state

@@ -17,19 +17,20 @@ package struct OtherHostsWatch: Sendable {
     let proposer: GuestProposer
     let stateStore: StateStore
     /// Which guests this node reports.
-    let duty: @Sendable () async -> WatchDuty
+    let assignment: @Sendable () async -> WatchAssignment
     let logger: Logger
 
     /// - `path`: the socket of `pipam-observer`.
     package init(
         path: String, view: HostView, proposer: GuestProposer,
-        stateStore: StateStore, duty: @escaping @Sendable () async -> WatchDuty, logger: Logger
+        stateStore: StateStore, assignment: @escaping @Sendable () async -> WatchAssignment,
+        logger: Logger
     ) {
         self.path = path
         self.view = view
         self.proposer = proposer
         self.stateStore = stateStore
-        self.duty = duty
+        self.assignment = assignment
         self.logger = logger
     }
 
@@ -39,57 +40,58 @@ package struct OtherHostsWatch: Sendable {
     private struct Progress {
         var connection: ObserverConnection?
         /// Which guests this node reported last time.
-        var duty: WatchDuty?
+        var assignment: WatchAssignment?
         /// Guests whose reports the cluster has not accepted yet.
-        var owed: Set<UInt32> = []
+        var pending: Set<UInt32> = []
     }
 
     /// Reports until the task is cancelled.
     package func run() async {
-        let told = OtherGuests()
+        let reported = OtherGuests()
         var progress = Progress()
         while !Task.isCancelled {
-            await turn(told, &progress)
-            await told.signal.wait(untilBeat: Self.interval)
+            await turn(reported, &progress)
+            await reported.signal.wait(untilBeat: Self.interval)
         }
     }
 
-    private func turn(_ told: OtherGuests, _ progress: inout Progress) async {
-        let duty = await duty()
+    private func turn(_ reported: OtherGuests, _ progress: inout Progress) async {
+        let assignment = await assignment()
         let places = view.withValues { $0.isAuthority(at: .now) ? $0.picture.places : nil }
         let own = view.withValues(\.picture.node)
-        guard duty.isLeader, let places else { return disconnect(told, &progress) }
+        guard assignment.isLeader, let places else { return disconnect(reported, &progress) }
         // When the last guest is gone, that still has to be reported.
-        let hasOthers = places.nodes.values.contains { $0 != own && duty.scope.contains($0) }
+        let hasOthers = places.nodes.values.contains { $0 != own && assignment.scope.contains($0) }
         if !hasOthers {
-            disconnect(told, &progress)
+            disconnect(reported, &progress)
         } else if progress.connection == nil {
-            connect(told, &progress)
+            connect(reported, &progress)
         }
-        let isNew = progress.duty != duty
-        let found = told.take(besides: progress.owed, all: isNew).filter { _, guest in
-            guest.node != own && duty.scope.contains(guest.node)
+        let isNew = progress.assignment != assignment
+        let found = reported.drainChanges(besides: progress.pending, all: isNew).filter {
+            _, guest in
+            guest.node != own && assignment.scope.contains(guest.node)
         }
         // This stream may show a move earlier than the one about this host's guests.
         let guests = found.filter { places.nodes[$0.key] == $0.value.node }
         let early = Set(found.keys).subtracting(guests.keys)
         let facts = guests.values.map { GuestFact.file($0.host, node: $0.node) }
-        let isTaken = await propose(facts, places, besides: own, duty)
-        progress.owed = isTaken ? early : Set(found.keys)
-        progress.duty = isTaken ? duty : nil
+        let isTaken = await propose(facts, places, besides: own, assignment)
+        progress.pending = isTaken ? early : Set(found.keys)
+        progress.assignment = isTaken ? assignment : nil
     }
 
     /// Drops the stream of other hosts' guests while this node does not report them, to save
     /// memory.
-    private func disconnect(_ told: OtherGuests, _ progress: inout Progress) {
-        (progress.connection, progress.duty, progress.owed) = (nil, nil, [])
-        told.clear()
+    private func disconnect(_ reported: OtherGuests, _ progress: inout Progress) {
+        (progress.connection, progress.assignment, progress.pending) = (nil, nil, [])
+        reported.clear()
     }
 
-    private func connect(_ told: OtherGuests, _ progress: inout Progress) {
+    private func connect(_ reported: OtherGuests, _ progress: inout Progress) {
         do throws(HostNetworkError) {
             progress.connection = try ObserverConnection(path: path, requests: [.others]) {
-                told.take($0)
+                reported.apply($0)
             }
         } catch {
             logger.error("other hosts' guests are not read: \(error), retrying")
@@ -98,13 +100,15 @@ package struct OtherHostsWatch: Sendable {
 
     /// Returns false if the cluster did not accept the reports.
     private func propose(
-        _ facts: [GuestFact], _ places: GuestPlaces, besides own: String, _ duty: WatchDuty
+        _ facts: [GuestFact], _ places: GuestPlaces, besides own: String,
+        _ assignment: WatchAssignment
     ) async -> Bool {
         let gone = await stateStore.read { state in
-            state.guests(missingFrom: places) { $0 != own && duty.scope.contains($0) }
+            state.guests(missingFrom: places) { $0 != own && assignment.scope.contains($0) }
         }
         do throws(StateStoreError) {
-            try await proposer.propose(Findings(time: .now, facts: facts, gone: gone), duty: duty)
+            try await proposer.propose(
+                Findings(time: .now, facts: facts, gone: gone), assignment: assignment)
             return true
         } catch {
             logger.debug("telling the cluster of other hosts' guests: \(error), retrying")
@@ -130,7 +134,7 @@ final class OtherGuests: Sendable {
     let signal = Signal()
 
     /// Stores the observer's reports. The end of a stream changes nothing.
-    func take(_ event: ObserverConnection.Event) {
+    func apply(_ event: ObserverConnection.Event) {
         guard case .frames(let frames) = event else { return }
         let isChanged = values.withLock { values in
             for case .elsewhere(let node, let guest) in frames {
@@ -143,7 +147,7 @@ final class OtherGuests: Sendable {
     }
 
     /// The guests that have changed since the last call, and those in `others`.
-    func take(besides others: Set<UInt32>, all: Bool) -> [UInt32: Guest] {
+    func drainChanges(besides others: Set<UInt32>, all: Bool) -> [UInt32: Guest] {
         values.withLock { values in
             defer { values.changed = [] }
             guard !all else { return values.guests }

@@ -6,8 +6,8 @@ package import Proxmox
 enum GuestFact: Sendable {
     /// From Proxmox's API.
     ///
-    /// - `lookedAt`: when the addresses in it were read; `nil` if they never were.
-    case api(GuestReport, lookedAt: ContinuousClock.Instant?)
+    /// - `polledAt`: when the addresses in it were read; `nil` if they never were.
+    case api(GuestReport, polledAt: ContinuousClock.Instant?)
     /// From this host's files and kernel.
     case host(HostGuest)
     /// This host has the guest no longer.
@@ -53,7 +53,7 @@ extension Findings {
     package init(_ collection: Collection) {
         self.init(time: .now)
         facts = collection.reports.map {
-            .api($0, lookedAt: collection.lookTimes[$0.guest.id.vmid])
+            .api($0, polledAt: collection.pollTimes[$0.guest.id.vmid])
         }
         gone = collection.gone
         hosts = collection.hosts

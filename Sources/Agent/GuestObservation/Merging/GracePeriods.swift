@@ -75,7 +75,7 @@ struct GracePeriods {
         bridges.end(of: guest.id.vmid, unless: detached.contains)
         for index in guest.interfaces.indices where guest.interfaces[index].isDetached {
             let key = guest.interfaces[index].key
-            guard let former = known.interfaces.first(where: guest.interfaces[index].isSameCard),
+            guard let former = known.interfaces.first(where: guest.interfaces[index].isSameNIC),
                 former.attachment?.bridge != nil
             else { continue }
             guard bridges.keep(key, of: guest.id.vmid, at: now) else {

@@ -21,15 +21,15 @@ enum GuestPhase: Hashable {
 /// The latest facts about one guest, and what is remembered of the way to them.
 struct GuestCourse {
     /// A report of Proxmox's API.
-    struct Told {
+    struct Reported {
         let report: GuestReport
         /// When the report was made, and when its addresses were read.
         let time: ContinuousClock.Instant
-        let lookedAt: ContinuousClock.Instant?
+        let polledAt: ContinuousClock.Instant?
     }
 
     private(set) var host: HostGuest?
-    private(set) var api: Told?
+    private(set) var api: Reported?
     private(set) var file: (guest: HostGuest, node: String)?
     /// When this host saw it start.
     private var startedAt: ContinuousClock.Instant?
@@ -45,9 +45,9 @@ struct GuestCourse {
     mutating func record(_ fact: GuestFact, at time: ContinuousClock.Instant) {
         isMerged = false
         switch fact {
-        case .api(let report, let lookedAt):
-            api = Told(report: report, time: time, lookedAt: lookedAt)
-            if report.addresses == .observed { seenAt = lookedAt ?? seenAt }
+        case .api(let report, let polledAt):
+            api = Reported(report: report, time: time, polledAt: polledAt)
+            if report.addresses == .observed { seenAt = polledAt ?? seenAt }
         case .host(let guest):
             if guest.isRunning, host?.isRunning == false { startedAt = time }
             host = guest
@@ -61,7 +61,7 @@ struct GuestCourse {
     }
 
     /// The API's report, without what it knows only from before the guest's last start.
-    var told: GuestReport? {
+    var reported: GuestReport? {
         guard let api, let startedAt else { return api?.report }
         var report = api.report
         if api.time < startedAt { report.guest.runState = .unknown }
@@ -71,7 +71,7 @@ struct GuestCourse {
 
     private var isStarting: Bool {
         guard let startedAt, host?.kind == .qemu else { return false }
-        return api?.lookedAt.map { $0 < startedAt } ?? true
+        return api?.polledAt.map { $0 < startedAt } ?? true
     }
 
     /// Decides what the guest's phase is.
@@ -89,7 +89,7 @@ struct GuestCourse {
         let ran = before?.runState == .running || before?.runState == .paused
         ranBeforeBackup = guest.lock == "backup" && (ranBeforeBackup || ran)
         if guest.kind == .qemu, guest.runState != .unknown, guest.runState != .stopped {
-            let isHeard = told?.addresses == .observed
+            let isHeard = reported?.addresses == .observed
             let isIdle = guest.lock == "backup" && before != nil && !ranBeforeBackup && !isHeard
             if isIdle || report.addresses == .unknown(reason: .prelaunch) && host == nil {
                 return .backedUp

@@ -32,7 +32,7 @@ package struct GuestMerge: Sendable {
         builder = HostReport(
             cluster: cluster, node: "", routingDomains: configuration.proxmox.routingDomains,
             zones: [:])
-        keepsNeighbours = isOnce || configuration.takesNeighbours
+        keepsNeighbours = isOnce || configuration.usesNeighbours
         keepsHeard = isOnce || configuration.listensToGuests == true
         asksGuests = configuration.asksGuests == true
         showsNotes = configuration.netBox.map { $0.fields?.contains("comments") ?? true }
@@ -55,7 +55,7 @@ package struct GuestMerge: Sendable {
         case .heard(let node, let zones, let new)?:
             (builder.node, builder.zones, places) = (node, zones, new ?? places)
         case .silent?:
-            vmids = forgetHost()
+            vmids = dropObserverData()
         case nil: break
         }
         for fact in findings.facts where !isOutdated(fact) {
@@ -76,14 +76,14 @@ package struct GuestMerge: Sendable {
     }
 
     /// From now on the API's facts count alone. Returns the guests that have such facts.
-    private mutating func forgetHost() -> Set<UInt32> {
+    private mutating func dropObserverData() -> Set<UInt32> {
         places = nil
         let own = courses.filter { $0.value.host != nil }
         for (vmid, course) in own {
             forget(vmid)
             guard let api = course.api else { continue }
             courses[vmid, default: GuestCourse()]
-                .record(.api(api.report, lookedAt: api.lookedAt), at: api.time)
+                .record(.api(api.report, polledAt: api.polledAt), at: api.time)
         }
         return Set(own.keys)
     }
@@ -186,11 +186,11 @@ package struct GuestMerge: Sendable {
             guard id.incarnation.isEmpty, !isGone, let known, known.kind == kind else { return id }
             return known.id
         }
-        var told = course.told
-        if let guest = told?.guest, !guest.isStub {
-            told?.guest.id = identity(guest.id, guest.kind)
+        var reported = course.reported
+        if let guest = reported?.guest, !guest.isStub {
+            reported?.guest.id = identity(guest.id, guest.kind)
         }
-        guard let host = course.host ?? course.file?.guest else { return told }
+        guard let host = course.host ?? course.file?.guest else { return reported }
         var builder = builder
         if course.host == nil, let node = course.file?.node { builder.node = node }
         let configuration = builder.configuration(of: host)
@@ -201,7 +201,7 @@ package struct GuestMerge: Sendable {
         let before = known?.id == id ? known : nil
         return course.host == nil
             ? builder.configured(host, as: id, configuration, known: before)
-            : builder.report(of: host, as: id, configuration, beside: told, known: before)
+            : builder.report(of: host, as: id, configuration, beside: reported, known: before)
     }
 }
 

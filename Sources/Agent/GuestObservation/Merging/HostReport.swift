@@ -35,8 +35,8 @@ struct HostReport {
     ) -> GuestReport {
         var guest = Guest(id: id, kind: host.kind, node: node)
         // Ignore a report about an earlier guest with the same VMID.
-        let told = report.flatMap { $0.guest.id == guest.id ? $0 : nil }
-        let before = told?.guest ?? known
+        let reported = report.flatMap { $0.guest.id == guest.id ? $0 : nil }
+        let before = reported?.guest ?? known
         guest.name = configuration.name
         guest.hostName = before?.hostName
         guest.runState = runState(host, before)
@@ -57,7 +57,7 @@ struct HostReport {
             return interface
         }
         let (interfaces, knowledge) = addresses(
-            of: host, on: configured, told, known, hasAgent: configuration.isAgentEnabled)
+            of: host, on: configured, reported, known, hasAgent: configuration.isAgentEnabled)
         guest.interfaces = interfaces
         return GuestReport(guest: guest, addresses: knowledge)
     }
@@ -117,7 +117,8 @@ struct HostReport {
     }
 
     private func addresses(
-        of host: HostGuest, on configured: [GuestInterface], _ told: GuestReport?, _ known: Guest?,
+        of host: HostGuest, on configured: [GuestInterface], _ reported: GuestReport?,
+        _ known: Guest?,
         hasAgent: Bool
     ) -> ([GuestInterface], GuestReport.AddressKnowledge) {
         guard host.isRunning else { return (configured, .unknown(reason: .stopped)) }
@@ -127,18 +128,18 @@ struct HostReport {
         guard host.kind == .lxc || hasAgent else {
             return (configured, .unknown(reason: .agentDisabled))
         }
-        if let told, told.addresses == .observed {
-            let seen = told.guest.interfaces
+        if let reported, reported.addresses == .observed {
+            let seen = reported.guest.interfaces
             return (
-                configured.map { $0.keepingSightings(of: seen) } + seen.filter(\.isOtherCard),
+                configured.map { $0.keepingSightings(of: seen) } + seen.filter(\.isOtherNIC),
                 .observed
             )
         }
         guard host.kind == .qemu else {
             let reason: AddressSilence = "the host cannot look into the container"
-            return (configured, told?.addresses ?? .unknown(reason: reason))
+            return (configured, reported?.addresses ?? .unknown(reason: reason))
         }
-        let knowledge = told?.addresses ?? knowledge(known, configured)
+        let knowledge = reported?.addresses ?? knowledge(known, configured)
         // What was said of the machine before its start does not hold any more.
         let isOutdated = [.stopped, .agentDisabled].contains { knowledge == .unknown(reason: $0) }
         return (configured, isOutdated ? .unknown(reason: .notAskedYet) : knowledge)
@@ -159,7 +160,7 @@ extension GuestInterface {
     /// The interface with the addresses that were seen on it. An address that was seen replaces the
     /// same address from the configuration.
     fileprivate func keepingSightings(of others: [GuestInterface]) -> GuestInterface {
-        guard let other = others.first(where: isSameCard) else {
+        guard let other = others.first(where: isSameNIC) else {
             return self
         }
         var interface = self

@@ -23,7 +23,7 @@ package final class GuestProposer: Sendable {
     private struct Values {
         var merge: GuestMerge
         /// Guests whose reports the cluster has not taken yet.
-        var owed: Set<UInt32> = []
+        var pending: Set<UInt32> = []
         /// The state has caught up with the cluster since the start, and since the last failure.
         var isCurrent = false
     }
@@ -50,41 +50,42 @@ package final class GuestProposer: Sendable {
 
     /// Merges findings, and returns when the cluster has what changed.
     ///
-    /// - `duty`: which guests this node reports.
+    /// - `assignment`: which guests this node reports.
     ///
     /// After an error `run` proposes this host's guests again. The rest has to be found again.
     @discardableResult
     package func propose(
-        _ findings: Findings, duty: WatchDuty
+        _ findings: Findings, assignment: WatchAssignment
     ) async throws(StateStoreError) -> Outcome {
         let (vmids, gone) = values.withLock { $0.merge.add(findings) }
         var rest = findings
         (rest.facts, rest.gone) = ([], gone)
         defer { signal.send() }
-        return try await propose(vmids, beside: rest, duty: duty)
+        return try await propose(vmids, beside: rest, assignment: assignment)
     }
 
     /// Reports what time alone changes and what is owed, until the task is cancelled.
-    package func run(duty: @Sendable () async -> WatchDuty) async {
+    package func run(assignment: @Sendable () async -> WatchAssignment) async {
         while !Task.isCancelled {
             let now = ContinuousClock.now
             let (vmids, next) = values.withLock { values in
-                defer { values.owed = [] }
-                return (values.owed.union(values.merge.due(at: now)), values.merge.nextReview)
+                defer { values.pending = [] }
+                return (values.pending.union(values.merge.due(at: now)), values.merge.nextReview)
             }
             guard !vmids.isEmpty else {
                 await signal.wait(until: next ?? now + Self.idleInterval)
                 continue
             }
             // What fails is owed again.
-            _ = try? await propose(vmids.sorted(), beside: Findings(time: now), duty: await duty())
+            _ = try? await propose(
+                vmids.sorted(), beside: Findings(time: now), assignment: await assignment())
             await Task.pause(for: Self.reviewPause)
         }
     }
 
     /// The hosts come before the guests, and the guests that are gone after them.
     private func propose(
-        _ vmids: [UInt32], beside findings: Findings, duty: WatchDuty
+        _ vmids: [UInt32], beside findings: Findings, assignment: WatchAssignment
     ) async throws(StateStoreError) -> Outcome {
         var outcome = Outcome()
         for start in stride(from: 0, to: max(1, vmids.count), by: Self.turnGuests) {
@@ -93,7 +94,7 @@ package final class GuestProposer: Sendable {
             part.gone = start + turn.count == vmids.count ? findings.gone : []
             do throws(StateStoreError) {
                 let changes = try await turnstile.pass { () async throws(StateStoreError) in
-                    try await mergeAndPropose(turn, beside: part, duty: duty)
+                    try await mergeAndPropose(turn, beside: part, assignment: assignment)
                 }
                 outcome.changed += changes.changed
                 outcome.gone += changes.gone
@@ -101,7 +102,7 @@ package final class GuestProposer: Sendable {
             } catch {
                 values.withLock { values in
                     values.isCurrent = false
-                    values.owed.formUnion(values.merge.abandon(vmids.dropFirst(start)))
+                    values.pending.formUnion(values.merge.abandon(vmids.dropFirst(start)))
                 }
                 throw error
             }
@@ -129,7 +130,7 @@ package final class GuestProposer: Sendable {
     }
 
     private func mergeAndPropose(
-        _ vmids: [UInt32], beside findings: Findings, duty: WatchDuty
+        _ vmids: [UInt32], beside findings: Findings, assignment: WatchAssignment
     ) async throws(StateStoreError) -> ProposedChanges {
         try await catchUp()
         // Keep no copy of the state: the next command would have to duplicate it.
@@ -153,12 +154,14 @@ package final class GuestProposer: Sendable {
             // People keep passwords in the notes, which would be in every log and backup.
             let needsNotes = showsNotes ?? (state.settings.ipamServers["netbox"] != nil)
             return ProposedChanges(
-                needsNotes ? reports : reports.map(\.withoutNotes), beside: findings, duty: duty,
+                needsNotes ? reports : reports.map(\.withoutNotes), beside: findings,
+                assignment: assignment,
                 routingDomains: values.withLock { $0.merge.routingDomains }, state: state)
         }
         for portion in changes.portions {
             try await stateStore.propose(
-                portion, atSeconds: WallClock.nowSeconds(), covering: duty.covered, isOrdered: true)
+                portion, atSeconds: WallClock.nowSeconds(), covering: assignment.covered,
+                isOrdered: true)
         }
         return changes
     }

@@ -22,18 +22,18 @@ struct ProposedChanges: Sendable {
     let problems: [Problem]
 
     /// - `findings`: for the guests that are gone, and for what is not about guests.
-    /// - `duty`: which guests this node reports.
+    /// - `assignment`: which guests this node reports.
     /// - `routingDomains`: those of the configuration.
     init(
-        _ reports: [GuestReport], beside findings: Findings, duty: WatchDuty,
+        _ reports: [GuestReport], beside findings: Findings, assignment: WatchAssignment,
         routingDomains: [String: RoutingDomain] = [:], state: borrowing ReplicatedState
     ) {
         let guests = state.guests
         var pieces: [Command.Body] = []
-        if duty.isLeader, !findings.hosts.isEmpty, state.isChange(findings.hosts) {
+        if assignment.isLeader, !findings.hosts.isEmpty, state.isChange(findings.hosts) {
             pieces.append(.reportHosts(findings.hosts))
         }
-        if duty.isLeader, let publishing = findings.sdnPublishing,
+        if assignment.isLeader, let publishing = findings.sdnPublishing,
             publishing != state.sdnPublishing
         {
             pieces.append(.reportSDN(publishing))
@@ -52,7 +52,7 @@ struct ProposedChanges: Sendable {
         gone = findings.gone.filter { guests[$0]?.goneAtSeconds == nil }
             .map { ($0, guests[$0]?.guest.name) }
         pieces += gone.map { .reportGone([$0.id]) }
-        let sized = pieces.map { SizedPiece($0, covering: duty.covered) }
+        let sized = pieces.map { SizedPiece($0, covering: assignment.covered) }
         let fitting = sized.filter(\.fits)
         problems = sized.filter { !$0.fits }.map(\.problem)
         changed = fitting.compactMap(\.guest)

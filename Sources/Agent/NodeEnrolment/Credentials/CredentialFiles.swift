@@ -17,7 +17,7 @@ package struct CredentialFiles: Equatable, Sendable {
     /// The certificate of that key.
     package let certificate: Certificate
     /// The authorities that are trusted.
-    package let authorities: [Certificate]
+    package let caCertificates: [Certificate]
     /// The file with key and certificate as it was read.
     package let nodePEM: String
     /// The file of the authorities as it was read.
@@ -49,7 +49,7 @@ package struct CredentialFiles: Equatable, Sendable {
             }
             return CredentialFiles(
                 key: key, certificate: certificate,
-                authorities: try Certificate.chain(pem: bundlePEM), nodePEM: nodePEM,
+                caCertificates: try Certificate.chain(pem: bundlePEM), nodePEM: nodePEM,
                 bundlePEM: bundlePEM)
         } catch let error as OperationError {
             throw error
@@ -112,7 +112,7 @@ package struct CredentialFiles: Equatable, Sendable {
     package func objection(uri: String, nowSeconds: Int64) -> String? {
         guard certificate.uris == [uri] else { return "the certificate belongs to another node" }
         guard certificate.notAfterSeconds > nowSeconds else { return "the certificate has expired" }
-        guard authorities.contains(where: certificate.isIssued) else {
+        guard caCertificates.contains(where: certificate.isIssued) else {
             return "no CA of the bundle issued the certificate"
         }
         return nil

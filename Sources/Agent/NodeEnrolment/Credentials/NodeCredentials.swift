@@ -83,17 +83,18 @@ package final class NodeCredentials: Sendable {
         return state.withLock { $0.problem == nil && $0.seen == seen }
     }
 
-    /// Calls `refresh` every `interval` until the task is cancelled, and `tell` after each change.
+    /// Calls `refresh` every `interval` until the task is cancelled, and `report` after each
+    /// change.
     package func watch(
         every interval: Duration = NodeCredentials.interval,
-        tell: @Sendable (Change) async -> Void
+        report: @Sendable (Change) async -> Void
     ) async {
         while !Task.isCancelled {
             // Cancellation ends the wait, and the loop with it.
             await Task.pause(untilBeat: interval)
             guard !Task.isCancelled else { return }
             let change = refresh()
-            if change != .none { await tell(change) }
+            if change != .none { await report(change) }
         }
     }
 
@@ -106,7 +107,7 @@ package final class NodeCredentials: Sendable {
                 remedy: "run pipam enroll as root, or pipamctl cluster join with a token")
         }
         guard let uri = files.certificate.uris.first, files.certificate.uris.count == 1,
-            files.authorities.contains(where: files.certificate.isIssued)
+            files.caCertificates.contains(where: files.certificate.isIssued)
         else {
             throw .damaged(
                 path: "\(path)/\(CredentialFiles.directoryName)",

@@ -5,9 +5,9 @@ package struct CertificatePolicy: Equatable, Sendable {
     /// How long a node's certificate is valid.
     package var leafSeconds: Int64 = 90 * 86_400
     /// How long an authority is valid. Certificates never outlive it, so replace it early.
-    package var authorityDays = 3_650
+    package var caDays = 3_650
     /// How long before an authority's end every run warns that it has to be replaced.
-    package var authorityWarningSeconds: Int64 = 365 * 86_400
+    package var caWarningSeconds: Int64 = 365 * 86_400
     /// How long a node's published copy of the bundle has to be unchanged before a new authority
     /// issues certificates: running agents read their files every few seconds.
     package var settleSeconds: Int64 = 60

@@ -17,11 +17,11 @@ extension ClusterAccess {
         // The file system may have been unmounted in between; then a missing file means nothing.
         _ = try place.open()
         let data = try DataDirectory.open(dataDirectory)
-        let authority = "\(proxmoxRoot)/pve-root-ca.pem"
+        let ca = "\(proxmoxRoot)/pve-root-ca.pem"
         let certificates = hostCertificateNames.map { "\(proxmoxRoot)/local/\($0)" }
         // The token comes last, since the agent begins to read guests once it is there.
         let copies = [
-            (authorityName, content([authority])), (certificateName, content(certificates)),
+            (caName, content([ca])), (certificateName, content(certificates)),
             (tokenName, token),
         ]
         var done = try keep(secrets, in: data)

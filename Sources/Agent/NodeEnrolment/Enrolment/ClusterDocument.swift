@@ -9,7 +9,7 @@ package struct ClusterDocument: Equatable, Sendable {
     /// What an authority is used for. The first authority of a cluster is `issuing` from its start.
     ///
     ///     coming ──> issuing ──> leaving ──> gone
-    package enum AuthorityState: String, Codable, Equatable, Sendable {
+    package enum CAState: String, Codable, Equatable, Sendable {
         /// Trusted; it issues certificates once every node trusts it.
         case coming
         /// Issues all certificates.
@@ -19,18 +19,18 @@ package struct ClusterDocument: Equatable, Sendable {
     }
 
     /// A certificate authority of the cluster.
-    package struct Authority: Codable, Equatable, Sendable {
+    package struct CA: Codable, Equatable, Sendable {
         /// In PEM form.
         package let certificate: String
         package let fingerprint: CertificateFingerprint
         /// What it is used for now.
-        package internal(set) var state: AuthorityState
+        package internal(set) var state: CAState
         /// For a leaving one: when the last of its certificates expires, in seconds since 1970.
         package internal(set) var untilSeconds: Int64?
     }
 
     /// One that issues, at most one that comes, and those that leave.
-    static let maximumAuthorities = 4
+    static let maximumCAs = 4
     /// The longest name of a cluster.
     static let maximumNameOctets = 64
 
@@ -45,12 +45,12 @@ package struct ClusterDocument: Equatable, Sendable {
     /// The level of the founder's program; `nil` before level 5.
     package let firstLevel: UInt32?
     /// The issuing one first, then the others, oldest first.
-    package private(set) var authorities: [Authority]
+    package private(set) var authorities: [CA]
     package let version: Int
 
     /// A new cluster, founded by `node`.
     package static func make(
-        name: String, node: NodeID, authority: Certificate, nowSeconds: Int64
+        name: String, node: NodeID, ca: Certificate, nowSeconds: Int64
     ) throws(OpenSSLError) -> ClusterDocument {
         let octets = RandomOctets.make(16)
         let half = { (range: Range<Int>) in
@@ -61,18 +61,18 @@ package struct ClusterDocument: Equatable, Sendable {
             name: String(decoding: name.utf8.prefix(maximumNameOctets), as: UTF8.self),
             bootstrapNode: node, createdSeconds: nowSeconds,
             firstLevel: DerivationRules.latest.level,
-            authorities: [try entry(authority, .issuing)], version: version)
+            authorities: [try entry(ca, .issuing)], version: version)
     }
 
     private static func entry(
-        _ certificate: Certificate, _ state: AuthorityState
-    ) throws(OpenSSLError) -> Authority {
-        Authority(
+        _ certificate: Certificate, _ state: CAState
+    ) throws(OpenSSLError) -> CA {
+        CA(
             certificate: try certificate.pem, fingerprint: certificate.fingerprint, state: state)
     }
 
     /// The one that issues.
-    package var issuer: Authority {
+    package var issuer: CA {
         guard let issuer = authorities.first(where: { $0.state == .issuing }) else {
             preconditionFailure("a document without an issuer is refused when it is read")
         }
@@ -80,7 +80,7 @@ package struct ClusterDocument: Equatable, Sendable {
     }
 
     /// The one that comes, during a change of authorities.
-    package var coming: Authority? { authorities.first { $0.state == .coming } }
+    package var coming: CA? { authorities.first { $0.state == .coming } }
 
     /// The certificates of all authorities, in PEM form.
     package var bundle: String { authorities.map(\.certificate).joined() }
@@ -116,8 +116,8 @@ extension ClusterDocument {
     /// Removes leaving authorities whose certificates have all expired. True if there were any.
     mutating func dropExpired(nowSeconds: Int64) -> Bool {
         let before = authorities.count
-        authorities.removeAll { authority in
-            authority.state == .leaving && authority.untilSeconds.map { $0 < nowSeconds } ?? false
+        authorities.removeAll { ca in
+            ca.state == .leaving && ca.untilSeconds.map { $0 < nowSeconds } ?? false
         }
         return authorities.count < before
     }
@@ -142,12 +142,12 @@ extension ClusterDocument: VersionedDocument {
         let states = authorities.map(\.state)
         guard states.filter({ $0 == .issuing }).count == 1, states.first == .issuing,
             states.filter({ $0 == .coming }).count <= 1,
-            states.count <= Self.maximumAuthorities
+            states.count <= Self.maximumCAs
         else { return "it must list exactly one issuing CA, and at most one new CA" }
-        for authority in authorities {
-            guard let certificate = try? Certificate(pem: authority.certificate),
-                certificate.fingerprint == authority.fingerprint
-            else { return "the certificate of \(authority.fingerprint) is damaged" }
+        for ca in authorities {
+            guard let certificate = try? Certificate(pem: ca.certificate),
+                certificate.fingerprint == ca.fingerprint
+            else { return "the certificate of \(ca.fingerprint) is damaged" }
         }
         return nil
     }

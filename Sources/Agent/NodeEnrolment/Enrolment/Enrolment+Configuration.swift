@@ -15,7 +15,7 @@ extension Enrolment {
         /// Do nothing on a host that shares no directory: its agent enrols itself.
         package var needsShared = false
         /// Begin to replace the authority.
-        package var rotatesAuthority = false
+        package var rotatesCA = false
         /// The UUID of a node that is gone for good.
         package var forgotten: String?
 
@@ -159,7 +159,7 @@ extension EnrolmentRequest {
     fileprivate func with(_ options: Enrolment.Options) throws -> EnrolmentRequest {
         var request = self
         request.isDryRun = options.isDryRun
-        request.rotatesAuthority = options.rotatesAuthority
+        request.rotatesCA = options.rotatesCA
         guard let text = options.forgotten else { return request }
         guard let node = NodeID(text) else {
             throw OperationError.refused(
@@ -198,24 +198,24 @@ extension Configuration.Cluster {
 
     /// The addresses that other members get for this host, at most 8.
     package func memberAddresses() throws -> [MemberAddress] {
-        let told =
+        let reported =
             advertise.isEmpty
             ? try listenAddresses().map { MemberAddress($0.address, port: $0.port) }
             : advertise.compactMap { MemberAddress($0) }
-        return Array(told.prefix(MemberAddress.maximumCount))
+        return Array(reported.prefix(MemberAddress.maximumCount))
     }
 }
 
 extension Enrolment {
     /// The authority that issues this cluster's certificates; `nil` if this host does not have its
     /// key, as after joining by token.
-    package static func authority(_ configuration: Configuration) throws -> CertificateAuthority? {
+    package static func ca(_ configuration: Configuration) throws -> CertificateAuthority? {
         guard CertificateIssuer(configuration) != .otherMember else { return nil }
         var options = Options()
         options.foundsCluster = CertificateIssuer(configuration) == .agent
         let request = try request(
             configuration, options: options, nowSeconds: Int64(WallClock.nowSeconds()))
-        let survey = try EnrolmentSurvey.take(request, data: nil, shared: try request.place.open())
-        return survey.document.flatMap { survey.keys.authority($0.issuer) }
+        let survey = try EnrolmentSurvey.read(request, data: nil, shared: try request.place.open())
+        return survey.document.flatMap { survey.keys.ca($0.issuer) }
     }
 }

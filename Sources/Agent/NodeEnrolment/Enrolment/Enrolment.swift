@@ -34,7 +34,7 @@ package struct Enrolment: Sendable {
     func putOff(_ error: OperationError) throws(OperationError) -> EnrolmentReport {
         guard error.isTransient || error.isAboutRoom || error.isAboutDisk, !request.isDryRun,
             request.forgotten == nil,
-            !request.rotatesAuthority, var report = usableReport()
+            !request.rotatesCA, var report = usableReport()
         else { throw error }
         report.warnings.append(
             "\(error), trying again later: this node runs with its current certificate")
@@ -67,7 +67,7 @@ package struct Enrolment: Sendable {
         var report = EnrolmentReport()
         var request = request
         for _ in 0..<Self.maximumSteps {
-            let survey = try EnrolmentSurvey.take(request, data: data, shared: shared)
+            let survey = try EnrolmentSurvey.read(request, data: data, shared: shared)
             if let identity = survey.identity, isLeftAlone(survey) {
                 try found(anewBy: identity.node, survey, shared)
                 report.done.append(Self.refounding)
@@ -78,7 +78,7 @@ package struct Enrolment: Sendable {
                 return report
             }
             // The request itself is carried out once, its consequences as often as needed.
-            if step == .announceAuthority { request.rotatesAuthority = false }
+            if step == .announceCA { request.rotatesCA = false }
             if case .forget = step { request.forgotten = nil }
             let work = EnrolmentWork(request: request, survey: survey)
             report.done.append(try work.perform(step, data: data, shared: shared))
@@ -124,7 +124,7 @@ package struct Enrolment: Sendable {
     private func survey() throws(OperationError) -> EnrolmentSurvey {
         let data = try GuardedDirectory(path: request.dataDirectory)
         let shared = try request.place.open()
-        let survey = try EnrolmentSurvey.take(request, data: data, shared: shared)
+        let survey = try EnrolmentSurvey.read(request, data: data, shared: shared)
         // A file system that was unmounted meanwhile looks like a lost cluster.
         if survey.document == nil { _ = try request.place.open() }
         return survey
@@ -133,7 +133,7 @@ package struct Enrolment: Sendable {
     /// The report if the agent could run with what it has now; `nil` if it could not.
     private func usableReport() -> EnrolmentReport? {
         guard let data = try? GuardedDirectory(path: request.dataDirectory),
-            let survey = try? EnrolmentSurvey.take(request, data: data, shared: nil),
+            let survey = try? EnrolmentSurvey.read(request, data: data, shared: nil),
             survey.isUsable(nowSeconds: request.nowSeconds)
         else { return nil }
         return EnrolmentReport(identity: survey.identity, view: survey.view)
@@ -155,7 +155,7 @@ package struct Enrolment: Sendable {
                     : "a new CA waits for pipam enroll on "
                         + waiting.joined(separator: ", "))
         }
-        let latest = request.nowSeconds + request.policy.authorityWarningSeconds
+        let latest = request.nowSeconds + request.policy.caWarningSeconds
         if let certificate = try? Certificate(pem: document.issuer.certificate),
             certificate.notAfterSeconds < latest
         {

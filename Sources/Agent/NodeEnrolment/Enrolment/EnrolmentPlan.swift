@@ -9,9 +9,9 @@ enum EnrolmentStep: Equatable {
     case forget(NodeID)
     case foundCluster
     case tidyKeys
-    case announceAuthority
-    case promoteAuthority
-    case dropAuthorities
+    case announceCA
+    case promoteCA
+    case dropCAs
     case writeBundle
     case enterCluster
     case copyBundle
@@ -48,7 +48,7 @@ struct EnrolmentPlan {
         {
             steps.append(.forget(forgotten))
         }
-        let changes = try authoritySteps(document)
+        let changes = try caSteps(document)
         steps += changes
         if survey.sharedBundle != document.bundle || !changes.isEmpty {
             steps.append(.writeBundle)
@@ -80,7 +80,7 @@ struct EnrolmentPlan {
                 path: path, reason: "missing, and there are traces of a cluster beside it",
                 remedy: ClusterDocument.remedy)
         }
-        guard !request.rotatesAuthority, request.forgotten == nil else {
+        guard !request.rotatesCA, request.forgotten == nil else {
             throw .refused(
                 reason: "there is no cluster yet", remedy: "run pipam enroll without options first")
         }
@@ -118,22 +118,22 @@ struct EnrolmentPlan {
 
     // MARK: Authorities
 
-    private func authoritySteps(
+    private func caSteps(
         _ document: ClusterDocument
     ) throws(OperationError) -> [EnrolmentStep] {
         var steps: [EnrolmentStep] = []
-        if document.authorities.contains(where: isGone) { steps.append(.dropAuthorities) }
+        if document.authorities.contains(where: isGone) { steps.append(.dropCAs) }
         let isSwapped =
-            AuthorityKeys.isOf(survey.keys.next, document.issuer)
-            && !AuthorityKeys.isOf(survey.keys.current, document.issuer)
+            CAKeys.isOf(survey.keys.next, document.issuer)
+            && !CAKeys.isOf(survey.keys.current, document.issuer)
         if isSwapped || (survey.keys.next != nil && document.coming == nil) {
             steps.append(.tidyKeys)
         }
         if document.coming != nil {
-            if mayPromote(document) { steps.append(.promoteAuthority) }
+            if mayPromote(document) { steps.append(.promoteCA) }
             return steps
         }
-        guard request.rotatesAuthority else { return steps }
+        guard request.rotatesCA else { return steps }
         guard !request.place.isOwn || survey.nodes.allSatisfy({ $0.node == survey.identity?.node })
         else {
             throw .refused(
@@ -145,12 +145,12 @@ struct EnrolmentPlan {
                 reason: "an earlier CA is still trusted until its last certificate expires",
                 remedy: "try again after that; pipam enroll says when")
         }
-        return steps + [.announceAuthority]
+        return steps + [.announceCA]
     }
 
-    private func isGone(_ authority: ClusterDocument.Authority) -> Bool {
-        authority.state == .leaving
-            && authority.untilSeconds.map { $0 < request.nowSeconds } ?? false
+    private func isGone(_ ca: ClusterDocument.CA) -> Bool {
+        ca.state == .leaving
+            && ca.untilSeconds.map { $0 < request.nowSeconds } ?? false
     }
 
     /// Whether all nodes with a valid certificate trust the coming authority, and their agents have
@@ -163,9 +163,9 @@ struct EnrolmentPlan {
     }
 
     /// The nodes with a valid certificate that do not trust an authority yet.
-    package func waiting(for authority: CertificateFingerprint) -> [PublishedNode] {
+    package func waiting(for ca: CertificateFingerprint) -> [PublishedNode] {
         survey.nodes.filter {
-            $0.expiresSeconds > request.nowSeconds && !$0.authorities.contains(authority)
+            $0.expiresSeconds > request.nowSeconds && !$0.authorities.contains(ca)
         }
     }
 
@@ -208,12 +208,12 @@ struct EnrolmentPlan {
     package func published(
         _ identity: NodeIdentity, _ credentials: CredentialFiles, _ document: ClusterDocument
     ) -> PublishedNode {
-        let issuer = document.authorities.first { authority in
-            credentials.authorities.contains {
-                $0.fingerprint == authority.fingerprint && credentials.certificate.isIssued(by: $0)
+        let issuer = document.authorities.first { ca in
+            credentials.caCertificates.contains {
+                $0.fingerprint == ca.fingerprint && credentials.certificate.isIssued(by: $0)
             }
         }
-        let bundle = credentials.authorities.map(\.fingerprint)
+        let bundle = credentials.caCertificates.map(\.fingerprint)
         return PublishedNode(
             node: identity.node, replica: identity.replica, name: request.name, role: request.role,
             addresses: request.addresses, certificate: credentials.certificate.fingerprint,

@@ -21,7 +21,7 @@ package struct EnrolmentRequest: Sendable {
     /// Nothing is changed; the report has what would be done.
     package var isDryRun = false
     /// Begin to replace the issuing authority.
-    package var rotatesAuthority = false
+    package var rotatesCA = false
     /// A node that is gone for good, to be removed from the cluster's directory.
     package var forgotten: NodeID?
     package var program = PipamVersion.text

@@ -10,7 +10,7 @@ struct EnrolmentSurvey {
     package var document: ClusterDocument?
     /// The bundle as it is in the cluster's directory.
     var sharedBundle: String?
-    package var keys = AuthorityKeys(current: nil, next: nil)
+    package var keys = CAKeys(current: nil, next: nil)
     package var nodes: [PublishedNode] = []
     /// The names of the files in which the agent asks for signatures.
     package var requests: [String] = []
@@ -26,7 +26,7 @@ struct EnrolmentSurvey {
     package var view: ClusterView?
 
     /// Reads both directories. `shared` is `nil` if the cluster's directory does not exist yet.
-    package static func take(
+    package static func read(
         _ request: EnrolmentRequest, data: GuardedDirectory?,
         shared: GuardedDirectory?
     ) throws(OperationError) -> EnrolmentSurvey {
@@ -65,7 +65,7 @@ struct EnrolmentSurvey {
         sharedBundle = try shared.read(Self.bundleName, maximumOctets: 65_536).map {
             String(decoding: $0.octets, as: UTF8.self)
         }
-        keys = try AuthorityKeys.read(in: shared, isReplicated: isReplicated)
+        keys = try CAKeys.read(in: shared, isReplicated: isReplicated)
         (nodes, problems) = try PublishedNode.readAll(in: shared)
         guard document == nil else { return }
         // Another host may have founded the cluster meanwhile: its document came before the rest.
@@ -86,8 +86,8 @@ struct EnrolmentSurvey {
     /// earlier than the median of the times when nodes were published. A clock may be years behind
     /// until NTP sets it. With the median, a single host whose clock was ahead does not matter.
     package func plausibleSeconds(_ nowSeconds: Int64) -> Int64 {
-        let told = nodes.map(\.publishedSeconds).sorted()
-        return told.isEmpty ? nowSeconds : max(nowSeconds, told[(told.count - 1) / 2])
+        let reported = nodes.map(\.publishedSeconds).sorted()
+        return reported.isEmpty ? nowSeconds : max(nowSeconds, reported[(reported.count - 1) / 2])
     }
 
     /// Whether the agent could run with what it has, even if something is due.

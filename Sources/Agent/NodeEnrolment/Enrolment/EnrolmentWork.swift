@@ -21,12 +21,12 @@ struct EnrolmentWork {
             try found(shared)
         case .tidyKeys:
             try tidyKeys(shared)
-        case .announceAuthority:
+        case .announceCA:
             try announce(shared)
-        case .promoteAuthority:
+        case .promoteCA:
             let until = request.nowSeconds + request.policy.leafSeconds
             try change(shared) { $0.promote(untilSeconds: until) }
-        case .dropAuthorities:
+        case .dropCAs:
             try change(shared) { _ = $0.dropExpired(nowSeconds: request.nowSeconds) }
         case .writeBundle:
             let bundle = try document().bundle
@@ -56,10 +56,10 @@ struct EnrolmentWork {
         case .forget(let node): "forgot the node \(node)"
         case .foundCluster: "founded a cluster in \(request.place.path)"
         case .tidyKeys: "put the CA's key in its place"
-        case .announceAuthority:
+        case .announceCA:
             "made a new CA, which issues certificates once every node trusts it"
-        case .promoteAuthority: "the new CA issues certificates from now on"
-        case .dropAuthorities: "an old CA is no longer trusted"
+        case .promoteCA: "the new CA issues certificates from now on"
+        case .dropCAs: "an old CA is no longer trusted"
         case .writeBundle: "wrote the CA certificates to \(request.place.path)"
         case .enterCluster: "entered the cluster"
         case .copyBundle: "copied the CA certificates to \(request.dataDirectory)"
@@ -91,13 +91,13 @@ struct EnrolmentWork {
     /// Writes the key first: a key without a document is only a leftover, but a document without
     /// its key is a cluster that nobody can join.
     private func found(_ shared: GuardedDirectory) throws(OperationError) {
-        let authority = try newAuthority()
-        try shared.replace(AuthorityKeys.currentName, with: Array(authority.keyPEM.utf8))
+        let ca = try newCA()
+        try shared.replace(CAKeys.currentName, with: Array(ca.keyPEM.utf8))
         let document: ClusterDocument
         do {
             document = try ClusterDocument.make(
                 name: request.clusterName, node: try identity().node,
-                authority: authority.certificate, nowSeconds: request.nowSeconds)
+                ca: ca.certificate, nowSeconds: request.nowSeconds)
         } catch let error as OpenSSLError {
             throw .cryptography(error)
         } catch let error as OperationError {
@@ -110,9 +110,9 @@ struct EnrolmentWork {
 
     /// Its certificate is valid from 1970 on, and so are those that it issues here. So a host whose
     /// clock is behind accepts them, even if this host's clock was ahead when they were made.
-    private func newAuthority() throws(OperationError) -> CertificateAuthority {
+    private func newCA() throws(OperationError) -> CertificateAuthority {
         let start = CertificateAuthority.backdatedSeconds
-        let days = Int(max(0, request.nowSeconds - start) / 86_400) + request.policy.authorityDays
+        let days = Int(max(0, request.nowSeconds - start) / 86_400) + request.policy.caDays
         do {
             return try CertificateAuthority.create(
                 name: "pipam \(request.clusterName)".asCommonName, validDays: days,
@@ -124,10 +124,10 @@ struct EnrolmentWork {
 
     /// Writes the key before the certificate, for the same reason as `found`.
     private func announce(_ shared: GuardedDirectory) throws(OperationError) {
-        let authority = try newAuthority()
-        try shared.replace(AuthorityKeys.nextName, with: Array(authority.keyPEM.utf8))
+        let ca = try newCA()
+        try shared.replace(CAKeys.nextName, with: Array(ca.keyPEM.utf8))
         var document = try document()
-        do { try document.announce(authority.certificate) } catch { throw .cryptography(error) }
+        do { try document.announce(ca.certificate) } catch { throw .cryptography(error) }
         try shared.replace(ClusterDocument.fileName, with: document.octets)
     }
 
@@ -142,10 +142,10 @@ struct EnrolmentWork {
     /// Moves the key of a new authority into place once that authority issues certificates. A key
     /// without a certificate was left by a crash, and is removed.
     private func tidyKeys(_ shared: GuardedDirectory) throws(OperationError) {
-        if AuthorityKeys.isOf(survey.keys.next, try document().issuer) {
-            try shared.rename(AuthorityKeys.nextName, to: AuthorityKeys.currentName)
+        if CAKeys.isOf(survey.keys.next, try document().issuer) {
+            try shared.rename(CAKeys.nextName, to: CAKeys.currentName)
         } else {
-            try shared.remove(AuthorityKeys.nextName)
+            try shared.remove(CAKeys.nextName)
         }
     }
 
@@ -161,9 +161,9 @@ struct EnrolmentWork {
     private func issue(_ data: GuardedDirectory) throws(OperationError) {
         let document = try document()
         let identity = try identity()
-        guard let authority = survey.keys.authority(document.issuer) else {
+        guard let ca = survey.keys.ca(document.issuer) else {
             throw .damaged(
-                path: "\(request.place.path)/\(AuthorityKeys.currentName)",
+                path: "\(request.place.path)/\(CAKeys.currentName)",
                 reason: "missing, or not the key of the issuing CA",
                 remedy: "restore it from a file backup of the cluster's directory "
                     + "(/etc/pve/priv/pipam on Proxmox, else cluster/ in data_dir)")
@@ -173,10 +173,10 @@ struct EnrolmentWork {
         let now = survey.plausibleSeconds(request.nowSeconds)
         do {
             key = try PrivateKey.generate()
-            certificate = try authority.issue(
+            certificate = try ca.issue(
                 try key.publicKey, uri: identity.uri(in: document.cluster),
                 name: request.name.asCommonName,
-                nowSeconds: authority.certificate.notBeforeSeconds,
+                nowSeconds: ca.certificate.notBeforeSeconds,
                 notAfterSeconds: now + request.policy.leafSeconds)
         } catch {
             throw .cryptography(error)

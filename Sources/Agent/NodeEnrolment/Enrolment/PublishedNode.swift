@@ -59,7 +59,7 @@ extension PublishedNode: VersionedDocument {
         guard (1...MemberAddress.maximumCount).contains(addresses.count) else {
             return "\(addresses.count) addresses, wanted 1...\(MemberAddress.maximumCount)"
         }
-        guard authorities.count <= ClusterDocument.maximumAuthorities else {
+        guard authorities.count <= ClusterDocument.maximumCAs else {
             return "it lists too many CAs"
         }
         return nil

@@ -13,7 +13,7 @@ package final class EnrolmentHandler: Sendable {
     /// The sender of a request, as its certificate shows.
     package enum Caller: Equatable, Sendable {
         /// It has shown no certificate.
-        case stranger
+        case unauthenticated
         /// A member with its role.
         case member(NodeID, Configuration.Cluster.Role)
     }
@@ -46,7 +46,7 @@ package final class EnrolmentHandler: Sendable {
         guard let data = try GuardedDirectory(path: dataDirectory),
             let cluster = try ClusterView.read(in: data)?.cluster,
             let credentials = try CredentialFiles.read(in: data),
-            let authority = credentials.authorities.first(
+            let ca = credentials.caCertificates.first(
                 where: credentials.certificate.isIssued(by:))
         else {
             throw .refused(
@@ -55,14 +55,14 @@ package final class EnrolmentHandler: Sendable {
         // Refuse if neither the agent nor root can sign on this host.
         let signsItself = try data.subdirectory(ClusterDirectory.ownFolder) != nil
         let rootSigns = try entryOfRoots(in: data) != nil
-        guard signsItself || rootSigns else { throw Self.noAuthority }
+        guard signsItself || rootSigns else { throw Self.noCA }
         let seconds = UInt64(max(0, nowSeconds))
         let result = tokens.withLock { issued -> Result<JoinToken, OperationError> in
             do throws(OperationError) {
                 return .success(
                     try issued.issue(
                         cluster: cluster, addresses: addresses,
-                        authority: authority.fingerprint, nowSeconds: seconds,
+                        ca: ca.fingerprint, nowSeconds: seconds,
                         lifetimeSeconds: lifetimeSeconds, isForWitness: isForWitness))
             } catch {
                 return .failure(error)
@@ -75,11 +75,11 @@ package final class EnrolmentHandler: Sendable {
     package func answer(
         _ octets: [UInt8], from caller: Caller, nowSeconds: Int64
     ) async -> EnrolmentAnswer {
-        guard let question = EnrolmentQuestion(octets: octets) else {
+        guard let peerRequest = EnrolmentPeerRequest(octets: octets) else {
             return .refused(reason: "the request cannot be read", isTransient: false)
         }
         do {
-            switch (question, caller) {
+            switch (peerRequest, caller) {
             case (.admission(let request), _):
                 return .granted(try await admit(request, nowSeconds: nowSeconds))
             case (.renewal(let request), .member(let node, _)):
@@ -88,7 +88,7 @@ package final class EnrolmentHandler: Sendable {
                 return .authority(try handOver())
             case (.authority, .member(_, .witness)):
                 return .refused(reason: "a witness is not given the CA's key", isTransient: false)
-            case (.renewal, .stranger), (.authority, .stranger):
+            case (.renewal, .unauthenticated), (.authority, .unauthenticated):
                 return .refused(reason: "only a member may make this request", isTransient: false)
             }
         } catch let refusal as TokenStore.Refusal {
@@ -117,7 +117,7 @@ package final class EnrolmentHandler: Sendable {
             }
         }
         if let refusal { throw refusal }
-        guard let data = try GuardedDirectory(path: dataDirectory) else { throw Self.noAuthority }
+        guard let data = try GuardedDirectory(path: dataDirectory) else { throw Self.noCA }
         let newcomer = SigningRequest.Newcomer(
             replica: request.replica, name: request.name, role: request.role,
             addresses: request.addresses, program: request.program)
@@ -139,7 +139,7 @@ package final class EnrolmentHandler: Sendable {
 
     /// Refuses an identity that another node already has.
     private func checkNewcomer(_ request: AdmissionRequest) throws(OperationError) {
-        let shared = try authorityDirectory()
+        let shared = try caDirectory()
         let (nodes, _) = try PublishedNode.readAll(in: shared)
         for other in nodes {
             let isSame = other.node == request.uri.node
@@ -167,7 +167,7 @@ package final class EnrolmentHandler: Sendable {
             throw OperationError.refused(
                 reason: "a member may ask for itself only", remedy: "report this as a bug in pipam")
         }
-        guard let data = try GuardedDirectory(path: dataDirectory) else { throw Self.noAuthority }
+        guard let data = try GuardedDirectory(path: dataDirectory) else { throw Self.noCA }
         let asked = SigningRequest(request, newcomer: nil)
         if let grant = try await askRoot(asked, for: node, in: data) { return grant }
         return try await sign(request, name: "\(node)", nowSeconds: nowSeconds) { _, _ in nil }
@@ -190,7 +190,7 @@ package final class EnrolmentHandler: Sendable {
         _ request: CertificateRequest, name: String, nowSeconds: Int64,
         publish: @Sendable (Certificate, ClusterDocument) -> PublishedNode?
     ) async throws -> EnrolmentAnswer.Grant {
-        guard let data = try GuardedDirectory(path: dataDirectory) else { throw Self.noAuthority }
+        guard let data = try GuardedDirectory(path: dataDirectory) else { throw Self.noCA }
         let policy = policy
         let lock = DirectoryLock(on: try ClusterDirectory.own(in: data), timing: timing)
         return try await lock.withLock(holder: "the agent") {
@@ -198,9 +198,9 @@ package final class EnrolmentHandler: Sendable {
             guard
                 let document = try ClusterDocument.read(
                     ClusterDocument.fileName, in: shared, remedy: ClusterDocument.remedy),
-                let authority = try AuthorityKeys.read(in: shared, isReplicated: false)
-                    .authority(document.issuer)
-            else { throw Self.noAuthority }
+                let ca = try CAKeys.read(in: shared, isReplicated: false)
+                    .ca(document.issuer)
+            else { throw Self.noCA }
             guard let uri = MemberURI(request.uri), uri.cluster == document.cluster else {
                 throw .refused(
                     reason: "the request is for another cluster",
@@ -208,7 +208,7 @@ package final class EnrolmentHandler: Sendable {
             }
             do {
                 // Clocks may differ by months, not more: earlier versions measure age from here.
-                let certificate = try authority.issue(
+                let certificate = try ca.issue(
                     request, uri: uri.text, name: name, nowSeconds: nowSeconds - policy.leafSeconds,
                     notAfterSeconds: nowSeconds + policy.leafSeconds)
                 if let node = publish(certificate, document) {
@@ -230,22 +230,22 @@ package final class EnrolmentHandler: Sendable {
     }
 
     private func handOver() throws(OperationError) -> EnrolmentAnswer.Handover {
-        let shared = try authorityDirectory()
+        let shared = try caDirectory()
         guard
             let document = try ClusterDocument.read(
                 ClusterDocument.fileName, in: shared, remedy: ClusterDocument.remedy),
-            let authority = try AuthorityKeys.read(in: shared, isReplicated: false)
-                .authority(document.issuer)
-        else { throw Self.noAuthority }
+            let ca = try CAKeys.read(in: shared, isReplicated: false)
+                .ca(document.issuer)
+        else { throw Self.noCA }
         return EnrolmentAnswer.Handover(
-            document: document, key: authority.keyPEM,
+            document: document, key: ca.keyPEM,
             nodes: try PublishedNode.readAll(in: shared).nodes)
     }
 
-    private func authorityDirectory() throws(OperationError) -> GuardedDirectory {
+    private func caDirectory() throws(OperationError) -> GuardedDirectory {
         guard let data = try GuardedDirectory(path: dataDirectory),
             let shared = try data.subdirectory(ClusterDirectory.ownFolder)
-        else { throw Self.noAuthority }
+        else { throw Self.noCA }
         return shared
     }
 
@@ -258,7 +258,7 @@ package final class EnrolmentHandler: Sendable {
         return entry.vouchedBy == nil ? entry : nil
     }
 
-    private static let noAuthority = OperationError.refused(
+    private static let noCA = OperationError.refused(
         reason: "this host cannot sign: it does not hold the CA's key",
         remedy: "ask the cluster's founder, or a full member that was given it")
 }

@@ -4,7 +4,7 @@ package import Inventory
 import OpenSSL
 
 /// A node's request to another one about its membership.
-package enum EnrolmentQuestion: Equatable, Sendable {
+package enum EnrolmentPeerRequest: Equatable, Sendable {
     /// Admission with a token. Sent by a host without a certificate.
     case admission(AdmissionRequest)
     /// A new certificate. The request proves that the node has the key. Sent by a member.

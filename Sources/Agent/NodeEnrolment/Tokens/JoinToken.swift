@@ -19,7 +19,7 @@ package struct JoinToken: Equatable, Sendable {
     /// The addresses of members: 1...8.
     package let addresses: [MemberAddress]
     /// The authority that the members' certificates have to be from.
-    package let authority: CertificateFingerprint
+    package let ca: CertificateFingerprint
     /// Identifies the token; not secret.
     package let identifier: [UInt8]
     /// When it expires, in seconds since 1970.
@@ -35,12 +35,12 @@ package struct JoinToken: Equatable, Sendable {
     }
 
     init(
-        cluster: ClusterID, addresses: [MemberAddress], authority: CertificateFingerprint,
+        cluster: ClusterID, addresses: [MemberAddress], ca: CertificateFingerprint,
         identifier: [UInt8], expiresSeconds: UInt64, secret: [UInt8]
     ) {
         self.cluster = cluster
         self.addresses = addresses
-        self.authority = authority
+        self.ca = ca
         self.identifier = identifier
         self.expiresSeconds = expiresSeconds
         self.secret = secret
@@ -72,7 +72,7 @@ package struct JoinToken: Equatable, Sendable {
         guard let high = reader.number(UInt64.self), let low = reader.number(UInt64.self),
             let identifier = reader.octets(identifierOctets),
             let secret = reader.octets(secretOctets),
-            let authority = reader.octets(32).flatMap({ CertificateFingerprint(octets: $0) }),
+            let ca = reader.octets(32).flatMap({ CertificateFingerprint(octets: $0) }),
             let expires = reader.number(UInt64.self), let count = reader.number(UInt8.self),
             (1...MemberAddress.maximumCount).contains(Int(count))
         else { return nil }
@@ -84,7 +84,7 @@ package struct JoinToken: Equatable, Sendable {
         }
         guard reader.isAtEnd else { return nil }
         return JoinToken(
-            cluster: ClusterID(high: high, low: low), addresses: addresses, authority: authority,
+            cluster: ClusterID(high: high, low: low), addresses: addresses, ca: ca,
             identifier: identifier, expiresSeconds: expires, secret: secret)
     }
 
@@ -93,7 +93,7 @@ package struct JoinToken: Equatable, Sendable {
         var writer = FieldWriter()
         writer.number(cluster.high)
         writer.number(cluster.low)
-        var octets = writer.octets + identifier + secret + authority.octets
+        var octets = writer.octets + identifier + secret + ca.octets
         writer = FieldWriter()
         writer.number(expiresSeconds)
         writer.number(UInt8(addresses.count))

@@ -87,7 +87,7 @@ extension SigningRequest {
         let deadline = ContinuousClock.now + wait
         let requests = try data.makeSubdirectory(Self.folder)
         let answers = try data.makeSubdirectory(Self.answers)
-        if let grant = try take(name, answers) { return grant }
+        if let grant = try consumeAnswer(name, answers) { return grant }
         try requests.replace(name, with: octets)
         while ContinuousClock.now < deadline {
             do {
@@ -95,12 +95,12 @@ extension SigningRequest {
             } catch {
                 throw .refused(reason: "interrupted", remedy: "ask again")
             }
-            if let grant = try take(name, answers) { return grant }
+            if let grant = try consumeAnswer(name, answers) { return grant }
         }
         return nil
     }
 
-    private func take(
+    private func consumeAnswer(
         _ name: String, _ answers: GuardedDirectory
     ) throws(OperationError) -> EnrolmentAnswer.Grant? {
         let answer = try SigningAnswer.read(name, in: answers, remedy: "remove it")
@@ -149,7 +149,7 @@ extension EnrolmentWork {
         _ shared: GuardedDirectory
     ) throws(OperationError) -> EnrolmentAnswer.Grant {
         guard let document = survey.document, let own = survey.identity,
-            let authority = survey.keys.authority(document.issuer)
+            let ca = survey.keys.ca(document.issuer)
         else {
             throw .refused(
                 reason: "the CA's key is missing on the host that was asked",
@@ -177,7 +177,7 @@ extension EnrolmentWork {
                 remedy: "join with a new token from pipamctl cluster token")
         }
         do {
-            let certificate = try authority.issue(
+            let certificate = try ca.issue(
                 request, uri: uri.text, name: name, nowSeconds: self.request.nowSeconds,
                 notAfterSeconds: self.request.nowSeconds + self.request.policy.leafSeconds)
             let node = PublishedNode(

@@ -10,7 +10,7 @@ package struct TokenEnrolment: Sendable {
     package struct Pending: Sendable {
         package let identity: NodeIdentity
         /// The request to send; it may be sent again until there is an answer.
-        package let question: [UInt8]
+        package let peerRequest: [UInt8]
         let uri: MemberURI
         let key: PrivateKey
     }
@@ -52,7 +52,7 @@ package struct TokenEnrolment: Sendable {
             token: token, identity: identity, key: key, name: name, role: role,
             addresses: addresses)
         return Pending(
-            identity: identity, question: EnrolmentQuestion.admission(request).octets,
+            identity: identity, peerRequest: EnrolmentPeerRequest.admission(request).octets,
             uri: request.uri, key: key)
     }
 
@@ -63,7 +63,7 @@ package struct TokenEnrolment: Sendable {
             let credentials = try CredentialFiles.read(in: data),
             CertificatePolicy().isDue(
                 credentials.certificate,
-                issuedBy: credentials.authorities.first(
+                issuedBy: credentials.caCertificates.first(
                     where: credentials.certificate.isIssued(by:)),
                 nowSeconds: nowSeconds)
         else { return nil }
@@ -73,7 +73,8 @@ package struct TokenEnrolment: Sendable {
             let request = try CertificateRequest(key: key, uri: uri.text)
             return Pending(
                 identity: identity,
-                question: EnrolmentQuestion.renewal(request: request.der).octets, uri: uri, key: key
+                peerRequest: EnrolmentPeerRequest.renewal(request: request.der).octets, uri: uri,
+                key: key
             )
         } catch {
             throw .cryptography(error)
@@ -129,20 +130,20 @@ package struct TokenEnrolment: Sendable {
     }
 
     /// Stores the authority that a full member was given, so that this host can sign too.
-    package func takeAuthority(_ octets: [UInt8]) throws(OperationError) {
+    package func storeCA(_ octets: [UInt8]) throws(OperationError) {
         guard case .authority(let handover) = EnrolmentAnswer(octets: octets),
             handover.document.objection == nil,
             let identity = try NodeIdentity.read(in: data),
             identity.cluster == handover.document.cluster,
             let key = try? PrivateKey(pem: handover.key),
-            AuthorityKeys.isOf(handover.key, handover.document.issuer)
+            CAKeys.isOf(handover.key, handover.document.issuer)
         else {
             throw .refused(
                 reason: "the member sent a CA that is not this cluster's",
                 remedy: "report this as a bug in pipam")
         }
         let shared = try data.makeSubdirectory(ClusterDirectory.ownFolder)
-        try shared.replace(AuthorityKeys.currentName, with: Array(key.pem.utf8))
+        try shared.replace(CAKeys.currentName, with: Array(key.pem.utf8))
         try shared.replace(
             EnrolmentSurvey.bundleName, with: Array(handover.document.bundle.utf8))
         let folder = try shared.makeSubdirectory(PublishedNode.folder)
@@ -158,10 +159,10 @@ package struct TokenEnrolment: Sendable {
     ) throws(OperationError) -> Certificate {
         guard grant.cluster == pending.uri.cluster,
             let certificate = try? Certificate(pem: grant.certificate),
-            let authorities = try? Certificate.chain(pem: grant.bundle),
+            let caCertificates = try? Certificate.chain(pem: grant.bundle),
             let publicKey = try? pending.key.publicKey, certificate.publicKey == publicKey,
             certificate.uris == [pending.uri.text],
-            authorities.contains(where: certificate.isIssued),
+            caCertificates.contains(where: certificate.isIssued),
             grant.nodes.allSatisfy({ $0.objection == nil })
         else {
             throw .refused(

@@ -43,7 +43,7 @@ package struct TokenStore: Sendable {
 
     /// Issues a token. `random` returns octets that nobody can predict.
     package mutating func issue(
-        cluster: ClusterID, addresses: [MemberAddress], authority: CertificateFingerprint,
+        cluster: ClusterID, addresses: [MemberAddress], ca: CertificateFingerprint,
         nowSeconds: UInt64, lifetimeSeconds: UInt64 = JoinToken.lifetimeSeconds,
         isForWitness: Bool = false, random: (Int) -> [UInt8] = RandomOctets.make
     ) throws(OperationError) -> JoinToken {
@@ -59,7 +59,7 @@ package struct TokenStore: Sendable {
                 remedy: "set cluster.advertise")
         }
         let token = JoinToken(
-            cluster: cluster, addresses: addresses, authority: authority,
+            cluster: cluster, addresses: addresses, ca: ca,
             identifier: random(JoinToken.identifierOctets),
             expiresSeconds: nowSeconds + lifetimeSeconds,
             secret: random(JoinToken.secretOctets))

@@ -115,7 +115,7 @@ struct LocalAgent: Sendable {
                 report, request in
                 parts.update {
                     $0.providers[report.provider, default: ProviderStatus(name: report.provider)]
-                        .take(report, for: request, atSeconds: WallClock.nowSeconds())
+                        .record(report, for: request, atSeconds: WallClock.nowSeconds())
                 }
             }.map { ($0.0, Signal()) })
         let feed = EventFeed(logger: logger)
@@ -175,7 +175,7 @@ struct LocalAgent: Sendable {
                 $0.lastSuccessSeconds = WallClock.nowSeconds()
             }
             collection.completeHosts(from: await stateStore.read(\.hosts))
-            let outcome = try await proposer.propose(Findings(collection), duty: .everything)
+            let outcome = try await proposer.propose(Findings(collection), assignment: .everything)
             parts.updateSource { $0.problems += outcome.problems }
             return nil
         } catch let error as ProxmoxError {

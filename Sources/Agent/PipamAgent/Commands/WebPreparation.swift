@@ -125,24 +125,24 @@ package enum WebPreparation {
                 !web.showsProxmoxCertificate || key != (try? PVEProxySettings.current().keyFile)
             return try files.load()
         }
-        guard let authority = try Enrolment.authority(configuration) else {
+        guard let ca = try Enrolment.ca(configuration) else {
             throw OperationError.refused(
                 reason: "this host does not have the key of the cluster's CA",
                 remedy: "start the agent first, or set web.certificate_file and web.key_file")
         }
-        try directory.replace("ca.crt", with: Array(authority.certificate.pem.utf8), mode: 0o644)
+        try directory.replace("ca.crt", with: Array(ca.certificate.pem.utf8), mode: 0o644)
         // People accept a certificate in their browser once, so it stays as long as it can.
         let names = Array(web.allNames.joined(separator: "\n").utf8)
         let now = Int64(WallClock.nowSeconds())
         if let present = try? WebSettings.identity(in: directory.path).leaf,
             try directory.read(note, maximumOctets: 1 << 20)?.octets == names,
-            present.isIssued(by: authority.certificate), present.notBeforeSeconds <= now,
+            present.isIssued(by: ca.certificate), present.notBeforeSeconds <= now,
             present.notAfterSeconds > now + renewalSeconds
         {
             return nil
         }
         let key = try PrivateKey.generate()
-        let leaf = try authority.issue(
+        let leaf = try ca.issue(
             try key.publicKey, forServer: web.allNames, nowSeconds: now,
             notAfterSeconds: now + lifeSeconds)
         try directory.remove(WebSettings.identityName)
@@ -164,9 +164,9 @@ package enum WebPreparation {
         access.fingerprints =
             proxmox.fingerprint.map { [$0.hexadecimal] }
             ?? own.compactMap { try? Certificate.chain(in: $0).first?.fingerprint.description }
-        if let authority = read(proxmox.certificateAuthorityFile ?? "\(root)/pve-root-ca.pem") {
-            try directory.replace(WebSettings.authorityName, with: authority, mode: 0o644)
-            access.authorityFile = "\(directory.path)/\(WebSettings.authorityName)"
+        if let ca = read(proxmox.caFile ?? "\(root)/pve-root-ca.pem") {
+            try directory.replace(WebSettings.caName, with: ca, mode: 0o644)
+            access.authorityFile = "\(directory.path)/\(WebSettings.caName)"
         }
         access.isOnThisHost = proxmox.urls.isEmpty
         access.unreachableRemedy = try? PVEProxySettings.current().remedy(forBarred: access.urls)

@@ -62,7 +62,7 @@ struct WebRenewal: Service {
             ClusterDirectory.configured(configuration.cluster.directory)?.path
             ?? "\(configuration.dataDirectory)/\(ClusterDirectory.ownFolder)"
         var paths = ClusterAccess.hostCertificateNames.map { "\(root)/local/\($0)" }
-        paths.append(configuration.proxmox.certificateAuthorityFile ?? "\(root)/pve-root-ca.pem")
+        paths.append(configuration.proxmox.caFile ?? "\(root)/pve-root-ca.pem")
         paths.append("\(cluster)/\(ClusterDocument.fileName)")
         paths += [PVEProxySettings.path, "/etc/hosts"]
         if let files = WebPreparation.certificateFiles(web) {

@@ -25,7 +25,7 @@ struct NameserverLog {
         guard settings.answers.sampleInterval > 0 else { return }
         while !Task.isCancelled {
             await Task.pause(for: Self.sampleInterval)
-            for sample in server.takeSamples() {
+            for sample in server.drainSamples() {
                 logger.info(
                     "DNS query",
                     metadata: [
@@ -42,12 +42,12 @@ struct NameserverLog {
     /// Logs when a program begins to read dnstap, and when it stops.
     private func logDnstap(of server: DNSServer) async {
         guard let socket = settings.dnstap?.socketPath else { return }
-        var told: DnstapStatus?
+        var reported: DnstapStatus?
         while !Task.isCancelled {
             await Task.pause(for: Self.sampleInterval)
-            guard let status = server.dnstap.flatMap(DnstapStatus.init), status != told
+            guard let status = server.dnstap.flatMap(DnstapStatus.init), status != reported
             else { continue }
-            told = status
+            reported = status
             switch status {
             case .isRead: logger.notice("dnstap is read", metadata: ["socket": "\(socket)"])
             case .isNotRead(let problem):
@@ -77,20 +77,20 @@ struct NameserverLog {
 
     /// Logs transfers, and secondaries that do not get notices.
     private func logTransfers(of server: DNSServer) async {
-        var told: [Endpoint: String] = [:]
+        var reported: [Endpoint: String] = [:]
         var isUsed = false
         while !Task.isCancelled {
             await Task.pause(untilBeat: isUsed ? Self.sampleInterval : Beat.interval)
             let (notes, secondaries) = (
-                server.takeTransferNotes(), server.transferStatistics.secondaries
+                server.drainTransferNotes(), server.transferStatistics.secondaries
             )
             isUsed = !notes.isEmpty || !secondaries.isEmpty
             for note in notes { log(note) }
             for secondary in secondaries {
                 // The remedy identifies the problem; the message has the changing number of zones.
                 let problem = secondary.problem?.remedy
-                guard problem != told[secondary.endpoint] else { continue }
-                told[secondary.endpoint] = problem
+                guard problem != reported[secondary.endpoint] else { continue }
+                reported[secondary.endpoint] = problem
                 log(secondary)
             }
         }
@@ -106,7 +106,7 @@ struct NameserverLog {
         case .changes: logger.info("changes of a zone transferred", metadata: metadata)
         case .refused: logger.notice("transfer of a zone refused", metadata: metadata)
         case .badSignature: logger.notice("signature of a request refused", metadata: metadata)
-        case .onlySerial, .notice, .noticeHeard, .noticeLost, .noticeRefused: break
+        case .onlySerial, .notify, .notifyHeard, .notifyLost, .notifyRefused: break
         }
     }
 

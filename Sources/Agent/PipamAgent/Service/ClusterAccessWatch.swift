@@ -35,7 +35,7 @@ struct ClusterAccessWatch: Service {
     static func readFiles(_ dataDirectory: String) -> [[UInt8]?] {
         let paths =
             [
-                "\(dataDirectory)/\(ClusterAccess.authorityName)",
+                "\(dataDirectory)/\(ClusterAccess.caName)",
                 FileCopies.readable(PVEProxySettings.path),
             ]
             + ClusterAccess.certificateFiles(dataDirectory)

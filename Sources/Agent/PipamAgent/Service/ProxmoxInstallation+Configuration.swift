@@ -8,7 +8,7 @@ import Threads
 
 extension ConfigurationFile.Loaded {
     /// A host whose API is down joins all the same.
-    private static let installationPatience = Duration.seconds(4)
+    private static let installationTimeout = Duration.seconds(4)
 
     /// The Proxmox hosts that this configuration reads; `nil` if that cannot be found out now.
     func installation(cluster: ClusterID) async -> ProxmoxInstallation? {
@@ -16,7 +16,7 @@ extension ConfigurationFile.Loaded {
             return FolderListing.names(in: "\(Configuration.Cluster.proxmoxRoot)/nodes")
                 .map(ProxmoxInstallation.init(folders:))
         }
-        let hosts = await firstOf(within: Self.installationPatience) {
+        let hosts = await firstOf(within: Self.installationTimeout) {
             (try? await makeSource(cluster: cluster).hosts()) ?? []
         }
         return hosts.flatMap { $0.isEmpty ? nil : ProxmoxInstallation($0) }

@@ -16,14 +16,14 @@ struct ReadinessService: Service {
     let statusLine: @Sendable () async -> String
     /// How long to wait for a name server that cannot listen, for example because its port is
     /// taken. The other parts work without it, so systemd must not stop the agent for that.
-    var patience = Duration.seconds(20)
+    var timeout = Duration.seconds(20)
 
     func run() async {
         await cancelWhenGracefulShutdown {
             await waitForNameServer()
             guard !Task.isCancelled else { return }
-            var told = await statusLine()
-            manager.notify("READY=1", "STATUS=\(told)")
+            var reported = await statusLine()
+            manager.notify("READY=1", "STATUS=\(reported)")
             // Twice within the watchdog's time, as sd_watchdog_enabled(3) recommends.
             let interval = manager.watchdogInterval.map { $0 / 2 } ?? Self.usualInterval
             while !Task.isCancelled {
@@ -31,8 +31,8 @@ struct ReadinessService: Service {
                 await turn()
                 manager.notify("WATCHDOG=1")
                 let now = await statusLine()
-                if now != told { manager.notify("STATUS=\(now)") }
-                told = now
+                if now != reported { manager.notify("STATUS=\(now)") }
+                reported = now
                 await Task.pause(untilBeat: min(interval, Self.usualInterval))
             }
         }
@@ -40,7 +40,7 @@ struct ReadinessService: Service {
     }
 
     private func waitForNameServer() async {
-        let deadline = ContinuousClock.now + patience
+        let deadline = ContinuousClock.now + timeout
         while !Task.isCancelled, .now < deadline,
             let nameserver = parts.current.nameserver, nameserver.endpoints.isEmpty,
             !nameserver.hasYielded

@@ -31,7 +31,7 @@ extension AppliedStep {
     private var origin: HistoryItem.Origin {
         var origin = HistoryItem.Origin(
             index: index, time: command.timeSeconds, host: node, cause: cause)
-        if let author = command.author { origin.take(author) }
+        if let author = command.author { origin.record(author) }
         origin.comment = comment
         return origin
     }
@@ -57,12 +57,13 @@ extension AppliedStep {
         case .turnClockBack: "clock set back"
         case .raiseLevel(let level): "level \(level) reached"
         case .signZone: "key replaced"
-        case .recordWrites, .owe, .recordGuests, .oweGuests, .keepMarks, .forgetProvider:
+        case .recordWrites, .markPending, .recordGuests, .markGuestsPending, .keepMarks,
+            .forgetProvider:
             "plan carried out"
         case .allocate(.end), .allocate(.forget): "claim over"
         case .reportLinks, .changeSDN: "host reported"
         case .reportDevices(let report): report.wasAsked ? "device answered" : "device heard"
-        case .provisionRecord(let wish): "asked for by \(wish.requester)"
+        case .provisionRecord(let provision): "asked for by \(provision.requester)"
         case .reserveAddress(let reservation, _): "asked for by \(reservation.requester)"
         case .keyed(.update(let update)): "update with key \(update.keyName)"
         case .freeAddress: "host removed"
@@ -104,10 +105,12 @@ extension AppliedStep {
         case .signZone(let order): keyItems(origin, order.apex, order.keys)
         case .keyed(let change): items(origin, change)
         case .unsignZone(let apex, _): keyItems(origin, apex, [])
-        case .reportHosts, .advance, .recordWrites, .owe, .reportSDN, .reportMember, .requestJoin,
+        case .reportHosts, .advance, .recordWrites, .markPending, .reportSDN, .reportMember,
+            .requestJoin,
             .changeSDN,
             .editRecords, .stageRecords, .importZone, .removeZone, .reverseZone, .publishZone,
-            .keepSecret, .shareSecret, .oweGuests, .recordGuests, .keepMarks, .forgetProvider,
+            .keepSecret, .shareSecret, .markGuestsPending, .recordGuests, .keepMarks,
+            .forgetProvider,
             .reportLinks, .reportDevices, .provisionRecord, .stageBackup:
             []
         }

@@ -72,11 +72,11 @@ struct AppliedStep: Sendable {
             }
         }
         for change in step.changes where change.apex != state.zones.catalog {
-            take(change, in: state)
+            record(change, in: state)
         }
     }
 
-    private mutating func take(_ change: ZoneChange, in state: ReplicatedState) {
+    private mutating func record(_ change: ZoneChange, in state: ReplicatedState) {
         switch change {
         case .updated(let difference), .drafted(let difference):
             let former = Dictionary(

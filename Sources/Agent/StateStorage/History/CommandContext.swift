@@ -52,10 +52,12 @@ struct CommandContext: Sendable {
             claim = state.claim(of: request.key, in: request.pool)
         case .settleClaim(let settlement):
             claim = state.claim(of: settlement.key, in: settlement.pool)
-        case .found, .recordWrites, .owe, .reportSDN, .approve, .releaseBrake, .pausePublishing,
+        case .found, .recordWrites, .markPending, .reportSDN, .approve, .releaseBrake,
+            .pausePublishing,
             .changeSDN,
             .reportMember, .requestJoin, .allowReplacement, .editRecords, .stageRecords,
-            .publishZone, .keepSecret, .shareSecret, .oweGuests, .recordGuests, .restoreState,
+            .publishZone, .keepSecret, .shareSecret, .markGuestsPending, .recordGuests,
+            .restoreState,
             .reportDevices,
             .reportLinks, .keepMarks, .forgetProvider, .provisionRecord, .reserveAddress,
             .freeAddress, .allocate, .stageBackup, .edit(.entries), .turnClockBack, .keyed:

@@ -20,7 +20,7 @@ struct HistoryRecorder: Sendable {
     }
 
     /// Records applied commands. `state` is the state after them.
-    mutating func take(
+    mutating func record(
         _ applied: Applied, _ contexts: [CommandContext]?, in state: ReplicatedState
     ) {
         // Nothing was changed before the cluster was founded.
@@ -39,7 +39,7 @@ struct HistoryRecorder: Sendable {
     }
 
     /// Records a change of the members. `state` is the state after it.
-    mutating func take(
+    mutating func record(
         _ change: MembershipChange, _ effect: MembershipEffect, in state: ReplicatedState
     ) {
         guard let step = MembershipStep(change, effect, index: state.index),
@@ -50,7 +50,7 @@ struct HistoryRecorder: Sendable {
     }
 
     /// Records a recovery, which is in no log entry: the recovered node begins a new log.
-    func take(_ recovery: MembershipStep) {
+    func record(_ recovery: MembershipStep) {
         guard seen != nil else { return }
         log.put(.members(recovery))
         log.put(.settle(recovery.index))

@@ -38,7 +38,7 @@ struct MembershipStep: Sendable {
         self.index = index
         var origin = HistoryItem.Origin(
             index: index, time: seconds, host: member.name, cause: "cluster recovered")
-        if let author { origin.take(author) }
+        if let author { origin.record(author) }
         items =
             [HistoryItem(origin, .cluster, "member \(member.name)", to: ["goes on alone"])]
             + lost.map {
@@ -52,14 +52,14 @@ struct MembershipStep: Sendable {
     ) -> HistoryItem.Origin {
         var origin = HistoryItem.Origin(
             index: index, time: context.timeSeconds, host: member.name, cause: cause)
-        if let author = context.author { origin.take(author) }
+        if let author = context.author { origin.record(author) }
         return origin
     }
 }
 
 extension HistoryItem.Origin {
     /// Adds the person who asked for the change.
-    mutating func take(_ author: CommandAuthor) {
+    mutating func record(_ author: CommandAuthor) {
         user = author.user.text
         login = author.login?.text
         if !author.host.isEmpty { host = author.host }

@@ -12,7 +12,7 @@ package enum SealingKey {
 
     /// Reads the key, or makes one if there is none. Throws if it is damaged, or if users other
     /// than its owner can read it.
-    package static func take(
+    package static func loadOrCreate(
         in directory: GuardedDirectory
     ) throws(OperationError) -> AgreementKey {
         let path = "\(directory.path)/\(fileName)"

@@ -12,7 +12,7 @@ package final class ComparisonResults: Sendable {
         /// Nodes differ at this serial, and no majority has the same content.
         package var disputedSerial: SerialNumber?
         /// Hosts whose content differs from this node's and the majority's; sorted.
-        var strangers: [String] = []
+        var divergentNodes: [String] = []
 
         var isWell: Bool { self == ZoneResult() }
     }

@@ -64,7 +64,7 @@ package struct ZoneGuard: Service {
         var confirmed = 0
         for apex in digests.zones {
             let majority = ZoneMajority(
-                own: Array(digests.latest(of: apex).prefix(DigestQuestion.serialLimit)),
+                own: Array(digests.latest(of: apex).prefix(DigestRequest.serialLimit)),
                 isVoter: own.isVoter, voters: members.count(where: \.isVoter),
                 voices: answers.map { member, answer in
                     ZoneMajority.Voice(
@@ -84,14 +84,14 @@ package struct ZoneGuard: Service {
     private func answers(
         of members: [Member], to digests: DigestHistory
     ) async -> [(Member, [DomainName: [SerialNumber: Digest128]])] {
-        let questions = digests.questions.map { PeerQuestion.digests($0).octets }
+        let requests = digests.requests.map { PeerRequest.digests($0).octets }
         let ask = ask
         return await withTaskGroup(of: (Member, [DigestAnswer]).self) { group in
             for member in members {
                 group.addTask {
                     var answers: [DigestAnswer] = []
-                    for question in questions {
-                        guard let octets = await ask(member, question),
+                    for request in requests {
+                        guard let octets = await ask(member, request),
                             let part = PeerJSON.decode([DigestAnswer].self, octets)
                         else { break }
                         answers += part
@@ -116,11 +116,11 @@ package struct ZoneGuard: Service {
         switch majority.verdict {
         case .confirmed:
             result.withheldSerial = nil
-            let nodes = Set(majority.strangers)
-            result.strangers = members.filter { nodes.contains($0.node) }.map(\.name)
+            let nodes = Set(majority.divergentNodes)
+            result.divergentNodes = members.filter { nodes.contains($0.node) }.map(\.name)
         case .outvoted(let serial):
             result.withheldSerial = serial
-            result.strangers = []
+            result.divergentNodes = []
         case .disputed(let serial): result.disputedSerial = serial
         // Without enough answers, an earlier result stays.
         case .unknown: result.disputedSerial = former.disputedSerial
@@ -149,7 +149,7 @@ package struct ZoneGuard: Service {
                 "hosts have different zones at one serial, and no majority says what is right",
                 metadata: metadata)
         }
-        let added = present.strangers.filter { !former.strangers.contains($0) }
+        let added = present.divergentNodes.filter { !former.divergentNodes.contains($0) }
         for name in added {
             metadata["host"] = "\(name)"
             logger.warning("a host has another zone than most voters", metadata: metadata)

@@ -51,7 +51,7 @@ struct ZoneMajority {
     }
 
     /// Members that have other content at a serial that this node knows too.
-    var strangers: [NodeID] {
+    var divergentNodes: [NodeID] {
         voices.filter { voice in
             own.contains { digest in voice.sums[digest.serial].map { $0 != digest.sum } ?? false }
         }.map(\.node)

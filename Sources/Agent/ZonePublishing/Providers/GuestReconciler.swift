@@ -25,17 +25,17 @@ package actor GuestReconciler<P: IPAMProvider>: Reconciler {
     /// The steps that the server refused last time, with its reasons, which plans show.
     private var refusals: [IPAMStep: String] = [:]
 
-    /// - `tell`: called with the report of each finished request.
+    /// - `onReport`: called with the report of each finished request.
     /// - `settling`: how long a former leader's request may continue before that node notices the
     ///   new leader.
     package init(
         provider: P, stateStore: StateStore,
-        tell: @escaping @Sendable (PublishingReport, PublishingRequest) -> Void = { _, _ in },
+        onReport: @escaping @Sendable (PublishingReport, PublishingRequest) -> Void = { _, _ in },
         settling: Duration = .seconds(60)
     ) {
         self.provider = provider
         self.stateStore = stateStore
-        requests = RequestQueue(provider: provider.name, tell: tell)
+        requests = RequestQueue(provider: provider.name, onReport: onReport)
         self.settling = settling
     }
 
@@ -48,10 +48,10 @@ package actor GuestReconciler<P: IPAMProvider>: Reconciler {
 
     /// Asks the server about no guest, which tests the login.
     package func probe() async -> PublishingReport? {
-        var question = IPAMQuestion(.bringIntoStep, guests: [:])
-        question.only = []
+        var planRequest = IPAMPlanRequest(.bringIntoStep, guests: [:])
+        planRequest.only = []
         return await requests.probe { () throws(ProviderError) in
-            _ = try await provider.plan(question)
+            _ = try await provider.plan(planRequest)
         }
     }
 
@@ -59,7 +59,7 @@ package actor GuestReconciler<P: IPAMProvider>: Reconciler {
     package func hasWork() async -> Bool {
         let (name, parked) = (name, parked)
         return await stateStore.read { state in
-            state.guestLedgers[name]?.owed.contains { parked[$0.key] != $0.value } ?? false
+            state.guestLedgers[name]?.pending.contains { parked[$0.key] != $0.value } ?? false
         }
     }
 
@@ -75,14 +75,14 @@ extension GuestReconciler {
         var term: UInt64 = 0
         /// The index of the state from which the guests were taken.
         var index: UInt64 = 0
-        var question = IPAMQuestion(.bringIntoStep, guests: [:])
-        var owed: [GuestID: UInt64] = [:]
+        var planRequest = IPAMPlanRequest(.bringIntoStep, guests: [:])
+        var pending: [GuestID: UInt64] = [:]
         var isApproved = false
         var brake = Brake()
         /// How many removals and changes the brake counts within the last hour.
         var recent = 0
 
-        var guests: [GuestID: IPAMGuest] { question.guests }
+        var guests: [GuestID: IPAMGuest] { planRequest.guests }
     }
 
     private func work(under term: UInt64) async -> Work {
@@ -91,8 +91,8 @@ extension GuestReconciler {
             var work = Work()
             work.term = term
             work.index = state.index
-            work.question = state.ipamQuestion
-            work.owed = state.guestLedgers[name]?.owed ?? [:]
+            work.planRequest = state.ipamPlanRequest
+            work.pending = state.guestLedgers[name]?.pending ?? [:]
             work.isApproved = state.isApproved(ipamServer: name)
             work.brake = state.settings.brake
             work.recent =
@@ -111,8 +111,8 @@ extension GuestReconciler {
         }
         if request.depth == .everything { parked = [:] }
         var work = await work(under: term)
-        let question = question(request, work)
-        var plan = try await provider.plan(question)
+        let planRequest = planRequest(request, work)
+        var plan = try await provider.plan(planRequest)
         await addForgottenClaims(&plan)
         report.server = plan.server
         report.missingPermissions = plan.missingPermissions
@@ -128,14 +128,14 @@ extension GuestReconciler {
         zone.isApproved = work.isApproved
         let (steps, objects) = braked(plan, request, work)
         zone.objects = objects
-        zone.objects?.lookedAt = question.only
+        zone.objects?.checked = planRequest.only
         if request.mayWrite, work.isApproved || request.needsNoApproval {
-            report.failure = await carryOut(steps, question, request, work, &zone)
+            report.failure = await carryOut(steps, planRequest, request, work, &zone)
         } else {
             zone.objects?.conflicts += objects.steps.compactMap { step in
                 refusals[step].map { Self.conflict(step, $0) }
             }
-            if request.comparesWithState { try await oweChanged(objects, &zone, work) }
+            if request.comparesWithState { try await markChangedPending(objects, &zone, work) }
         }
         report.zones = [zone]
     }
@@ -155,26 +155,26 @@ extension GuestReconciler {
         }
     }
 
-    private func question(_ request: PublishingRequest, _ work: Work) -> IPAMQuestion {
-        var question = work.question
-        if request.depth == .owed {
+    private func planRequest(_ request: PublishingRequest, _ work: Work) -> IPAMPlanRequest {
+        var planRequest = work.planRequest
+        if request.depth == .pending {
             // An earlier guest with the same VMID may have waited for this one.
-            let vmids = Set(work.owed.filter { parked[$0.key] != $0.value }.map(\.key.vmid))
+            let vmids = Set(work.pending.filter { parked[$0.key] != $0.value }.map(\.key.vmid))
             // Zones without approval are not read, unless a person wants to see the plan.
-            question.only =
-                work.isApproved ? Set(work.owed.keys.filter { vmids.contains($0.vmid) }) : []
-        } else if work.guests.isEmpty, question.leftOut.isEmpty, request.comparesWithState {
+            planRequest.only =
+                work.isApproved ? Set(work.pending.keys.filter { vmids.contains($0.vmid) }) : []
+        } else if work.guests.isEmpty, planRequest.leftOut.isEmpty, request.comparesWithState {
             // An agent that lost its data knows no guests yet, and must not remove theirs.
-            question.only = []
+            planRequest.only = []
         }
         switch request.intent {
         case .show, .write, .approve: break
-        case .adopt: question.purpose = request.undoes ? .undoAdoption : .adopt
+        case .adopt: planRequest.purpose = request.undoes ? .undoAdoption : .adopt
         case .clean(let sets, _):
-            question.purpose = request.purges ? .purge : .clean
-            question.only = sets.map { _ in Set(work.guests.keys) }
+            planRequest.purpose = request.purges ? .purge : .clean
+            planRequest.only = sets.map { _ in Set(work.guests.keys) }
         }
-        return question
+        return planRequest
     }
 
     /// Splits a plan into steps that may be taken and steps that the brake holds back.
@@ -201,7 +201,8 @@ extension GuestReconciler {
 
     /// Returns the error that ended it early; `nil` if there was none.
     private func carryOut(
-        _ steps: [IPAMPlan<P.Work>.Step], _ question: IPAMQuestion, _ request: PublishingRequest,
+        _ steps: [IPAMPlan<P.Work>.Step], _ planRequest: IPAMPlanRequest,
+        _ request: PublishingRequest,
         _ work: Work, _ zone: inout PublishingReport.ZoneReport
     ) async -> ProviderError? {
         let outcome = await provider.carryOut(steps) { [stateStore] () throws(ProviderError) in
@@ -211,7 +212,7 @@ extension GuestReconciler {
         zone.objects?.done = Set(outcome.done.map { steps[$0].shown })
         // Earlier refusals stay only for guests that were not compared now.
         refusals = refusals.filter { step, _ in
-            guard let only = question.only, let guest = step.guest else { return false }
+            guard let only = planRequest.only, let guest = step.guest else { return false }
             return !only.contains(guest)
         }
         for (place, reason) in outcome.refused.sorted(by: { $0.key < $1.key }) {
@@ -221,9 +222,11 @@ extension GuestReconciler {
         let counted = outcome.done.map { steps[$0].shown }.countedGuests
         do throws(ProviderError) {
             if request.bringsIntoStep {
-                let lookedAt = question.only ?? Set(question.guests.keys).union(work.owed.keys)
-                let done = settled(among: lookedAt, zone.objects).filter { guest in
-                    question.leftOut.contains(guest) || !question.unsettled.contains(guest.vmid)
+                let checked =
+                    planRequest.only ?? Set(planRequest.guests.keys).union(work.pending.keys)
+                let done = settled(among: checked, zone.objects).filter { guest in
+                    planRequest.leftOut.contains(guest)
+                        || !planRequest.unsettled.contains(guest.vmid)
                 }
                 // After a failure, the steps that were not tried may still work.
                 if outcome.failure == nil { park(work, except: done) }
@@ -245,7 +248,7 @@ extension GuestReconciler {
     /// Remembers owed guests that cannot be written now, so that they are not tried again at once.
     private func park(_ work: Work, except done: [GuestID]) {
         let done = Set(done)
-        for (guest, index) in work.owed where !done.contains(guest) { parked[guest] = index }
+        for (guest, index) in work.pending where !done.contains(guest) { parked[guest] = index }
     }
 
     /// Those of the compared guests that are correct at the server.
@@ -263,10 +266,10 @@ extension GuestReconciler {
     private func record(
         _ done: [GuestID], counted: Int, _ work: Work
     ) async throws(ProviderError) {
-        let owed = done.filter { work.owed[$0] != nil }
-        guard !owed.isEmpty || counted > 0 else { return }
-        for start in stride(from: 0, to: max(1, owed.count), by: Self.portionGuests) {
-            let part = Array(owed.dropFirst(start).prefix(Self.portionGuests))
+        let pending = done.filter { work.pending[$0] != nil }
+        guard !pending.isEmpty || counted > 0 else { return }
+        for start in stride(from: 0, to: max(1, pending.count), by: Self.portionGuests) {
+            let part = Array(pending.dropFirst(start).prefix(Self.portionGuests))
             try await propose(
                 [
                     .recordGuests(
@@ -279,11 +282,11 @@ extension GuestReconciler {
 
     /// Handles differences although no change was due. A changed field that still has our own
     /// former value is written again; objects that somebody removed are only reported.
-    private func oweChanged(
+    private func markChangedPending(
         _ objects: PublishingReport.Objects, _ zone: inout PublishingReport.ZoneReport, _ work: Work
     ) async throws(ProviderError) {
         let unowed = objects.steps.filter { step in
-            step.guest.map { work.owed[$0] == nil } ?? false
+            step.guest.map { work.pending[$0] == nil } ?? false
         }
         let changed = Set(unowed.filter { $0.action == .change }.compactMap(\.guest))
         zone.objects?.drifted = Set(
@@ -293,7 +296,7 @@ extension GuestReconciler {
         let guests = changed.sorted()
         for start in stride(from: 0, to: guests.count, by: Self.portionGuests) {
             let part = Array(guests.dropFirst(start).prefix(Self.portionGuests))
-            try await propose([.oweGuests(server: name, part)], work)
+            try await propose([.markGuestsPending(server: name, part)], work)
         }
     }
 

@@ -15,7 +15,7 @@ extension NetBoxSettings {
         }
         defaults = NetBoxDefaults(server.defaults)
         trust = HTTPTrust(
-            authorityFile: server.certificateAuthorityFile, fingerprint: server.fingerprint,
+            caFile: server.caFile, fingerprint: server.fingerprint,
             isInsecure: server.isInsecure)
         writeDeadline = server.timeout
         readDeadline = server.timeout
@@ -24,14 +24,14 @@ extension NetBoxSettings {
 
 extension HTTPTrust {
     /// Takes the settings that the configuration has for each server.
-    init(authorityFile: String?, fingerprint: [UInt8]?, isInsecure: Bool) {
+    init(caFile: String?, fingerprint: [UInt8]?, isInsecure: Bool) {
         guard !isInsecure else {
             self.init(acceptsAnyServer: true)
             return
         }
         self.init(
-            authorityFile: authorityFile,
-            includesSystemRoots: authorityFile == nil && fingerprint == nil,
+            caFile: caFile,
+            includesSystemRoots: caFile == nil && fingerprint == nil,
             fingerprints: fingerprint.map { [$0.hexadecimal] } ?? [])
     }
 }

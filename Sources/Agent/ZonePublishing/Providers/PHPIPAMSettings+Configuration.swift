@@ -13,7 +13,7 @@ extension PHPIPAMSettings {
         sections = server.sections.map(Set.init)
         if let fields = server.fields { self.fields = Set(fields.compactMap(PHPIPAMField.init)) }
         trust = HTTPTrust(
-            authorityFile: server.certificateAuthorityFile, fingerprint: server.fingerprint,
+            caFile: server.caFile, fingerprint: server.fingerprint,
             isInsecure: server.isInsecure)
         deadline = server.timeout
     }

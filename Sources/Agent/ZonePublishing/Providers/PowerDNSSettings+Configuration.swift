@@ -16,7 +16,7 @@ extension PowerDNSSettings {
             baseURL: server.url, apiKey: key, cluster: cluster,
             zones: configuration.listedZones(in: server.view))
         trust = HTTPTrust(
-            authorityFile: server.certificateAuthorityFile, fingerprint: server.fingerprint,
+            caFile: server.caFile, fingerprint: server.fingerprint,
             isInsecure: server.isInsecure)
         self.server = server.serverID
         createsZones = server.createsZones

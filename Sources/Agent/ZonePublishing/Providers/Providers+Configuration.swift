@@ -21,7 +21,7 @@ extension Configuration {
     /// - `cluster`, `interim`: see `ReplicatedState.markingCluster` and `interimCluster`.
     package func makeReconcilers(
         cluster: ClusterID, interim: ClusterID? = nil, stateStore: StateStore,
-        tell: @escaping PublishingListener
+        onReport: @escaping PublishingListener
     ) throws -> [(any Reconciler, ReconcilerLoop.Schedule)] {
         var reconcilers: [(any Reconciler, ReconcilerLoop.Schedule)] = []
         if let powerDNS, var settings = PowerDNSSettings(self, cluster: cluster) {
@@ -29,14 +29,14 @@ extension Configuration {
             reconcilers.append(
                 reconciler(
                     try PowerDNSProvider(settings), delay: powerDNS.delay,
-                    timeout: powerDNS.timeout, stateStore, tell))
+                    timeout: powerDNS.timeout, stateStore, onReport))
         }
         if let dynamicUpdate, var settings = DynamicUpdateSettings(self, cluster: cluster) {
             settings.interim = interim
             reconcilers.append(
                 reconciler(
                     DynamicUpdateProvider(settings), delay: dynamicUpdate.delay,
-                    timeout: dynamicUpdate.timeout, stateStore, tell))
+                    timeout: dynamicUpdate.timeout, stateStore, onReport))
         }
         for webhook in webhooks {
             var settings = WebhookSettings(webhook, cluster: cluster)
@@ -46,20 +46,20 @@ extension Configuration {
                 store: ReplicatedMarks(provider: webhook.providerName, stateStore: stateStore))
             reconcilers.append(
                 reconciler(
-                    provider, delay: webhook.delay, timeout: webhook.timeout, stateStore, tell))
+                    provider, delay: webhook.delay, timeout: webhook.timeout, stateStore, onReport))
         }
 
         if let netBox, var settings = NetBoxSettings(self, cluster: cluster) {
             settings.interim = interim
             let reconciler = GuestReconciler(
-                provider: try NetBoxProvider(settings), stateStore: stateStore, tell: tell,
+                provider: try NetBoxProvider(settings), stateStore: stateStore, onReport: onReport,
                 settling: netBox.timeout)
             reconcilers.append((reconciler, schedule(delay: netBox.delay)))
         }
         if let phpIPAM, var settings = PHPIPAMSettings(self, cluster: cluster) {
             settings.interim = interim
             let reconciler = GuestReconciler(
-                provider: try PHPIPAMProvider(settings), stateStore: stateStore, tell: tell,
+                provider: try PHPIPAMProvider(settings), stateStore: stateStore, onReport: onReport,
                 settling: phpIPAM.timeout)
             reconcilers.append((reconciler, schedule(delay: phpIPAM.delay)))
         }
@@ -68,11 +68,11 @@ extension Configuration {
 
     private func reconciler<P: Provider>(
         _ provider: P, delay: Duration, timeout: Duration, _ stateStore: StateStore,
-        _ tell: @escaping PublishingListener
+        _ onReport: @escaping PublishingListener
     ) -> (any Reconciler, ReconcilerLoop.Schedule)
     where P.Key == RecordSetKey, P.Content == RecordSet {
         let reconciler = RecordReconciler(
-            provider: provider, stateStore: stateStore, tell: tell,
+            provider: provider, stateStore: stateStore, onReport: onReport,
             settling: max(timeout, .seconds(4)))
         return (reconciler, schedule(delay: delay))
     }

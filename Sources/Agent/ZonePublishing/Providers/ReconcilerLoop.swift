@@ -17,7 +17,7 @@ package struct ReconcilerLoop: Sendable {
         /// The time between two complete comparisons that also write; `nil` for none.
         var fullReconcile: Duration?
         /// When to try again what could not be written.
-        var secondLook = Duration.seconds(60)
+        var retryDelay = Duration.seconds(60)
         /// The time between two checks while a problem stands that somebody may mend at the server.
         var recheck = Duration.seconds(8)
     }
@@ -52,12 +52,12 @@ package struct ReconcilerLoop: Sendable {
     package func run() async {
         var backOff = PublishingBackOff()
         let clock = ContinuousClock()
-        var nextLook = clock.now
+        var nextPoll = clock.now
         // A first comparison at once, so that a provider that cannot be reached is noticed early.
         var nextCheck = clock.now
         var last = clock.now..<clock.now
         while !Task.isCancelled {
-            await signal.wait(until: min(nextLook, nextCheck, nextRecheck(after: last) ?? nextLook))
+            await signal.wait(until: min(nextPoll, nextCheck, nextRecheck(after: last) ?? nextPoll))
             if Task.isCancelled { return }
             guard await stateStore.lead.isOurs else {
                 // A new leader compares everything first; `signal` is sent when the leader changes.
@@ -66,33 +66,33 @@ package struct ReconcilerLoop: Sendable {
                 continue
             }
             guard await !stateStore.read({ $0.isPublishingPaused }) else {
-                nextLook = clock.now + schedule.secondLook
-                nextCheck = max(nextCheck, nextLook)
+                nextPoll = clock.now + schedule.retryDelay
+                nextCheck = max(nextCheck, nextPoll)
                 last = clock.now..<clock.now
                 continue
             }
             let now = clock.now
             let isCheck = now >= nextCheck
-            var request = isCheck ? check : await task(looksAgain: now >= nextLook)
+            var request = isCheck ? check : await task(checksAgain: now >= nextPoll)
             if request == nil, let due = nextRecheck(after: last), now >= due {
                 request = await recheck()
             }
             guard let request else {
-                nextLook = now + schedule.secondLook
+                nextPoll = now + schedule.retryDelay
                 continue
             }
-            nextLook = clock.now + schedule.secondLook
+            nextPoll = clock.now + schedule.retryDelay
             let began = clock.now
             let pause = await attempt(request, &backOff)
             last = began..<clock.now
             if let pause {
                 // Changes do not shorten this pause.
                 try? await Task.sleep(for: pause)
-                nextLook = clock.now
+                nextPoll = clock.now
             } else if isCheck {
                 nextCheck = now + (schedule.fullReconcile ?? schedule.driftCheck)
                 // The server answers, so entries that could not be written before may work now.
-                nextLook = clock.now
+                nextPoll = clock.now
             }
         }
     }
@@ -114,7 +114,7 @@ package struct ReconcilerLoop: Sendable {
         }
         guard !problems.isEmpty else { return nil }
         // What is only a notice may be meant to stay.
-        let interval = problems.contains(where: \.isError) ? schedule.recheck : schedule.secondLook
+        let interval = problems.contains(where: \.isError) ? schedule.recheck : schedule.retryDelay
         let took = last.upperBound - last.lowerBound
         return last.upperBound + max(interval, min(took * Self.recheckThrift, schedule.driftCheck))
     }
@@ -127,20 +127,20 @@ package struct ReconcilerLoop: Sendable {
         let needsAll =
             status.map { $0.count(.drifted) > 0 || !$0.missingPermissions.isEmpty } ?? false
         let hasWork = await reconciler.hasWork()
-        let isOwed = status?.failure != nil || hasWork && !needsAll
-        return isOwed ? PublishingRequest(.write, .owed) : PublishingRequest(.show)
+        let isPending = status?.failure != nil || hasWork && !needsAll
+        return isPending ? PublishingRequest(.write, .pending) : PublishingRequest(.show)
     }
 
     /// The request that is due between two comparisons; `nil` if none is.
-    private func task(looksAgain: Bool) async -> PublishingRequest? {
-        if looksAgain { await reconciler.retryEverything() }
-        let request = PublishingRequest(.write, .owed)
+    private func task(checksAgain: Bool) async -> PublishingRequest? {
+        if checksAgain { await reconciler.retryEverything() }
+        let request = PublishingRequest(.write, .pending)
         if await reconciler.hasWork() {
             await Task.pause(for: schedule.delay)
             return request
         }
         // This request also tests whether the server answers.
-        return looksAgain ? request : nil
+        return checksAgain ? request : nil
     }
 
     /// Carries out a request. Returns how long to wait after a failure; `nil` if it succeeded.

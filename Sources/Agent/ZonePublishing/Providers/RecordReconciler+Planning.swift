@@ -44,7 +44,7 @@ extension RecordReconciler {
         for step in (plan.groups + plan.held).flatMap(\.steps) {
             context.guests[step.key] = step.former?.hostName
         }
-        let others = request.depth == .owed ? await wantedSets(in: zone) : []
+        let others = request.depth == .pending ? await wantedSets(in: zone) : []
         context.wantedInZone = Set((others + desired.values).map(\.hostName)).count
         return planner.plan(context).limited(to: request)
     }

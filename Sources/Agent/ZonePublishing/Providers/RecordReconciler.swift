@@ -31,17 +31,17 @@ where P.Key == RecordSetKey, P.Content == RecordSet {
     /// be marked as owed.
     private var changedZones: Set<DomainName> = []
 
-    /// - `tell`: called with the report of each finished request.
+    /// - `onReport`: called with the report of each finished request.
     /// - `settling`: how long a former leader's request may continue before that node notices the
     ///   new leader.
     package init(
         provider: P, stateStore: StateStore,
-        tell: @escaping @Sendable (PublishingReport, PublishingRequest) -> Void = { _, _ in },
+        onReport: @escaping @Sendable (PublishingReport, PublishingRequest) -> Void = { _, _ in },
         settling: Duration = .seconds(4)
     ) {
         self.provider = provider
         self.stateStore = stateStore
-        requests = RequestQueue(provider: provider.name, tell: tell)
+        requests = RequestQueue(provider: provider.name, onReport: onReport)
         self.settling = settling
     }
 
@@ -64,7 +64,7 @@ where P.Key == RecordSetKey, P.Content == RecordSet {
         let name = provider.name
         let parked = parked
         return await stateStore.read { state in
-            state.providers[name]?.owed.contains { parked[$0.key] != $0.value } ?? false
+            state.providers[name]?.pending.contains { parked[$0.key] != $0.value } ?? false
         }
     }
 
@@ -94,16 +94,18 @@ extension RecordReconciler {
         let work = await work(for: request, under: try await term())
         let survey = try await provider.survey(work.keys)
         report.server = survey.server
-        if request.comparesWithState { try await oweChangedZones(work) }
-        report.lookedAt = work.keys
-        report.homeless = survey.homeless.filter { key, _ in
+        if request.comparesWithState { try await markChangedZonesPending(work) }
+        report.checked = work.keys
+        report.withoutZone = survey.withoutZone.filter { key, _ in
             work.wanted[key] != nil && !work.optional.contains(key)
         }
-        if request.comparesWithState, !report.homeless.isEmpty { try await owe(&report, work) }
+        if request.comparesWithState, !report.withoutZone.isEmpty {
+            try await markPending(&report, work)
+        }
         if request.mayWrite {
             // Unwanted records that have no zone there do not exist any more.
-            let gone = Set(survey.homeless.keys).subtracting(report.homeless.keys)
-            try await record(gone.intersection(work.owed.keys), counted: 0, "", work)
+            let gone = Set(survey.withoutZone.keys).subtracting(report.withoutZone.keys)
+            try await record(gone.intersection(work.pending.keys), counted: 0, "", work)
         }
         var zones = Set(survey.zones.keys)
         // A zone for which no records are wanted may still have some of ours.
@@ -139,13 +141,13 @@ extension RecordReconciler {
         _ work: Work, _ survey: Survey<RecordSetKey>, _ report: PublishingReport
     ) {
         let closed = Set(report.zones.filter { $0.plan == nil || !$0.isApproved }.map(\.zone))
-        var stuck = Set(report.homeless.keys)
+        var stuck = Set(report.withoutZone.keys)
         for zone in report.zones {
             stuck.formUnion(zone.plan?.conflicts.map(\.key) ?? [])
             stuck.formUnion(zone.plan?.held.flatMap(\.steps).map(\.key) ?? [])
             stuck.formUnion(zone.refused.keys)
         }
-        for (key, index) in work.owed {
+        for (key, index) in work.pending {
             // A record whose zone is not known waits, too.
             let isClosed = survey.destinations[key].map(closed.contains) ?? true
             if isClosed || stuck.contains(key) { parked[key] = index }
@@ -154,15 +156,15 @@ extension RecordReconciler {
 
     /// Marks records that somebody changed by hand as owed, so that they are written once the
     /// change is undone.
-    private func oweEdited(_ plan: RecordPlan, _ work: Work) async throws(ProviderError) {
+    private func markEditedPending(_ plan: RecordPlan, _ work: Work) async throws(ProviderError) {
         let edited = plan.conflicts.filter { $0.reason == .edited(isWanted: true) }.map(\.key)
-        let lost = edited.filter { work.owed[$0] == nil }
+        let lost = edited.filter { work.pending[$0] == nil }
         guard !lost.isEmpty else { return }
-        try await owe(lost, work)
+        try await markPending(lost, work)
     }
 
     /// Marks records without a zone as owed, so that they are written when the zone exists again.
-    private func owe(
+    private func markPending(
         _ report: inout PublishingReport, _ work: Work
     ) async throws(ProviderError) {
         let name = provider.name
@@ -170,40 +172,40 @@ extension RecordReconciler {
             state.wantedSets(for: name).keys.filter { !state.isOptional($0, at: name) }
         }
         let survey = try await provider.survey(wanted)
-        report.homeless.merge(survey.homeless) { $1 }
-        report.lookedAt.formUnion(survey.homeless.keys)
-        let homeless = survey.homeless.keys
+        report.withoutZone.merge(survey.withoutZone) { $1 }
+        report.checked.formUnion(survey.withoutZone.keys)
+        let withoutZone = survey.withoutZone.keys
         let lost = await stateStore.read { state in
-            homeless.filter { state.providers[name]?.owed[$0] == nil }
+            withoutZone.filter { state.providers[name]?.pending[$0] == nil }
         }
         guard !lost.isEmpty else { return }
-        try await owe(lost.sorted(), work)
+        try await markPending(lost.sorted(), work)
     }
 
     /// Marks the records of zones that were added, removed or restored at the provider as owed,
     /// since they may now be in another zone or nowhere.
-    private func oweChangedZones(_ work: Work) async throws(ProviderError) {
+    private func markChangedZonesPending(_ work: Work) async throws(ProviderError) {
         guard let observer = provider as? any ZoneObserver else { return }
-        changedZones.formUnion(await observer.takeChangedZones())
+        changedZones.formUnion(await observer.drainChangedZones())
         let zones = changedZones
         guard !zones.isEmpty else { return }
         let name = provider.name
         let keys = await stateStore.read { state in
-            let owed = state.providers[name]?.owed ?? [:]
+            let pending = state.providers[name]?.pending ?? [:]
             return state.wantedSets(for: name).keys.filter { key in
-                owed[key] == nil && key.owner.selfAndAncestors.contains(where: zones.contains)
+                pending[key] == nil && key.owner.selfAndAncestors.contains(where: zones.contains)
             }
         }
-        if !keys.isEmpty { try await owe(keys.sorted(), work) }
+        if !keys.isEmpty { try await markPending(keys.sorted(), work) }
         changedZones = []
     }
 
     /// Marks records as owed, in portions that fit in a log entry.
-    private func owe(_ keys: [RecordSetKey], _ work: Work) async throws(ProviderError) {
+    private func markPending(_ keys: [RecordSetKey], _ work: Work) async throws(ProviderError) {
         for portion in EntryPacking.portions(
             of: keys, upTo: Self.portionKeys, size: \.commandOctets)
         {
-            try await propose([.owe(provider: provider.name, keys: portion)], work)
+            try await propose([.markPending(provider: provider.name, keys: portion)], work)
         }
     }
 
@@ -220,7 +222,7 @@ extension RecordReconciler {
         /// All compared record sets, including those that have to be removed.
         var keys: Set<RecordSetKey> = []
         /// The owed record sets, with the index at which they were owed.
-        var owed: [RecordSetKey: UInt64] = [:]
+        var pending: [RecordSetKey: UInt64] = [:]
         /// The record sets that changed because of sightings, which the brake does not count.
         var sightings: Set<RecordSetKey> = []
         /// The provider's zones that are approved or were written to.
@@ -252,16 +254,16 @@ extension RecordReconciler {
             let ledger = state.providers[name] ?? state.abandonedProviders[name]
             work.sightings = ledger?.sightings ?? []
             work.knownZones = Set((ledger?.zones ?? [:]).keys)
-            work.owed = (ledger?.owed ?? [:]).filter { parked[$0.key] != $0.value }
+            work.pending = (ledger?.pending ?? [:]).filter { parked[$0.key] != $0.value }
             switch request.depth {
             case .everything:
                 work.wanted = state.wantedSets(for: name)
-                work.owed = ledger?.owed ?? [:]
+                work.pending = ledger?.pending ?? [:]
                 for zone in work.knownZones where state.concernsOurZones(zone, at: name) {
                     work.concernedZones.insert(zone)
                 }
-            case .owed:
-                for owner in Set(work.owed.keys.map(\.owner)) {
+            case .pending:
+                for owner in Set(work.pending.keys.map(\.owner)) {
                     for type in RecordType.published {
                         let key = RecordSetKey(owner: owner, type: type)
                         work.wanted[key] = state.wantedSet(key, for: name)
@@ -269,7 +271,7 @@ extension RecordReconciler {
                 }
             }
             work.optional = Set(work.wanted.keys.filter { state.isOptional($0, at: name) })
-            work.keys = Set(work.wanted.keys).union(work.owed.keys)
+            work.keys = Set(work.wanted.keys).union(work.pending.keys)
             return work
         }
     }
@@ -307,25 +309,25 @@ extension RecordReconciler {
         }
         guard report.obstacle == nil else { return }
         // Zones without approval are not read, unless a person wants to see the plan.
-        if request.depth == .owed, keys.isEmpty || !report.isApproved {
-            if !report.isApproved { report.unread = keys.filter { work.owed[$0] != nil } }
+        if request.depth == .pending, keys.isEmpty || !report.isApproved {
+            if !report.isApproved { report.unread = keys.filter { work.pending[$0] != nil } }
             return
         }
         var work = work
         let wanted = work.wanted.filter { !request.isClean && keys.contains($0.key) }
         work.wanted.merge(try await provider.adjusted(wanted, in: zone)) { $1 }
         let reading = try await provider.read(
-            zone, places: request.depth == .owed ? Set(keys.map(\.owner)) : nil)
+            zone, places: request.depth == .pending ? Set(keys.map(\.owner)) : nil)
         let plan = await plan(request, work, keys, reading, zone)
         report.plan = plan
         let steps = plan.groups.flatMap(\.steps)
-        report.drifted = Set(steps.map(\.key).filter { work.owed[$0] == nil })
-        if request.comparesWithState { try await oweEdited(plan, work) }
+        report.drifted = Set(steps.map(\.key).filter { work.pending[$0] == nil })
+        if request.comparesWithState { try await markEditedPending(plan, work) }
         guard request.mayWrite, report.isApproved || request.needsNoApproval else { return }
         let open = plan.openKeys
         // A plan to adopt or remove records does not show which ones are correct.
         if request.bringsIntoStep {
-            let settled = keys.filter { work.owed[$0] != nil && !open.contains($0) }
+            let settled = keys.filter { work.pending[$0] != nil && !open.contains($0) }
             // A former leader may have written the records and stopped before this.
             if !settled.isEmpty { try await finish(&report) }
             try await record(settled, counted: 0, zone, work)

@@ -8,19 +8,20 @@ actor RequestQueue {
     private static let maximumWaiting = 16
 
     private let provider: String
-    private let tell: @Sendable (PublishingReport, PublishingRequest) -> Void
+    private let onReport: @Sendable (PublishingReport, PublishingRequest) -> Void
     private var isBusy = false
     /// How many requests run or wait, without probes.
     private var requestCount = 0
     /// The signals of the requests that wait, each sent when it is the request's turn.
     private var waiting: [Signal] = []
 
-    /// - `tell`: called with the report of each finished request.
+    /// - `onReport`: called with the report of each finished request.
     init(
-        provider: String, tell: @escaping @Sendable (PublishingReport, PublishingRequest) -> Void
+        provider: String,
+        onReport: @escaping @Sendable (PublishingReport, PublishingRequest) -> Void
     ) {
         self.provider = provider
-        self.tell = tell
+        self.onReport = onReport
     }
 
     /// Carries out a request when the earlier ones are done. Errors are part of the report.
@@ -29,7 +30,7 @@ actor RequestQueue {
         _ body: (inout PublishingReport) async throws(ProviderError) -> Void
     ) async -> PublishingReport {
         await count(1)
-        let report = await run(body) { tell($0, request) }
+        let report = await run(body) { onReport($0, request) }
         await count(-1)
         return report
     }

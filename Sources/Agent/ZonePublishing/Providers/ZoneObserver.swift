@@ -5,7 +5,7 @@ package import PowerDNS
 /// A provider that notices when zones are added, removed or restored, whatever records they have.
 package protocol ZoneObserver: Actor {
     /// The zones that were added, removed or set back to an earlier state since the last call.
-    func takeChangedZones() -> Set<DomainName>
+    func drainChangedZones() -> Set<DomainName>
 }
 
 extension PowerDNSProvider: ZoneObserver {}

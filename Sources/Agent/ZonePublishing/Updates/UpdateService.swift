@@ -15,7 +15,7 @@ import Zones
 ///     UpdateQueue ──> one command ──> applied here ──> signed, if the zone is ──> the answer
 package struct UpdateService: Service {
     /// How long an update waits for the leader's signatures.
-    private static let signingPatience = Duration.seconds(15)
+    private static let signingTimeout = Duration.seconds(15)
 
     private let queue: UpdateQueue
     private let stateStore: StateStore
@@ -66,7 +66,7 @@ package struct UpdateService: Service {
 
     private func isServed(_ update: ZoneUpdate) async -> Bool {
         let (apex, names) = (update.zone, Set(update.steps.map(\.key.owner)))
-        let isSigned = await stateStore.wait(within: Self.signingPatience) { state in
+        let isSigned = await stateStore.wait(within: Self.signingTimeout) { state in
             guard let zone = state.zones.signed[apex], zone.isServed else { return true }
             return !zone.open.contains { names.contains($0.owner) }
         }
@@ -126,8 +126,8 @@ package struct UpdateService: Service {
             }
             if await stateStore.lead.isOurs { await reseal(old) }
             // This host may not have opened its copy of the cluster's secret yet.
-            let patience: Duration = isComplete ? .seconds(60) : .milliseconds(200)
-            let hasChanged = await stateStore.wait(within: patience) { View($0) != view }
+            let timeout: Duration = isComplete ? .seconds(60) : .milliseconds(200)
+            let hasChanged = await stateStore.wait(within: timeout) { View($0) != view }
             if !hasChanged { await Task.pause(for: .milliseconds(10)) }
         }
     }

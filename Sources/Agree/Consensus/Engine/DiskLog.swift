@@ -17,7 +17,7 @@ struct DiskLog: ~Copyable {
         request.put(directory)
         request.put(replica.number)
         request.put(metadata)
-        let (code, text) = taking { out, count in
+        let (code, text) = copyingOutput { out, count in
             pipam_wal_create(request.octets, Int64(request.octets.count), out, count)
         }
         try check(code, text, "create", directory)
@@ -33,7 +33,7 @@ struct DiskLog: ~Copyable {
         request.put(directory)
         request.put(marked.index)
         request.put(marked.term)
-        let (code, octets) = taking { out, count in
+        let (code, octets) = copyingOutput { out, count in
             pipam_wal_inspect(request.octets, Int64(request.octets.count), out, count)
         }
         try check(code, octets, "read", directory)
@@ -45,7 +45,7 @@ struct DiskLog: ~Copyable {
     static func renew(_ directory: String) throws(ConsensusError) {
         var request = OctetWriter()
         request.put(directory)
-        let (code, text) = taking { out, count in
+        let (code, text) = copyingOutput { out, count in
             pipam_wal_renew(request.octets, Int64(request.octets.count), out, count)
         }
         try check(code, text, "write", directory)
@@ -66,7 +66,7 @@ struct DiskLog: ~Copyable {
         request.put(found.isTorn ? found.segment : "")
         request.put(found.end)
         var opened: UInt64 = 0
-        let (code, octets) = taking { out, count in
+        let (code, octets) = copyingOutput { out, count in
             pipam_wal_open(request.octets, Int64(request.octets.count), &opened, out, count)
         }
         try Self.check(code, octets, "open", directory)
@@ -89,7 +89,7 @@ struct DiskLog: ~Copyable {
         batch.put(state != nil)
         if let state { batch.put(state) }
         batch.put(entries)
-        let (code, text) = taking { out, count in
+        let (code, text) = copyingOutput { out, count in
             pipam_wal_save(handle, batch.octets, Int64(batch.octets.count), out, count)
         }
         try Self.check(code, text, "write", directory)
@@ -98,7 +98,7 @@ struct DiskLog: ~Copyable {
     func save(_ snapshot: SnapshotDescriptor) throws(ConsensusError) {
         var request = OctetWriter()
         request.put(snapshot)
-        let (code, text) = taking { out, count in
+        let (code, text) = copyingOutput { out, count in
             pipam_wal_save_snapshot(
                 handle, request.octets, Int64(request.octets.count), out, count)
         }
@@ -107,7 +107,7 @@ struct DiskLog: ~Copyable {
 
     /// Removes the segments that hold only entries up to the index.
     func release(through index: UInt64) throws(ConsensusError) {
-        let (code, text) = taking { pipam_wal_release(handle, index, $0, $1) }
+        let (code, text) = copyingOutput { pipam_wal_release(handle, index, $0, $1) }
         try Self.check(code, text, "clean up", directory)
     }
 

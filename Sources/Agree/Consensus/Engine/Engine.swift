@@ -36,7 +36,7 @@ struct Engine: ~Copyable {
         if let state = contents.hardState { start.put(state) }
         start.put(contents.entries)
         var opened: UInt64 = 0
-        let (code, text) = taking { out, count in
+        let (code, text) = copyingOutput { out, count in
             pipam_raft_open(start.octets, Int64(start.octets.count), &opened, out, count)
         }
         guard code == 0 else { throw .engineFailed(reason: String(decoding: text, as: UTF8.self)) }
@@ -100,7 +100,7 @@ struct Engine: ~Copyable {
 
     /// What has to be stored and sent; `nil` if nothing. Call `persisted` once it is stored.
     func ready() throws(ConsensusError) -> EngineReady? {
-        let (code, octets) = taking { pipam_raft_ready(handle, $0, $1) }
+        let (code, octets) = copyingOutput { pipam_raft_ready(handle, $0, $1) }
         guard code != PIPAM_RAFT_DONE.code else { return nil }
         guard code == PIPAM_RAFT_MORE.code else { throw failure() }
         return try decoded(octets, EngineReady.init)
@@ -108,7 +108,7 @@ struct Engine: ~Copyable {
 
     /// To be called once the result of `ready` is stored. Gives the committed entries.
     func persisted() throws(ConsensusError) -> [CommittedEntry] {
-        let (code, octets) = taking { pipam_raft_persisted(handle, $0, $1) }
+        let (code, octets) = copyingOutput { pipam_raft_persisted(handle, $0, $1) }
         guard code == PIPAM_RAFT_DONE.code else { throw failure() }
         return try decoded(octets, CommittedEntry.list)
     }
@@ -125,7 +125,7 @@ struct Engine: ~Copyable {
     }
 
     func status() throws(ConsensusError) -> ReplicaStatus {
-        let (code, octets) = taking { pipam_raft_status(handle, $0, $1) }
+        let (code, octets) = copyingOutput { pipam_raft_status(handle, $0, $1) }
         guard code == PIPAM_RAFT_DONE.code else { throw failure() }
         return try decoded(octets) {
             [id] (reader: inout OctetReader) throws(OctetReader.Ended) in
@@ -134,8 +134,8 @@ struct Engine: ~Copyable {
     }
 
     /// Takes the log lines that all engines and logs of this process wrote since the last call.
-    static func takeLines() -> [EngineLine] {
-        let (code, octets) = taking { pipam_raft_take_lines($0, $1) }
+    static func drainLines() -> [EngineLine] {
+        let (code, octets) = copyingOutput { pipam_raft_take_lines($0, $1) }
         guard code == PIPAM_RAFT_MORE.code else { return [] }
         return (try? decoded(octets, EngineLine.list)) ?? []
     }
@@ -151,7 +151,7 @@ struct Engine: ~Copyable {
     }
 
     private func failure() -> ConsensusError {
-        let (_, text) = taking { pipam_raft_failure(handle, $0, $1) }
+        let (_, text) = copyingOutput { pipam_raft_failure(handle, $0, $1) }
         return .engineFailed(reason: String(decoding: text, as: UTF8.self))
     }
 }

@@ -2,7 +2,7 @@ import CEtcdRaft
 import Glibc
 
 /// Calls the engine, copies the buffer that it returns, if any, and frees it.
-func taking(
+func copyingOutput(
     _ call: (UnsafeMutablePointer<UnsafeMutableRawPointer?>, UnsafeMutablePointer<Int64>) -> Int32
 ) -> (code: Int32, octets: [UInt8]) {
     var buffer: UnsafeMutableRawPointer?

@@ -10,26 +10,26 @@ package struct OctetReader {
 
     var isAtEnd: Bool { position == octets.count }
 
-    private mutating func take(_ count: Int) throws(Ended) -> Int {
+    private mutating func advance(_ count: Int) throws(Ended) -> Int {
         guard count >= 0, count <= octets.count - position else { throw Ended() }
         defer { position += count }
         return position
     }
 
     /// One octet.
-    package mutating func u8() throws(Ended) -> UInt8 { octets[try take(1)] }
+    package mutating func u8() throws(Ended) -> UInt8 { octets[try advance(1)] }
 
     mutating func flag() throws(Ended) -> Bool { try u8() != 0 }
 
     /// Four octets, the least significant first.
     package mutating func u32() throws(Ended) -> UInt32 {
-        let start = try take(4)
+        let start = try advance(4)
         return (0..<4).reduce(0) { $0 | UInt32(octets[start + $1]) << UInt32(8 * $1) }
     }
 
     /// Eight octets, the least significant first.
     package mutating func u64() throws(Ended) -> UInt64 {
-        let start = try take(8)
+        let start = try advance(8)
         return octets.withUnsafeBytes {
             UInt64(littleEndian: $0.loadUnaligned(fromByteOffset: start, as: UInt64.self))
         }
@@ -38,7 +38,7 @@ package struct OctetReader {
     /// A count in four octets, then as many octets.
     package mutating func blob() throws(Ended) -> [UInt8] {
         let count = Int(try u32())
-        let start = try take(count)
+        let start = try advance(count)
         return Array(octets[start..<start + count])
     }
 

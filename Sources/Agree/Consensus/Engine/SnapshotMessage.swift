@@ -5,7 +5,7 @@ enum SnapshotMessage {
     /// The descriptor in the message; `nil` if the message carries no snapshot, or if its index,
     /// term or members differ from those in the descriptor.
     static func descriptor(in message: [UInt8]) -> SnapshotDescriptor? {
-        let (code, octets) = taking { out, count in
+        let (code, octets) = copyingOutput { out, count in
             pipam_raft_describe_snapshot(message, Int64(message.count), out, count)
         }
         guard code == PIPAM_RAFT_DONE.code else { return nil }

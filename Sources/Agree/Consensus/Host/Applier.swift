@@ -75,10 +75,10 @@ struct Applier {
         case .apply(let entries): try await apply(entries)
         case .reconsider: break
         case .snapshot: isWanted = progress.entries > 0
-        case .lastSnapshot(let told):
-            waiting.append(told)
+        case .lastSnapshot(let continuation):
+            waiting.append(continuation)
             // No snapshot if the next start applies these entries again quickly.
-            if progress.cost < settings.snapshotCost / 10 { tellWaiting() }
+            if progress.cost < settings.snapshotCost / 10 { resumeWaiting() }
         case .restored:
             isRestored = true
             settings.restored()
@@ -95,8 +95,8 @@ struct Applier {
         }
     }
 
-    private mutating func tellWaiting() {
-        for told in waiting { told.finish() }
+    private mutating func resumeWaiting() {
+        for continuation in waiting { continuation.finish() }
         waiting = []
     }
 
@@ -141,12 +141,12 @@ struct Applier {
             capture.appliedIndex == progress.position.index,
             "a capture at \(capture.appliedIndex), applied is \(progress.position.index)")
         let (position, configuration) = (progress.position, progress.configuration)
-        let told = waiting
+        let continuation = waiting
         waiting = []
         try OwnThread.start("pipam-snapshot") { [store, mailbox, logger, writing, reconsider] in
             defer {
                 writing.end()
-                for one in told { one.finish() }
+                for one in continuation { one.finish() }
                 reconsider()
             }
             do {

@@ -55,7 +55,7 @@ final class HostLoop {
         }
         while true {
             let wake = nextWake
-            let inputs = mailbox.take(within: wake - .now, defersResponses: isLeadingAtRest)
+            let inputs = mailbox.dequeue(within: wake - .now, defersResponses: isLeadingAtRest)
             for case .stop(let cause) in inputs {
                 // This snapshot only makes the next start faster, so an error does not matter.
                 for case .wroteSnapshot(let descriptor) in inputs { try? note(descriptor) }
@@ -101,7 +101,7 @@ final class HostLoop {
                 isDue = true
             }
             reads.answer(progress.reads)
-            outlet.take(progress)
+            outlet.handle(progress)
             hasNews = true
         }
         guard isDue else { return }
@@ -146,13 +146,13 @@ final class HostLoop {
                 failure = failure ?? error
             }
         }
-        let question = readers.isEmpty ? nil : reads.add(readers)
+        let request = readers.isEmpty ? nil : reads.add(readers)
         if let failure {
             for (_, waiter) in proposals { waiter.resume(returning: .noLeader) }
             throw failure
         }
         try propose(proposals)
-        if let question { try replica.readIndex(context: question) }
+        if let request { try replica.readIndex(context: request) }
         // Last, after all other inputs have their answer: this throws if the disk is full.
         for case .wroteSnapshot(let descriptor) in inputs { try note(descriptor) }
     }
@@ -254,8 +254,8 @@ struct PendingReads {
     /// longer than a tick, so not only the answer to the last question counts.
     mutating func answer(_ answers: [ReadAnswer]) {
         for answer in answers where answer.context <= context {
-            for (question, found) in waiting where question <= answer.context {
-                waiting[question] = nil
+            for (request, found) in waiting where request <= answer.context {
+                waiting[request] = nil
                 for waiter in found.waiters { waiter.resume(returning: .success(answer.index)) }
             }
         }
@@ -263,8 +263,8 @@ struct PendingReads {
 
     /// Fails reads that waited too long, and gives the next question for the others.
     mutating func tick(timeout: Duration) -> UInt64? {
-        for (question, found) in waiting where found.since + timeout <= .now {
-            waiting[question] = nil
+        for (request, found) in waiting where found.since + timeout <= .now {
+            waiting[request] = nil
             for waiter in found.waiters {
                 waiter.resume(returning: .failure(.noAnswer(reason: "no leader, no answer")))
             }

@@ -71,7 +71,7 @@ struct HostSupervisor {
         let replica = try Replica(settings: settings.replica, log: log, logger: { _, _ in })
         outlet.begin(log.snapshots, restored: replica.restored.snapshot)
         do throws(ConsensusError) {
-            while let progress = try replica.process(send: { _ in }) { outlet.take(progress) }
+            while let progress = try replica.process(send: { _ in }) { outlet.handle(progress) }
         } catch {
             // Entries that the engine gives only after a write have to wait.
             guard isSurvived(error) else { throw error }
@@ -84,7 +84,7 @@ struct HostSupervisor {
         let earliest = ContinuousClock.now + pause
         pause = min(pause * 2, Self.longestPause)
         while true {
-            let inputs = mailbox.take(within: Self.shortestPause)
+            let inputs = mailbox.dequeue(within: Self.shortestPause)
             for input in inputs { abandon(input) }
             for case .stop(let cause) in inputs {
                 if let cause { throw cause }

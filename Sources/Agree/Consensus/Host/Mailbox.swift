@@ -113,7 +113,7 @@ final class Mailbox: Sendable {
     /// Takes all inputs from the queue. Waits for the first one for at most this long.
     ///
     /// - `defersResponses`: answers to heartbeats do not end the wait.
-    func take(within wait: Duration, defersResponses: Bool = false) -> [Input] {
+    func dequeue(within wait: Duration, defersResponses: Bool = false) -> [Input] {
         reader.note()
         let hasDeferred = state.withLock { state in
             state.defersResponses = defersResponses

@@ -129,8 +129,8 @@ extension ReplicaHost {
 
     /// Whether the replica's thread hangs: for this long it has not looked for inputs, as it does
     /// on every tick, and it does not wait for the disk either.
-    package func hangs(after patience: Duration) -> Bool {
-        !mailbox.isClosed && mailbox.reader.hangs(after: patience)
+    package func isStalled(longerThan timeout: Duration) -> Bool {
+        !mailbox.isClosed && mailbox.reader.isStalled(longerThan: timeout)
     }
 
     /// Asks the replica's thread for its status; `nil` if it does not run.
@@ -139,12 +139,12 @@ extension ReplicaHost {
     }
 
     /// The status for whoever asks which members answer. A new leader has heard from nobody yet, so
-    /// it waits until it has heard enough, or has led for `patience`. Other replicas do not wait.
+    /// it waits until it has heard enough, or has led for `timeout`. Other replicas do not wait.
     package func currentStatus(
-        patience: Duration, hasHeardEnough: (ReplicaStatus) -> Bool
+        timeout: Duration, hasHeardEnough: (ReplicaStatus) -> Bool
     ) async -> ReplicaStatus? {
         while let status = await currentStatus() {
-            guard status.role == .leader, !hasHeardEnough(status), outlet.timeInLead < patience,
+            guard status.role == .leader, !hasHeardEnough(status), outlet.timeInLead < timeout,
                 !Task.isCancelled
             else { return status }
             await Task.pause(for: .milliseconds(20))
@@ -201,7 +201,7 @@ extension ReplicaHost {
     /// `true` if this replica is not the leader any more. Call it before a stop.
     package func handOver(within wait: Duration) async -> Bool {
         let deadline = ContinuousClock.now + wait
-        let status = await currentStatus(patience: wait) {
+        let status = await currentStatus(timeout: wait) {
             $0.activeVoters.count > $0.configuration.voters.count / 2
         }
         guard let status, status.role == .leader else { return true }

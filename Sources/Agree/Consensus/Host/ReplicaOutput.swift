@@ -54,7 +54,7 @@ final class ReplicaOutput: Sendable {
             })
     }
 
-    func take(_ progress: Progress) {
+    func handle(_ progress: Progress) {
         if let snapshot = progress.snapshot { works.yield(.restore(snapshot)) }
         guard !progress.committed.isEmpty else { return }
         backlog.add(progress.committed.reduce(0) { $0 + $1.sizeOctets })
@@ -69,9 +69,9 @@ final class ReplicaOutput: Sendable {
 
     /// Asks for a last snapshot. The stream ends when it is on the disk or not needed.
     func requestLastSnapshot() -> AsyncStream<Void> {
-        let (stream, told) = AsyncStream.makeStream(of: Void.self)
-        if case .enqueued = works.yield(.lastSnapshot(told)) { return stream }
-        told.finish()
+        let (stream, continuation) = AsyncStream.makeStream(of: Void.self)
+        if case .enqueued = works.yield(.lastSnapshot(continuation)) { return stream }
+        continuation.finish()
         return stream
     }
 

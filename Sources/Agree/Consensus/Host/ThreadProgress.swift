@@ -22,9 +22,9 @@ final class ThreadProgress: Sendable {
     }
 
     /// Whether the thread began nothing new for this long, and does not wait for a disk.
-    func hangs(after patience: Duration) -> Bool {
+    func isStalled(longerThan timeout: Duration) -> Bool {
         let (last, directory) = state.withLock { ($0.last, $0.directory) }
-        guard last + patience < .now else { return false }
+        guard last + timeout < .now else { return false }
         return directory.map { !Self.waitsForDisk($0) } ?? true
     }
 

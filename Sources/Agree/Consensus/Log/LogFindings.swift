@@ -53,7 +53,7 @@ package struct LogFindings: Hashable, Sendable {
         request.put(marked.term)
         request.put(UInt32(records.count))
         for record in records { request.put(record) }
-        let (code, octets) = taking { out, count in
+        let (code, octets) = copyingOutput { out, count in
             pipam_wal_check(request.octets, Int64(request.octets.count), out, count)
         }
         try DiskLog.check(code, octets, "read", "records")

@@ -200,6 +200,6 @@ package final class Replica<Log: ReplicaLog> {
     package func status() throws(ConsensusError) -> ReplicaStatus { try engine.status() }
 
     private func drainLines() {
-        for line in Engine.takeLines() { logger(line.level, line.text) }
+        for line in Engine.drainLines() { logger(line.level, line.text) }
     }
 }

@@ -22,7 +22,7 @@ final class AcceptedConnection: ChannelInboundHandler {
         case greeting
         case messages
         case snapshot
-        case question
+        case request
         case joining
         case ending
         case closed
@@ -33,7 +33,7 @@ final class AcceptedConnection: ChannelInboundHandler {
     /// How long any answer may take. Approving a plan waits until providers have everything.
     private static let longestMilliseconds: UInt32 = 600_000
     /// How long the connection of a node that is no member may last.
-    private static let strangerAge = TimeAmount.seconds(60)
+    private static let nonMemberAge = TimeAmount.seconds(60)
 
     let address: String
     private let hub: PeerHub
@@ -47,7 +47,7 @@ final class AcceptedConnection: ChannelInboundHandler {
     private var deadline: Scheduled<Void>?
     private var lastHeard = NIODeadline.now()
     private var watch: Scheduled<Void>?
-    private var openQuestions = 0
+    private var openRequests = 0
     private var intake: SnapshotIntake?
 
     init(hub: PeerHub, address: String) {
@@ -65,9 +65,9 @@ final class AcceptedConnection: ChannelInboundHandler {
     var incarnation: UInt64? { hello?.incarnation }
     /// The connection belongs to a member, and is cut when the node is removed.
     var isForMembersOnly: Bool { member != nil }
-    var isStranger: Bool {
+    var isNonMember: Bool {
         switch state {
-        case .question: member == nil
+        case .request: member == nil
         case .joining: true
         case .shakingHands, .greeting, .messages, .snapshot, .ending, .closed: false
         }
@@ -83,7 +83,7 @@ final class AcceptedConnection: ChannelInboundHandler {
     func refuse(_ refusal: ConnectionRefusal, _ reason: String) {
         guard state != .closed else { return }
         if refusal == .membership, member == nil, let name = tls?.certificate?.uris.first {
-            hub.log.refusedStranger(name, peer: peerName, reason: reason)
+            hub.log.refusedNonMember(name, peer: peerName, reason: reason)
         } else {
             hub.log.refused(refusal, peer: peerName, reason: reason)
         }
@@ -155,10 +155,10 @@ final class AcceptedConnection: ChannelInboundHandler {
     }
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-        unwrapInboundIn(data).withUnsafeReadableBytes { reader.take($0) }
+        unwrapInboundIn(data).withUnsafeReadableBytes { reader.append($0) }
         lastHeard = .now()
         do throws(FrameError) {
-            while state != .closed, let frame = try reader.next() { take(frame) }
+            while state != .closed, let frame = try reader.next() { handle(frame) }
         } catch {
             refuse(.frame, "\(error)")
         }
@@ -191,7 +191,7 @@ final class AcceptedConnection: ChannelInboundHandler {
         case PeerProtocol.join:
             state = .joining
             reader.maximumOctets = FrameKind.join.maximumOctets
-            guard hub.hasRoomForStranger, hub.allowsJoin(from: address) else {
+            guard hub.hasRoomForNonMember, hub.allowsJoin(from: address) else {
                 return refuse(.overload, "too many requests to join, try again in a minute")
             }
         default:
@@ -199,21 +199,21 @@ final class AcceptedConnection: ChannelInboundHandler {
         }
     }
 
-    private func take(_ frame: Frame) {
+    private func handle(_ frame: Frame) {
         switch (state, frame.kind) {
         case (.greeting, .hello):
             greet(Hello(frame.content))
         case (.messages, .message):
             deliver(frame.content)
-        case (.messages, .ping), (.snapshot, .ping), (.question, .ping):
+        case (.messages, .ping), (.snapshot, .ping), (.request, .ping):
             // Pongs for a peer that does not read them would fill memory.
             if context?.channel.isWritable == true { write(.pong) }
-        case (.messages, .request), (.question, .request):
+        case (.messages, .request), (.request, .request):
             answer(frame.content)
         case (.snapshot, .snapshot) where intake == nil:
             beginSnapshot(frame.content)
         case (.snapshot, .chunk) where intake != nil, (.snapshot, .end) where intake != nil:
-            intake?.take(frame)
+            intake?.receive(frame)
         case (.joining, .join) where !hasGreeted:
             answerJoin(frame.content)
         case (.ending, _):
@@ -232,15 +232,15 @@ final class AcceptedConnection: ChannelInboundHandler {
         switch hello.purpose {
         case .messages: state = .messages
         case .snapshot: state = .snapshot
-        case .question: state = .question
+        case .request: state = .request
         }
-        if member == nil, !hub.hasRoomForStranger {
+        if member == nil, !hub.hasRoomForNonMember {
             return refuse(.overload, "too many requests from hosts that are not members")
         }
         settle()
         reader.maximumOctets = FrameHeader.maximumOctets
         write(.welcome, hub.hello(hello.purpose).encoded())
-        if state != .question { hub.replaceOthers(like: self) }
+        if state != .request { hub.replaceOthers(like: self) }
     }
 
     private func objection(to hello: Hello) -> (ConnectionRefusal, String)? {
@@ -254,13 +254,13 @@ final class AcceptedConnection: ChannelInboundHandler {
             return (.identity, "it says that it is \(hello.identity)")
         }
         guard let replica = hub.member(own) else {
-            return hello.purpose == .question ? nil : (.membership, "it is not a member")
+            return hello.purpose == .request ? nil : (.membership, "it is not a member")
         }
-        if hello.replica != replica, hello.purpose != .question {
+        if hello.replica != replica, hello.purpose != .request {
             return (.identity, "it says that it is another replica")
         }
         // A question may come from a node that does not know its replica number yet.
-        if hello.purpose != .question, !hub.accepts(incarnation: hello.incarnation, of: replica) {
+        if hello.purpose != .request, !hub.accepts(incarnation: hello.incarnation, of: replica) {
             return (.incarnation, "its incarnation is \(hello.incarnation)")
         }
         return nil
@@ -274,7 +274,7 @@ final class AcceptedConnection: ChannelInboundHandler {
         deadline?.cancel()
         let limits = hub.settings.limits
         let loop = context.eventLoop.assumeIsolated()
-        let age = member == nil ? Self.strangerAge : limits.acceptedAge.amount
+        let age = member == nil ? Self.nonMemberAge : limits.acceptedAge.amount
         deadline = loop.scheduleTask(in: age) { [self] in
             refuse(.replaced, "it was open too long")
         }
@@ -283,14 +283,14 @@ final class AcceptedConnection: ChannelInboundHandler {
             on: loop)
     }
 
-    /// Closes the connection when nothing was received for `patience`.
-    private func listen(for patience: TimeAmount, on loop: NIOIsolatedEventLoop) {
-        let rest = lastHeard + patience - .now()
+    /// Closes the connection when nothing was received for `timeout`.
+    private func listen(for timeout: TimeAmount, on loop: NIOIsolatedEventLoop) {
+        let rest = lastHeard + timeout - .now()
         guard rest > .nanoseconds(0) else {
             return refuse(.silence, "nothing was received from it")
         }
         watch = loop.scheduleTask(in: rest) { [self] in
-            if state != .closed { listen(for: patience, on: loop) }
+            if state != .closed { listen(for: timeout, on: loop) }
         }
     }
 
@@ -303,7 +303,7 @@ final class AcceptedConnection: ChannelInboundHandler {
     }
 
     private func answer(_ content: [UInt8]) {
-        guard let question = Exchange(content), let identity else {
+        guard let request = Exchange(content), let identity else {
             return refuse(.frame, "a request cannot be read")
         }
         let caller: PeerCaller
@@ -311,20 +311,20 @@ final class AcceptedConnection: ChannelInboundHandler {
             caller = .member(member, identity: identity)
         } else {
             caller = .certified(identity: identity)
-            guard openQuestions == 0 else {
+            guard openRequests == 0 else {
                 return refuse(.overload, "only one request at a time is allowed")
             }
         }
-        guard openQuestions < hub.settings.limits.requests else {
+        guard openRequests < hub.settings.limits.requests else {
             return refuse(.overload, "too many requests at once")
         }
-        openQuestions += 1
-        ask(question.octets, from: caller, milliseconds: question.word) { [self] answer in
+        openRequests += 1
+        ask(request.octets, from: caller, milliseconds: request.word) { [self] answer in
             let octets = answer.flatMap { $0.count <= Exchange.maximumOctets ? $0 : nil }
             let reply = Exchange(
-                number: question.number, word: octets == nil ? 1 : 0, octets: octets ?? [])
+                number: request.number, word: octets == nil ? 1 : 0, octets: octets ?? [])
             // Counted until the answer is sent, so a peer that reads no answers cannot ask more.
-            write(.answer, reply.encoded()) { [self] in openQuestions -= 1 }
+            write(.answer, reply.encoded()) { [self] in openRequests -= 1 }
         }
     }
 
@@ -352,9 +352,9 @@ final class AcceptedConnection: ChannelInboundHandler {
         let handler = hub.handler
         let loop = hub.loop
         let bound = NIOLoopBound(then, eventLoop: loop)
-        let patience = Duration.milliseconds(min(milliseconds, Self.longestMilliseconds))
+        let timeout = Duration.milliseconds(min(milliseconds, Self.longestMilliseconds))
         hub.run {
-            let answer = await firstOf(within: patience) {
+            let answer = await firstOf(within: timeout) {
                 await handler.request(octets, from: caller)
             }
             loop.execute { bound.value(answer) }

@@ -20,7 +20,7 @@ final class SnapshotIntake {
     }
 
     /// Passes on one part, or the end. Everything but the job runs on the event loop.
-    func take(_ frame: Frame) {
+    func receive(_ frame: Frame) {
         waiting += frame.content.count
         arrived.yield(frame)
         if frame.kind == .end { arrived.finish() }

@@ -46,7 +46,7 @@ final class DialledConnection: ChannelInboundHandler {
     private var deadline: Scheduled<Void>?
     private var pings: Scheduled<Void>?
     private var lastHeard = NIODeadline.now()
-    private var questions = OpenQuestions()
+    private var requests = OpenRequests()
 
     init(target: Target, hello: Hello, limits: PeerLimits, log: PeerLog, events: Events) {
         self.target = target
@@ -75,24 +75,24 @@ final class DialledConnection: ChannelInboundHandler {
 
     /// Asks a question; `promise` gets the answer, or the reason why there is none.
     func ask(
-        _ octets: [UInt8], within patience: TimeAmount, promise: EventLoopPromise<[UInt8]>
+        _ octets: [UInt8], within timeout: TimeAmount, promise: EventLoopPromise<[UInt8]>
     ) {
         guard state == .open, let context else {
             return promise.fail(PeerError.unreachable(peer: target.address, reason: "closed"))
         }
-        guard questions.count < limits.requests else {
+        guard requests.count < limits.requests else {
             return promise.fail(PeerError.overloaded(peer: target.address))
         }
-        let number = questions.add(promise)
+        let number = requests.add(promise)
         let address = target.address
-        let clock = context.eventLoop.assumeIsolated().scheduleTask(in: patience) { [self] in
-            questions.take(number)?.fail(PeerError.deadline(peer: address))
+        let clock = context.eventLoop.assumeIsolated().scheduleTask(in: timeout) { [self] in
+            requests.remove(number)?.fail(PeerError.deadline(peer: address))
         }
         promise.futureResult.assumeIsolated().whenComplete { _ in clock.cancel() }
-        let milliseconds = UInt32(clamping: patience.nanoseconds / 1_000_000)
-        let question = Exchange(number: number, word: milliseconds, octets: octets)
+        let milliseconds = UInt32(clamping: timeout.nanoseconds / 1_000_000)
+        let request = Exchange(number: number, word: milliseconds, octets: octets)
         var frame = context.channel.allocator.buffer(capacity: octets.count + 16)
-        frame.writeFrame(.request, question.encoded())
+        frame.writeFrame(.request, request.encoded())
         write(frame)
     }
 
@@ -141,10 +141,10 @@ final class DialledConnection: ChannelInboundHandler {
     }
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-        unwrapInboundIn(data).withUnsafeReadableBytes { reader.take($0) }
+        unwrapInboundIn(data).withUnsafeReadableBytes { reader.append($0) }
         lastHeard = .now()
         do throws(FrameError) {
-            while state != .closed, let frame = try reader.next() { take(frame) }
+            while state != .closed, let frame = try reader.next() { handle(frame) }
         } catch {
             refuse(.frame, "\(error)")
         }
@@ -180,7 +180,7 @@ final class DialledConnection: ChannelInboundHandler {
         context.writeAndFlush(wrapOutboundOut(frame), promise: nil)
     }
 
-    private func take(_ frame: Frame) {
+    private func handle(_ frame: Frame) {
         switch (state, frame.kind) {
         case (.greeting, .welcome):
             open(Hello(frame.content))
@@ -232,7 +232,7 @@ final class DialledConnection: ChannelInboundHandler {
             return refuse(.frame, "an answer cannot be read")
         }
         // An answer after the time-out is ignored.
-        guard let promise = questions.take(answer.number) else { return }
+        guard let promise = requests.remove(answer.number) else { return }
         if answer.word == 0 {
             promise.succeed(answer.octets)
         } else {
@@ -270,16 +270,16 @@ final class DialledConnection: ChannelInboundHandler {
         state = .closed
         deadline?.cancel()
         pings?.cancel()
-        let told = events
+        let reported = events
         events = Events()
-        for promise in questions.takeAll() { promise.fail(error) }
+        for promise in requests.removeAll() { promise.fail(error) }
         context?.close(promise: nil)
-        told.closed(self, error)
+        reported.closed(self, error)
     }
 }
 
 /// Questions that wait for their answers.
-struct OpenQuestions {
+struct OpenRequests {
     private var promises: [UInt32: EventLoopPromise<[UInt8]>] = [:]
     private var last: UInt32 = 0
 
@@ -291,11 +291,11 @@ struct OpenQuestions {
         return last
     }
 
-    mutating func take(_ number: UInt32) -> EventLoopPromise<[UInt8]>? {
+    mutating func remove(_ number: UInt32) -> EventLoopPromise<[UInt8]>? {
         promises.removeValue(forKey: number)
     }
 
-    mutating func takeAll() -> [EventLoopPromise<[UInt8]>] {
+    mutating func removeAll() -> [EventLoopPromise<[UInt8]>] {
         defer { promises = [:] }
         return Array(promises.values)
     }

@@ -25,7 +25,7 @@ final class SharedQueue: Sendable {
     }
 
     /// Takes the next messages. Once there are none, `append` has to wake the event loop again.
-    func takeBatch() -> [[UInt8]] {
+    func dequeueBatch() -> [[UInt8]] {
         queue.withLock { queue in
             var batch: [[UInt8]] = []
             var octets = 0
@@ -118,7 +118,7 @@ final class PeerLink {
     func pump() {
         guard let current else { return }
         while current.isWritable {
-            let batch = queue.takeBatch()
+            let batch = queue.dequeueBatch()
             guard !batch.isEmpty else { return }
             var frames = ByteBufferAllocator().buffer(
                 capacity: batch.reduce(0) { $0 + $1.count + FrameHeader.octetCount })
@@ -130,11 +130,11 @@ final class PeerLink {
     }
 
     /// Asks the peer a question over the same connection.
-    func ask(_ octets: [UInt8], within patience: TimeAmount, promise: EventLoopPromise<[UInt8]>) {
+    func ask(_ octets: [UInt8], within timeout: TimeAmount, promise: EventLoopPromise<[UInt8]>) {
         guard let current else {
             return promise.fail(PeerError.unreachable(peer: name, reason: "not connected"))
         }
-        current.ask(octets, within: patience, promise: promise)
+        current.ask(octets, within: timeout, promise: promise)
     }
 
     private var name: String { peer.identity }

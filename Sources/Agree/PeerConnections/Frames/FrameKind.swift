@@ -114,7 +114,7 @@ struct FrameReader {
     var pendingOctets: Int { pending.count - position }
 
     /// Adds received octets. Call `next` until it returns `nil` before calling this again.
-    mutating func take(_ octets: UnsafeRawBufferPointer) {
+    mutating func append(_ octets: UnsafeRawBufferPointer) {
         if position == pending.count {
             pending.removeAll(keepingCapacity: pending.capacity <= Self.keptOctets)
         } else if position > 0 {

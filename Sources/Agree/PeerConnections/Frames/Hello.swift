@@ -9,7 +9,7 @@ struct Hello: Hashable {
         case messages = 1
         case snapshot = 2
         /// One question, which a node that is no member may ask too.
-        case question = 3
+        case request = 3
     }
 
     /// The versions of this protocol that this program supports.

@@ -6,18 +6,18 @@ package import OpenSSL
 /// Asks a cluster to let this host join, with nothing but a token.
 package enum PeerJoin {
     /// Tries the addresses in turn until one answers. The server's certificate must come from the
-    /// authority with this fingerprint. `question` gets the connection's channel binding and
+    /// authority with this fingerprint. `request` gets the connection's channel binding and
     /// returns the question, of at most 16 KiB. The answer has at most 64 KiB.
     package static func ask(
-        addresses: [String], authority: CertificateFingerprint, within patience: Duration,
-        question: @escaping @Sendable (_ channelBinding: [UInt8]) -> [UInt8]
+        addresses: [String], ca: CertificateFingerprint, within timeout: Duration,
+        request: @escaping @Sendable (_ channelBinding: [UInt8]) -> [UInt8]
     ) async throws(PeerError) -> [UInt8] {
         let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
         var last = PeerError.unreachable(peer: "the cluster", reason: "the token has no address")
         for address in addresses {
             do throws(PeerError) {
                 let answer = try await ask(
-                    address, authority, patience, on: group.next(), question: question)
+                    address, ca, timeout, on: group.next(), request: request)
                 try? await group.shutdownGracefully()
                 return answer
             } catch {
@@ -29,8 +29,8 @@ package enum PeerJoin {
     }
 
     private static func ask(
-        _ text: String, _ authority: CertificateFingerprint, _ patience: Duration,
-        on loop: any EventLoop, question: @escaping @Sendable ([UInt8]) -> [UInt8]
+        _ text: String, _ ca: CertificateFingerprint, _ timeout: Duration,
+        on loop: any EventLoop, request: @escaping @Sendable ([UInt8]) -> [UInt8]
     ) async throws(PeerError) -> [UInt8] {
         guard let address = MemberAddress(text) else {
             throw .unreachable(peer: text, reason: "it is not an address")
@@ -38,7 +38,7 @@ package enum PeerJoin {
         let tls: TLSContext
         do {
             tls = try TLSContext(
-                role: .client, chain: [], key: nil, trust: .pinnedAuthority(authority),
+                role: .client, chain: [], key: nil, trust: .pinnedCA(ca),
                 protocols: [TLSProtocol(PeerProtocol.join)])
         } catch {
             throw .unusableCredentials(reason: "\(error)")
@@ -51,7 +51,7 @@ package enum PeerJoin {
                 do {
                     try channel.pipeline.syncOperations.addHandlers(
                         TLSHandler(tls, handshakeTimeout: limits.handshakeTimeout.amount),
-                        JoinConnection(peer: text, promise: promise, question: question))
+                        JoinConnection(peer: text, promise: promise, request: request))
                     return channel.eventLoop.makeSucceededVoidFuture()
                 } catch {
                     return channel.eventLoop.makeFailedFuture(error)
@@ -61,7 +61,7 @@ package enum PeerJoin {
         opening.whenFailure {
             promise.fail(PeerError.unreachable(peer: text, reason: "\($0)"))
         }
-        let clock = loop.scheduleTask(in: patience.amount) {
+        let clock = loop.scheduleTask(in: timeout.amount) {
             promise.fail(PeerError.deadline(peer: text))
         }
         opening.whenSuccess { channel in
@@ -85,17 +85,17 @@ private final class JoinConnection: ChannelInboundHandler {
 
     private let peer: String
     private let promise: EventLoopPromise<[UInt8]>
-    private let question: @Sendable ([UInt8]) -> [UInt8]
+    private let request: @Sendable ([UInt8]) -> [UInt8]
     private var reader = FrameReader()
     private var hasAsked = false
 
     init(
         peer: String, promise: EventLoopPromise<[UInt8]>,
-        question: @escaping @Sendable ([UInt8]) -> [UInt8]
+        request: @escaping @Sendable ([UInt8]) -> [UInt8]
     ) {
         self.peer = peer
         self.promise = promise
-        self.question = question
+        self.request = request
         reader.maximumOctets = FrameKind.joinAnswer.maximumOctets
     }
 
@@ -108,7 +108,7 @@ private final class JoinConnection: ChannelInboundHandler {
             return promise.fail(
                 PeerError.refused(peer: peer, reason: "it does not accept join requests"))
         }
-        let octets = question(tls.channelBinding)
+        let octets = request(tls.channelBinding)
         guard octets.count <= FrameKind.join.maximumOctets else {
             return promise.fail(PeerError.tooLarge(octets: octets.count))
         }
@@ -118,7 +118,7 @@ private final class JoinConnection: ChannelInboundHandler {
     }
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-        unwrapInboundIn(data).withUnsafeReadableBytes { reader.take($0) }
+        unwrapInboundIn(data).withUnsafeReadableBytes { reader.append($0) }
         do throws(FrameError) {
             guard let frame = try reader.next() else { return }
             switch frame.kind {

@@ -50,7 +50,7 @@ extension ReplicatedState {
     private func duplicate(of mac: MACAddress, among ids: Set<GuestID>) -> DuplicateAddress? {
         let living = ids.compactMap { guests[$0] }.filter { $0.goneAtSeconds == nil }
         let holders = living.map(\.guest).filter { !$0.isTemplate }.flatMap { guest in
-            guest.interfaces.filter { $0.mac == mac && !$0.isOtherCard }.map {
+            guest.interfaces.filter { $0.mac == mac && !$0.isOtherNIC }.map {
                 DuplicateHolder(
                     guest: guest.id, interface: $0.key, isRunning: guest.runState == .running)
             }

@@ -56,7 +56,7 @@ struct GuestAddresses: Sendable {
 
     private mutating func count(_ guest: Guest, by change: Int) {
         // Other cards may be inner networks, which are nobody else's.
-        for interface in guest.interfaces where !interface.isOtherCard {
+        for interface in guest.interfaces where !interface.isOtherNIC {
             for gateway in interface.gateways {
                 gateways.add(change, to: ScopedAddress(gateway, in: interface.routingDomain))
             }

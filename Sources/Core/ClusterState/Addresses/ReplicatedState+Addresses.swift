@@ -15,7 +15,7 @@ extension ReplicatedState {
 
     /// The hardware addresses that an address is claimed or reserved for, sorted. An offer is made
     /// before it is known which interface gets the address, and does not count.
-    func hardwareAddresses(keeping address: ScopedAddress) -> [MACAddress] {
+    func macAddresses(keeping address: ScopedAddress) -> [MACAddress] {
         guard let claim = claimTable.claim(on: address) else { return [] }
         let reserved = reservationTable.reservations(of: address).filter { $0.key.mac != nil }
         let keys = reserved.map(\.key) + (claim.isOffer ? [] : [claim.key])
@@ -67,12 +67,12 @@ extension ReplicatedState {
             if let claim, following(claim) != claim { claimTable.put(following(claim)) }
             if let claim { endIfTakenFromMissingGuest(claim) }
             settleEndedClaim(on: address)
-            let kept = hardwareAddresses(keeping: address)
+            let kept = macAddresses(keeping: address)
             let isKeptAnew = kept != zones.keptPointers[address] ?? []
             zones.keepPointer(of: address, for: kept)
             let users = guestAddresses[address]
             let mayPass = users.count > 1 || isKeptAnew || guestAddresses.left.contains(address)
-            if mayPass, users.count <= Self.rivalLimit { oweToIPAM(users) }
+            if mayPass, users.count <= Self.rivalLimit { markPendingForIPAM(users) }
         }
     }
 
@@ -93,7 +93,7 @@ extension ReplicatedState {
         guard rules.sharesAddressTable else { return }
         for claim in claimTable.claims.values {
             let address = claim.scopedAddress
-            zones.keepPointer(of: address, for: hardwareAddresses(keeping: address))
+            zones.keepPointer(of: address, for: macAddresses(keeping: address))
         }
     }
 

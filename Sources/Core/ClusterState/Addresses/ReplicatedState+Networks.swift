@@ -186,7 +186,7 @@ extension HostLink {
         switch kind {
         case .bridge: KnownNetwork.Port(bridge: name, vlan: nil)
         case .vlan(let id): below.map { KnownNetwork.Port(bridge: $0, vlan: id) }
-        case .card, .bond, .vxlan, .other: nil
+        case .nic, .bond, .vxlan, .other: nil
         }
     }
 }

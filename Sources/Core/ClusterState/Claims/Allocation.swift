@@ -118,7 +118,7 @@ extension ReplicatedState {
 // MARK: - Commands
 
 extension ReplicatedState {
-    mutating func take(_ step: AllocationStep) -> Outcome {
+    mutating func apply(_ step: AllocationStep) -> Outcome {
         guard rules.allocatesOutside else { return .refused(Refusal(.levelUnsupported, "level 1")) }
         switch step {
         case .begin(let allocation): return begin(allocation)
@@ -129,7 +129,7 @@ extension ReplicatedState {
             else { return .refused(Refusal(.allocationLost)) }
             allocation.made = made
             allocationTable.put(allocation)
-            return take(request)
+            return apply(request)
         case .end(let numbers):
             for number in numbers {
                 guard var allocation = allocationTable[number], !isClaimed(allocation) else {

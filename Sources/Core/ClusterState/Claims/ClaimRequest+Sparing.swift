@@ -60,7 +60,7 @@ extension ClaimRequest {
     }
 
     /// Any address of the network will do, the lowest first.
-    package var takesNext: Bool {
+    package var wantsNextFree: Bool {
         guard case .sequential = strategy else { return false }
         guard let range else { return true }
         return range.numbers.lowerBound <= pool.subnet.hostNumbers.lowerBound

@@ -35,7 +35,7 @@ extension ReplicatedState {
 extension ReplicatedState {
     /// Gives a key an address, or refuses. A key that holds an address keeps it; it gets another
     /// one only if the first was never confirmed and does not fit the request.
-    mutating func take(_ request: ClaimRequest) -> Outcome {
+    mutating func apply(_ request: ClaimRequest) -> Outcome {
         if let refusal = objection(to: request) { return .refused(refusal) }
         let held = claim(of: request.key, in: request.pool)
         if let refusal = held == nil ? objection(toAnother: request) : nil {
@@ -86,8 +86,8 @@ extension ReplicatedState {
         var kept = held
         kept.pool = request.pool
         kept.guest = request.guest(after: held.guest)
-        if let stranger = addressTable.stranger(at: kept) {
-            return .refused(Refusal(.inUse, "\(stranger)"))
+        if let foreignHolder = addressTable.foreignHolder(at: kept) {
+            return .refused(Refusal(.inUse, "\(foreignHolder)"))
         }
         kept.isOffer = held.isOffer && request.isOffer
         if let expiry = held.expiresAtSeconds {
@@ -130,7 +130,7 @@ extension ReplicatedState {
     }
 
     /// Confirms or releases what a key holds.
-    mutating func take(_ settlement: ClaimSettlement) -> Outcome {
+    mutating func apply(_ settlement: ClaimSettlement) -> Outcome {
         guard var claim = claim(of: settlement.key, in: settlement.pool) else {
             return .refused(Refusal(.noClaim, "\(settlement.key)"))
         }

@@ -41,8 +41,9 @@ extension ReplicatedState {
     /// that follows that one ends.
     mutating func endIfTakenFromMissingGuest(_ claim: Claim) {
         let missing = guestAddresses.missing[claim.scopedAddress]
-        guard claim.followsGuest, !missing.isEmpty, let stranger = addressTable.stranger(at: claim),
-            guests[stranger]?.guest.runState == .running
+        guard claim.followsGuest, !missing.isEmpty,
+            let foreignHolder = addressTable.foreignHolder(at: claim),
+            guests[foreignHolder]?.guest.runState == .running
         else { return }
         claimTable.remove(claim.slot)
         remember(ended: [claim])

@@ -55,7 +55,7 @@ extension ReplicatedState {
         let running = guests(using: address).compactMap { guests[$0] }
             .filter { $0.guest.runState == .running }
         guard let entry = running.first else {
-            let macs = hardwareAddresses(keeping: address)
+            let macs = macAddresses(keeping: address)
             return macs.count == 1 ? macs.first.map(SoleUser.claim) : nil
         }
         guard running.count == 1, entry.past.moved[published(address)] == nil else { return nil }
@@ -105,10 +105,11 @@ extension ReplicatedState {
 
     mutating func record(_ report: DeviceReport) {
         guard rules.keepsDevices else { return }
-        let strangers = report.devices.filter { guestsByMAC[$0.mac] == nil }
+        let foreignDevices = report.devices.filter { guestsByMAC[$0.mac] == nil }
         devices.record(
             DeviceReport(
-                strangers, in: report.pool, wasAsked: report.wasAsked, scanned: report.scanned),
+                foreignDevices, in: report.pool, wasAsked: report.wasAsked,
+                scanned: report.scanned),
             atSeconds: clockSeconds)
     }
 

@@ -19,16 +19,17 @@ extension EditPlan {
         var changed = entry
         changed.set(entry.reported, edit.new)
         for address in changed.assignedAddresses.subtracting(entry.assignedAddresses).sorted() {
-            try take(address, for: entry.guest, replaces: edit.replaces)
+            try assign(address, for: entry.guest, replaces: edit.replaces)
         }
         let before = Set(state.assignedNames(of: entry).map(\.name))
         for (name, text) in state.assignedNames(of: changed) where !before.contains(name) {
             try check(name, isAlias: text != edit.new.name)
-            try take(name, for: edit.guest, isAlias: text != edit.new.name, replaces: edit.replaces)
+            try assign(
+                name, for: edit.guest, isAlias: text != edit.new.name, replaces: edit.replaces)
         }
     }
 
-    private mutating func take(
+    private mutating func assign(
         _ address: ScopedAddress, for guest: Guest, replaces: Bool
     ) throws(Refusal) {
         let table = state.addressTable
@@ -64,7 +65,7 @@ extension EditPlan {
         }
     }
 
-    private mutating func take(
+    private mutating func assign(
         _ name: DomainName, for id: GuestID, isAlias: Bool, replaces: Bool
     ) throws(Refusal) {
         let sets = state.zones.staticSets(at: name).filter { set in

@@ -6,7 +6,7 @@ extension ReplicatedState {
     mutating func apply(
         _ edit: Edit, of command: Command, by node: NodeID?
     ) -> (outcome: Outcome, changes: [ZoneChange]) {
-        guard rules.takesEdits else {
+        guard rules.acceptsEdits else {
             return (.refused(Refusal(.levelUnsupported, "a member")), [])
         }
         lastSteps = []
@@ -47,9 +47,9 @@ extension ReplicatedState {
                 entry.isHostNameTaken = false
                 derive(entry, atSeconds: clockSeconds)
                 zones.followOperator()
-                oweToIPAM([id])
+                markPendingForIPAM([id])
             case .hiding(let id, _, let comment):
-                _ = take(GuestHiding(id, isHidden: comment != nil, comment: comment ?? ""))
+                _ = apply(GuestHiding(id, isHidden: comment != nil, comment: comment ?? ""))
             case .network, .zone: preconditionFailure("\(step.subject) has a command of its own")
             }
         }
@@ -68,8 +68,8 @@ extension ReplicatedState {
             }
         }
         for name in providers.keys {
-            for key in keys where providers[name]?.owed[key] == index {
-                providers[name]?.owe(key, since: index, isSighting: true)
+            for key in keys where providers[name]?.pending[key] == index {
+                providers[name]?.markPending(key, since: index, isSighting: true)
             }
         }
     }

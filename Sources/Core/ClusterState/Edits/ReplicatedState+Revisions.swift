@@ -9,7 +9,7 @@ extension ReplicatedState {
 
     /// The steps that another command of the operator's is about to make.
     func steps(of body: Command.Body) -> [EditStep] {
-        guard rules.takesEdits else { return [] }
+        guard rules.acceptsEdits else { return [] }
         switch body {
         case .editRecords(let edit) where edit.isImport: return edit.zone.map { [.zone($0)] } ?? []
         case .editRecords(let edit):
@@ -77,7 +77,7 @@ extension ReplicatedState {
         let result: (outcome: Outcome, changes: [ZoneChange]) =
             switch steps.first {
             case .network(let change)?: apply(change, isApproved: true)
-            case .zone(let apex)?: take(ZoneReversal(apex), by: node)
+            case .zone(let apex)?: apply(ZoneReversal(apex), by: node)
             default: (.done, carryOut(steps, by: node))
             }
         guard result.outcome.refusal == nil else { return result }

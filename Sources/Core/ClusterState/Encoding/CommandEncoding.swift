@@ -71,7 +71,7 @@ extension Command.Body {
             self = .reportGone(report.guests.map { GuestID($0, cluster: cluster) })
         case .recordWrites(let message): self = .recordWrites(try WriteReport(message))
         case .owe(let message):
-            self = .owe(
+            self = .markPending(
                 provider: message.provider, keys: try FieldReading.keys(message.keys, "owe.keys"))
         case .approve(let message):
             self = .approve(provider: message.provider, zone: message.zone)
@@ -114,7 +114,7 @@ extension Command.Body {
         later message: MessageCommand.OneOf_Body, cluster: ClusterID?
     ) throws(ClusterStateError) {
         switch message {
-        case .oweGuests(let message): self = .owing(message, in: try Self.founded(cluster))
+        case .oweGuests(let message): self = .markingPending(message, in: try Self.founded(cluster))
         case .recordGuests(let message):
             self = .recordGuests(GuestWriteReport(message, cluster: try Self.founded(cluster)))
         case .reportLinks(let message): self = .reportLinks(try HostLinks(message))
@@ -139,8 +139,9 @@ extension Command.Body {
         }
     }
 
-    private static func owing(_ message: MessageOweGuests, in cluster: ClusterID) -> Self {
-        .oweGuests(server: message.server, message.guests.map { GuestID($0, cluster: cluster) })
+    private static func markingPending(_ message: MessageOweGuests, in cluster: ClusterID) -> Self {
+        .markGuestsPending(
+            server: message.server, message.guests.map { GuestID($0, cluster: cluster) })
     }
 
     private static func founded(_ cluster: ClusterID?) throws(ClusterStateError) -> ClusterID {
@@ -172,7 +173,7 @@ extension Command.Body {
             report.guests = ids.map(\.message)
             return .reportGone(report)
         case .recordWrites(let report): return .recordWrites(report.message)
-        case .owe(let provider, let keys):
+        case .markPending(let provider, let keys):
             var message = MessageOwe()
             message.provider = provider
             message.keys = keys.map(\.message)
@@ -211,7 +212,7 @@ extension Command.Body {
         case .unsignZone(let apex, let base): return .unsignZone(Self.unsigning(apex, base))
         case .keepSecret(let offer): return .keepSecret(offer.keepMessage)
         case .shareSecret(let offer): return .shareSecret(offer.shareMessage)
-        case .oweGuests, .recordGuests, .reportLinks, .hideGuest, .restoreState, .keepMarks,
+        case .markGuestsPending, .recordGuests, .reportLinks, .hideGuest, .restoreState, .keepMarks,
             .reportDevices, .forgetProvider, .allocate, .stageBackup, .restoreBackup,
             .turnClockBack, .changeNetwork, .edit, .keyed:
             return laterMessage
@@ -222,7 +223,8 @@ extension Command.Body {
     /// The messages of the other commands from level 2 on.
     private var laterMessage: MessageCommand.OneOf_Body {
         switch self {
-        case .oweGuests(let server, let ids): return .oweGuests(Self.owing(ids, to: server))
+        case .markGuestsPending(let server, let ids):
+            return .oweGuests(Self.markingPending(ids, to: server))
         case .recordGuests(let report): return .recordGuests(report.message)
         case .reportLinks(let links): return .reportLinks(links.message)
         case .reportDevices(let report): return .reportDevices(report.message)
@@ -250,7 +252,7 @@ extension Command.Body {
         return message
     }
 
-    private static func owing(_ ids: [GuestID], to server: String) -> MessageOweGuests {
+    private static func markingPending(_ ids: [GuestID], to server: String) -> MessageOweGuests {
         var message = MessageOweGuests()
         message.server = server
         message.guests = ids.map(\.message)

@@ -21,19 +21,19 @@ extension GuestWriteReport {
 
 extension GuestLedger {
     /// How many owed guests are in one record of a snapshot.
-    private static let owedBatch = 1_000
+    private static let pendingBatch = 1_000
 
     /// The ledger of one server, in several records if much is owed.
     fileprivate func records(for name: String, isFormer: Bool) -> [MessageSnapshotRecord] {
-        let owed = owed.sorted { $0.key < $1.key }
-        return stride(from: 0, to: max(1, owed.count), by: Self.owedBatch).map { start in
+        let pending = pending.sorted { $0.key < $1.key }
+        return stride(from: 0, to: max(1, pending.count), by: Self.pendingBatch).map { start in
             var message = MessageGuestLedger()
             message.name = name
             message.address = address
             message.isFormer = isFormer
             if let seconds = zone.approvedAtSeconds { message.approvedAtSeconds = seconds }
             message.recent = zone.recent.messages
-            message.owed = owed.dropFirst(start).prefix(Self.owedBatch).map { id, index in
+            message.owed = pending.dropFirst(start).prefix(Self.pendingBatch).map { id, index in
                 var message = MessageGuestLedger.Owed()
                 message.guest = id.message
                 message.index = index
@@ -65,8 +65,8 @@ extension ReplicatedState {
         ledger.zone.approvedAtSeconds =
             message.hasApprovedAtSeconds ? message.approvedAtSeconds : nil
         ledger.zone.recent = Brake.Window(message.recent)
-        for owed in message.owed {
-            ledger.owe(GuestID(owed.guest, cluster: cluster), since: owed.index)
+        for pending in message.owed {
+            ledger.markPending(GuestID(pending.guest, cluster: cluster), since: pending.index)
         }
         if message.isFormer {
             formerGuestLedgers[message.name] = ledger

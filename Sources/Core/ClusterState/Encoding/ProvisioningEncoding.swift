@@ -11,7 +11,7 @@ extension Command.Body {
         switch message {
         case .provisionRecord(let message): .provisionRecord(try RecordProvision(message))
         case .reserveAddress(let message):
-            .reserveAddress(try Reservation(message.reservation), takesOffer: message.takesOffer)
+            .reserveAddress(try Reservation(message.reservation), acceptsOffer: message.takesOffer)
         case .freeAddress(let message): .freeAddress(try ReservationEnd(message))
         default: throw .unknownCommand
         }
@@ -20,9 +20,9 @@ extension Command.Body {
     /// The message of such a command.
     var provisioningMessage: MessageCommand.OneOf_Body {
         switch self {
-        case .provisionRecord(let wish): .provisionRecord(wish.message)
-        case .reserveAddress(let reservation, let takesOffer):
-            .reserveAddress(reservation.order(takesOffer: takesOffer))
+        case .provisionRecord(let provision): .provisionRecord(provision.message)
+        case .reserveAddress(let reservation, let acceptsOffer):
+            .reserveAddress(reservation.order(acceptsOffer: acceptsOffer))
         case .freeAddress(let end): .freeAddress(end.message)
         default: preconditionFailure("\(self) is about no host that is provisioned")
         }
@@ -78,10 +78,10 @@ extension Reservation {
         return message
     }
 
-    func order(takesOffer: Bool) -> MessageReserveAddress {
+    func order(acceptsOffer: Bool) -> MessageReserveAddress {
         var message = MessageReserveAddress()
         message.reservation = self.message
-        message.takesOffer = takesOffer
+        message.takesOffer = acceptsOffer
         return message
     }
 }

@@ -59,7 +59,7 @@ extension ProviderLedger {
     func message(of key: RecordSetKey) -> MessageProviderLedger.Owed {
         var message = MessageProviderLedger.Owed()
         message.key = key.message
-        message.index = owed[key] ?? 0
+        message.index = pending[key] ?? 0
         message.isSighting = sightings.contains(key)
         return message
     }

@@ -59,7 +59,7 @@ extension HostLink {
     fileprivate init(_ message: MessageHostLinks.Link) throws(ClusterStateError) {
         let kind: Kind
         switch message.kind {
-        case .card: kind = .card
+        case .card: kind = .nic
         case .bridge: kind = .bridge(hasVLANs: false)
         case .vlanBridge: kind = .bridge(hasVLANs: true)
         case .bond: kind = .bond
@@ -84,7 +84,7 @@ extension HostLink {
         var message = MessageHostLinks.Link()
         message.name = name
         switch kind {
-        case .card: message.kind = .card
+        case .nic: message.kind = .card
         case .bridge(let hasVLANs): message.kind = hasVLANs ? .vlanBridge : .bridge
         case .bond: message.kind = .bond
         case .vlan(let id):

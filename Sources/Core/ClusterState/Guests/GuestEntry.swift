@@ -142,7 +142,7 @@ package struct GuestEntry: Hashable, Sendable {
         order: UInt64
     ) -> [StampedClaim] {
         derivedAtSeconds = nowSeconds
-        if rules.tellsSharedAddresses { reviewMoves(under: policy, atSeconds: nowSeconds) }
+        if rules.detectsFloatingAddresses { reviewMoves(under: policy, atSeconds: nowSeconds) }
         past.expire(for: guest, atSeconds: nowSeconds)
         let new = Stamp(order: order, seconds: nowSeconds)
         addressStamps = stamps(

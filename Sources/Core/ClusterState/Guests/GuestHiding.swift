@@ -18,7 +18,7 @@ package struct GuestHiding: Hashable, Sendable {
 
 extension ReplicatedState {
     /// Hides a guest or shows it again. The brake lets it through: a person asked for it.
-    mutating func take(_ hiding: GuestHiding) -> Outcome {
+    mutating func apply(_ hiding: GuestHiding) -> Outcome {
         guard var entry = guests[hiding.guest] else {
             return .refused(Refusal(.unknownGuest, "\(hiding.guest.vmid)"))
         }
@@ -29,7 +29,7 @@ extension ReplicatedState {
                 sinceSeconds: entry.hiding?.sinceSeconds ?? clockSeconds) : nil
         derive(entry, atSeconds: clockSeconds)
         zones.followOperator()
-        oweToIPAM([hiding.guest])
+        markPendingForIPAM([hiding.guest])
         return .done
     }
 }

@@ -5,22 +5,22 @@ import Zones
 
 extension ReplicatedState {
     /// Stores reports, except those about guests that the proposer may not report.
-    mutating func take(_ reports: [GuestReport], _ command: Command, by node: NodeID?) -> Outcome {
-        let mayTell = speaker(node, covering: command.coveredNodes)
+    mutating func apply(_ reports: [GuestReport], _ command: Command, by node: NodeID?) -> Outcome {
+        let mayReport = speaker(node, covering: command.coveredNodes)
         var dropped: UInt32 = 0
         for report in reports {
-            if mayTell(report.guest.node) { take(report) } else { dropped += 1 }
+            if mayReport(report.guest.node) { store(report) } else { dropped += 1 }
         }
         return dropped == 0 ? .done : .dropped(reports: dropped)
     }
 
     /// Records that guests were destroyed, except those that the proposer may not report.
-    mutating func take(gone ids: [GuestID], _ command: Command, by node: NodeID?) -> Outcome {
-        let mayTell = speaker(node, covering: command.coveredNodes)
+    mutating func apply(gone ids: [GuestID], _ command: Command, by node: NodeID?) -> Outcome {
+        let mayReport = speaker(node, covering: command.coveredNodes)
         var dropped: UInt32 = 0
         for id in ids {
             guard let entry = guests[id], entry.goneAtSeconds == nil else { continue }
-            guard mayTell(entry.guest.node) else {
+            guard mayReport(entry.guest.node) else {
                 dropped += 1
                 continue
             }
@@ -49,7 +49,7 @@ extension ReplicatedState {
     }
 
     /// Stores one report.
-    mutating func take(_ report: GuestReport) {
+    mutating func store(_ report: GuestReport) {
         let id = report.guest.id
         // A VMID has one guest at a time: another guest with it proves that the former one was
         // destroyed.
@@ -158,7 +158,7 @@ extension ReplicatedState {
         if former?.guest != entry?.guest || former?.goneAtSeconds != entry?.goneAtSeconds
             || former?.past.missing != entry?.past.missing
         {
-            oweToIPAM([id])
+            markPendingForIPAM([id])
         }
         guestAddresses.replace(former, with: entry, as: id)
         guard former?.guest.interfaces != entry?.guest.interfaces else { return }

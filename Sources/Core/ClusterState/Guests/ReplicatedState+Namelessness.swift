@@ -107,13 +107,13 @@ extension Withholding {
             .taken
         case .noName, .illegalName, .tooLong, .outsideZones: .name
         case .noAddress, .inTransition, .selfAssigned, .notAttached, .notInUse, .notReported,
-            .maturing, .otherCardUnmapped, .givenUp, .heardInVain, .overridden:
+            .maturing, .otherNICUnmapped, .givenUp, .heardInVain, .overridden:
             .address
         case .notTrusted, .delegated, .staticZone, .privateInPublicZone, .braked, .virtualRouter,
             .hostRoute, .movesAbout:
             .other
         case .notRoutable, .tunnel, .onePerPrefix, .noMapping, .tooManyAddresses,
-            .reverseNameKept, .aliasWithoutTarget, .badSettings, .otherCardBesideOwn, .rewritten:
+            .reverseNameKept, .aliasWithoutTarget, .badSettings, .otherNICBesideOwn, .rewritten:
             .incidental
         }
     }

@@ -42,12 +42,12 @@ extension GuestEntry {
     fileprivate func rank(of verdict: AddressVerdict, isNamed: Bool) -> [UInt64] {
         let interface = guest.interfaces.first { $0.key == verdict.interface }
         let address = verdict.found.address.address
-        let wishes = [
+        let requests = [
             isNamed, guest.settings.primaryMAC.map { $0 == interface?.mac } ?? true,
             address.bitWidth == 32, interface?.isLinkDown != true,
             interface?.gateways.contains { $0.bitWidth == address.bitWidth } ?? false,
         ]
-        return wishes.map { $0 ? 0 : 1 } + [
+        return requests.map { $0 ? 0 : 1 } + [
             UInt64(verdict.interface.dropFirst("net".count)) ?? .max,
             interface?.isConfigured(address) ?? false ? 0 : 1,
             addressStamps[verdict.address]?.order ?? .max,

@@ -10,7 +10,7 @@ extension ReplicatedState {
     /// Records the shared addresses that a guest has just got. Called before its claims are
     /// derived.
     func noteSharedArrivals(at entry: inout GuestEntry) {
-        guard rules.tellsSharedAddresses, entry.guest.runState == .running else { return }
+        guard rules.detectsFloatingAddresses, entry.guest.runState == .running else { return }
         let seen = entry.seenAddresses(under: settings.naming)
         for (address, network) in seen.sorted(by: { $0.key < $1.key })
         where entry.addressStamps[address] == nil {
@@ -28,7 +28,7 @@ extension ReplicatedState {
     /// The same for addresses that were seen on their new guest first, and only later to be gone
     /// from this one.
     mutating func noteSharedDepartures(from id: GuestID) {
-        guard rules.tellsSharedAddresses, let lost = guests[id]?.past.addresses else { return }
+        guard rules.detectsFloatingAddresses, let lost = guests[id]?.past.addresses else { return }
         for (address, held) in lost.sorted(by: { $0.key < $1.key }) {
             for other in zones.guests(having: address) where other != id {
                 guard var entry = guests[other], entry.guest.runState == .running,

@@ -15,7 +15,7 @@ extension ReplicatedState {
 
     /// Replicas in the log's configuration that belong to no member, since another member has the
     /// new node's name. They have to be removed from it.
-    package var strangers: [UInt64] {
+    package var foreignReplicas: [UInt64] {
         let known = Set(members.values.map(\.replica))
         return (voters + learners).filter { !known.contains($0) }.sorted()
     }
@@ -140,7 +140,7 @@ extension ReplicatedState {
     static let pendingJoinLifeSeconds: UInt64 = 3_600
 
     /// Stores what a member reported about itself.
-    mutating func take(_ report: MemberReport, by node: NodeID?) -> Outcome {
+    mutating func apply(_ report: MemberReport, by node: NodeID?) -> Outcome {
         guard members[report.node] != nil else {
             return .refused(Refusal(.unknownMember, "\(report.node)"))
         }
@@ -150,14 +150,14 @@ extension ReplicatedState {
         members[report.node]?.isUninstalled = report.isUninstalled
         // A member's key is accepted only from the member itself.
         if node == nil || node == report.node {
-            take(sealingKey: report.sealingKey, of: report.node)
+            store(sealingKey: report.sealingKey, of: report.node)
         }
         return .done
     }
 
     /// Decides whether a node may join. A node whose name is taken is kept in `pendingJoins`, so
     /// that people see it.
-    mutating func take(_ request: JoinRequest) -> Outcome {
+    mutating func apply(_ request: JoinRequest) -> Outcome {
         if members[request.node] != nil {
             return .refused(Refusal(.alreadyMember, "\(request.node)"))
         }

@@ -13,25 +13,26 @@ extension ReplicatedState {
 
 extension ReplicatedState {
     /// Makes a record, or removes those of its name and type that were made this way.
-    mutating func take(_ wish: RecordProvision) -> Outcome {
+    mutating func apply(_ provision: RecordProvision) -> Outcome {
         guard rules.provisionsHosts else { return .refused(Refusal(.levelUnsupported, "level 1")) }
-        guard ProvisionedRecords.types.contains(wish.key.type),
-            wish.data.map({ !$0.isEmpty && $0.count <= RecordProvision.dataLimitOctets }) ?? true,
-            wish.requester.utf8.count <= RecordProvision.requesterLimitOctets
-        else { return .refused(Refusal(.unusableRecord, "\(wish.key) cannot be made")) }
-        guard zones.holds(wish.key.owner) else {
-            return .refused(Refusal(.unknownZone, "\(wish.key.owner)"))
+        guard ProvisionedRecords.types.contains(provision.key.type),
+            provision.data.map({ !$0.isEmpty && $0.count <= RecordProvision.dataLimitOctets })
+                ?? true,
+            provision.requester.utf8.count <= RecordProvision.requesterLimitOctets
+        else { return .refused(Refusal(.unusableRecord, "\(provision.key) cannot be made")) }
+        guard zones.holds(provision.key.owner) else {
+            return .refused(Refusal(.unknownZone, "\(provision.key.owner)"))
         }
-        guard let data = wish.data else { return removeProvisioned(wish.key) }
-        if let refusal = objection(to: data, at: wish.key) { return .refused(refusal) }
-        if isShown(data, at: wish.key) { return .done }
-        let former = zones.provisioned[wish.key] ?? []
+        guard let data = provision.data else { return removeProvisioned(provision.key) }
+        if let refusal = objection(to: data, at: provision.key) { return .refused(refusal) }
+        if isShown(data, at: provision.key) { return .done }
+        let former = zones.provisioned[provision.key] ?? []
         // Only SRV sets have several records. Of another type, the former record was not published.
-        let records = wish.key.type == .srv ? former + [data] : [data]
-        provisionNotes[wish.key] = ProvisionNote(
-            requester: wish.requester, mac: mac(behind: wish.key, data),
+        let records = provision.key.type == .srv ? former + [data] : [data]
+        provisionNotes[provision.key] = ProvisionNote(
+            requester: provision.requester, mac: mac(behind: provision.key, data),
             sinceSeconds: clockSeconds)
-        zones.setProvisioned(records, at: wish.key, isWish: true)
+        zones.setProvisioned(records, at: provision.key, isRequested: true)
         return .done
     }
 
@@ -84,13 +85,13 @@ extension ReplicatedState {
             // Records that were not made this way stay.
             return zones.set(key) == nil ? .refused(Refusal(.noRecord, "\(key)")) : .done
         }
-        forgetProvisioned(key, isWish: true)
+        forgetProvisioned(key, isRequested: true)
         return .done
     }
 
-    private mutating func forgetProvisioned(_ key: RecordSetKey, isWish: Bool) {
+    private mutating func forgetProvisioned(_ key: RecordSetKey, isRequested: Bool) {
         provisionNotes[key] = nil
-        zones.setProvisioned(nil, at: key, isWish: isWish)
+        zones.setProvisioned(nil, at: key, isRequested: isRequested)
     }
 
     /// The hardware address that has a claim on the address in a record; `nil` if none has.
@@ -107,7 +108,7 @@ extension ReplicatedState {
 
 extension ReplicatedState {
     /// Notes a reservation's hardware address for the records that were made for the host before.
-    mutating func tellRecords(of reservation: Reservation) {
+    mutating func updateRecords(of reservation: Reservation) {
         guard let mac = reservation.key.mac, reservation.pool.routingDomain == .global else {
             return
         }
@@ -135,12 +136,12 @@ extension ReplicatedState {
             }
             let isSame = data.contains(address.octets) || note.mac.map(macs.contains) ?? false
             guard isSame, zones.obstacle(at: name, to: key.type) == nil else { continue }
-            forgetProvisioned(key, isWish: false)
+            forgetProvisioned(key, isRequested: false)
             for former in data.compactMap({ IPAddress(octets: $0) }) {
                 guard let owner = zones.pointerOwner(of: former) else { continue }
                 let pointer = RecordSetKey(owner: owner, type: .ptr)
                 if zones.provisioned[pointer] == [name.wire] {
-                    forgetProvisioned(pointer, isWish: false)
+                    forgetProvisioned(pointer, isRequested: false)
                 }
             }
         }

@@ -29,8 +29,8 @@ extension ReplicatedState {
     /// Reserves an address for a host. As long as it is reserved, a claim of that host holds it, so
     /// that nobody else can get it.
     ///
-    /// - `takesOffer`: a claim on the address that was not confirmed counts as the host's.
-    mutating func reserve(_ wanted: Reservation, takesOffer: Bool) -> Outcome {
+    /// - `acceptsOffer`: a claim on the address that was not confirmed counts as the host's.
+    mutating func reserve(_ wanted: Reservation, acceptsOffer: Bool) -> Outcome {
         guard rules.provisionsHosts else { return .refused(Refusal(.levelUnsupported, "level 1")) }
         let request = ClaimRequest(
             pool: wanted.pool, key: wanted.key, strategy: .exactly(wanted.address))
@@ -42,14 +42,14 @@ extension ReplicatedState {
                 ? .done : .refused(Refusal(.recordsExist, "\(wanted.key) at \(former.address)"))
         }
         if let refusal = objection(to: wanted) { return .refused(refusal) }
-        if let refusal = secure(wanted, request, takesOffer: takesOffer) {
+        if let refusal = secure(wanted, request, acceptsOffer: acceptsOffer) {
             return .refused(refusal)
         }
         var kept = wanted
         kept.sinceSeconds = clockSeconds
         reservationTable.put(kept)
         claimTable.touched.insert(kept.scopedAddress)
-        tellRecords(of: kept)
+        updateRecords(of: kept)
         return .done
     }
 
@@ -67,7 +67,7 @@ extension ReplicatedState {
 
     /// Makes sure that a confirmed claim of the host holds the address.
     private mutating func secure(
-        _ wanted: Reservation, _ request: ClaimRequest, takesOffer: Bool
+        _ wanted: Reservation, _ request: ClaimRequest, acceptsOffer: Bool
     ) -> Refusal? {
         if let own = claimTable.claims[wanted.slot], own.address != wanted.address,
             own.expiresAtSeconds == nil
@@ -79,7 +79,7 @@ extension ReplicatedState {
         if let offer {
             claimTable.remove(offer.slot)
         } else if var claim = held {
-            guard isOfHost(claim, wanted, takesOffer: takesOffer) else {
+            guard isOfHost(claim, wanted, acceptsOffer: acceptsOffer) else {
                 return Refusal(.held, claim.holder)
             }
             (claim.expiresAtSeconds, claim.followsGuest) = (nil, false)
@@ -104,17 +104,17 @@ extension ReplicatedState {
             && claim.key != wanted.key
     }
 
-    private func isOfHost(_ claim: Claim, _ wanted: Reservation, takesOffer: Bool) -> Bool {
+    private func isOfHost(_ claim: Claim, _ wanted: Reservation, acceptsOffer: Bool) -> Bool {
         if claim.key == wanted.key, claim.pool == wanted.pool { return true }
         if let mac = claim.key.mac, wanted.relatedMACs.contains(mac) { return true }
         // `objection` has checked that existing reservations are of the same host.
         let isReserved = !reservationTable.reservations(of: wanted.scopedAddress).isEmpty
         let isOffer = claim.expiresAtSeconds != nil && (claim.isOffer || !rules.sharesAddressTable)
-        return isReserved || takesOffer && isOffer
+        return isReserved || acceptsOffer && isOffer
     }
 
     /// Ends reservations; with the last one of an address, its claim.
-    mutating func take(_ end: ReservationEnd) -> Outcome {
+    mutating func apply(_ end: ReservationEnd) -> Outcome {
         let ended: [Reservation]
         switch end.subject {
         case .key(let key): ended = [reservation(of: key, in: end.pool)].compactMap(\.self)

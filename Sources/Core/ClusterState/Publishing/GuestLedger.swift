@@ -5,7 +5,7 @@ package import Inventory
 package struct GuestLedger: Hashable, Sendable {
     /// Guests whose objects at the server may not be as they should, also guests that should have
     /// none there any more; each with the index of the last command that made it owed.
-    package private(set) var owed: [GuestID: UInt64] = [:]
+    package private(set) var pending: [GuestID: UInt64] = [:]
     /// The server's address that the ledger is for.
     package internal(set) var address = ""
     /// The approval, and what the brake counts.
@@ -14,12 +14,12 @@ package struct GuestLedger: Hashable, Sendable {
     package init() {}
 
     /// Marks a guest as owed since the command at this index.
-    mutating func owe(_ id: GuestID, since index: UInt64) { owed[id] = index }
+    mutating func markPending(_ id: GuestID, since index: UInt64) { pending[id] = index }
 
     /// The guest's objects are as they should be, or the server no longer gets the guest.
-    mutating func clear(_ id: GuestID) { owed[id] = nil }
+    mutating func clear(_ id: GuestID) { pending[id] = nil }
 
-    mutating func clearAll() { owed = [:] }
+    mutating func clearAll() { pending = [:] }
 }
 
 /// The outcome of a plan for an IPAM server.

@@ -28,7 +28,7 @@ package struct ProviderSettings: Hashable, Sendable {
 package struct ProviderLedger: Hashable, Sendable {
     /// Record sets that may not be at the provider as they should, also those that should not be
     /// there any more; each with the index of the last command that made it owed.
-    package private(set) var owed: [RecordSetKey: UInt64] = [:]
+    package private(set) var pending: [RecordSetKey: UInt64] = [:]
     /// Those of them that changed because guests were seen with other addresses: the brake at the
     /// provider does not count them, nor did that of our own zones.
     package private(set) var sightings: Set<RecordSetKey> = []
@@ -43,8 +43,8 @@ package struct ProviderLedger: Hashable, Sendable {
 
     /// Marks a record set as owed since the command at this index. `isSighting` stays as it is if
     /// it is `nil`: owing everything again changes no record set.
-    mutating func owe(_ key: RecordSetKey, since index: UInt64, isSighting: Bool? = nil) {
-        owed[key] = index
+    mutating func markPending(_ key: RecordSetKey, since index: UInt64, isSighting: Bool? = nil) {
+        pending[key] = index
         switch isSighting {
         case true?: sightings.insert(key)
         case false?: sightings.remove(key)
@@ -54,12 +54,12 @@ package struct ProviderLedger: Hashable, Sendable {
 
     /// The record set is at the provider as it should be, or the provider no longer gets it.
     mutating func clear(_ key: RecordSetKey) {
-        owed[key] = nil
+        pending[key] = nil
         sightings.remove(key)
     }
 
     mutating func clearAll() {
-        owed = [:]
+        pending = [:]
         sightings = []
     }
 }

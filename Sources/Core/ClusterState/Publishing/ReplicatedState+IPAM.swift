@@ -18,22 +18,22 @@ extension ReplicatedState {
 
 extension ReplicatedState {
     /// Owes guests to every IPAM server.
-    mutating func oweToIPAM(_ ids: some Sequence<GuestID>) {
+    mutating func markPendingForIPAM(_ ids: some Sequence<GuestID>) {
         // A loop over `guestLedgers` itself would have everything copied that is owed.
         for name in settings.ipamServers.keys.sorted() {
-            for id in ids { guestLedgers[name]?.owe(id, since: index) }
+            for id in ids { guestLedgers[name]?.markPending(id, since: index) }
         }
     }
 
     /// Owes the guests that claim these names to every IPAM server, which shows the names of
     /// addresses: also those that have just lost one.
-    mutating func oweNamed(_ keys: [RecordSetKey]) {
+    mutating func markNamedGuestsPending(_ keys: [RecordSetKey]) {
         guard !settings.ipamServers.isEmpty else { return }
         var ids: Set<GuestID> = []
         for key in keys where key.type == .a || key.type == .aaaa {
             ids.formUnion(zones.guests(claiming: key.owner))
         }
-        oweToIPAM(ids)
+        markPendingForIPAM(ids)
     }
 
     /// Owes every guest to servers that are new or have another address than before. The approval
@@ -49,7 +49,7 @@ extension ReplicatedState {
             var ledger = GuestLedger()
             if let former, former.address == server.address { ledger = former }
             ledger.address = server.address
-            for id in guests.keys { ledger.owe(id, since: index) }
+            for id in guests.keys { ledger.markPending(id, since: index) }
             guestLedgers[name] = ledger
         }
     }
@@ -58,15 +58,16 @@ extension ReplicatedState {
 // MARK: - Commands
 
 extension ReplicatedState {
-    mutating func owe(_ ids: [GuestID], to server: String) {
-        for id in ids { guestLedgers[server]?.owe(id, since: index) }
+    mutating func markPending(_ ids: [GuestID], to server: String) {
+        for id in ids { guestLedgers[server]?.markPending(id, since: index) }
     }
 
     /// Clears the guests that were written and have not changed again since the plan was made.
-    mutating func take(_ report: GuestWriteReport) {
+    mutating func apply(_ report: GuestWriteReport) {
         guard guestLedgers[report.server] != nil else { return }
         for id in report.done {
-            guard let owed = guestLedgers[report.server]?.owed[id], owed <= report.plannedAtIndex
+            guard let pending = guestLedgers[report.server]?.pending[id],
+                pending <= report.plannedAtIndex
             else { continue }
             guestLedgers[report.server]?.clear(id)
         }

@@ -12,13 +12,13 @@ extension ReplicatedState {
     }
 
     /// The guests that IPAM servers should show, and those that they should not.
-    package var ipamQuestion: IPAMQuestion {
-        var question = IPAMQuestion(.bringIntoStep, guests: ipamGuests)
-        for (id, entry) in guests where question.guests[id] == nil {
-            question.leftOut.insert(id)
-            if entry.guest.isInTransition { question.unsettled.insert(id.vmid) }
+    package var ipamPlanRequest: IPAMPlanRequest {
+        var request = IPAMPlanRequest(.bringIntoStep, guests: ipamGuests)
+        for (id, entry) in guests where request.guests[id] == nil {
+            request.leftOut.insert(id)
+            if entry.guest.isInTransition { request.unsettled.insert(id.vmid) }
         }
-        return question
+        return request
     }
 
     /// A guest as an IPAM server should show it; `nil` if it should not: templates, and guests that
@@ -47,7 +47,7 @@ extension ReplicatedState {
         let verdicts = Dictionary(
             grouping: entry.verdicts(under: settings.naming, rules).filter(\.isShown),
             by: \.interface)
-        let interfaces = guest.interfaces.filter { !$0.isOtherCard || verdicts[$0.key] != nil }
+        let interfaces = guest.interfaces.filter { !$0.isOtherNIC || verdicts[$0.key] != nil }
         shown.interfaces = interfaces.map { interface in
             IPAMGuest.Interface(
                 key: interface.key, mac: interface.mac, vlan: interface.vlan,

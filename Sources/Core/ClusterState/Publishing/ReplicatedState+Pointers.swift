@@ -72,11 +72,11 @@ extension ReplicatedState {
 
     /// Owes what followed from a former view, so that it is removed. It stays in zones that the
     /// provider no longer gets.
-    mutating func oweFormerPointers(_ pointers: [String: [RecordSetKey]]) {
+    mutating func markFormerPointersPending(_ pointers: [String: [RecordSetKey]]) {
         for (name, keys) in pointers.sorted(by: { $0.key < $1.key }) {
             let view = settings.providers[name]?.view
             for key in keys where view?.holds(key.owner) ?? true {
-                providers[name]?.owe(key, since: index)
+                providers[name]?.markPending(key, since: index)
             }
         }
     }

@@ -65,13 +65,13 @@ extension ReplicatedState {
 
 extension ReplicatedState {
     /// Owes what changed in the zones to every provider.
-    mutating func owe(_ changes: [ZoneChange]) {
+    mutating func markPending(_ changes: [ZoneChange]) {
         for change in changes {
             switch change {
             case .updated(let difference), .drafted(let difference):
-                owe(difference.removed)
-                owe(difference.changed.map(\.key))
-                oweNamed(difference.removed + difference.changed.map(\.key))
+                markPending(difference.removed)
+                markPending(difference.changed.map(\.key))
+                markNamedGuestsPending(difference.removed + difference.changed.map(\.key))
             // What signing adds is not for providers.
             case .signed, .replaced, .removed: break
             }
@@ -81,22 +81,22 @@ extension ReplicatedState {
     /// The same after the zones were built again: owes what differs.
     ///
     /// - `before`: the zones before that.
-    mutating func owe(_ changes: [ZoneChange], since before: [DomainName: Zone]) {
+    mutating func markPending(_ changes: [ZoneChange], since before: [DomainName: Zone]) {
         enrolProviders()
         for change in changes {
             if let zone = zones.zones[change.apex] {
                 let keys = zone.keys(differentFrom: before[change.apex])
-                oweNamed(keys)
+                markNamedGuestsPending(keys)
                 // A set that is a host's now may have been a guest's, and providers still have it.
-                owe(
+                markPending(
                     keys.filter {
                         zones.isForProviders($0) || before[change.apex]?.set($0) != nil
                     })
                 // The new zone may lack a delegation that the zone around it had.
-                if before[change.apex] == nil { owe(zones.delegation(of: change.apex)) }
+                if before[change.apex] == nil { markPending(zones.delegation(of: change.apex)) }
             } else if rules.separatesZones, let former = before[change.apex] {
                 // The zone around it may have had glue at these names, which is published only now.
-                owe(former.keys(differentFrom: nil))
+                markPending(former.keys(differentFrom: nil))
             }
         }
         forgetForeignSets(since: before)
@@ -117,7 +117,7 @@ extension ReplicatedState {
             if let former, former.address == provider.address { ledger = former }
             ledger.address = provider.address
             providers[name] = ledger
-            owe(zones.contents.map(\.key).filter(zones.isForProviders), to: name)
+            markPending(zones.contents.map(\.key).filter(zones.isForProviders), to: name)
         }
     }
 
@@ -126,7 +126,7 @@ extension ReplicatedState {
     /// lie in our zones.
     private mutating func forgetForeignSets(since before: [DomainName: Zone]) {
         for (name, provider) in settings.providers.sorted(by: { $0.key < $1.key }) {
-            let foreign = (providers[name]?.owed ?? [:]).keys.filter { key in
+            let foreign = (providers[name]?.pending ?? [:]).keys.filter { key in
                 guard !isOwable(key, to: name) else { return false }
                 return key.type != .ptr || !(provider.view?.holds(key.owner) ?? true)
                     || before.keys.contains(where: key.owner.isAtOrBelow)
@@ -138,21 +138,21 @@ extension ReplicatedState {
     }
 
     /// Owes what just changed in the zones to every provider that gets it.
-    private mutating func owe(_ keys: some Sequence<RecordSetKey>) {
+    private mutating func markPending(_ keys: some Sequence<RecordSetKey>) {
         // A loop over `providers` itself would hold a second reference to it, and everything that
         // is owed would be copied.
         for (name, provider) in settings.providers.sorted(by: { $0.key < $1.key }) {
             for key in keys {
                 let isSighting = zones.origins.isSighting(key)
                 if isOwable(key, to: name) {
-                    providers[name]?.owe(key, since: index, isSighting: isSighting)
+                    providers[name]?.markPending(key, since: index, isSighting: isSighting)
                 }
                 if let key = translatedKey(of: key, in: provider.view) {
-                    providers[name]?.owe(key, since: index, isSighting: isSighting)
+                    providers[name]?.markPending(key, since: index, isSighting: isSighting)
                 }
             }
         }
-        oweAliases(of: keys)
+        markAliasesPending(of: keys)
     }
 
     private func isOwable(_ key: RecordSetKey, to provider: String) -> Bool {
@@ -170,10 +170,11 @@ extension ReplicatedState {
     // have left the settings while the command was under way.
 
     /// Clears the record sets that were written and have not changed again since the plan was made.
-    mutating func take(_ report: WriteReport) {
+    mutating func apply(_ report: WriteReport) {
         guard providers[report.provider] != nil else { return }
         for key in report.done {
-            guard let owed = providers[report.provider]?.owed[key], owed <= report.plannedAtIndex
+            guard let pending = providers[report.provider]?.pending[key],
+                pending <= report.plannedAtIndex
             else { continue }
             providers[report.provider]?.clear(key)
         }
@@ -193,12 +194,12 @@ extension ReplicatedState {
     }
 
     /// Marks record sets as owed to one provider.
-    mutating func owe(_ keys: some Sequence<RecordSetKey>, to provider: String) {
+    mutating func markPending(_ keys: some Sequence<RecordSetKey>, to provider: String) {
         let view = settings.providers[provider]?.view
         for key in keys {
-            if isOwable(key, to: provider) { providers[provider]?.owe(key, since: index) }
+            if isOwable(key, to: provider) { providers[provider]?.markPending(key, since: index) }
             if let key = translatedKey(of: key, in: view) {
-                providers[provider]?.owe(key, since: index)
+                providers[provider]?.markPending(key, since: index)
             }
         }
     }
@@ -228,7 +229,7 @@ extension ReplicatedState {
         isPublishingPaused = isPaused
         guard !isPaused else { return }
         let keys = zones.contents.map(\.key).filter(zones.isForProviders)
-        for name in settings.providers.keys.sorted() { owe(keys, to: name) }
-        oweToIPAM(guests.keys)
+        for name in settings.providers.keys.sorted() { markPending(keys, to: name) }
+        markPendingForIPAM(guests.keys)
     }
 }

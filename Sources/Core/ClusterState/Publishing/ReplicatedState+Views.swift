@@ -74,19 +74,19 @@ extension RecordSet {
 
 extension ReplicatedState {
     /// Owes everything to providers whose view has changed.
-    mutating func oweViews(since former: [String: ProviderSettings]) {
+    mutating func markViewsPending(since former: [String: ProviderSettings]) {
         for (name, provider) in settings.providers.sorted(by: { $0.key < $1.key }) {
             guard let before = former[name], before.address == provider.address,
                 before.view != provider.view
             else { continue }
-            owe(zones.contents.map(\.key).filter(zones.isForProviders), to: name)
+            markPending(zones.contents.map(\.key).filter(zones.isForProviders), to: name)
         }
     }
 
     /// Owes record sets to providers that choose guests or mappings. Settings, hosts and static
     /// records may change which guest a set belongs to, though the set stays the same in our own
     /// zones.
-    mutating func oweToChoosers(after body: Command.Body) {
+    mutating func markPendingForChoosers(after body: Command.Body) {
         let choosers = settings.providers.filter { _, provider in
             provider.view.map { !$0.filter.isEmpty || !$0.mappings.isEmpty } ?? false
         }.keys.sorted()
@@ -104,7 +104,7 @@ extension ReplicatedState {
         case .editRecords(let edit): keys = edit.changes.map(\.key)
         default: return
         }
-        for name in choosers { owe(keys, to: name) }
+        for name in choosers { markPending(keys, to: name) }
     }
 
     /// Changes what a guest claims. Its names are owed to providers that choose guests even if our
@@ -118,17 +118,17 @@ extension ReplicatedState {
         guard !choosers.isEmpty else { return }
         let present = zones.keys(claimedBy: id)
         guard isMoved || former != present else { return }
-        for name in choosers.sorted() { owe(Set(former + present).sorted(), to: name) }
+        for name in choosers.sorted() { markPending(Set(former + present).sorted(), to: name) }
     }
 
     /// Owes the aliases of these names: a provider gets an alias only together with its target.
-    mutating func oweAliases(of keys: some Sequence<RecordSetKey>) {
+    mutating func markAliasesPending(of keys: some Sequence<RecordSetKey>) {
         let names = settings.providers.filter { $0.value.view != nil }.keys
         guard !names.isEmpty else { return }
         let owners = Set(keys.filter { $0.type == .a || $0.type == .aaaa }.map(\.owner))
         let aliases = owners.sorted().flatMap(zones.aliases)
         guard !aliases.isEmpty else { return }
-        for name in names.sorted() { owe(aliases, to: name) }
+        for name in names.sorted() { markPending(aliases, to: name) }
     }
 }
 

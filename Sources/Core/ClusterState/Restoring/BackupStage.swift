@@ -65,7 +65,7 @@ extension ReplicatedState {
         var reader = SnapshotReader(knownLevels: knownLevels.lowerBound...level)
         let backup: ReplicatedState
         do {
-            for part in stage.parts { try reader.take(part.octets) }
+            for part in stage.parts { try reader.append(part.octets) }
             backup = try reader.finish()
         } catch {
             return (.refused(Refusal(.unusableBackup, "\(error)")), [])

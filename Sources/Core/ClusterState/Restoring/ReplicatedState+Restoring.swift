@@ -77,7 +77,7 @@ extension ReplicatedState {
         if let pending = present.pendingSettings {
             _ = configure(pending.settings, ConfigureTerms())
         }
-        oweEverything(after: present)
+        markEverythingPending(after: present)
         return zones.succeed(present.zones, atSeconds: clockSeconds)
     }
 
@@ -144,7 +144,7 @@ extension ReplicatedState {
                 guest: guest,
                 addresses: isSeen ? .observed : .unknown(reason: guest.addressProblem ?? .stopped))
             if rules.weighsEvidence { report.joinHearing(with: guests[id]?.reported) }
-            take(report)
+            store(report)
             guard var kept = guests[id] else { continue }
             (kept.hiding, kept.goneAtSeconds) = (hiding, entry.goneAtSeconds)
             if !entry.guest.overrides.isEmpty { kept.set(kept.reported, entry.guest.overrides) }
@@ -175,7 +175,7 @@ extension ReplicatedState {
         }
         for (key, note) in present.provisionNotes.sorted(by: { $0.key < $1.key }) {
             provisionNotes[key] = note
-            zones.setProvisioned(present.zones.provisioned[key], at: key, isWish: true)
+            zones.setProvisioned(present.zones.provisioned[key], at: key, isRequested: true)
         }
     }
 
@@ -204,16 +204,16 @@ extension ReplicatedState {
     }
 
     /// Nobody knows what the providers have: from the lost cluster, or from this one.
-    private mutating func oweEverything(after present: ReplicatedState) {
+    private mutating func markEverythingPending(after present: ReplicatedState) {
         let keys = [zones, present.zones].flatMap {
             $0.contents.map(\.key).filter($0.isForProviders)
         }
         for (name, ledger) in providers {
-            for key in ledger.owed.keys { providers[name]?.owe(key, since: index) }
-            owe(keys + (present.providers[name]?.owed ?? [:]).keys, to: name)
+            for key in ledger.pending.keys { providers[name]?.markPending(key, since: index) }
+            markPending(keys + (present.providers[name]?.pending ?? [:]).keys, to: name)
         }
-        for (name, ledger) in guestLedgers { owe(Array(ledger.owed.keys), to: name) }
-        oweToIPAM(guests.keys)
+        for (name, ledger) in guestLedgers { markPending(Array(ledger.pending.keys), to: name) }
+        markPendingForIPAM(guests.keys)
     }
 }
 
@@ -225,7 +225,7 @@ extension GuestReport {
         isChosen = guest.interfaces.contains { $0.addresses.contains(where: isHeard) }
         guard !isChosen, !guest.hasBeenObserved else { return }
         for (index, interface) in guest.interfaces.enumerated() where interface.addresses.isEmpty {
-            guard let former = backup?.interfaces.first(where: interface.isSameCard) else {
+            guard let former = backup?.interfaces.first(where: interface.isSameNIC) else {
                 continue
             }
             guest.interfaces[index].addresses = former.addresses.filter { $0.origin == .heard }

@@ -36,7 +36,7 @@ extension Command.Body {
 
 extension ReplicatedState {
     /// Takes over what a backup has. An address that somebody holds by now stays with the holder.
-    mutating func take(
+    mutating func apply(
         _ restoration: Restoration
     ) -> (outcome: Outcome, changes: [ZoneChange]) {
         if let marks = restoration.marks { formerCluster = marks == cluster ? nil : marks }
@@ -57,7 +57,7 @@ extension ReplicatedState {
         }
         let settled = rules.sharesAddressTable && !restoration.claims.isEmpty ? commitZones() : []
         let changes = zones.goOn(above: restoration.serials, atSeconds: clockSeconds)
-        owe(changes)
+        markPending(changes)
         return (.done, settled + changes)
     }
 }

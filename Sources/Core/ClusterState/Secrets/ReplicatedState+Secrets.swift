@@ -68,7 +68,7 @@ extension ReplicatedState {
     }
 
     /// Stores the key of a member. If it has changed, the copies for the former key are dropped.
-    mutating func take(sealingKey: [UInt8], of node: NodeID) {
+    mutating func store(sealingKey: [UInt8], of node: NodeID) {
         guard members[node]?.sealingKey != sealingKey else { return }
         members[node]?.sealingKey = sealingKey
         for place in secrets.indices { secrets[place].copies[node] = nil }

@@ -82,7 +82,7 @@ extension ClusterSettings {
             }
         }
         if !rules.sharesAddressTable { readable.networks = [] }
-        if !rules.owesGuests { readable.ipamServers = [:] }
+        if !rules.tracksPendingGuests { readable.ipamServers = [:] }
         if !rules.givesViews {
             readable.providers = readable.providers.filter { $0.value.view == nil }
         }

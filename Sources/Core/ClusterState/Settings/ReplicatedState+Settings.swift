@@ -101,10 +101,10 @@ extension ReplicatedState {
         settingsVersion = version
         enrolIPAMServers()
         // The settings decide which guests IPAM servers show, and with which names.
-        oweToIPAM(guests.keys)
+        markPendingForIPAM(guests.keys)
         let changes = rederive(resolved)
-        oweViews(since: former)
-        oweFormerPointers(pointers)
+        markViewsPending(since: former)
+        markFormerPointersPending(pointers)
         return (.settings(version: version, heldNames: 0), changes)
     }
 
@@ -132,7 +132,7 @@ extension ReplicatedState {
         let changes = zones.configure(
             resolved, hosts: hostNames(under: settings.naming), believing: sightings,
             atSeconds: clockSeconds)
-        owe(changes, since: before)
+        markPending(changes, since: before)
         return changes
     }
 }

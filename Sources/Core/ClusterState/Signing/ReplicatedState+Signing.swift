@@ -3,7 +3,7 @@ import Zones
 
 extension ReplicatedState {
     /// Signs a zone from now on, or changes its policy or keys.
-    mutating func take(_ order: SigningOrder) -> Outcome {
+    mutating func apply(_ order: SigningOrder) -> Outcome {
         if let refusal = objection(to: order.apex, base: order.base) { return .refused(refusal) }
         if let reason = order.objection { return .refused(Refusal(.unusableSigning, reason)) }
         zones.sign(order.apex, order.policy, by: order.keys)
@@ -30,7 +30,7 @@ extension ReplicatedState {
     }
 
     /// Publishes record sets of a zone with the signatures that the leader made.
-    mutating func take(
+    mutating func apply(
         _ publication: ZonePublication
     ) -> (outcome: Outcome, changes: [ZoneChange]) {
         do {

@@ -133,7 +133,7 @@ extension ReplicatedState {
     static let stageBatch = 1_000
 
     /// Takes over the values of a header.
-    mutating func take(_ header: MessageSnapshotHeader) throws(ClusterStateError) {
+    mutating func load(_ header: MessageSnapshotHeader) throws(ClusterStateError) {
         guard knownLevels.contains(header.level) else {
             throw .levelTooHigh(header.level, supported: knownLevels.upperBound)
         }

@@ -29,12 +29,12 @@ package struct SnapshotReader {
     }
 
     /// Takes the next chunk. The reader is of no use after an error.
-    package mutating func take(_ chunk: [UInt8]) throws(ClusterStateError) {
+    package mutating func append(_ chunk: [UInt8]) throws(ClusterStateError) {
         buffer += chunk
         var start = 0
         while let end = try recordEnd(from: start) {
             guard !hasEnded else { throw damage("goes on after its end") }
-            try take(record: Array(buffer[start + SnapshotFrame.headerOctets..<end]))
+            try load(record: Array(buffer[start + SnapshotFrame.headerOctets..<end]))
             start = end
             count += 1
         }
@@ -88,12 +88,12 @@ package struct SnapshotReader {
 // MARK: - Records
 
 extension SnapshotReader {
-    private mutating func take(record bytes: [UInt8]) throws(ClusterStateError) {
+    private mutating func load(record bytes: [UInt8]) throws(ClusterStateError) {
         let message: MessageSnapshotRecord = try Wire.decode(bytes, "the snapshot")
         guard let record = message.record else { throw .unknownField(what: "the snapshot") }
         try order(record)
         switch record {
-        case .header(let header): try state.take(header)
+        case .header(let header): try state.load(header)
         case .member(let message):
             let member = try Member(message)
             state.members[member.node] = member
@@ -106,7 +106,7 @@ extension SnapshotReader {
         case .serial(let zone):
             let apex = try FieldReading.name(zone.apex, "zone_serial.apex")
             serials[apex] = SerialNumber(zone.serial)
-        case .guest(let message): try take(message)
+        case .guest(let message): try load(message)
         case .claim(let message): try state.restore(try Claim(message))
         case .endedClaim(let message): state.endedClaims.put(try Claim(message))
         case .brake(let brake):
@@ -118,21 +118,21 @@ extension SnapshotReader {
         case .provider(let ledger):
             provider = ledger.name
             state.providers[ledger.name] = ProviderLedger(ledger)
-        case .owed(let message): try take(message)
+        case .owed(let message): try load(message)
         case .formerProvider(let ledger):
             state.formerProviders[ledger.name] = ProviderLedger(ledger)
         case .staticZone(let message):
             let apex = try FieldReading.name(message.apex, "static_zone.apex")
             staticZones[apex] = try StaticZone(message)
         case .statics(let message):
-            for entry in message.entries { try take(entry) }
-        case .stage(let message): try take(message)
+            for entry in message.entries { try load(entry) }
+        case .stage(let message): try load(message)
         case .signedZone(let message):
             let apex = try FieldReading.name(message.apex, "signed_zone.apex")
             signed[apex] = try SignedZone(message)
             signedApex = apex
-        case .signedSets(let message): try take(message)
-        case .zoneChange(let message): try take(message)
+        case .signedSets(let message): try load(message)
+        case .zoneChange(let message): try load(message)
         case .guestLedger(let message): try state.restore(message)
         case .hostLinks(let message): state.links[message.node] = try HostLinks(message)
         case .networkDevices(let message): try state.devices.restore(message)
@@ -156,7 +156,7 @@ extension SnapshotReader {
         }
     }
 
-    private mutating func take(_ message: MessageRecordStage) throws(ClusterStateError) {
+    private mutating func load(_ message: MessageRecordStage) throws(ClusterStateError) {
         var stage =
             state.staticIndex.stages[message.stage]
             ?? RecordStage(sinceSeconds: message.sinceSeconds)
@@ -165,26 +165,27 @@ extension SnapshotReader {
         state.staticIndex.stages[message.stage] = stage
     }
 
-    private mutating func take(_ message: MessageOwedSets) throws(ClusterStateError) {
+    private mutating func load(_ message: MessageOwedSets) throws(ClusterStateError) {
         guard let provider else { throw .meaningless(field: "snapshot.owed") }
-        for owed in message.sets {
-            let key = try FieldReading.key(owed.key, "owed_sets.key")
-            state.providers[provider]?.owe(key, since: owed.index, isSighting: owed.isSighting)
+        for pending in message.sets {
+            let key = try FieldReading.key(pending.key, "owed_sets.key")
+            state.providers[provider]?.markPending(
+                key, since: pending.index, isSighting: pending.isSighting)
         }
     }
 
-    private mutating func take(_ entry: MessageStaticEntry) throws(ClusterStateError) {
+    private mutating func load(_ entry: MessageStaticEntry) throws(ClusterStateError) {
         let outer = entry.hasOuter ? try FieldReading.name(entry.outer, "static_entry.outer") : nil
         statics.append((try RecordSet(entry.set, "static_entry.set"), outer, StaticNote(entry)))
     }
 
-    private mutating func take(_ message: MessageZoneChangeRecord) throws(ClusterStateError) {
+    private mutating func load(_ message: MessageZoneChangeRecord) throws(ClusterStateError) {
         let apex = try FieldReading.name(message.apex, "zone_change.apex")
         let change = state.staticIndex.zoneChanges.removeValue(forKey: apex)
         state.staticIndex.zoneChanges[apex] = try ZoneChangeRecord(message, after: change)
     }
 
-    private mutating func take(_ message: MessageSignedSets) throws(ClusterStateError) {
+    private mutating func load(_ message: MessageSignedSets) throws(ClusterStateError) {
         guard let signedApex else { throw .meaningless(field: "snapshot.signed_sets") }
         for set in try RecordSet.signedSets(message.sets, "signed_sets.sets") {
             guard signed[signedApex]?.restore(set, in: signedApex) ?? false else {
@@ -193,7 +194,7 @@ extension SnapshotReader {
         }
     }
 
-    private mutating func take(_ message: MessageGuestEntry) throws(ClusterStateError) {
+    private mutating func load(_ message: MessageGuestEntry) throws(ClusterStateError) {
         guard let cluster = state.cluster else { throw .meaningless(field: "snapshot.guests") }
         if state.guests.isEmpty { state.zones = ZoneSet(serials: serials) }
         try state.restore(try GuestEntry(message, cluster: cluster))
@@ -245,7 +246,7 @@ extension ReplicatedState {
         snapshot bytes: [UInt8], knownLevels: ClosedRange<UInt32> = DerivationRules.knownLevels
     ) throws(ClusterStateError) {
         var reader = SnapshotReader(knownLevels: knownLevels)
-        try reader.take(bytes)
+        try reader.append(bytes)
         self = try reader.finish()
     }
 

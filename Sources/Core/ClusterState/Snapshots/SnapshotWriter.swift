@@ -12,7 +12,7 @@ package struct SnapshotWriter: Sendable {
     /// The longest chunk.
     package static let chunkOctets = 256 << 10
     /// How many record sets are in one record.
-    private static let owedBatch = 1_000
+    private static let pendingBatch = 1_000
     /// How many signed record sets are in one record.
     private static let signedBatch = 500
     /// How many steps of a journal are in one record.
@@ -24,7 +24,7 @@ package struct SnapshotWriter: Sendable {
         case guests([GuestID])
         case claims([ClaimTable.Slot])
         case endedClaims([ClaimTable.Slot])
-        case owed([RecordSetKey], provider: String)
+        case pending([RecordSetKey], provider: String)
         case journal([ZoneJournal.Step], start: ZoneJournal.Start, apex: DomainName)
         case statics([StaticKey])
         case signed([RecordSetKey], apex: DomainName)
@@ -37,7 +37,7 @@ package struct SnapshotWriter: Sendable {
         case provisioned, reservations, allocations, edits, backupParts, end
         case journal(DomainName)
         case provider(String)
-        case owed(String)
+        case pending(String)
         case signedZone(DomainName)
         case signedSets(DomainName)
     }
@@ -53,7 +53,7 @@ package struct SnapshotWriter: Sendable {
     package init(_ state: ReplicatedState) {
         self.state = state
         let providers = state.providers.keys.sorted().flatMap {
-            [Section.provider($0), .owed($0)]
+            [Section.provider($0), .pending($0)]
         }
         let journals = state.zones.journals.keys.sorted().map { Section.journal($0) }
         sections =
@@ -108,7 +108,7 @@ package struct SnapshotWriter: Sendable {
             }
             record.endedClaim = claim.message
         case .statics(let keys):
-            let batch = keys.dropFirst(place * Self.owedBatch).prefix(Self.owedBatch)
+            let batch = keys.dropFirst(place * Self.pendingBatch).prefix(Self.pendingBatch)
             guard !batch.isEmpty else { return nil }
             record.statics.entries = batch.compactMap { place in
                 state.zones.statics[place].flatMap { set in
@@ -119,8 +119,8 @@ package struct SnapshotWriter: Sendable {
             let batch = keys.dropFirst(place * Self.signedBatch).prefix(Self.signedBatch)
             guard !batch.isEmpty, let zone = state.zones.signed[apex] else { return nil }
             record.signedSets.sets = batch.compactMap { zone.sets[$0]?.signedMessage }
-        case .owed(let keys, let provider):
-            let batch = keys.dropFirst(place * Self.owedBatch).prefix(Self.owedBatch)
+        case .pending(let keys, let provider):
+            let batch = keys.dropFirst(place * Self.pendingBatch).prefix(Self.pendingBatch)
             guard !batch.isEmpty, let ledger = state.providers[provider] else { return nil }
             record.owed.sets = batch.map(ledger.message)
         case .journal(let steps, let start, let apex):
@@ -148,8 +148,8 @@ package struct SnapshotWriter: Sendable {
             var record = MessageSnapshotRecord()
             record.provider = state.providers[name]?.message(for: name) ?? .init()
             return .records([record])
-        case .owed(let name):
-            return .owed(Self.ordered(state.providers[name]?.owed.keys), provider: name)
+        case .pending(let name):
+            return .pending(Self.ordered(state.providers[name]?.pending.keys), provider: name)
         case .formerProviders: return .records(state.formerProviderRecords)
         case .staticZones: return .records(state.staticZoneRecords)
         case .statics:

@@ -134,7 +134,7 @@ extension ReplicatedState {
     }
 
     /// Undoes what the last import, addition or removal of a zone did.
-    mutating func take(
+    mutating func apply(
         _ reversal: ZoneReversal, by node: NodeID?
     ) -> (outcome: Outcome, changes: [ZoneChange]) {
         let apex = reversal.apex

@@ -85,7 +85,7 @@ extension ReplicatedState {
 
 extension ReplicatedState {
     /// Puts or removes static sets.
-    mutating func take(_ edit: RecordEdit, by node: NodeID?) -> Outcome {
+    mutating func apply(_ edit: RecordEdit, by node: NodeID?) -> Outcome {
         if let zone = edit.zone, rules.separatesZones, zones.zones[zone] == nil {
             return .refused(Refusal(.unknownZone, "\(zone)"))
         }
@@ -195,7 +195,7 @@ extension ReplicatedState {
     }
 
     /// Replaces the static sets of a zone by those of an import.
-    mutating func take(
+    mutating func apply(
         _ zoneImport: ZoneImport, by node: NodeID?
     ) -> (outcome: Outcome, changes: [ZoneChange]) {
         var sets = zoneImport.sets
@@ -253,7 +253,7 @@ extension ReplicatedState {
     }
 
     /// Removes the static sets of a zone, and the zone itself if it is static.
-    mutating func take(
+    mutating func apply(
         _ removal: ZoneRemoval, by node: NodeID?
     ) -> (outcome: Outcome, changes: [ZoneChange]) {
         if let base = removal.base, base < staticIndex.version {
@@ -282,7 +282,7 @@ extension ReplicatedState {
         settleFallBacks()
         settleAddresses()
         let changes = zones.commit(atSeconds: clockSeconds)
-        owe(changes)
+        markPending(changes)
         return changes
     }
 
@@ -319,7 +319,7 @@ extension ReplicatedState {
         let changes = zones.configure(
             resolved, hosts: hostNames(under: settings.naming), isOperators: true,
             atSeconds: clockSeconds)
-        owe(changes, since: before)
+        markPending(changes, since: before)
         return changes
     }
 }

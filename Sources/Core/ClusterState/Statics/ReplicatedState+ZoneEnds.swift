@@ -17,7 +17,7 @@ extension ReplicatedState {
     /// name the zone by now, it stays with its static records.
     mutating func endZone(_ apex: DomainName) -> (outcome: Outcome, changes: [ZoneChange]) {
         guard !zones.isStaticZone(apex) else {
-            return take(ZoneRemoval(apex, withRecords: true), by: nil)
+            return apply(ZoneRemoval(apex, withRecords: true), by: nil)
         }
         var zone = zones.statics.zones[apex]
         zone?.endsAtSeconds = nil

@@ -33,7 +33,7 @@ extension ReplicatedState {
     }
 
     /// Stores the links that a host reported.
-    mutating func take(_ links: HostLinks, _ command: Command, by node: NodeID?) -> Outcome {
+    mutating func apply(_ links: HostLinks, _ command: Command, by node: NodeID?) -> Outcome {
         guard speaker(node, covering: command.coveredNodes)(links.node) else {
             return .dropped(reports: 1)
         }

@@ -3,8 +3,8 @@ import Records
 import Zones
 
 extension ReplicatedState {
-    mutating func take(_ change: KeyedChange) -> Outcome {
-        guard rules.takesUpdates else {
+    mutating func apply(_ change: KeyedChange) -> Outcome {
+        guard rules.acceptsUpdates else {
             return .refused(Refusal(.levelUnsupported, "level \(level)"))
         }
         let name = change.keyName
@@ -27,7 +27,7 @@ extension ReplicatedState {
         case (.reseal(_, let former, let sealed), let key?):
             if key.sealedSecret == former { updateKeys[name]?.sealedSecret = sealed }
         case (.update(let update), let key?):
-            return take(update, with: key).map(Outcome.refused) ?? .done
+            return apply(update, with: key).map(Outcome.refused) ?? .done
         }
         return .done
     }

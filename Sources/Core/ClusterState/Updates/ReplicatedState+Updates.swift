@@ -10,7 +10,7 @@ extension ReplicatedState {
     private typealias OwnSets = [DomainName: [RecordType: RecordSet]]
 
     /// Carries an update out; returns why not.
-    mutating func take(_ update: ZoneUpdate, with key: UpdateKey) -> Refusal? {
+    mutating func apply(_ update: ZoneUpdate, with key: UpdateKey) -> Refusal? {
         if let refusal = objection(to: update, with: key) { return refusal }
         let now = clockSeconds
         recentUpdates.removeAll { $0.seconds > now || now - $0.seconds > RecentUpdate.keptSeconds }

@@ -165,7 +165,7 @@ package struct GuestInterface: Hashable, Sendable {
     }
 
     /// With another hardware address it is another interface.
-    package func isSameCard(as other: GuestInterface) -> Bool {
+    package func isSameNIC(as other: GuestInterface) -> Bool {
         key == other.key && mac == other.mac
     }
 

@@ -55,6 +55,6 @@ extension Guest {
 
     /// Where the interface of a set address is. If it was removed, the first one stands in.
     package func place(ofInterface key: String) -> Int? {
-        interfaces.firstIndex { $0.key == key } ?? interfaces.firstIndex { !$0.isOtherCard }
+        interfaces.firstIndex { $0.key == key } ?? interfaces.firstIndex { !$0.isOtherNIC }
     }
 }

@@ -27,7 +27,7 @@ extension Guest {
             && (isBlind || former.runState == .stopped || runState == .stopped)
         for index in interfaces.indices {
             let interface = interfaces[index]
-            var before = former.interfaces.first { $0.isSameCard(as: interface) }
+            var before = former.interfaces.first { $0.isSameNIC(as: interface) }
             if yields {
                 let new = interface.newlyConfigured(since: before, isBlind: isBlind)
                 if !new.isEmpty { hasBeenObserved = false }
@@ -35,8 +35,8 @@ extension Guest {
             }
             if let before { interfaces[index].keepObservations(of: before) }
         }
-        if !interfaces.contains(where: \.isOtherCard) {
-            interfaces += former.interfaces.filter(\.isOtherCard)
+        if !interfaces.contains(where: \.isOtherNIC) {
+            interfaces += former.interfaces.filter(\.isOtherNIC)
         }
     }
 }

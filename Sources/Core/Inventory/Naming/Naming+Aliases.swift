@@ -3,11 +3,11 @@ extension Naming {
     ///
     /// - `target`: the guest's first name; `nil` if it has none.
     mutating func claimAliases(of target: DomainName?) {
-        let wishes =
+        let requests =
             guest.overrides.aliases.map { ($0, true) } + guest.settings.aliases.map { ($0, false) }
-        for (wish, isAssigned) in wishes {
-            switch alias(wish, of: target, isAssigned: isAssigned) {
-            case .failure(let reason): find(wish, reason)
+        for (requested, isAssigned) in requests {
+            switch alias(requested, of: target, isAssigned: isAssigned) {
+            case .failure(let reason): find(requested, reason)
             case .success(let name):
                 guard let target, !publication.claims.contains(where: { $0.name == name }) else {
                     continue
@@ -18,10 +18,11 @@ extension Naming {
     }
 
     private mutating func alias(
-        _ wish: String, of target: DomainName?, isAssigned: Bool
+        _ requested: String, of target: DomainName?, isAssigned: Bool
     ) -> Result<DomainName, Withholding> {
-        let isWildcard = rules.derivesNames && wish.hasPrefix("*.")
-        return GivenName.read(isWildcard ? String(wish.dropFirst(2)) : wish).flatMap { given in
+        let isWildcard = rules.derivesNames && requested.hasPrefix("*.")
+        return GivenName.read(isWildcard ? String(requested.dropFirst(2)) : requested).flatMap {
+            given in
             guard let domain = target?.parent else { return .failure(.aliasWithoutTarget) }
             let base: DomainName? =
                 switch given {
@@ -29,7 +30,7 @@ extension Naming {
                 case .label(let label): label.name(in: domain)
                 }
             guard let base, let name = isWildcard ? DomainName(label: "*".utf8, in: base) : base
-            else { return .failure(.tooLong(wish)) }
+            else { return .failure(.tooLong(requested)) }
             // Directly below a domain, it would answer for every guest that does not exist.
             if isWildcard,
                 policy.zones.contains(base) || policy.mapping(holding: base)?.domain == base
@@ -38,7 +39,7 @@ extension Naming {
             }
             // The name above a wildcard needs the same rights as the wildcard.
             let reason = objection(
-                to: base, isWish: true, domain: nil, address: nil, isAssigned: isAssigned)
+                to: base, isRequested: true, domain: nil, address: nil, isAssigned: isAssigned)
             return reason.map { .failure($0) } ?? .success(name)
         }
     }

@@ -2,11 +2,11 @@ extension Naming {
     /// The name to publish, and whether the guest's side chose it; `nil` if there is none.
     mutating func ownName() -> ChosenName? {
         if case .success(let given)? = guest.overrides.name.map(GivenName.read) {
-            return ChosenName(given: given, isWish: false, origin: .notes, isAssigned: true)
+            return ChosenName(given: given, isRequested: false, origin: .notes, isAssigned: true)
         }
-        guard let wish = guest.settings.name else { return usualName() }
-        var chosen = read(wish, isWish: true)
-        guard rules.survivesWishes else { return chosen }
+        guard let requested = guest.settings.name else { return usualName() }
+        var chosen = read(requested, isRequested: true)
+        guard rules.ignoresRefusedGuestSettings else { return chosen }
         chosen?.origin = .notes
         return chosen ?? usualName()
     }
@@ -25,7 +25,8 @@ extension Naming {
         else { return nil }
         if case .success(.full(let name)) = GivenName.read(hostName), isTrusted(name) { return nil }
         let isOwn = guest.name?.asciiLowercased == label.text
-        return ChosenName(given: .label(label), isWish: false, origin: isOwn ? .given : .reported)
+        return ChosenName(
+            given: .label(label), isRequested: false, origin: isOwn ? .given : .reported)
     }
 
     /// The guest's name in Proxmox. A dotted one outside the zones is made a single label.
@@ -35,18 +36,18 @@ extension Naming {
             find("guest", .noName(synthetic: guest.syntheticName))
             return nil
         }
-        let chosen = read(name, isWish: false)
+        let chosen = read(name, isRequested: false)
         guard rules.derivesNames, case .full(let full)? = chosen?.given,
             policy.zone(of: full) == nil, let label = HostLabel(flattening: name)
         else { return chosen }
         find(full.description, .rewritten(as: label))
-        return ChosenName(given: .label(label), isWish: false, origin: .derived)
+        return ChosenName(given: .label(label), isRequested: false, origin: .derived)
     }
 
-    private mutating func read(_ text: String, isWish: Bool) -> ChosenName? {
+    private mutating func read(_ text: String, isRequested: Bool) -> ChosenName? {
         switch GivenName.read(text) {
         case .success(let given):
-            return ChosenName(given: given, isWish: isWish)
+            return ChosenName(given: given, isRequested: isRequested)
         case .failure(let reason):
             find("guest", reason)
             return nil
@@ -72,12 +73,12 @@ extension Naming {
                 return nil
             }
             let differs = rules.derivesNames && !isOwnName(name)
-            return ChosenName(given: given, isWish: true, origin: differs ? .inside : .given)
+            return ChosenName(given: given, isRequested: true, origin: differs ? .inside : .given)
         case .label:
             let isNamed = guest.name.map {
                 $0.asciiLowercased != guest.syntheticName.asciiLowercased
             }
-            return isNamed ?? false ? nil : ChosenName(given: given, isWish: true)
+            return isNamed ?? false ? nil : ChosenName(given: given, isRequested: true)
         }
     }
 
@@ -101,7 +102,7 @@ extension Naming {
 /// A name, and whether the guest's side chose it, for which the domain must trust the guest.
 struct ChosenName {
     let given: GivenName
-    let isWish: Bool
+    let isRequested: Bool
     var origin = Publication.NameOrigin.given
     /// The operator has set it.
     var isAssigned = false

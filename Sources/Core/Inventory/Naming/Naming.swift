@@ -129,7 +129,8 @@ package struct Naming {
         let named = publication.claims.filter(\.isHost)
         for verdict in verdicts {
             let own = try? hostName(for: verdict, name).get()
-            guard !rules.survivesWishes || !named.contains(where: { $0.name == own }) else {
+            guard !rules.ignoresRefusedGuestSettings || !named.contains(where: { $0.name == own })
+            else {
                 continue
             }
             claimHost(verdict, name)
@@ -163,8 +164,8 @@ extension Naming {
         case .failure(let reason):
             // The address may still get the guest's usual name.
             let given = guest.overrides.name ?? guest.settings.name
-            let wish = chosen.origin == .notes && reason != .noMapping ? given : nil
-            find(wish ?? verdict.address.description, reason)
+            let requested = chosen.origin == .notes && reason != .noMapping ? given : nil
+            find(requested ?? verdict.address.description, reason)
             return false
         }
     }
@@ -180,7 +181,7 @@ extension Naming {
             isConfigured: configured[verdict.interface]?.contains(address) ?? false,
             isPluggedIn: !rules.awardsTogether || !(interface?.isLinkDown ?? false),
             isSeen: guest.hasInUse(verdict.found) || rules.weighsEvidence && isRunning && isHeard,
-            isWeak: interface?.isOtherCard ?? false || isHeard,
+            isWeak: interface?.isOtherNIC ?? false || isHeard,
             isLeased: interface?.isLeased(address) ?? false,
             nameOrigin: origin, isAssigned: verdict.found.origin == .assigned)
     }
@@ -210,7 +211,8 @@ extension Naming {
             name = whole
         }
         if let reason = objection(
-            to: name, isWish: chosen.isWish, domain: domain, address: verdict.address.address,
+            to: name, isRequested: chosen.isRequested, domain: domain,
+            address: verdict.address.address,
             isAssigned: chosen.isAssigned)
         {
             return .failure(reason)
@@ -223,7 +225,7 @@ extension Naming {
 
     /// Why this guest may not have a name; `nil` if it may.
     mutating func objection(
-        to name: DomainName, isWish: Bool, domain: DomainName?, address: IPAddress?,
+        to name: DomainName, isRequested: Bool, domain: DomainName?, address: IPAddress?,
         isService: Bool = false, isAssigned: Bool = false
     ) -> Withholding? {
         guard let zone = policy.zone(of: name) else { return .outsideZones(name) }
@@ -231,12 +233,12 @@ extension Naming {
         if let right, let reason = right.exclusion { return .leftOut(reason, of: right.domain) }
         if policy.reservedNames.contains(name) || policy.zones.contains(name)
             || !isService && policy.isDeclaredService(name)
-            || (!isService || isWish) && policy.isServiceRecord(name)
+            || (!isService || isRequested) && policy.isServiceRecord(name)
         {
             return .reserved(name)
         }
         // Proxmox's name for a guest is always directly below the mapped domain.
-        let isOrdinary = !isWish && domain != nil && name.parent == domain
+        let isOrdinary = !isRequested && domain != nil && name.parent == domain
         if !isOrdinary, !isAssigned, !(right?.isTrusted ?? false) {
             return .notTrusted(name, zone: right?.domain ?? zone)
         }
@@ -273,22 +275,22 @@ extension Naming {
     /// Claims the service name in the notes for an address. `false` if there is none or the guest
     /// may not have it.
     private mutating func claimService(_ verdict: AddressVerdict) -> Bool {
-        guard let wish = guest.settings.service else { return false }
-        switch fullName(of: wish, for: verdict) {
+        guard let requested = guest.settings.service else { return false }
+        switch fullName(of: requested, for: verdict) {
         case .success(let name):
             let isDeclared = policy.isDeclaredService(name)
             // A declared service is the operator's name, so it needs no trust.
             let reason = objection(
-                to: name, isWish: !isDeclared, domain: isDeclared ? name.parent : nil,
+                to: name, isRequested: !isDeclared, domain: isDeclared ? name.parent : nil,
                 address: verdict.address.address, isService: true)
             if let reason {
-                find(wish, reason)
+                find(requested, reason)
                 return false
             }
             claim(.service(name: name, address: verdict.address))
             return true
         case .failure(let reason):
-            find(wish, reason)
+            find(requested, reason)
             return false
         }
     }
@@ -303,7 +305,7 @@ extension Naming {
             .sorted()
         {
             let reason = objection(
-                to: name, isWish: false, domain: name.parent, address: address.address,
+                to: name, isRequested: false, domain: name.parent, address: address.address,
                 isService: true)
             if let reason {
                 find(name.description, reason)
@@ -314,9 +316,9 @@ extension Naming {
     }
 
     private mutating func fullName(
-        of wish: String, for verdict: AddressVerdict
+        of requested: String, for verdict: AddressVerdict
     ) -> Result<DomainName, Withholding> {
-        GivenName.read(wish).flatMap { given in
+        GivenName.read(requested).flatMap { given in
             switch given {
             case .full(let name): return .success(name)
             case .label(let label):

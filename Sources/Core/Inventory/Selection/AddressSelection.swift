@@ -34,19 +34,19 @@ package struct AddressSelection {
     /// A verdict for each address, by interface and then by address; an address that was found in
     /// several ways counts once per interface.
     package func verdicts() -> [AddressVerdict] {
-        let own = guest.interfaces.filter { !$0.isOtherCard }.flatMap(verdicts)
-        let others = guest.interfaces.filter(\.isOtherCard)
+        let own = guest.interfaces.filter { !$0.isOtherNIC }.flatMap(verdicts)
+        let others = guest.interfaces.filter(\.isOtherNIC)
         guard !others.isEmpty else { return own }
         let served = Set(own.filter(\.isAccepted).compactMap { policy.network(of: $0.address) })
-        return own + others.flatMap { verdicts(onOtherCard: $0, besides: served) }
+        return own + others.flatMap { verdicts(onOtherNIC: $0, besides: served) }
     }
 
     /// An address of a card that Proxmox does not know counts in a mapped network in which no netN
     /// has one. The card's global IPv6 addresses follow such an address.
     private func verdicts(
-        onOtherCard card: GuestInterface, besides served: Set<CIDR>
+        onOtherNIC nic: GuestInterface, besides served: Set<CIDR>
     ) -> [AddressVerdict] {
-        let verdicts = verdicts(on: card)
+        let verdicts = verdicts(on: nic)
         let isPlain = verdicts.contains { verdict in
             verdict.isAccepted
                 && policy.network(of: verdict.address).map { !served.contains($0) } ?? false
@@ -55,10 +55,10 @@ package struct AddressSelection {
             guard verdict.isAccepted else { return verdict }
             if let network = policy.network(of: verdict.address) {
                 return served.contains(network)
-                    ? verdict.withheld(.otherCardBesideOwn(in: network)) : verdict
+                    ? verdict.withheld(.otherNICBesideOwn(in: network)) : verdict
             }
             let follows = !verdict.isIPv4 && !AddressClass.isUniqueLocal(verdict.address.address)
-            return isPlain && follows ? verdict : verdict.withheld(.otherCardUnmapped)
+            return isPlain && follows ? verdict : verdict.withheld(.otherNICUnmapped)
         }
     }
 
@@ -83,7 +83,7 @@ package struct AddressSelection {
                 outcome: outcome(
                     of: candidate, on: interface, besidePrefixes: prefixed, grown: grown))
         }
-        return rules.tellsSharedAddresses ? floatingShared(verdicts, on: interface) : verdicts
+        return rules.detectsFloatingAddresses ? floatingShared(verdicts, on: interface) : verdicts
     }
 
     /// An address that has moved between guests floats, unless it is configured, or the interface
@@ -148,7 +148,7 @@ package struct AddressSelection {
         if let network = policy.unnamedNetwork(of: scoped(candidate, on: interface)) {
             return .unnamedNetwork(network.name)
         }
-        if interface.bridge == nil, !interface.isOtherCard { return .notAttached }
+        if interface.bridge == nil, !interface.isOtherNIC { return .notAttached }
         if let primary = guest.primaryMAC(by: rules), interface.mac != primary {
             return .notPrimary(primary)
         }
@@ -253,7 +253,7 @@ package struct AddressSelection {
     /// it.
     private func maturity(ofAddressSince since: UInt64, secondOldestSince second: UInt64?) -> UInt64
     {
-        guard rules.tellsLastingAddresses else { return since + Self.maturitySeconds }
+        guard rules.detectsLastingAddresses else { return since + Self.maturitySeconds }
         return since < second ?? .max ? 0 : since + Self.lastingSeconds
     }
 }
@@ -269,7 +269,7 @@ extension Guest {
     /// The MAC address of the only interface whose addresses count; `nil` if those of all do.
     func primaryMAC(by rules: DerivationRules) -> MACAddress? {
         settings.primaryMAC.flatMap { mac in
-            !rules.survivesWishes || interfaces.contains { $0.mac == mac } ? mac : nil
+            !rules.ignoresRefusedGuestSettings || interfaces.contains { $0.mac == mac } ? mac : nil
         }
     }
 }

@@ -61,8 +61,8 @@ package enum Withholding: Hashable, Sendable {
     case reverseNameKept(for: MACAddress)
     case noMapping
     case heardInVain(IPAddress)
-    case otherCardUnmapped
-    case otherCardBesideOwn(in: CIDR)
+    case otherNICUnmapped
+    case otherNICBesideOwn(in: CIDR)
     case privateInPublicZone(DomainName)
 
     // Names.
@@ -128,9 +128,9 @@ extension Withholding: CustomStringConvertible {
                 + "one, or free it with pipamctl address release"
         case .noMapping: "inside no network of [mapping]"
         case .heardInVain(let address): "\(address) was heard on its port, and does not count"
-        case .otherCardUnmapped:
+        case .otherNICUnmapped:
             "on an interface that is not a Proxmox NIC (netN), and inside no network of [mapping]"
-        case .otherCardBesideOwn(let network):
+        case .otherNICBesideOwn(let network):
             "on an interface that is not a Proxmox NIC (netN), while such a NIC has an address in "
                 + "\(network)"
         case .privateInPublicZone(let zone): "private address, and \(zone) is marked public"

@@ -30,7 +30,7 @@ package struct HostLink: Hashable, Sendable {
     /// What kind of link the kernel has.
     package enum Kind: Hashable, Sendable {
         /// A network card, or anything else that leads out of the host.
-        case card
+        case nic
         /// `hasVLANs`: each port has VLANs of its own (Proxmox's "VLAN aware").
         case bridge(hasVLANs: Bool)
         /// Several cards as one.

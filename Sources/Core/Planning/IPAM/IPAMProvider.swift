@@ -10,7 +10,7 @@ package protocol IPAMProvider: Sendable {
     var name: String { get }
 
     /// Compares the server's objects with the guests. Reads only.
-    func plan(_ question: IPAMQuestion) async throws(ProviderError) -> IPAMPlan<Work>
+    func plan(_ request: IPAMPlanRequest) async throws(ProviderError) -> IPAMPlan<Work>
 
     /// Carries out steps of a plan, in portions.
     ///
@@ -22,7 +22,7 @@ package protocol IPAMProvider: Sendable {
 }
 
 /// What a plan is to be made for.
-package struct IPAMQuestion: Sendable {
+package struct IPAMPlanRequest: Sendable {
     /// The purpose of a plan.
     package enum Purpose: Hashable, Sendable {
         /// Show the guests as they are.

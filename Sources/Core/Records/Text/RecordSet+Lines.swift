@@ -3,10 +3,10 @@ extension RecordSet {
     package static func lines(
         _ first: RecordSet?, _ second: RecordSet?
     ) -> ([String], [String]) {
-        let tellsTTL = first != nil && second != nil && first?.ttlSeconds != second?.ttlSeconds
+        let showsTTL = first != nil && second != nil && first?.ttlSeconds != second?.ttlSeconds
         let lines: (RecordSet?) -> [String] = { set in
             guard let set else { return [] }
-            return set.presentations.map { tellsTTL ? "\($0) (TTL \(set.ttlSeconds))" : $0 }
+            return set.presentations.map { showsTTL ? "\($0) (TTL \(set.ttlSeconds))" : $0 }
         }
         return (lines(first), lines(second))
     }

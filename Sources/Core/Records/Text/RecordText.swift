@@ -51,7 +51,7 @@ package struct RecordText {
         case .base64: rest.isEmpty ? nil : DigitText.base64(remainder())
         case .types: types()
         case .type:
-            take(2).map { "\(RecordType(rawValue: $0.reduce(0) { $0 << 8 | UInt16($1) }))" }
+            readOctets(2).map { "\(RecordType(rawValue: $0.reduce(0) { $0 << 8 | UInt16($1) }))" }
         case .location: LocationText.text(of: remainder())
         case .prefixes: prefixes()
         case .gateway: gateway()
@@ -62,7 +62,7 @@ package struct RecordText {
 
     // MARK: Octets
 
-    private mutating func take(_ count: Int) -> ArraySlice<UInt8>? {
+    private mutating func readOctets(_ count: Int) -> ArraySlice<UInt8>? {
         guard rest.count >= count else { return nil }
         defer { rest = rest.dropFirst(count) }
         return rest.prefix(count)
@@ -74,7 +74,7 @@ package struct RecordText {
     }
 
     private mutating func number(octets count: Int) -> String? {
-        take(count).map { String($0.reduce(UInt32(0)) { $0 << 8 | UInt32($1) }) }
+        readOctets(count).map { String($0.reduce(UInt32(0)) { $0 << 8 | UInt32($1) }) }
     }
 
     private mutating func name() -> String? {
@@ -89,7 +89,7 @@ package struct RecordText {
     }
 
     private mutating func string() -> String? {
-        rest.popFirst().flatMap { take(Int($0)) }.map { Self.quoted($0) }
+        rest.popFirst().flatMap { readOctets(Int($0)) }.map { Self.quoted($0) }
     }
 
     private mutating func strings() -> String? {
@@ -102,25 +102,25 @@ package struct RecordText {
     }
 
     private mutating func tag() -> String? {
-        guard let tag = rest.popFirst().flatMap({ take(Int($0)) }), !tag.isEmpty,
+        guard let tag = rest.popFirst().flatMap({ readOctets(Int($0)) }), !tag.isEmpty,
             tag.allSatisfy(\.isLetterOrDigit)
         else { return nil }
         return String(decoding: tag, as: UTF8.self)
     }
 
     private mutating func address(octets count: Int) -> String? {
-        take(count).flatMap { IPAddress(octets: $0) }?.description
+        readOctets(count).flatMap { IPAddress(octets: $0) }?.description
     }
 
     private mutating func groups() -> String? {
-        guard let octets = take(8) else { return nil }
+        guard let octets = readOctets(8) else { return nil }
         let digits = DigitText.hexadecimal(octets)
         return stride(from: 0, to: 16, by: 4).map { digits.dropFirst($0).prefix(4) }
             .joined(separator: ":")
     }
 
     private mutating func hyphenated(_ count: Int) -> String? {
-        take(count)?.map { DigitText.hexadecimal([$0]) }.joined(separator: "-")
+        readOctets(count)?.map { DigitText.hexadecimal([$0]) }.joined(separator: "-")
     }
 
     /// The kind stands before the digest.
@@ -156,7 +156,7 @@ package struct RecordText {
     }
 
     private mutating func gateway() -> String? {
-        guard let head = take(2).map({ Array($0) }), let place = place(kind: head[0]) else {
+        guard let head = readOctets(2).map({ Array($0) }), let place = place(kind: head[0]) else {
             return nil
         }
         // Algorithm 0 stands for no key.

@@ -79,7 +79,7 @@ extension ZoneSet {
         var steps: [HeldSet] = []
         for set in open where !set.isCounted || isOperators {
             // The operator's own sets have displaced what they exclude; those of keys have not.
-            let mayWait = !isOperators || rules.takesUpdates && !isOwn(set.key)
+            let mayWait = !isOperators || rules.acceptsUpdates && !isOwn(set.key)
             if set.current == nil, mayWait, brake.obstructs(set.key, among: heldTypes) {
                 brake.hold(set)
             } else {
@@ -98,7 +98,7 @@ extension ZoneSet {
 
     /// The types of the sets that may be held. Those of keys include those of guests.
     private var heldTypes: [RecordType] {
-        rules.takesUpdates ? KeyedRecords.types : RecordType.ofGuests
+        rules.acceptsUpdates ? KeyedRecords.types : RecordType.ofGuests
     }
 
     /// Decides whether what is held stays held.
@@ -187,10 +187,11 @@ extension ZoneSet {
     /// The brake ignores what the operator does: a zone that left the settings, other times to
     /// live, and a name that now belongs to a host, a name server, a zone or a static record.
     ///
-    /// - `isFirstLook`: the rules are new, so that what is held is judged as if for the first time.
+    /// - `isFirstCheck`: the rules are new, so that what is held is judged as if for the first
+    ///   time.
     mutating func hold(
         since before: [DomainName: Zone], fixedNames: Set<DomainName>, isOperators: Bool,
-        isFirstLook: Bool, atSeconds seconds: UInt64
+        isFirstCheck: Bool, atSeconds seconds: UInt64
     ) {
         var losses: [DomainName: [HeldSet]] = [:]
         for (apex, zone) in before where zones[apex] != nil {
@@ -201,7 +202,7 @@ extension ZoneSet {
                 let former = brakes[home]?.held[set.key]
                 guard !isOperators || former != nil, !origins.sightings.contains(set.key)
                 else { continue }
-                let loss = loss(of: set, in: home, heldAs: isFirstLook ? nil : former)
+                let loss = loss(of: set, in: home, heldAs: isFirstCheck ? nil : former)
                 if loss.isCounted { losses[home, default: []].append(loss) }
             }
         }

@@ -43,7 +43,7 @@ struct NameClaimant: Hashable, Sendable {
     static func all(of guest: GuestID, with claims: [StampedClaim]) -> [NameClaimant] {
         var all: [DomainName: NameClaimant] = [:]
         for claim in claims {
-            all[claim.claim.name, default: NameClaimant(claim, of: guest)].take(claim)
+            all[claim.claim.name, default: NameClaimant(claim, of: guest)].add(claim)
         }
         let hosts = all.values.filter(\.isHost)
         let isReachable = hosts.isEmpty || hosts.contains(where: \.isPluggedIn)
@@ -56,7 +56,7 @@ struct NameClaimant: Hashable, Sendable {
         return Array(all.values)
     }
 
-    private mutating func take(_ claim: StampedClaim) {
+    private mutating func add(_ claim: StampedClaim) {
         order = min(order, claim.nameOrder)
         switch claim.claim {
         case .host(_, _, _, let evidence):

@@ -159,10 +159,10 @@ extension ZoneSet {
     package var touchedHostNames: [GuestID: Bool] {
         var areTaken: [GuestID: Bool] = [:]
         for name in touched.claimedNames.union(touched.names) {
-            let wishing = index.claimants(of: name).filter(\.origin.hasFallBack)
-            guard !wishing.isEmpty, let holder = index.nextHolder(of: name) else { continue }
+            let requesting = index.claimants(of: name).filter(\.origin.hasFallBack)
+            guard !requesting.isEmpty, let holder = index.nextHolder(of: name) else { continue }
             let isBlocked = obstacle(at: name, to: .a) != nil
-            for claimant in wishing {
+            for claimant in requesting {
                 let hasIt = holder.isService ? claimant.isService : holder.guest == claimant.guest
                 areTaken[claimant.guest] = isBlocked || !hasIt
             }

@@ -6,13 +6,13 @@ package import Records
 extension ZoneSet {
     /// Adds or replaces a provisioned set; `nil` removes it. Takes effect at `commit`.
     ///
-    /// - `isWish`: Foreman asked for it, and the brake lets it through as if the operator had; else
-    ///   it follows from a guest that was seen.
+    /// - `isRequested`: Foreman asked for it, and the brake lets it through as if the operator had;
+    ///   else it follows from a guest that was seen.
     package mutating func setProvisioned(
-        _ records: [[UInt8]]?, at key: RecordSetKey, isWish: Bool
+        _ records: [[UInt8]]?, at key: RecordSetKey, isRequested: Bool
     ) {
         guard provisioned[key] != records else { return }
-        if isWish { noteOwn(key) }
+        if isRequested { noteOwn(key) }
         provisioned.replace(key, with: records)
         touched.names.insert(key.owner)
         if let address = address(ofPointer: key.owner) { touched.addresses.insert(address) }

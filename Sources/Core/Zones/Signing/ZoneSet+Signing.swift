@@ -135,8 +135,8 @@ extension ZonePublication {
         guard Set(keys).count == keys.count else {
             throw .unusable(reason: "a record set stands in it twice")
         }
-        if let stranger = keys.first(where: { !$0.owner.isAtOrBelow(apex) }) {
-            throw .unusable(reason: "\(stranger.owner) is not in \(apex)")
+        if let foreign = keys.first(where: { !$0.owner.isAtOrBelow(apex) }) {
+            throw .unusable(reason: "\(foreign.owner) is not in \(apex)")
         }
     }
 

@@ -16,7 +16,7 @@ struct ServiceNames: Sendable {
     private static let listing = Array("_services".utf8)
 
     /// Notes whether a name has static PTR records.
-    mutating func take(_ owner: DomainName, hasInstances: Bool) {
+    mutating func record(_ owner: DomainName, hasInstances: Bool) {
         guard let domain = Self.domain(ofKind: owner) else { return }
         if hasInstances {
             kinds[domain, default: []].insert(owner)

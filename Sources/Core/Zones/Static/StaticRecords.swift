@@ -64,7 +64,7 @@ package struct StaticRecords: Sendable {
             present.insert(key.type, at: place)
         }
         types[key.owner] = present.isEmpty ? nil : present
-        if key.type == .ptr { services.take(key.owner, hasInstances: set != nil) }
+        if key.type == .ptr { services.record(key.owner, hasInstances: set != nil) }
         guard key.type.isDivision else { return }
         if present.contains(where: \.isDivision) {
             divisions.insert(key.owner)

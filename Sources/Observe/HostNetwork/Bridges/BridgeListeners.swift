@@ -81,13 +81,13 @@ final class ARPSocket {
     deinit { close(descriptor) }
 
     /// Passes on the frames that wait, each with whether it had a VLAN tag.
-    func read(upTo limit: Int, _ take: (ARPFrame, Bool) -> Void) {
+    func read(upTo limit: Int, _ apply: (ARPFrame, Bool) -> Void) {
         var buffer = [UInt8](repeating: 0, count: ARPFrame.octets)
         for _ in 0..<limit {
             var wasTagged = false
             let count = pipam_arp_receive(descriptor, link, &buffer, buffer.count, &wasTagged)
             guard count != -EAGAIN else { return }
-            if count > 0, let frame = ARPFrame(buffer[..<count]) { take(frame, wasTagged) }
+            if count > 0, let frame = ARPFrame(buffer[..<count]) { apply(frame, wasTagged) }
         }
     }
 

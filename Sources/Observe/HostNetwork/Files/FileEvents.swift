@@ -31,7 +31,7 @@ final class FileEvents {
     }
 
     /// Discards the events that arrived. If a watch ended, `watch` has to be called again.
-    func take() {
+    func drain() {
         while true {
             let count = buffer.withUnsafeMutableBytes { read(descriptor, $0.baseAddress, $0.count) }
             guard count > 0 else { return }

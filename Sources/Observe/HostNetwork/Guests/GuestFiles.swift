@@ -19,7 +19,7 @@ struct GuestFiles {
     struct Changes: Hashable {
         /// Guests of this host that are new, changed or gone.
         var guests: Set<UInt32> = []
-        /// Guests of other hosts that are new, changed or moved, if `look` was asked for them.
+        /// Guests of other hosts that are new, changed or moved, if `poll` was asked for them.
         var others: Set<UInt32> = []
         /// `places` changed.
         var changesPlaces = false
@@ -60,7 +60,7 @@ struct GuestFiles {
     /// `.version`.
     ///
     /// - `withOthers`: follow the guests of other hosts too.
-    mutating func look(
+    mutating func poll(
         at files: HostFiles, withOthers: Bool = false, now: ContinuousClock.Instant = .now
     ) -> Changes {
         guard let new = files.clusterFile(".version").flatMap({ FileVersions($0) }) else {
@@ -93,12 +93,12 @@ struct GuestFiles {
         let formerSDN = sdn
         sdn.read(networks: networks, addresses: addresses)
         changes.changesSDN = sdn != formerSDN
-        changes.changesPlaces = takePlaces(of: list, isCertain: isCertain)
+        changes.changesPlaces = updatePlaces(of: list, isCertain: isCertain)
         // Counters that began anew cannot be compared with the former ones.
         let isRestarted = new.start != versions?.start
-        changes.guests = takeOwn(list, on: members.node, files, readsAll: isRestarted)
-        changes.others = takeOthers(
-            withOthers ? list : nil, besides: members.node, tellsAll: isRestarted)
+        changes.guests = updateOwn(list, on: members.node, files, readsAll: isRestarted)
+        changes.others = updateOthers(
+            withOthers ? list : nil, besides: members.node, reportsAll: isRestarted)
         changes.guests.formUnion(own.keys.filter { groups.pools[$0] != self.groups.pools[$0] })
         changes.changesZones = groups.zones != self.groups.zones
         let hasNewAddresses = changes.changesZones || assigned != self.assigned
@@ -129,7 +129,7 @@ struct GuestFiles {
         return settings != known.settings
     }
 
-    private mutating func takePlaces(of list: GuestList, isCertain: Bool) -> Bool {
+    private mutating func updatePlaces(of list: GuestList, isCertain: Bool) -> Bool {
         var nodes = list.entries.mapValues(\.node)
         let missing = Set(places.nodes.keys.filter { nodes[$0] == nil })
         for vmid in missing where !isCertain || !doubtful.contains(vmid) {
@@ -141,12 +141,12 @@ struct GuestFiles {
         return new != places
     }
 
-    private mutating func takeOthers(
-        _ list: GuestList?, besides node: String, tellsAll: Bool
+    private mutating func updateOthers(
+        _ list: GuestList?, besides node: String, reportsAll: Bool
     ) -> Set<UInt32> {
         let new = list?.entries.filter { $0.value.node != node }
         defer { others = new }
-        return Set((new ?? [:]).filter { tellsAll || others?[$0.key] != $0.value }.keys)
+        return Set((new ?? [:]).filter { reportsAll || others?[$0.key] != $0.value }.keys)
     }
 
     /// Looks up a guest's addresses in Proxmox's IPAM. Returns whether they changed.
@@ -174,7 +174,7 @@ struct GuestFiles {
         }
     }
 
-    private mutating func takeOwn(
+    private mutating func updateOwn(
         _ list: GuestList, on node: String, _ files: HostFiles, readsAll: Bool
     ) -> Set<UInt32> {
         var changed: Set<UInt32> = []

@@ -27,7 +27,7 @@ struct RunStates {
     ]
 
     /// When a guest has to be checked again; `nil` if none has.
-    var nextLook: ContinuousClock.Instant? { watches.values.map(\.dueAt).min() }
+    var nextPoll: ContinuousClock.Instant? { watches.values.map(\.dueAt).min() }
 
     func isRunning(_ vmid: UInt32) -> Bool { states[vmid]?.isRunning ?? false }
 
@@ -42,7 +42,7 @@ struct RunStates {
     }
 
     /// Records what a check found. Returns true if the guest started or stopped.
-    mutating func take(
+    mutating func record(
         _ vmid: UInt32, hasProcesses: Bool, hasInterfaces: Bool, at now: ContinuousClock.Instant
     ) -> Bool {
         var state = states[vmid] ?? State()

@@ -6,7 +6,7 @@ struct Link: Hashable {
     /// The type of link (IFLA_INFO_KIND).
     enum Kind: Hashable {
         /// A physical interface, or another link without a kind: traffic leaves the host there.
-        case card
+        case nic
         /// `isFiltering`: it has a table of VLANs for each port. `defaultVLAN`: the VLAN of a port
         /// that was given none; 0 for none.
         case bridge(isFiltering: Bool, defaultVLAN: UInt16)
@@ -73,7 +73,7 @@ struct Link: Hashable {
         var name: String?
         var (master, below): (Int32, Int32) = (0, 0)
         var namespaceBelow: Int32?
-        var (kind, isService) = (Kind.card, false)
+        var (kind, isService) = (Kind.nic, false)
         for (type, value) in NetlinkAttributes(body, after: Self.headerOctets) {
             switch type {
             case Int(IFLA_IFNAME): name = value.text
@@ -91,7 +91,7 @@ struct Link: Hashable {
     }
 
     init(
-        index: Int32, name: String, kind: Kind = .card, isService: Bool = false,
+        index: Int32, name: String, kind: Kind = .nic, isService: Bool = false,
         master: Int32 = 0, below: Int32 = 0, namespaceBelow: Int32? = nil
     ) {
         self.index = index
@@ -124,7 +124,7 @@ extension Link.Kind {
             NetlinkAttributes(data).first { $0.type == wanted }?.value ?? []
         }
         switch name {
-        case "": return (.card, false)
+        case "": return (.nic, false)
         case "bridge":
             // 0: the bridge gives ports no VLAN. Proxmox then puts guests without one into VLAN 1.
             let bridge = Link.Kind.bridge(

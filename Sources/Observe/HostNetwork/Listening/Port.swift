@@ -18,7 +18,7 @@ final class Port {
     /// Those of the guest, also for its other ports.
     var contests: [AddressContest] = []
     /// What the agent was told.
-    private(set) var told = HeardPort()
+    private(set) var reported = HeardPort()
     private(set) var nextTurn: ContinuousClock.Instant?
     /// When the next change may be told.
     private var nextChange: ContinuousClock.Instant
@@ -80,17 +80,17 @@ final class Port {
             isWatched = mayRead
         }
         let heard = memory.heard
-        let isTold = heard != told && now >= nextChange
-        if isTold {
-            told = heard
+        let isReported = heard != reported && now >= nextChange
+        if isReported {
+            reported = heard
             nextChange =
                 max(nextChange, now - Self.changes.pause * Self.changes.burst) + Self.changes.pause
         }
         nextTurn = [
             memory.nextChange(after: now), isWatched ? nil : second.end,
-            heard == told ? nil : nextChange,
+            heard == reported ? nil : nextChange,
         ].compactMap(\.self).min()
-        return isTold
+        return isReported
     }
 
     /// A question that cannot be sent stays unanswered, which decides nothing.

@@ -46,8 +46,8 @@ final class PortListeners {
 
     /// What was heard of a guest, by the interface's key.
     func heard(of vmid: UInt32) -> [String: HeardPort] {
-        let heard = (portsByGuest[vmid] ?? []).filter { !$0.told.addresses.isEmpty }
-        return Dictionary(heard.map { ($0.tap.key, $0.told) }) { $1 }
+        let heard = (portsByGuest[vmid] ?? []).filter { !$0.reported.addresses.isEmpty }
+        return Dictionary(heard.map { ($0.tap.key, $0.reported) }) { $1 }
     }
 
     /// Holds these contests, and no others. Returns the guests of which something new is known.
@@ -79,7 +79,7 @@ final class PortListeners {
             }
         }
         portsByGuest[vmid] = kept.isEmpty ? nil : kept
-        return ended.contains { !$0.told.addresses.isEmpty }
+        return ended.contains { !$0.reported.addresses.isEmpty }
     }
 
     private func end(_ port: Port) {

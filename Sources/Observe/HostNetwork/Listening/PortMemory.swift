@@ -25,7 +25,7 @@ package struct PortMemory: Sendable {
     /// The sources of the latest samples.
     private var sampled: [IPAddress] = []
     /// How many samples an ARP reply has asked for.
-    private var owedSamples = 0
+    private var pendingSamples = 0
     private var nextSample: ContinuousClock.Instant
     private var answersEnd: ContinuousClock.Instant
     /// The time of the last `advance`.
@@ -58,7 +58,7 @@ package struct PortMemory: Sendable {
     }
 
     private var needsSamples: Bool {
-        owedSamples > 0 || open.contains(where: \.wantsSamples)
+        pendingSamples > 0 || open.contains(where: \.wantsSamples)
             || !list.addresses.contains { $0.address.bitWidth == 32 && $0.isFirm }
     }
 
@@ -135,7 +135,7 @@ package struct PortMemory: Sendable {
         case .reply(let sender, let asker, let isFromOtherMAC):
             let isAnswer = trials[tag]?.record(replyFor: sender, to: asker) ?? false
             guard !isAnswer, !isFromOtherMAC, asker != ARPRequest.dummySender else { return }
-            if !list.isFirm(sender) { owedSamples = 2 }
+            if !list.isFirm(sender) { pendingSamples = 2 }
             hear(heard(sender, .reply), at: now)
         case .probe(let address):
             probes = probes.filter { $0.address != address }.suffix(HeardAddress.limit - 1)
@@ -197,7 +197,7 @@ package struct PortMemory: Sendable {
 
     private mutating func sample(_ heard: HeardAddress, at now: Moment) {
         guard now.instant >= nextSample else { return }
-        (nextSample, owedSamples) = (now.instant + Self.samplePause, max(0, owedSamples - 1))
+        (nextSample, pendingSamples) = (now.instant + Self.samplePause, max(0, pendingSamples - 1))
         let isConfirmed =
             sampled.contains(heard.address) || list.isFirm(heard.address)
             || trials[heard.tag]?.contest.old == heard.address

@@ -41,7 +41,7 @@ package enum HostKernel {
         return open?.contains(address) ?? false
     }
 
-    private static func neighbours(like address: IPAddress) -> LinkQuestion {
+    private static func neighbours(like address: IPAddress) -> LinkRequest {
         address.bitWidth == 32 ? .neighbours : .neighboursOfIPv6
     }
 
@@ -64,11 +64,11 @@ package enum HostKernel {
             guard let port = table[guestPort.index], let bridge = table[port.master] else {
                 return false
             }
-            let question = LinkQuestion.port(
+            let request = LinkRequest.port(
                 of: mac, bridge: bridge.index,
                 vlan: bridge.hasVLANs ? table.vlans(of: port)?.native : nil)
             // The kernel refuses if the bridge does not know the address.
-            return (try? kernel.list(question) { Neighbour.port($0) })?.contains(port.index)
+            return (try? kernel.list(request) { Neighbour.port($0) })?.contains(port.index)
                 ?? false
         }
     }

@@ -8,7 +8,7 @@ import Inventory
 /// ones.
 struct NeighbourHints {
     /// An interface of a guest.
-    struct Card: Hashable {
+    struct NIC: Hashable {
         let vmid: UInt32
         /// The interface's key in the configuration, such as `net0`.
         let key: String
@@ -24,30 +24,30 @@ struct NeighbourHints {
     /// Updates the addresses from the neighbour table. Returns the guests whose addresses changed.
     ///
     /// - `networks`: of the host's own addresses, by link.
-    /// - `cards`: by hardware address, those that only one interface has.
+    /// - `nics`: by hardware address, those that only one interface has.
     /// - `isBehind`: whether the bridge last saw the hardware address at that interface, since any
     ///   machine can claim to have it.
-    mutating func take(
-        _ neighbours: [Neighbour], networks: [Int32: [CIDR]], cards: [MACAddress: Card],
-        isBehind: (Card, MACAddress) -> Bool
+    mutating func update(
+        _ neighbours: [Neighbour], networks: [Int32: [CIDR]], nics: [MACAddress: NIC],
+        isBehind: (NIC, MACAddress) -> Bool
     ) -> Set<UInt32> {
         let former = addresses
-        let present = Set(cards.values)
+        let present = Set(nics.values)
         addresses = addresses.reduce(into: [:]) { kept, guest in
-            let found = guest.value.filter { present.contains(Card(vmid: guest.key, key: $0.key)) }
+            let found = guest.value.filter { present.contains(NIC(vmid: guest.key, key: $0.key)) }
             if !found.isEmpty { kept[guest.key] = found }
         }
         for (mac, seen) in Dictionary(grouping: neighbours, by: \.mac) {
-            guard let card = cards[mac],
-                let found = Self.latest(seen, networks, before: self[card]),
-                found != self[card], isBehind(card, mac)
+            guard let nic = nics[mac],
+                let found = Self.latest(seen, networks, before: self[nic]),
+                found != self[nic], isBehind(nic, mac)
             else { continue }
-            addresses[card.vmid, default: [:]][card.key] = found
+            addresses[nic.vmid, default: [:]][nic.key] = found
         }
         return Set(addresses.keys).union(former.keys).filter { addresses[$0] != former[$0] }
     }
 
-    private subscript(_ card: Card) -> InterfaceAddress? { addresses[card.vmid]?[card.key] }
+    private subscript(_ nic: NIC) -> InterfaceAddress? { addresses[nic.vmid]?[nic.key] }
 
     private static func latest(
         _ seen: [Neighbour], _ networks: [Int32: [CIDR]], before: InterfaceAddress?

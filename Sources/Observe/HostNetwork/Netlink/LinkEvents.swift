@@ -29,7 +29,7 @@ struct LinkChanges: Hashable {
     /// Adds the changes in a datagram.
     ///
     /// - `namespace`: that of the event; `nil` for our own.
-    mutating func take(_ datagram: ArraySlice<UInt8>, from namespace: Int32?) {
+    mutating func parse(_ datagram: ArraySlice<UInt8>, from namespace: Int32?) {
         for message in NetlinkMessage.all(in: datagram) {
             switch (message.type, namespace) {
             case (Int(RTM_NEWLINK), nil), (Int(RTM_DELLINK), nil):
@@ -61,7 +61,7 @@ final class LinkEvents {
     private var buffer = [UInt8](repeating: 0, count: LinkEvents.bufferOctets)
 
     private static let bufferOctets = 64 << 10
-    /// How many datagrams one call of `take` reads at most.
+    /// How many datagrams one call of `drain` reads at most.
     private static let maximumDatagrams = 4096
 
     init() throws(HostNetworkError) {
@@ -74,7 +74,7 @@ final class LinkEvents {
     deinit { close(descriptor) }
 
     /// The changes that have arrived; does not wait.
-    func take() throws(HostNetworkError) -> LinkChanges {
+    func drain() throws(HostNetworkError) -> LinkChanges {
         var changes = LinkChanges()
         for _ in 0..<Self.maximumDatagrams {
             var namespace: Int32 = -1
@@ -87,7 +87,7 @@ final class LinkEvents {
             case ..<0: throw .failed("recvmsg of events", length)
             default:
                 // The beginning of a truncated datagram is used too; a full list follows.
-                changes.take(
+                changes.parse(
                     buffer[..<min(length, buffer.count)],
                     from: namespace < 0 || namespace == ownNumber ? nil : namespace)
                 if length > buffer.count { changes.isIncomplete = true }

@@ -8,7 +8,7 @@ extension LinkTable {
         let hasVLANs = links.contains(where: \.hasVLANs)
         let vlans = hasVLANs ? try kernel.list(.portVLANs) { PortVLANs.read($0) } : []
         let table = Dictionary(vlans.map { ($0.index, $0.vlans) }) { $1 }
-        if let openVSwitch = database?.look() {
+        if let openVSwitch = database?.poll() {
             let switched = SwitchedLinks(links, table, openVSwitch)
             self.init(switched.all, vlans: switched.vlans)
         } else {

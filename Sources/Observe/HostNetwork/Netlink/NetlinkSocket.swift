@@ -5,7 +5,7 @@ import Glibc
 protocol LinkKernel: AnyObject {
     /// What `parse` makes of each item, in the kernel's order, without `nil`.
     func list<Value>(
-        _ question: LinkQuestion, _ parse: (ArraySlice<UInt8>) -> Value?
+        _ request: LinkRequest, _ parse: (ArraySlice<UInt8>) -> Value?
     ) throws(HostNetworkError) -> [Value]
 }
 
@@ -30,12 +30,12 @@ final class NetlinkSocket: LinkKernel {
     deinit { close(descriptor) }
 
     func list<Value>(
-        _ question: LinkQuestion, _ parse: (ArraySlice<UInt8>) -> Value?
+        _ request: LinkRequest, _ parse: (ArraySlice<UInt8>) -> Value?
     ) throws(HostNetworkError) -> [Value] {
         for _ in 0..<Self.attempts {
-            if let values = try listOnce(question, parse) { return values }
+            if let values = try listOnce(request, parse) { return values }
         }
-        throw .interrupted(question: question.name)
+        throw .interrupted(request: request.name)
     }
 
     /// The number of our own namespace, `nil` before the kernel has assigned one.
@@ -48,20 +48,20 @@ final class NetlinkSocket: LinkKernel {
     /// `nil` if the list changed while it was read, or a datagram was longer than the buffer, which
     /// is made larger for the next attempt.
     private func listOnce<Value>(
-        _ question: LinkQuestion, _ parse: (ArraySlice<UInt8>) -> Value?
+        _ request: LinkRequest, _ parse: (ArraySlice<UInt8>) -> Value?
     ) throws(HostNetworkError) -> [Value]? {
         sequence &+= 1
-        let message = question.message(sequence: sequence)
+        let message = request.message(sequence: sequence)
         let status = pipam_netlink_send(descriptor, message, message.count)
         guard status >= 0 else { throw .failed("sendto", status) }
-        var answer = LinkAnswer<Value>(question, sequence: sequence)
+        var answer = LinkAnswer<Value>(request, sequence: sequence)
         while !answer.isComplete {
             let length = try receive()
             if length > buffer.count {
                 buffer = [UInt8](repeating: 0, count: length)
                 answer.isInterrupted = true
             } else {
-                try answer.take(buffer[..<length], parse)
+                try answer.append(buffer[..<length], parse)
             }
         }
         return answer.isInterrupted ? nil : answer.values
@@ -73,27 +73,27 @@ final class NetlinkSocket: LinkKernel {
             pipam_netlink_receive(descriptor, $0.baseAddress, $0.count, &namespace)
         }
         guard length >= 0 else { throw .failed("recvmsg", length) }
-        guard length <= Self.maximumOctets else { throw .malformed(question: "a list") }
+        guard length <= Self.maximumOctets else { throw .malformed(request: "a list") }
         return length
     }
 }
 
 /// The answer to a question, datagram by datagram.
 struct LinkAnswer<Value> {
-    private let question: LinkQuestion
+    private let request: LinkRequest
     private let sequence: UInt32
     private(set) var values: [Value] = []
     private(set) var isComplete = false
     /// The list changed while it was read, or lacks a part: it has to be read again.
     var isInterrupted = false
 
-    init(_ question: LinkQuestion, sequence: UInt32) {
-        self.question = question
+    init(_ request: LinkRequest, sequence: UInt32) {
+        self.request = request
         self.sequence = sequence
     }
 
     /// Adds a datagram. Messages that answer an earlier question are skipped.
-    mutating func take(
+    mutating func append(
         _ datagram: ArraySlice<UInt8>, _ parse: (ArraySlice<UInt8>) -> Value?
     ) throws(HostNetworkError) {
         for message in NetlinkMessage.all(in: datagram) where message.sequence == sequence {
@@ -105,9 +105,9 @@ struct LinkAnswer<Value> {
                 let code = message.body.i32() ?? 0
                 guard code >= 0 else {
                     throw .refused(
-                        question: question.name, reason: String(cString: strerror(-code)))
+                        request: request.name, reason: String(cString: strerror(-code)))
                 }
-            case question.answerType:
+            case request.answerType:
                 if let value = parse(message.body) { values.append(value) }
             default: break
             }

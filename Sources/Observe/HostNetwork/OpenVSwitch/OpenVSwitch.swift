@@ -23,7 +23,7 @@ struct OpenVSwitch: Hashable {
 
     private(set) var bridges: [Bridge] = []
 
-    /// Reads the rows of the tables Bridge, Port and Interface, as `question` asks for them; `nil`
+    /// Reads the rows of the tables Bridge, Port and Interface, as `request` asks for them; `nil`
     /// for any other answer.
     init?(_ answer: JSONText) {
         guard case .list(let results)? = answer["result"], results.count == 3 else { return nil }
@@ -47,7 +47,7 @@ struct OpenVSwitch: Hashable {
     }
 
     /// The request whose answer `init` reads (RFC 7047 section 4.1.3).
-    static let question = """
+    static let request = """
         {"id":0,"method":"transact","params":["Open_vSwitch",\
         {"op":"select","table":"Bridge","where":[],"columns":["_uuid","name","ports"]},\
         {"op":"select","table":"Port","where":[],\

@@ -6,22 +6,22 @@ import Glibc
 struct SwitchDatabase {
     let path: String
 
-    private static let patience = timeval(tv_sec: 1, tv_usec: 0)
+    private static let timeout = timeval(tv_sec: 1, tv_usec: 0)
     private static let readOctets = 64 << 10
     private static let maximumOctets = 16 << 20
 
     /// `nil` if Open vSwitch does not run, or does not answer within a second.
-    func look() -> OpenVSwitch? {
+    func poll() -> OpenVSwitch? {
         // A server that hangs accepts nothing, and a call that blocks would wait for it for ever.
         let socket = pipam_unix_try_connect(path)
         guard socket >= 0 else { return nil }
         defer { close(socket) }
-        var patience = Self.patience
+        var timeout = Self.timeout
         let size = socklen_t(MemoryLayout<timeval>.size)
-        let question = Array(OpenVSwitch.question.utf8)
+        let request = Array(OpenVSwitch.request.utf8)
         guard fcntl(socket, F_SETFL, 0) == 0,
-            setsockopt(socket, SOL_SOCKET, SO_RCVTIMEO, &patience, size) == 0,
-            send(socket, question, question.count, Int32(MSG_NOSIGNAL)) == question.count
+            setsockopt(socket, SOL_SOCKET, SO_RCVTIMEO, &timeout, size) == 0,
+            send(socket, request, request.count, Int32(MSG_NOSIGNAL)) == request.count
         else { return nil }
         var answer: [UInt8] = []
         var buffer = [UInt8](repeating: 0, count: Self.readOctets)

@@ -33,7 +33,7 @@ struct SwitchedLinks {
             } else if port.interfaces.count > 1 {
                 let bond = put(port.name, .bond, master: index)
                 vlans[bond] = port.vlans
-                for member in port.interfaces { put(member.name, .card, master: bond) }
+                for member in port.interfaces { put(member.name, .nic, master: bond) }
             } else if let interface = port.interfaces.first {
                 add(interface, port, to: index)
             }

@@ -113,7 +113,7 @@ struct FrameReader {
 
     var isAtEnd: Bool { rest.isEmpty }
 
-    private mutating func take(_ count: Int) throws(FrameError) -> ArraySlice<UInt8> {
+    private mutating func readOctets(_ count: Int) throws(FrameError) -> ArraySlice<UInt8> {
         guard count <= rest.count else { throw .malformed }
         defer { rest = rest.dropFirst(count) }
         return rest.prefix(count)
@@ -125,21 +125,21 @@ struct FrameReader {
     }
 
     private mutating func u16() throws(FrameError) -> UInt16 {
-        guard let value = try take(2).u16() else { throw .malformed }
+        guard let value = try readOctets(2).u16() else { throw .malformed }
         return value
     }
 
     mutating func u32() throws(FrameError) -> UInt32 {
-        guard let value = try take(4).u32() else { throw .malformed }
+        guard let value = try readOctets(4).u32() else { throw .malformed }
         return value
     }
 
     mutating func u64() throws(FrameError) -> UInt64 {
-        try take(8).withUnsafeBytes { $0.loadUnaligned(as: UInt64.self) }
+        try readOctets(8).withUnsafeBytes { $0.loadUnaligned(as: UInt64.self) }
     }
 
     mutating func text() throws(FrameError) -> String {
-        String(decoding: try take(Int(try u32())), as: UTF8.self)
+        String(decoding: try readOctets(Int(try u32())), as: UTF8.self)
     }
 
     mutating func optionalText() throws(FrameError) -> String? {
@@ -220,7 +220,7 @@ struct FrameReader {
     }
 
     mutating func address() throws(FrameError) -> InterfaceAddress {
-        let octets = try take(Int(try u8()))
+        let octets = try readOctets(Int(try u8()))
         let length = Int(try u8())
         guard let address = IPAddress(octets: octets),
             let found = InterfaceAddress(address, prefixLength: length)

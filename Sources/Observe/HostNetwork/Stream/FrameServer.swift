@@ -58,12 +58,12 @@ final class FrameServer {
     var isAskedForNeighbours: Bool { clients.contains(where: \.wantsNeighbours) }
 
     /// Queues a topic that has changed, for all clients.
-    func tell(_ topic: Topic) {
+    func enqueue(_ topic: Topic) {
         for client in clients where client.hasBegun || topic == .heartbeat { client.add(topic) }
     }
 
     /// Queues a guest of another host, for the clients that asked for these.
-    func tell(ofOther vmid: UInt32) {
+    func enqueue(ofOther vmid: UInt32) {
         for client in clients where client.hasOthers { client.add(.other(vmid)) }
     }
 

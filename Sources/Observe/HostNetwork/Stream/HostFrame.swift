@@ -139,7 +139,7 @@ package struct FrameDecoder: Sendable {
     package init() {}
 
     /// Adds octets that have arrived.
-    package mutating func take(_ new: some Collection<UInt8>) {
+    package mutating func append(_ new: some Collection<UInt8>) {
         if position > 0 {
             octets.removeFirst(position)
             position = 0

@@ -25,7 +25,7 @@ package struct HostPicture: Hashable, Sendable {
     package init() {}
 
     /// Applies a frame. Returns the VMID if it is about a guest of this host.
-    package mutating func take(_ frame: HostFrame) -> UInt32? {
+    package mutating func apply(_ frame: HostFrame) -> UInt32? {
         switch frame {
         case .begin(let node):
             self = HostPicture()

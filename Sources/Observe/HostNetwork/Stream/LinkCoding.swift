@@ -38,7 +38,7 @@ extension FrameReader {
 extension HostLink.Kind {
     fileprivate var code: (UInt8, number: UInt32) {
         switch self {
-        case .card: (0, 0)
+        case .nic: (0, 0)
         case .bridge(let hasVLANs): (1, hasVLANs ? 1 : 0)
         case .bond: (2, 0)
         case .vlan(let id): (3, UInt32(id.number))
@@ -49,7 +49,7 @@ extension HostLink.Kind {
 
     fileprivate init?(code: UInt8, number: UInt32) {
         switch code {
-        case 0: self = .card
+        case 0: self = .nic
         case 1: self = .bridge(hasVLANs: number == 1)
         case 2: self = .bond
         case 3:

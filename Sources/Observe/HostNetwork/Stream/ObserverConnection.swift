@@ -26,7 +26,7 @@ package enum HostRequest: UInt8, Sendable {
 /// Listens to the observer, on a thread of its own, and connects again whenever the stream breaks.
 /// It ends with the last reference to it.
 package final class ObserverConnection: Sendable {
-    /// What the closure `take` is called with.
+    /// What the closure `consume` is called with.
     package enum Event: Hashable, Sendable {
         /// Frames in the order they were sent. After `ended` they begin with a new picture.
         case frames([HostFrame])
@@ -35,7 +35,7 @@ package final class ObserverConnection: Sendable {
     }
 
     /// An observer that sends nothing for so long is taken for hung.
-    package static let patience = Duration.seconds(30)
+    package static let timeout = Duration.seconds(30)
     private static let retryMilliseconds: Int32 = 1_000
     private static let readOctets = 256 << 10
 
@@ -82,9 +82,9 @@ package final class ObserverConnection: Sendable {
 
     /// - `path`: the observer's socket.
     /// - `requests`: what is asked for besides this host and its guests.
-    /// - `take`: called on the thread, with one event after the other.
+    /// - `consume`: called on the thread, with one event after the other.
     package init(
-        path: String, requests: [HostRequest] = [], _ take: @escaping @Sendable (Event) -> Void
+        path: String, requests: [HostRequest] = [], _ consume: @escaping @Sendable (Event) -> Void
     ) throws(HostNetworkError) {
         var ends: [Int32] = [-1, -1]
         guard pipe(&ends) == 0 else { throw .failed("pipe", errno) }
@@ -93,7 +93,7 @@ package final class ObserverConnection: Sendable {
         self.stopEnd = stopEnd
         do throws(OwnThreadError) {
             try OwnThread("pipam-host") { [orders] in
-                Self.run(path, requests, orders, until: waitEnd, take)
+                Self.run(path, requests, orders, until: waitEnd, consume)
                 close(waitEnd)
             }.detach()
         } catch {
@@ -131,13 +131,13 @@ package final class ObserverConnection: Sendable {
 
     private static func run(
         _ path: String, _ requests: [HostRequest], _ orders: Orders, until stop: Int32,
-        _ take: (Event) -> Void
+        _ consume: (Event) -> Void
     ) {
         repeat {
-            guard let reason = listen(to: path, requests, orders, until: stop, take) else {
+            guard let reason = listen(to: path, requests, orders, until: stop, consume) else {
                 return
             }
-            take(.ended(reason: reason))
+            consume(.ended(reason: reason))
         } while !isStopped(stop, after: retryMilliseconds)
     }
 
@@ -152,7 +152,7 @@ package final class ObserverConnection: Sendable {
         var rest = orders.octets[...]
         while !rest.isEmpty {
             var wait = pollfd(fd: socket, events: Int16(POLLOUT), revents: 0)
-            guard poll(&wait, 1, Int32(patience / .milliseconds(1))) > 0 else { return false }
+            guard poll(&wait, 1, Int32(timeout / .milliseconds(1))) > 0 else { return false }
             let count = rest.withUnsafeBytes {
                 send(socket, $0.baseAddress, $0.count, Int32(MSG_NOSIGNAL))
             }
@@ -165,7 +165,7 @@ package final class ObserverConnection: Sendable {
     /// Returns why the stream ended; `nil` if the thread has to stop.
     private static func listen(
         to path: String, _ requests: [HostRequest], _ orders: Orders, until stop: Int32,
-        _ take: (Event) -> Void
+        _ consume: (Event) -> Void
     ) -> String? {
         let socket = pipam_unix_try_connect(path)
         guard socket >= 0 else { return String(cString: strerror(-socket)) }
@@ -180,9 +180,9 @@ package final class ObserverConnection: Sendable {
                 pollfd(fd: stop, events: Int16(POLLIN), revents: 0),
                 pollfd(fd: socket, events: Int16(POLLIN), revents: 0),
             ]
-            let milliseconds = Int32(patience / .milliseconds(1))
+            let milliseconds = Int32(timeout / .milliseconds(1))
             guard poll(&waits, 2, milliseconds) > 0 else {
-                return "it has been silent for \(patience)"
+                return "it has been silent for \(timeout)"
             }
             if waits[0].revents != 0 {
                 if isStopped(stop, after: 0) { return nil }
@@ -192,11 +192,11 @@ package final class ObserverConnection: Sendable {
             let count = read(socket, &buffer, buffer.count)
             if count < 0, errno == EAGAIN || errno == EINTR { continue }
             guard count > 0 else { return "it has ended" }
-            decoder.take(buffer[..<count])
+            decoder.append(buffer[..<count])
             do throws(FrameError) {
                 var frames: [HostFrame] = []
                 while let frame = try decoder.next() { frames.append(frame) }
-                if !frames.isEmpty { take(.frames(frames)) }
+                if !frames.isEmpty { consume(.frames(frames)) }
             } catch {
                 return "\(error)"
             }

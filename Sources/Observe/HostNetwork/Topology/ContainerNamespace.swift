@@ -32,7 +32,7 @@ struct ContainerNamespace: Hashable {
 
     /// The interfaces inside, with their addresses; `nil` if the number stands for another
     /// namespace by now.
-    func look(with kernel: some LinkKernel) throws(HostNetworkError) -> [ObservedInterface]? {
+    func poll(with kernel: some LinkKernel) throws(HostNetworkError) -> [ObservedInterface]? {
         let links = try kernel.list(.linksElsewhere(namespace: number)) { LinkElsewhere($0) }
         let isSame = pairs.allSatisfy { pair in
             links.contains { $0.index == pair.inside && $0.below == pair.outside }

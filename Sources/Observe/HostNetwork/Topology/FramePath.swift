@@ -127,7 +127,7 @@ struct FramePath {
             let members = table.exits(of: link).filter(\.isVLAN)
             for member in members { send(frame, by: member, of: bond ?? link) }
             if members.isEmpty { exit(frame, by: bond ?? link) }
-        case .veth, .card, .vxlan, .tap, .other:
+        case .veth, .nic, .vxlan, .tap, .other:
             // A veth pair that ends in another namespace and is no guest's counts as a physical
             // interface. A tap that is no guest's is a tunnel: that of OpenVPN, tinc or ZeroTier.
             exit(frame, by: bond ?? link)

@@ -36,7 +36,7 @@ extension Link {
     fileprivate var joinsOthers: Bool {
         switch kind {
         case .bridge, .bond, .vlan, .other("openvswitch"): true
-        case .card, .upper, .veth, .tap, .port, .vxlan, .vrf, .other: false
+        case .nic, .upper, .veth, .tap, .port, .vxlan, .vrf, .other: false
         }
     }
 }
@@ -44,7 +44,7 @@ extension Link {
 extension HostLink.Kind {
     fileprivate init(_ kind: Link.Kind) {
         switch kind {
-        case .card: self = .card
+        case .nic: self = .nic
         case .bridge(let isFiltering, _): self = .bridge(hasVLANs: isFiltering)
         case .bond: self = .bond
         case .vlan(let id): self = VLANID(Int(id)).map { .vlan($0) } ?? .other

@@ -128,12 +128,12 @@ private struct ListScan {
     }
 
     private mutating func readItems() -> Bool {
-        guard take("[") else { return false }
-        if take("]") { return true }
+        guard consume("[") else { return false }
+        if consume("]") { return true }
         repeat {
             guard items.count < Bounds.guests, readItem() else { return false }
-        } while take(",")
-        return take("]")
+        } while consume(",")
+        return consume("]")
     }
 
     /// What has been read of one guest so far.
@@ -151,7 +151,7 @@ private struct ListScan {
         var reading = Reading()
         let isRead = readMembers { scan, name in
             guard let value = scan.readValue() else { return false }
-            return scan.take(value, named: name, &reading)
+            return scan.parse(value, named: name, &reading)
         }
         guard isRead, let vmid = reading.vmid, let node = reading.node else { return false }
         let digest = hash.mixed(reading.members)
@@ -164,7 +164,7 @@ private struct ListScan {
     }
 
     /// False if the answer has to be parsed because of this member.
-    private mutating func take(
+    private mutating func parse(
         _ value: Range<Int>, named name: UInt64, _ reading: inout Reading
     ) -> Bool {
         if name == names.uptime {
@@ -210,13 +210,13 @@ private struct ListScan {
     // MARK: JSON
 
     private mutating func readMembers(_ read: (inout Self, UInt64) -> Bool) -> Bool {
-        guard take("{") else { return false }
-        if take("}") { return true }
+        guard consume("{") else { return false }
+        if consume("}") { return true }
         repeat {
             skipSpace()
-            guard let name = readName(), take(":"), read(&self, name) else { return false }
-        } while take(",")
-        return take("}")
+            guard let name = readName(), consume(":"), read(&self, name) else { return false }
+        } while consume(",")
+        return consume("}")
     }
 
     /// The next name in the form of `code`; `nil` if there is none, or if it has escapes.
@@ -304,7 +304,7 @@ private struct ListScan {
     }
 
     /// Skips white space, and the character if that comes next.
-    private mutating func take(_ character: Unicode.Scalar) -> Bool {
+    private mutating func consume(_ character: Unicode.Scalar) -> Bool {
         skipSpace()
         guard position < octets.count, octets[position] == UInt8(ascii: character) else {
             return false

@@ -93,7 +93,7 @@ struct ResourceList {
     /// `nil` if the answer is no list, which says nothing about any guest.
     init?(_ data: JSONValue) {
         guard let items = data.elements, items.count <= Bounds.guests else { return nil }
-        for item in items { take(item) }
+        for item in items { parse(item) }
     }
 
     /// Parses only the guests that `isWanted` selects, one after the other, which takes a tenth of
@@ -111,14 +111,14 @@ struct ResourceList {
             guard let value = try? JSONValue(parsing: Array(document[item.octets])) else {
                 return nil
             }
-            take(value)
+            parse(value)
         }
     }
 
     /// Whether the guest is listed, even if its entry was not read.
     func contains(_ vmid: UInt32) -> Bool { uptimes[vmid] != nil }
 
-    private mutating func take(_ item: JSONValue) {
+    private mutating func parse(_ item: JSONValue) {
         guard item["type"]?.text == "qemu" || item["type"]?.text == "lxc" else { return }
         guard let entry = ResourceEntry(item) else {
             isComplete = false

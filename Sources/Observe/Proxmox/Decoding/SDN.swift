@@ -27,7 +27,7 @@ struct SDN: Hashable {
     private(set) var publishing: SDNPublishing?
 
     /// Replaces the vnets. If the answer is no list, returns false and changes nothing.
-    mutating func takeVNets(_ data: JSONValue) -> Bool {
+    mutating func updateVNets(_ data: JSONValue) -> Bool {
         guard let items = data.elements else { return false }
         (vnets, hasVNets) = ([:], true)
         for item in items {
@@ -38,7 +38,7 @@ struct SDN: Hashable {
     }
 
     /// Replaces the zones. If the answer is no list, returns false and changes nothing.
-    mutating func takeZones(_ data: JSONValue) -> Bool {
+    mutating func updateZones(_ data: JSONValue) -> Bool {
         guard let items = data.elements else { return false }
         zoneTypes = [:]
         for item in items {
@@ -56,7 +56,7 @@ struct SDN: Hashable {
     }
 
     /// Replaces the IPAM's list. If the answer is none, returns false and changes nothing.
-    mutating func takeAssigned(_ data: JSONValue) -> Bool {
+    mutating func updateAssigned(_ data: JSONValue) -> Bool {
         guard let items = data.elements else { return false }
         entries = SDNEntry.keyed(
             items.compactMap { item in

@@ -14,9 +14,9 @@ extension Collector {
         switch result {
         case .success(let data):
             noteAnswer(of: call)
-            take(data, of: call, now: now, random: random)
+            handle(data, of: call, now: now, random: random)
         case .failure(let error):
-            take(error, of: call, now: now, random: random)
+            handle(error, of: call, now: now, random: random)
         }
     }
 
@@ -50,15 +50,15 @@ extension Collector {
         if let node = call.node, health.succeed(node) { touchGuests(on: node) }
     }
 
-    private mutating func take(
+    private mutating func handle(
         _ data: JSONValue, of call: Call, now: ContinuousClock.Instant, random: Double
     ) {
         switch call {
-        case .configuration(let place): takeConfiguration(data, place, call, now: now)
+        case .configuration(let place): applyConfiguration(data, place, call, now: now)
         case .agentInterfaces(let place):
             let observation = Observation(agentAnswer: data)
             let isUrgent = guests[place.vmid]?.isUrgent ?? false
-            takeLook(observation, place, now: now, random: random)
+            recordPoll(observation, place, now: now, random: random)
             if case .interfaces = observation {
                 queue.addNext(.agentHostName(place), isUrgent: isUrgent)
             }
@@ -68,26 +68,26 @@ extension Collector {
             guests[place.vmid]?.hostName = name
             cycle.touched.insert(place.vmid)
         case .containerInterfaces(let place):
-            takeLook(Observation(containerAnswer: data), place, now: now, random: random)
+            recordPoll(Observation(containerAnswer: data), place, now: now, random: random)
         case .presence(let place):
             keep(place, "node \(place.node) has its configuration")
         case .vacancy(let place): prove(place)
-        case .clusterStatus: takeStatus(data, call)
-        case .permissions: takePermissions(data, call)
-        case .network(let node): takeNetwork(data, of: node, call)
+        case .clusterStatus: applyStatus(data, call)
+        case .permissions: applyPermissions(data, call)
+        case .network(let node): applyNetwork(data, of: node, call)
         case .vnets:
-            takeSDN(call) { $0.takeVNets(data) }
+            applySDN(call) { $0.updateVNets(data) }
             if !topology.sdn.vnets.isEmpty { askInSurvey(.assignedAddresses) }
             guard cycle.scope.includesHosts else { return }
             for vnet in subnets.due(in: topology.sdn) { askInSurvey(.subnets(vnet: vnet)) }
         case .subnets(let vnet): if !subnets.read(data, of: vnet) { misunderstood(call) }
-        case .zones: takeSDN(call) { $0.takeZones(data) }
-        case .assignedAddresses: takeAssigned(data, call)
+        case .zones: applySDN(call) { $0.updateZones(data) }
+        case .assignedAddresses: updateAssigned(data, call)
         case .version, .resources, .options: preconditionFailure("asked elsewhere: \(call)")
         }
     }
 
-    private mutating func takeConfiguration(
+    private mutating func applyConfiguration(
         _ data: JSONValue, _ place: GuestPlace, _ call: Call, now: ContinuousClock.Instant
     ) {
         // It may have moved or gone while it was asked.
@@ -95,7 +95,7 @@ extension Collector {
             let configuration = understood(
                 GuestConfiguration(data, kind: place.kind), call, .guest(place.vmid))
         else { return }
-        guests[place.vmid]?.take(configuration, now: now)
+        guests[place.vmid]?.record(configuration, now: now)
         cycle.touched.insert(place.vmid)
         // If another guest has its VMID now, the former one is gone. A configuration without an
         // identity, as during a restore, is no other guest.
@@ -108,24 +108,24 @@ extension Collector {
         ask(place.vmid, now: now, mayRead: guests[place.vmid]?.isNameInDoubt == false)
     }
 
-    func isLooked(at place: GuestPlace) -> Bool {
+    func isPolled(at place: GuestPlace) -> Bool {
         guard let guest = guests[place.vmid] else { return false }
         return guest.entry.place == place && guest.entry.runState == .running
     }
 
-    mutating func takeLook(
+    mutating func recordPoll(
         _ observation: Observation, _ place: GuestPlace, now: ContinuousClock.Instant,
         random: Double
     ) {
-        guard isLooked(at: place) else { return }
-        guests[place.vmid]?.take(
+        guard isPolled(at: place) else { return }
+        guests[place.vmid]?.record(
             observation, now: now, settings: settings, stretch: stretch, random: random)
         cycle.touched.insert(place.vmid)
     }
 
     // MARK: The cluster
 
-    private mutating func takeStatus(_ data: JSONValue, _ call: Call) {
+    private mutating func applyStatus(_ data: JSONValue, _ call: Call) {
         guard let new = understood(ClusterStatus(data), call) else { return }
         status = new
         survey?.hasStatus = true
@@ -149,7 +149,7 @@ extension Collector {
         beginProofs()
     }
 
-    private mutating func takeNetwork(_ data: JSONValue, of node: String, _ call: Call) {
+    private mutating func applyNetwork(_ data: JSONValue, of node: String, _ call: Call) {
         guard let network = understood(NodeNetwork(data), call, .host(node)) else { return }
         let known = topology.networks[node]
         // If there are changes that are not applied, what was read before them still holds.
@@ -159,15 +159,15 @@ extension Collector {
         touchGuests(on: node)
     }
 
-    private mutating func takeSDN(_ call: Call, _ take: (inout SDN) -> Bool) {
+    private mutating func applySDN(_ call: Call, _ update: (inout SDN) -> Bool) {
         let earlier = topology.sdn
-        guard take(&topology.sdn) else { return misunderstood(call) }
+        guard update(&topology.sdn) else { return misunderstood(call) }
         if topology.sdn != earlier { cycle.touched.formUnion(guests.keys) }
     }
 
-    private mutating func takeAssigned(_ data: JSONValue, _ call: Call) {
+    private mutating func updateAssigned(_ data: JSONValue, _ call: Call) {
         let earlier = topology.sdn
-        guard topology.sdn.takeAssigned(data) else { return misunderstood(call) }
+        guard topology.sdn.updateAssigned(data) else { return misunderstood(call) }
         guard topology.sdn.assigned != earlier.assigned else { return }
         for (vmid, guest) in guests {
             guard let configuration = guest.configuration else { continue }
@@ -177,7 +177,7 @@ extension Collector {
         }
     }
 
-    private mutating func takePermissions(_ data: JSONValue, _ call: Call) {
+    private mutating func applyPermissions(_ data: JSONValue, _ call: Call) {
         guard let new = understood(Permissions(data), call) else { return }
         permissions = new
         survey?.hasPermissions = true

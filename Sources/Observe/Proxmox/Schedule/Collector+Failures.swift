@@ -4,7 +4,7 @@ import Problems
 
 /// Handles calls that failed.
 extension Collector {
-    mutating func take(
+    mutating func handle(
         _ error: ProxmoxError, of call: Call, now: ContinuousClock.Instant, random: Double
     ) {
         switch error {
@@ -13,7 +13,7 @@ extension Collector {
         case .nodeUnreachable(let node, _): silence(node, error, now: now, random: random)
         case .refusedByNode(let node, let token):
             guard health.refuse(node) else {
-                return takeRefusal(error, of: call, now: now, random: random)
+                return handleRefusal(error, of: call, now: now, random: random)
             }
             silence(node, error, now: now, random: random)
             if isRefusedByAll {
@@ -30,14 +30,14 @@ extension Collector {
                 let silent = ProxmoxError.nodeUnreachable(node: node, message: "\(error)")
                 silence(node, silent, now: now, random: random)
             } else {
-                takeRefusal(error, of: call, now: now, random: random)
+                handleRefusal(error, of: call, now: now, random: random)
             }
         case .forbidden:
             // A privilege that was granted on the guest itself ends with the guest.
             if case .presence(let place) = call { return askInSurvey(.vacancy(place)) }
-            takeRefusal(error, of: call, now: now, random: random)
+            handleRefusal(error, of: call, now: now, random: random)
         case .refused, .malformed, .busy:
-            takeRefusal(error, of: call, now: now, random: random)
+            handleRefusal(error, of: call, now: now, random: random)
         }
     }
 
@@ -59,12 +59,12 @@ extension Collector {
         survey?.calls.subtract(dropped)
     }
 
-    private mutating func takeRefusal(
+    private mutating func handleRefusal(
         _ error: ProxmoxError, of call: Call, now: ContinuousClock.Instant, random: Double
     ) {
         switch call {
         case .agentInterfaces(let place), .containerInterfaces(let place):
-            takeLook(
+            recordPoll(
                 .unknown(reason: AddressSilence(Self.reason(error))), place, now: now,
                 random: random)
         case .agentHostName:

@@ -236,13 +236,13 @@ struct Collector {
 
     /// The calls a second that guests would need if nothing happens, at the configured intervals.
     private var routineCalls: Double {
-        let machine = Duration.seconds(2) / settings.agentInterval
+        let vm = Duration.seconds(2) / settings.agentInterval
         let container = Duration.seconds(1) / settings.containerInterval
         return guests.values.reduce(
             Double(guests.count) * (Duration.seconds(1) / settings.configurationInterval)
         ) { sum, guest in
             guard guest.entry.runState == .running else { return sum }
-            return sum + (guest.entry.place.kind == .lxc ? container : machine)
+            return sum + (guest.entry.place.kind == .lxc ? container : vm)
         }
     }
 
@@ -255,8 +255,8 @@ struct Collector {
         }
         if guest.wantsConfiguration, mayRead {
             queue.add(.configuration(guest.entry.place), isUrgent: guest.isUrgent)
-        } else if let look = guest.dueLook(now: now) {
-            if !isAsked(guest.entry.place) { queue.add(look, isUrgent: guest.isUrgent) }
+        } else if let poll = guest.duePoll(now: now) {
+            if !isAsked(guest.entry.place) { queue.add(poll, isUrgent: guest.isUrgent) }
         } else {
             guests[vmid]?.rest()
         }
@@ -292,7 +292,7 @@ struct Collector {
         }
         for vmid in collection.reports.map(\.guest.id.vmid) {
             guests[vmid]?.wasReported = true
-            collection.lookTimes[vmid] = guests[vmid]?.lookedAt
+            collection.pollTimes[vmid] = guests[vmid]?.polledAt
         }
         // Proxmox leaves out zones that the token may not see.
         let seesZones = permissions?.holds("SDN.Audit", on: "/sdn/zones") ?? true

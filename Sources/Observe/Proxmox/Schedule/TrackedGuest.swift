@@ -28,7 +28,7 @@ final class TrackedGuest {
     /// The interfaces since the guest was started; `nil` if they were not asked for yet.
     private(set) var observation: Observation?
     /// When `observation` was made.
-    private(set) var lookedAt: ContinuousClock.Instant?
+    private(set) var polledAt: ContinuousClock.Instant?
     /// It has more addresses than are kept for one guest.
     private(set) var isCrowded = false
     /// It answered, and has an address or no interface that could have one.
@@ -41,17 +41,17 @@ final class TrackedGuest {
     var isSeenByHost = false
 
     private var uptime: Int
-    private var lookDue: ContinuousClock.Instant?
-    private var pace = LookPace()
+    private var pollDue: ContinuousClock.Instant?
+    private var pace = PollPace()
     /// Since when it has been known to have its present lock.
     private var lockedSince: ContinuousClock.Instant?
     /// Something happened after its configuration was last requested.
     private var isBehind = false
 
     /// How long the agent of a locked guest is not asked.
-    private static let lockPatience = Duration.seconds(30)
+    private static let lockTimeout = Duration.seconds(30)
     /// How long a new guest is not reported while nothing but its existence is known.
-    private static let firstLookPatience = Duration.seconds(60)
+    private static let firstPollTimeout = Duration.seconds(60)
     /// How long a guest may take to start and get an address.
     private static let startSeconds = 300
 
@@ -65,7 +65,7 @@ final class TrackedGuest {
         self.entry = entry
         self.uptime = uptime
         self.isUrgent = isUrgent
-        lookDue = entry.runState == .running ? now : nil
+        pollDue = entry.runState == .running ? now : nil
         lockedSince = entry.lock == nil ? nil : now
         if isUrgent, uptime < Self.startSeconds { pace.stir(at: now) }
     }
@@ -88,9 +88,9 @@ final class TrackedGuest {
         // A node that has been silent lists no uptime.
         if new.runState != .unknown { uptime = newUptime }
         if isStarted || isRestarted || new.runState == .stopped { observation = nil }
-        if new.runState == .stopped { (lookDue, isCrowded) = (nil, false) }
-        if new.runState == .running, isStarted || isRestarted || hasMoved || lookDue == nil {
-            lookDue = now
+        if new.runState == .stopped { (pollDue, isCrowded) = (nil, false) }
+        if new.runState == .running, isStarted || isRestarted || hasMoved || pollDue == nil {
+            pollDue = now
             pace.stir(at: now)
         }
     }
@@ -111,7 +111,7 @@ final class TrackedGuest {
         isBehind = true
         isUrgent = true
         pace.followUp(from: now)
-        if entry.runState == .running { lookDue = now }
+        if entry.runState == .running { pollDue = now }
     }
 
     // MARK: Configuration
@@ -120,7 +120,7 @@ final class TrackedGuest {
     func beginReading() { isBehind = false }
 
     /// The configuration was read.
-    func take(_ new: GuestConfiguration, now: ContinuousClock.Instant) {
+    func record(_ new: GuestConfiguration, now: ContinuousClock.Instant) {
         if let configuration, configuration.incarnation != new.incarnation {
             // Another guest has the VMID now, so nothing that was read of the former one holds.
             self.configuration = nil
@@ -132,7 +132,7 @@ final class TrackedGuest {
             new.interfaces != configuration?.interfaces
             || new.isAgentEnabled != configuration?.isAgentEnabled
         if isRelevant, entry.runState == .running {
-            lookDue = now
+            pollDue = now
             if configuration != nil { pace.stir(at: now) }
         }
         isNameInDoubt = !isNameInDoubt && new.name == nil && configuration?.name != nil
@@ -153,7 +153,7 @@ final class TrackedGuest {
 
     /// Only another answer shows that it has fewer addresses again.
     func recheckIfCrowded(now: ContinuousClock.Instant) {
-        if isCrowded, entry.runState == .running { lookDue = now }
+        if isCrowded, entry.runState == .running { pollDue = now }
     }
 
     /// Its configuration was read, and has to be read again.
@@ -163,7 +163,7 @@ final class TrackedGuest {
     /// address. Reporting each new guest twice would double the work for a large cluster at first.
     func isAwaited(now: ContinuousClock.Instant) -> Bool {
         guard !wasReported, observation == nil, entry.runState == .running, let configuration,
-            let configurationReadAt, configurationReadAt + Self.firstLookPatience > now,
+            let configurationReadAt, configurationReadAt + Self.firstPollTimeout > now,
             entry.place.kind == .lxc || mayAskAgent(now: now)
         else { return false }
         return configuration.interfaces.allSatisfy(\.addresses.isEmpty)
@@ -172,7 +172,7 @@ final class TrackedGuest {
     /// Whether there may be a call to make now.
     func isDue(now: ContinuousClock.Instant) -> Bool {
         if wantsConfiguration { return true }
-        guard let lookDue, lookDue <= now, entry.runState == .running else { return false }
+        guard let pollDue, pollDue <= now, entry.runState == .running else { return false }
         return entry.place.kind == .lxc ? !isSeenByHost : mayAskAgent(now: now)
     }
 
@@ -180,13 +180,13 @@ final class TrackedGuest {
     /// time: a backup begins by freezing its file systems. A failed task leaves its lock for ever.
     private func mayAskAgent(now: ContinuousClock.Instant) -> Bool {
         configuration?.isAgentEnabled == true
-            && lockedSince.map { now >= $0 + Self.lockPatience } ?? true
+            && lockedSince.map { now >= $0 + Self.lockTimeout } ?? true
     }
 
     /// The call for its interfaces, if one is due; `nil` if none is, or if no agent can answer.
-    func dueLook(now: ContinuousClock.Instant) -> Call? {
+    func duePoll(now: ContinuousClock.Instant) -> Call? {
         guard configuration != nil, !wantsConfiguration || isNameInDoubt,
-            entry.runState == .running, let lookDue, lookDue <= now
+            entry.runState == .running, let pollDue, pollDue <= now
         else { return nil }
         switch entry.place.kind {
         case .lxc: return isSeenByHost ? nil : .containerInterfaces(entry.place)
@@ -197,12 +197,12 @@ final class TrackedGuest {
     /// Stores the answer, and decides when to ask again.
     ///
     /// - `stretch`: the factor for the interval.
-    func take(
+    func record(
         _ new: Observation, now: ContinuousClock.Instant, settings: ProxmoxSettings,
         stretch: Double, random: Double
     ) {
-        (observation, lookedAt, isCrowded, isSettled) = (new, now, false, false)
-        var answer: LookPace.Answer?
+        (observation, polledAt, isCrowded, isSettled) = (new, now, false, false)
+        var answer: PollPace.Answer?
         if case .interfaces(let all) = new {
             let seen = all.withoutTemporaryAddresses(isWindows: configuration?.isWindows ?? false)
             let own = configuration?.interfaces ?? []
@@ -211,12 +211,12 @@ final class TrackedGuest {
             (observation, isCrowded) = (.interfaces(seen), matched.isCrowded)
             isSettled =
                 own.allSatisfy { $0.mac == nil } || AddressMatch.isSettled(matched.interfaces)
-            answer = LookPace.Answer(matched.interfaces, isSettled: isSettled)
+            answer = PollPace.Answer(matched.interfaces, isSettled: isSettled)
         }
         if isSettled { isUrgent = false }
         let interval =
             entry.place.kind == .lxc ? settings.containerInterval : settings.agentInterval
-        lookDue =
+        pollDue =
             now
             + pace.pause(
                 after: answer, at: now, interval: interval, stretch: stretch, settings,

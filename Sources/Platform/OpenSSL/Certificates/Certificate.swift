@@ -80,10 +80,10 @@ package struct Certificate: Hashable, Sendable {
         return fingerprint
     }
 
-    /// Whether `authority` may issue certificates, is named as the issuer, and made the signature.
+    /// Whether `ca` may issue certificates, is named as the issuer, and made the signature.
     /// Dates are not checked.
-    package func isIssued(by authority: Certificate) -> Bool {
-        guard let own = try? handle(), let other = try? authority.handle(),
+    package func isIssued(by ca: Certificate) -> Bool {
+        guard let own = try? handle(), let other = try? ca.handle(),
             let key = X509_get0_pubkey(other.pointer)
         else { return false }
         defer { ERR_clear_error() }

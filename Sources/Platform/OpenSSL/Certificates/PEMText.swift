@@ -65,15 +65,15 @@ enum PEMText {
         return memory
     }
 
-    /// Passes each certificate of a text to `take`, as an `X509` that is freed afterwards. Throws
-    /// if one of them is damaged.
+    /// Passes each certificate of a text to `consume`, as an `X509` that is freed afterwards.
+    /// Throws if one of them is damaged.
     static func readCertificates(
         _ memory: borrowing OwnedObject,
-        _ take: (OpaquePointer) throws(OpenSSLError) -> Void
+        _ consume: (OpaquePointer) throws(OpenSSLError) -> Void
     ) throws(OpenSSLError) {
         while let read = PEM_read_bio_X509_AUX(memory.pointer, nil, { _, _, _, _ in 0 }, nil) {
             let certificate = try OwnedObject.certificate(read)
-            try take(certificate.pointer)
+            try consume(certificate.pointer)
         }
         // At the end of the text OpenSSL reports a missing first line; any other error is damage.
         let reason = UInt(ERR_peek_last_error()) & UInt(ERR_REASON_MASK)

@@ -53,10 +53,11 @@ package struct ServerIdentity: Hashable, Sendable {
     /// The TLS context of a server that asks clients for a certificate and does not require one; if
     /// they show one, it must be issued by these authorities. TLS 1.2 and 1.3.
     package func context(
-        protocols: [TLSProtocol], authorities: [Certificate]
+        protocols: [TLSProtocol], caCertificates: [Certificate]
     ) throws(OpenSSLError) -> TLSContext {
         try TLSContext(
-            role: .server, chain: chain, key: key, trust: .authoritiesIfShown(authorities),
+            role: .server, chain: chain, key: key,
+            trust: .optionalClientCertificate(trusting: caCertificates),
             protocols: protocols, oldest: .tls12)
     }
 }

@@ -31,13 +31,13 @@ package final class TLSContext: Sendable {
     /// Which peers a client or server accepts.
     package enum Trust: Sendable {
         /// Peers with a certificate of one of these authorities.
-        case authorities([Certificate])
+        case caCertificates([Certificate])
         /// For a server: clients without a certificate, and those with one of these authorities.
         /// The protocol above TLS decides what a client without one may do.
-        case authoritiesIfShown([Certificate])
+        case optionalClientCertificate(trusting: [Certificate])
         /// For a client that has only a token: servers with a certificate of the authority with
         /// this fingerprint, which must also send the authority's certificate.
-        case pinnedAuthority(CertificateFingerprint)
+        case pinnedCA(CertificateFingerprint)
         /// For a server: every client. With `asking`, clients are asked for a certificate, and one
         /// that shows any proves only that it has the key: names, dates and issuers are not
         /// checked, and the protocol above TLS decides what the key may do.
@@ -133,8 +133,8 @@ package final class TLSContext: Sendable {
             }
             SSL_CTX_set_verify(context, asks ? SSL_VERIFY_PEER : SSL_VERIFY_NONE, nil)
             SSL_CTX_set_cert_verify_callback(context, acceptShown, nil)
-        case .authorities(let authorities): try setTrust(authorities, in: context)
-        case .authoritiesIfShown(let authorities):
+        case .caCertificates(let caCertificates): try setTrust(caCertificates, in: context)
+        case .optionalClientCertificate(let caCertificates):
             guard role == .server else {
                 throw .unusable(what: "trust", reason: "a client must know its server")
             }
@@ -145,8 +145,8 @@ package final class TLSContext: Sendable {
             // chain.
             X509_VERIFY_PARAM_set_flags(
                 SSL_CTX_get0_param(context), UInt(X509_V_FLAG_PARTIAL_CHAIN))
-            try setTrust(authorities, in: context)
-        case .pinnedAuthority:
+            try setTrust(caCertificates, in: context)
+        case .pinnedCA:
             guard role == .client else {
                 throw .unusable(what: "trust", reason: "a server must know its CAs")
             }
@@ -156,11 +156,11 @@ package final class TLSContext: Sendable {
     }
 
     private static func setTrust(
-        _ authorities: [Certificate], in context: OpaquePointer
+        _ caCertificates: [Certificate], in context: OpaquePointer
     ) throws(OpenSSLError) {
         let store = SSL_CTX_get_cert_store(context)
-        for authority in authorities {
-            let handle = try authority.handle()
+        for ca in caCertificates {
+            let handle = try ca.handle()
             guard X509_STORE_add_cert(store, handle.pointer) == 1 else {
                 throw .unusable(what: "CA", reason: lastErrorText())
             }
@@ -263,7 +263,7 @@ private func judgePinned(context: OpaquePointer?, reference: UnsafeMutableRawPoi
     guard let context, let reference else { return 0 }
     let offer = Unmanaged<ProtocolOffer>.fromOpaque(reference).takeUnretainedValue()
     X509_STORE_CTX_set_error(context, X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT)
-    guard case .pinnedAuthority(let pinned) = offer.trust,
+    guard case .pinnedCA(let pinned) = offer.trust,
         let shown = X509_STORE_CTX_get0_untrusted(context), let trusted = OPENSSL_sk_new_null()
     else { return 0 }
     // The stack does not own its certificates.

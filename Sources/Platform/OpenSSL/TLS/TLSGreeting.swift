@@ -22,7 +22,7 @@ struct TLSGreeting {
 
     /// Adds received octets and returns those that OpenSSL may have: none until the headers are
     /// complete, then all.
-    mutating func take(_ arrived: ByteBuffer) throws(TLSError) -> ByteBuffer? {
+    mutating func append(_ arrived: ByteBuffer) throws(TLSError) -> ByteBuffer? {
         guard isExpected else { return arrived }
         held.writeImmutableBuffer(arrived)
         let start = held.readerIndex

@@ -88,13 +88,13 @@ package final class TLSHandler: ChannelDuplexHandler {
         do throws(TLSError) {
             switch state {
             case .shakingHands:
-                guard let arrived = try greeting.take(arrived) else { return }
-                try session.take(arrived)
+                guard let arrived = try greeting.append(arrived) else { return }
+                try session.receive(arrived)
                 try shakeHands(context)
                 // The end of the handshake may arrive together with the first data.
                 if case .open = state { try forward(context, octets: arrived.readableBytes) }
             case .open:
-                try session.take(arrived)
+                try session.receive(arrived)
                 try forward(context, octets: arrived.readableBytes)
             case .closed:
                 break

@@ -83,7 +83,7 @@ struct TLSSession: ~Copyable {
     }
 
     /// Adds octets that were received.
-    func take(_ octets: ByteBuffer) throws(TLSError) {
+    func receive(_ octets: ByteBuffer) throws(TLSError) {
         let taken = octets.withUnsafeReadableBytes { bytes in
             BIO_write(incoming, bytes.baseAddress, Int32(clamping: bytes.count))
         }

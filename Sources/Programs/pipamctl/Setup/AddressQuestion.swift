@@ -8,7 +8,7 @@ struct AddressQuestion {
     let isIPv4: Bool
 
     private static let attempts = 2
-    private static let patience = Duration.seconds(2)
+    private static let timeout = Duration.seconds(2)
 
     /// The result of a query.
     enum Answer: Equatable {
@@ -38,7 +38,7 @@ struct AddressQuestion {
         defer { close(file) }
         guard connect(file, to: server, port: port), send(file, question, question.count, 0) > 0
         else { return .silence(reason) }
-        let end = ContinuousClock.now + Self.patience
+        let end = ContinuousClock.now + Self.timeout
         while true {
             let left = (end - .now) / .milliseconds(1)
             var entry = pollfd(fd: file, events: Int16(POLLIN), revents: 0)

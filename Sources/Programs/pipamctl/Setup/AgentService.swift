@@ -38,7 +38,7 @@ struct AgentService {
 
     /// Makes the agent use the new settings, and starts it if it does not run. Settings of this
     /// host alone, such as addresses to listen at, need a restart.
-    func takeUp(isOwnFileChanged: Bool) throws(ControlError) {
+    func applySettings(isOwnFileChanged: Bool) throws(ControlError) {
         guard let manager else {
             // The agent notices changes of the shared file by itself.
             if isOwnFileChanged {

@@ -18,11 +18,11 @@ struct NameCheck {
     /// The domain of the name.
     let domain: String
     /// How long to wait for the first guest.
-    let patience: Duration
+    let timeout: Duration
 
     private static let interval = Duration.seconds(1)
     /// How long an error has to last before it is reported.
-    private static let errorPatience = Duration.seconds(10)
+    private static let errorTimeout = Duration.seconds(10)
     /// The most lines with guests and reasons.
     private static let maximumLines = 5
 
@@ -31,22 +31,22 @@ struct NameCheck {
         let start = ContinuousClock.now
         var (obstacles, since) = ([String](), start)
         while true {
-            let outcome = await look()
+            let outcome = await check()
             guard case .obstructed(let lines) = outcome else {
                 // A new agent may not have read the guests yet.
-                if outcome != .noGuests || .now - start >= Self.errorPatience { return outcome }
+                if outcome != .noGuests || .now - start >= Self.errorTimeout { return outcome }
                 try? await Task.sleep(for: Self.interval)
                 continue
             }
             if lines != obstacles { (obstacles, since) = (lines, .now) }
-            let isLasting = .now - since >= Self.errorPatience
-            if isLasting || .now - start >= patience { return outcome }
+            let isLasting = .now - since >= Self.errorTimeout
+            if isLasting || .now - start >= timeout { return outcome }
             // Cancelled only when the program ends.
             try? await Task.sleep(for: Self.interval)
         }
     }
 
-    private func look() async -> Outcome {
+    private func check() async -> Outcome {
         do throws(ControlError) {
             let status = try await client.answer(to: .status)
             let guests = try await client.answer(to: .guests.reading(stale: true)).guests

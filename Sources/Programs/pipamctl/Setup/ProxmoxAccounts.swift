@@ -49,7 +49,7 @@ struct ProxmoxAccounts {
     let grants: [Grant]
 
     /// What the token has to be able to do.
-    struct Wish {
+    struct Requirements {
         /// The token's secret was saved, so no new token is needed.
         var hasSecret = false
         /// On Proxmox VE 8: read the addresses inside virtual machines, although there is no
@@ -76,9 +76,9 @@ struct ProxmoxAccounts {
     }
 
     /// The calls of `pveum` that create what is missing, in order.
-    func missing(_ wish: Wish) -> [AccountCommand] {
+    func missing(_ requirements: Requirements) -> [AccountCommand] {
         let user = users.first { $0.userid == Self.user }
-        var commands = roleCommands(wish)
+        var commands = roleCommands(requirements)
         if user == nil {
             commands.append(
                 AccountCommand(
@@ -94,7 +94,9 @@ struct ProxmoxAccounts {
         }
         let token = user?.tokens?.first { $0.tokenid == Self.tokenName }
         let expiry = token?.expire?.value ?? 0
-        let isGood = token != nil && wish.hasSecret && (expiry == 0 || expiry > wish.nowSeconds)
+        let isGood =
+            token != nil && requirements.hasSecret
+            && (expiry == 0 || expiry > requirements.nowSeconds)
         if !isGood {
             if token != nil {
                 commands.append(
@@ -108,15 +110,15 @@ struct ProxmoxAccounts {
         return commands
     }
 
-    private func roleCommands(_ wish: Wish) -> [AccountCommand] {
+    private func roleCommands(_ requirements: Requirements) -> [AccountCommand] {
         var wanted: Set = ["VM.Audit", "Sys.Audit", "SDN.Audit", "Pool.Audit"]
         wanted.insert("VM.GuestAgent.Audit")
-        if needsMonitor, wish.readsAgents { wanted.insert("VM.Monitor") }
+        if needsMonitor, requirements.readsAgents { wanted.insert("VM.Monitor") }
         wanted.formIntersection(known)
         let present = privileges(of: Self.role)
         let isThere = roles.contains { $0.roleid == Self.role }
         let isAuditor =
-            wish.hasSecret && isGranted(Self.auditor, to: Self.user, "user")
+            requirements.hasSecret && isGranted(Self.auditor, to: Self.user, "user")
             && isGranted(Self.auditor, to: Self.token, "token")
         let held = present.union(isAuditor ? privileges(of: Self.auditor).intersection(wanted) : [])
         guard !isThere || held != wanted else { return [] }
@@ -156,10 +158,10 @@ extension SetupHost {
             let result = try? program?.run([
                 "get", "/nodes/\(node)/version", "--output-format", "json",
             ])
-            let told = result.flatMap {
+            let reported = result.flatMap {
                 try? JSONDecoder().decode(Version.self, from: Data($0.output))
             }
-            return told?.version.hasPrefix("8.") ?? true
+            return reported?.version.hasPrefix("8.") ?? true
         }
     }
 }

@@ -51,8 +51,8 @@ struct SettingsApproval {
 
     private static let interval = Duration.milliseconds(500)
     /// Agents read the files every five seconds, or copies that are up to two seconds old.
-    private static let lookInterval = Duration.seconds(10)
-    private static let patience = Duration.seconds(30)
+    private static let checkInterval = Duration.seconds(10)
+    private static let timeout = Duration.seconds(30)
 
     /// Reads the present version. This has to happen before any file is written.
     init(_ client: ControlClient, _ settings: SetupSettings, on host: SetupHost) async {
@@ -104,11 +104,11 @@ struct SettingsApproval {
     /// Settings that wait for approval; `nil` once those of the files are in force.
     private func waiting() async -> HeldSettings? {
         let start = ContinuousClock.now
-        while .now - start < Self.patience {
+        while .now - start < Self.timeout {
             if let answer = try? await client.answer(to: .configDifference) {
-                let hasLooked = earlier == nil || .now - start > Self.lookInterval
+                let hasChecked = earlier == nil || .now - start > Self.checkInterval
                 let isNew = max(answer.version, answer.held?.version ?? 0) > earlier ?? 0
-                if isNew || (hasLooked && answer.differences.isEmpty) { return answer.held }
+                if isNew || (hasChecked && answer.differences.isEmpty) { return answer.held }
             }
             // Cancelled only when the program ends.
             try? await Task.sleep(for: Self.interval)

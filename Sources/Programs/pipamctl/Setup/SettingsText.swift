@@ -157,7 +157,7 @@ struct SettingsScanner {
                 table = try header()
             } else {
                 let key = try dottedKey()
-                guard take("=") else { throw failure("a '=' is missing") }
+                guard consume("=") else { throw failure("a '=' is missing") }
                 skipBlanks()
                 let start = offset
                 let texts = try value()
@@ -172,11 +172,11 @@ struct SettingsScanner {
 
     private mutating func header() throws(ControlError) -> [String] {
         offset += 1
-        let isList = take("[")
+        let isList = consume("[")
         let start = offset
         let name = try dottedKey()
         let range = start..<offset
-        guard take("]"), !isList || take("]") else { throw failure("a ']' is missing") }
+        guard consume("]"), !isList || consume("]") else { throw failure("a ']' is missing") }
         tables.append(.init(path: name, name: range, end: offset))
         return name
     }
@@ -196,7 +196,7 @@ struct SettingsScanner {
             }
             let end = offset
             skipBlanks()
-            guard take(".") else {
+            guard consume(".") else {
                 offset = end
                 return parts
             }
@@ -242,7 +242,7 @@ struct SettingsScanner {
         throw failure("a string has no closing quote")
     }
 
-    private mutating func take(_ character: Unicode.Scalar) -> Bool {
+    private mutating func consume(_ character: Unicode.Scalar) -> Bool {
         skipBlanks()
         guard peek == UInt8(ascii: character) else { return false }
         offset += 1

@@ -160,7 +160,7 @@ struct Setup: AsyncParsableCommand {
         if dryRun { return try StandardStreams.emit(await FirewallAdvice.text(from: client)) }
         let approval = await SettingsApproval(client, plan.settings, on: host)
         try plan.carryOut(with: program)
-        try takeUp(plan, service)
+        try applySettings(plan, service)
         if try client.isAgentRunning() {
             let counts = try await approval.run(agrees: isAgreed)
             guard counts else { throw CommonOptions.attention }
@@ -299,12 +299,12 @@ struct Setup: AsyncParsableCommand {
         _ settings: SetupSettings
     ) throws -> [AccountCommand] {
         let accounts = try program.accounts()
-        var wish = ProxmoxAccounts.Wish()
-        wish.readsAgents = try questions.readsAgents(
+        var requirements = ProxmoxAccounts.Requirements()
+        requirements.readsAgents = try questions.readsAgents(
             accounts, listens: settings.listensToGuests ?? false)
-        wish.hasSecret = try !newToken && SettingsFile.read(host.tokenFile) != nil
-        wish.nowSeconds = Int64(time(nil))
-        let commands = accounts.missing(wish)
+        requirements.hasSecret = try !newToken && SettingsFile.read(host.tokenFile) != nil
+        requirements.nowSeconds = Int64(time(nil))
+        let commands = accounts.missing(requirements)
         let older = commands.isEmpty || accounts.needsMonitor ? [] : host.nodesThatNeedMonitor()
         guard !older.isEmpty else { return commands }
         throw ControlError.conflict(
@@ -345,7 +345,7 @@ struct Setup: AsyncParsableCommand {
     }
 
     /// Makes the agent use the new settings; if they are wrong, restores the files.
-    private func takeUp(_ plan: SetupPlan, _ service: AgentService) throws(ControlError) {
+    private func applySettings(_ plan: SetupPlan, _ service: AgentService) throws(ControlError) {
         // On other hosts, the agent founds its own cluster or joins one.
         if plan.host.isProxmox { try service.enroll() }
         do {
@@ -355,7 +355,7 @@ struct Setup: AsyncParsableCommand {
             throw .conflict(
                 "\(error)", remedy: "the files were not changed; correct that and run this again")
         }
-        try service.takeUp(isOwnFileChanged: plan.settings.own.isChanged)
+        try service.applySettings(isOwnFileChanged: plan.settings.own.isChanged)
         if plan.settings.isPageChanged { try service.restartPage() }
     }
 
@@ -378,7 +378,7 @@ struct Setup: AsyncParsableCommand {
         guard try isWanted(plan) else { return false }
         let approval = await SettingsApproval(client, settings, on: host)
         try plan.carryOut(with: nil)
-        try takeUp(plan, service)
+        try applySettings(plan, service)
         guard try await approval.run(agrees: isAgreed) else { throw CommonOptions.attention }
         return true
     }
@@ -392,7 +392,7 @@ struct Setup: AsyncParsableCommand {
     ) async throws {
         try StandardStreams.emit("\nTesting the first name ...\n")
         let check = NameCheck(
-            client: client, domain: answers.domain, patience: .seconds(Int64(wait.seconds)))
+            client: client, domain: answers.domain, timeout: .seconds(Int64(wait.seconds)))
         var outcome = await check.run()
         if try await mapsMore() { outcome = await check.run() }
         let firewall = await FirewallAdvice.text(from: client)

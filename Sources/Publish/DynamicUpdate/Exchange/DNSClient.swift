@@ -136,7 +136,7 @@ struct Conversation {
             throw failures.malformed("an answer that matches no query")
         }
         do {
-            try sent[message.header.id]?.answers?.take(
+            try sent[message.header.id]?.answers?.verify(
                 octets.span, signatureOffset: message.signatureOffset, atSeconds: Self.now())
         } catch {
             let refusals: [ResponseCode] = [.refused, .serverFailure]

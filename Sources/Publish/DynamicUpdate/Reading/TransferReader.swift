@@ -62,13 +62,13 @@ struct TransferReader {
     }
 
     /// Takes the records of one message. Returns the outcome once the transfer is complete.
-    mutating func take(_ records: [WireRecord]) throws(Disorder) -> Outcome? {
+    mutating func parse(_ records: [WireRecord]) throws(Disorder) -> Outcome? {
         count += records.count
         octets += records.reduce(0) { $0 + $1.owner.count + $1.data.count }
         guard count <= Self.maximumRecords, octets <= Self.maximumOctets else {
             throw Disorder(description: "larger than \(Self.maximumRecords) records or 256 MiB")
         }
-        for record in records { try take(record) }
+        for record in records { try parse(record) }
         switch state {
         case .finished: return outcome
         case .opened where isNothingNew:
@@ -89,7 +89,7 @@ struct TransferReader {
         changes.isEmpty ? .whole(copy) : .changes(changes, serial: serial)
     }
 
-    private mutating func take(_ record: WireRecord) throws(Disorder) {
+    private mutating func parse(_ record: WireRecord) throws(Disorder) {
         let serial = try serial(of: record)
         switch state {
         case .begin:
@@ -107,16 +107,16 @@ struct TransferReader {
                 state = .removing
             } else {
                 if let first { copy.add(first) }
-                try takeWhole(record, serial)
+                try parseWhole(record, serial)
             }
-        case .whole: try takeWhole(record, serial)
-        case .removing: takeRemoval(record, serial)
-        case .adding(let reached): try takeAddition(record, serial, reached)
+        case .whole: try parseWhole(record, serial)
+        case .removing: parseRemoval(record, serial)
+        case .adding(let reached): try parseAddition(record, serial, reached)
         case .finished: throw Disorder(description: "records after the end of the transfer")
         }
     }
 
-    private mutating func takeWhole(_ record: WireRecord, _ serial: UInt32?) throws(Disorder) {
+    private mutating func parseWhole(_ record: WireRecord, _ serial: UInt32?) throws(Disorder) {
         state = .whole
         guard let serial else { return copy.add(record) }
         guard serial == self.serial else {
@@ -125,7 +125,7 @@ struct TransferReader {
         state = .finished
     }
 
-    private mutating func takeRemoval(_ record: WireRecord, _ serial: UInt32?) {
+    private mutating func parseRemoval(_ record: WireRecord, _ serial: UInt32?) {
         if let serial {
             changes.append(.add(record))
             state = .adding(serial: serial)
@@ -134,7 +134,7 @@ struct TransferReader {
         }
     }
 
-    private mutating func takeAddition(
+    private mutating func parseAddition(
         _ record: WireRecord, _ serial: UInt32?, _ reached: UInt32
     ) throws(Disorder) {
         guard let serial else { return changes.append(.add(record)) }

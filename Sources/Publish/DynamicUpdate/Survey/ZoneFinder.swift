@@ -26,7 +26,7 @@ struct ZoneFinder: Sendable {
     static let maximum = 200_000
 
     private var answers: [DomainName: Answer] = [:]
-    /// Zones that were added, removed or restored since the last call of `takeChanges`.
+    /// Zones that were added, removed or restored since the last call of `drainChanges`.
     private var changed: Set<DomainName> = []
     /// The last serial that was seen of each zone.
     private var serials: [DomainName: UInt32] = [:]
@@ -44,7 +44,7 @@ struct ZoneFinder: Sendable {
     }
 
     /// Zones that were added, removed or restored since the last call.
-    mutating func takeChanges() -> Set<DomainName> {
+    mutating func drainChanges() -> Set<DomainName> {
         defer { changed = [] }
         return changed
     }

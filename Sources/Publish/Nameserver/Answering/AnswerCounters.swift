@@ -62,7 +62,7 @@ package final class AnswerCounters: Sendable {
     package init() {}
 
     /// Queries that were taken for the log since the last call. One caller at a time.
-    package func takeSamples() -> [QuerySample] { samples.take() }
+    package func drainSamples() -> [QuerySample] { samples.drain() }
 
     /// Counts an answer that was given before the question was read.
     func count(_ code: ResponseCode) {

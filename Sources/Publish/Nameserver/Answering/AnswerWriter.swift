@@ -209,9 +209,10 @@ struct AnswerWriter {
     ) -> Int {
         var octets = buffer.bindMemory(to: UInt8.self).mutableSpan
         if let edns {
-            let tells = reason != nil && position + ReplyOptions.extendedErrorOctets <= limit
+            let includesReason =
+                reason != nil && position + ReplyOptions.extendedErrorOctets <= limit
             var optionOctets =
-                options.octets + (tells ? ReplyOptions.extendedErrorOctets : 0)
+                options.octets + (includesReason ? ReplyOptions.extendedErrorOctets : 0)
             var padding = 0
             if let trailer = options.padsBefore {
                 padding = Padding.octets(
@@ -224,7 +225,7 @@ struct AnswerWriter {
             if optionOctets > 0 {
                 options.write(to: start + position)
                 position += options.fixedOctets
-                if tells, let reason {
+                if includesReason, let reason {
                     ReplyOptions.write(reason, to: start + position)
                     position += ReplyOptions.extendedErrorOctets
                 }

@@ -76,7 +76,7 @@ final class QuerySamples: Sendable {
     }
 
     /// Removes and returns all samples. Called by one reader at a time.
-    func take() -> [QuerySample] {
+    func drain() -> [QuerySample] {
         let end = written.load(ordering: .acquiring)
         let start = read.load(ordering: .relaxed)
         let samples = (start..<end).map { place in

@@ -96,7 +96,7 @@ final class DnstapBuffer: Sendable {
 
     /// Passes the next entry to the closure and removes it; `false` if there is none. Called by one
     /// reader.
-    func take(_ body: (borrowing DnstapEntry) -> Void) -> Bool {
+    func drain(_ body: (borrowing DnstapEntry) -> Void) -> Bool {
         var place = read.load(ordering: .relaxed)
         guard place != written.load(ordering: .acquiring) else { return false }
         var octets = length(at: place)
@@ -116,7 +116,7 @@ final class DnstapBuffer: Sendable {
     }
 }
 
-/// A query and its answer in a ring, valid only while `take` passes them on.
+/// A query and its answer in a ring, valid only while `drain` passes them on.
 struct DnstapEntry: ~Copyable {
     let head: DnstapHead
     fileprivate let octets: UnsafeRawPointer

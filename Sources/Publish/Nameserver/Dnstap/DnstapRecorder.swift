@@ -25,7 +25,7 @@ final class DnstapRecorder {
 
     /// Records a query and its answer, which is `nil` if there was none or it had several messages.
     /// Messages that are no queries are left out.
-    func take(
+    func record(
         _ query: UnsafeRawBufferPointer, _ answer: UnsafeRawBufferPointer?, of peer: DnstapPeer,
         arrivedAt: UInt64, in snapshot: TableSnapshot
     ) {

@@ -141,7 +141,7 @@ private struct DnstapWriter: Sendable {
     private func nextFrames(of buffers: [DnstapBuffer]) -> [[UInt8]]? {
         for buffer in buffers {
             var frames: [[UInt8]] = []
-            if buffer.take({ frames = encoder.frames($0) }) { return frames }
+            if buffer.drain({ frames = encoder.frames($0) }) { return frames }
         }
         return nil
     }

@@ -102,7 +102,7 @@ private struct DatagramWorker: Sendable {
     func run() throws(NameserverError) {
         let batch = try DatagramBatch(answerOctets: settings.payloadOctets)
         var responder = Responder(
-            payloadOctets: settings.payloadOctets, settings: settings.answersAsTold,
+            payloadOctets: settings.payloadOctets, settings: settings.answersAsInstructed,
             counters: counters)
         var reader = SnapshotReader(store: store)
         var prefetcher = NodePrefetcher()

@@ -120,7 +120,7 @@ struct DatagramBatch: ~Copyable {
             client: client(index), clientPort: pipam_datagrams_peer_port(batch, index),
             server: server(index) ?? ClientAddress(endpoint.address), serverPort: endpoint.port,
             transport: .udp)
-        tap.take(query, answer, of: peer, arrivedAt: arrivedAt, in: snapshot)
+        tap.record(query, answer, of: peer, arrivedAt: arrivedAt, in: snapshot)
     }
 
     @inline(__always)

@@ -43,7 +43,7 @@ final class StreamResponder {
         transfers = TransferHandler(
             admission: admission, store: store, payloadOctets: settings.payloadOctets)
         responder = Responder(
-            payloadOctets: settings.payloadOctets, settings: settings.answersAsTold,
+            payloadOctets: settings.payloadOctets, settings: settings.answersAsInstructed,
             counters: counters)
         reader = SnapshotReader(store: store)
         room = .allocate(byteCount: Responder.maximumOctets, alignment: 16)
@@ -61,7 +61,8 @@ final class StreamResponder {
         let snapshot = reader.snapshot
         let reply = answer(query, from: client, of: snapshot, allocator)
         if let tap {
-            tap.take(query, reply, of: client, over: transport, arrivedAt: arrivedAt, in: snapshot)
+            tap.record(
+                query, reply, of: client, over: transport, arrivedAt: arrivedAt, in: snapshot)
         }
         return reply
     }
@@ -121,7 +122,7 @@ final class StreamResponder {
 extension DnstapRecorder {
     /// Records a query that came over a connection. Of a transfer, which has many messages, only
     /// the query is recorded.
-    fileprivate func take(
+    fileprivate func record(
         _ query: ByteBuffer, _ reply: StreamResponder.Reply, of client: StreamResponder.Client,
         over transport: Transport, arrivedAt: UInt64, in snapshot: TableSnapshot
     ) {
@@ -131,12 +132,12 @@ extension DnstapRecorder {
         query.withUnsafeReadableBytes { query in
             switch reply {
             case .nothing, .transfer, .update:
-                take(query, nil, of: peer, arrivedAt: arrivedAt, in: snapshot)
+                record(query, nil, of: peer, arrivedAt: arrivedAt, in: snapshot)
             case .message(let framed):
                 framed.withUnsafeReadableBytes {
                     let answer = UnsafeRawBufferPointer(
                         rebasing: $0.dropFirst(StreamFraming.lengthOctets))
-                    take(query, answer, of: peer, arrivedAt: arrivedAt, in: snapshot)
+                    record(query, answer, of: peer, arrivedAt: arrivedAt, in: snapshot)
                 }
             }
         }

@@ -31,7 +31,7 @@ struct Announcer {
         listener = nil
     }
 
-    mutating func take(_ changes: [ZoneChange]) {
+    mutating func announce(_ changes: [ZoneChange]) {
         var announced: [DomainName: RecordSet?] = [:]
         for change in changes {
             let apex = change.apex

@@ -7,14 +7,14 @@ enum NotifyMessage {
     private static let opcode = Flags(rawValue: 4 << 11)
 
     /// A notice, with the SOA as a hint (section 3.7).
-    static func octets(of notice: NotifySchedule.Notice) -> [UInt8] {
-        var header = Header(id: notice.id, flags: [opcode, .authoritative])
+    static func octets(of notify: NotifySchedule.Notify) -> [UInt8] {
+        var header = Header(id: notify.id, flags: [opcode, .authoritative])
         header.questionCount = 1
         header.answerCount = 1
         var octets = [UInt8](repeating: 0, count: Header.sizeOctets)
-        octets += notice.apex.wire + [0, UInt8(TypeNumber.soa), 0, 1]
+        octets += notify.apex.wire + [0, UInt8(TypeNumber.soa), 0, 1]
         // The header counts one record, so the signature is left out.
-        TransferForm.append(notice.authority.unsigned, in: notice.apex, to: &octets)
+        TransferForm.append(notify.authority.unsigned, in: notify.apex, to: &octets)
         var span = octets.mutableSpan
         header.write(to: &span)
         return octets
@@ -26,7 +26,7 @@ enum NotifyMessage {
         /// The zone; `nil` in a refusal without the question.
         let apex: DomainName?
         /// Why it refuses the notice; `nil` if it took it.
-        let refusal: NoticeRefusal?
+        let refusal: NotifyRefusal?
         let signatureOffset: Int?
 
         /// `nil` for anything else than a reply to a notice.
@@ -59,7 +59,7 @@ enum NotifyMessage {
                 signatureError = TSIGRecord(message, at: offset)?.error ?? 0
             }
             refusal =
-                code == 0 ? nil : NoticeRefusal(code: code, signatureError: signatureError)
+                code == 0 ? nil : NotifyRefusal(code: code, signatureError: signatureError)
         }
     }
 }

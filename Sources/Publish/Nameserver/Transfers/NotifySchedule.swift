@@ -6,7 +6,7 @@ import Records
 /// It has no clock: callers give the time in milliseconds.
 struct NotifySchedule {
     /// A NOTIFY message for one secondary.
-    struct Notice: Equatable {
+    struct Notify: Equatable {
         /// The secondary's index in the settings.
         let secondary: Int
         let apex: DomainName
@@ -58,7 +58,7 @@ struct NotifySchedule {
     }
 
     /// Takes the present SOA sets of changed zones, and schedules notices of them.
-    mutating func take(_ changes: [DomainName: RecordSet?], now: Int64) {
+    mutating func enqueue(_ changes: [DomainName: RecordSet?], now: Int64) {
         for (apex, authority) in changes {
             authorities[apex] = authority
             for secondary in 0..<secondaries where zones[secondary]?.contains(apex) ?? true {
@@ -80,7 +80,7 @@ struct NotifySchedule {
     }
 
     /// The notices that are due now, the longest overdue first.
-    mutating func due(now: Int64, id: () -> UInt16) -> [Notice] {
+    mutating func due(now: Int64, id: () -> UInt16) -> [Notify] {
         let due = entries.filter { $0.value.dueMilliseconds <= now }
             .sorted { left, right in
                 (left.value.dueMilliseconds, left.key.secondary)
@@ -94,7 +94,7 @@ struct NotifySchedule {
                 attempts: entry.attempts + 1,
                 dueMilliseconds: now + min(pause, Self.longestPause), id: fresh,
                 refusals: entry.refusals)
-            return Notice(
+            return Notify(
                 secondary: key.secondary, apex: key.apex, authority: authority, id: fresh,
                 isRepeated: entry.id != nil)
         }

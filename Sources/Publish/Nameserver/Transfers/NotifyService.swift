@@ -39,7 +39,7 @@ final class NotifyService: Sendable {
         }
         guard let core else { return }
         store.announce { changes in
-            eventLoop.execute { core.value.take(changes) }
+            eventLoop.execute { core.value.enqueue(changes) }
         }
     }
 
@@ -128,8 +128,8 @@ private final class NotifyCore {
         askAgainLater()
     }
 
-    func take(_ changes: [DomainName: RecordSet?]) {
-        schedule.take(changes, now: now)
+    func enqueue(_ changes: [DomainName: RecordSet?]) {
+        schedule.enqueue(changes, now: now)
         for (apex, authority) in changes {
             let serial = authority?.serial
             for index in secondaries.indices {
@@ -164,23 +164,23 @@ private final class NotifyCore {
         // Never at once: a burst is followed by a short pause.
         let wait = max(due - now, 20)
         timer = eventLoop.assumeIsolated().scheduleTask(in: .milliseconds(wait)) { [self] in
-            for notice in schedule.due(now: now, id: { .random(in: .min ... .max) }) {
-                send(notice)
+            for notify in schedule.due(now: now, id: { .random(in: .min ... .max) }) {
+                send(notify)
             }
             wind()
         }
     }
 
-    private func send(_ notice: NotifySchedule.Notice) {
-        var octets = NotifyMessage.octets(of: notice)
-        if let key = secondaries[notice.secondary].key.flatMap(admission.key) {
+    private func send(_ notify: NotifySchedule.Notify) {
+        var octets = NotifyMessage.octets(of: notify)
+        if let key = secondaries[notify.secondary].key.flatMap(admission.key) {
             var session = TSIGSession(key: key)
             session.sign(&octets, atSeconds: WallClock.nowSeconds())
-            sessions[Sent(secondary: notice.secondary, apex: notice.apex)] = session
+            sessions[Sent(secondary: notify.secondary, apex: notify.apex)] = session
         }
-        note(notice)
+        note(notify)
         // A lost notice is sent again.
-        send(octets, to: notice.secondary)
+        send(octets, to: notify.secondary)
     }
 
     private func send(_ octets: [UInt8], to secondary: Int) {
@@ -214,17 +214,17 @@ private final class NotifyCore {
     }
 
     /// Counts a notice. One that is sent again was not answered.
-    private func note(_ notice: NotifySchedule.Notice) {
-        admission.count(.notice)
-        if notice.isRepeated { admission.count(.noticeLost) }
-        serials[Sent(secondary: notice.secondary, apex: notice.apex)] =
-            notice.authority.serial
-        admission.update(secondary: notice.secondary) { $0.unheard[notice.apex, default: 0] += 1 }
+    private func note(_ notify: NotifySchedule.Notify) {
+        admission.count(.notify)
+        if notify.isRepeated { admission.count(.notifyLost) }
+        serials[Sent(secondary: notify.secondary, apex: notify.apex)] =
+            notify.authority.serial
+        admission.update(secondary: notify.secondary) { $0.unheard[notify.apex, default: 0] += 1 }
     }
 
     /// Takes a datagram. It is ignored unless it is the answer to the last notice, from the address
     /// that this was sent to.
-    func take(_ octets: [UInt8], from sender: SocketAddress) {
+    func handle(_ octets: [UInt8], from sender: SocketAddress) {
         guard let address = ClientAddress(sender).flatMap({ IPAddress($0) }),
             let port = sender.port
         else { return }
@@ -232,7 +232,7 @@ private final class NotifyCore {
             let endpoint = secondaries[index].endpoint
             return endpoint.address == address && Int(endpoint.port) == port
         }
-        if let reply = SerialReply(octets) { return take(reply, from: senders) }
+        if let reply = SerialReply(octets) { return record(reply, from: senders) }
         guard let reply = NotifyMessage.Reply(octets.span) else { return }
         for index in senders {
             guard let apex = reply.apex ?? schedule.zone(awaitedFrom: index, id: reply.id),
@@ -242,7 +242,7 @@ private final class NotifyCore {
             if let refusal = reply.refusal {
                 // Taken without a signature: a secondary without the key cannot sign, and a refusal
                 // only causes a pause.
-                take(refusal, to: sent, id: reply.id)
+                record(refusal, to: sent, id: reply.id)
             } else if isSigned(octets, reply, to: sent) {
                 acknowledge(sent, id: reply.id)
             }
@@ -263,7 +263,7 @@ private final class NotifyCore {
     private func acknowledge(_ sent: Sent, id: UInt16) {
         guard schedule.acknowledge(sent.apex, secondary: sent.secondary, id: id) else { return }
         sessions[sent] = nil
-        admission.count(.noticeHeard)
+        admission.count(.notifyHeard)
         let serial = serials.removeValue(forKey: sent)
         admission.update(secondary: sent.secondary) { status in
             status.unheard[sent.apex] = nil
@@ -293,7 +293,7 @@ private final class NotifyCore {
         }
     }
 
-    private func take(_ reply: SerialReply, from senders: [Int]) {
+    private func record(_ reply: SerialReply, from senders: [Int]) {
         for index in senders {
             let sent = Sent(secondary: index, apex: reply.zone)
             guard questions[sent] == reply.id, let own = schedule.authority(of: reply.zone)?.serial
@@ -304,14 +304,14 @@ private final class NotifyCore {
         }
     }
 
-    private func take(_ refusal: NoticeRefusal, to sent: Sent, id: UInt16) {
+    private func record(_ refusal: NotifyRefusal, to sent: Sent, id: UInt16) {
         let (apex, secondary) = (sent.apex, sent.secondary)
         let isTaken =
             refusal.isFinal
             ? schedule.acknowledge(apex, secondary: secondary, id: id)
             : schedule.refuse(apex, secondary: secondary, id: id, now: now)
         guard isTaken else { return }
-        admission.count(.noticeRefused)
+        admission.count(.notifyRefused)
         admission.update(secondary: secondary) { status in
             var refusal = refusal
             refusal.count += status.refusals[apex]?.count ?? 0
@@ -333,7 +333,7 @@ private final class NotifyHandler: ChannelInboundHandler {
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         let envelope = unwrapInboundIn(data)
-        core.take(Array(envelope.data.readableBytesView), from: envelope.remoteAddress)
+        core.handle(Array(envelope.data.readableBytesView), from: envelope.remoteAddress)
     }
 
     func errorCaught(context: ChannelHandlerContext, error: any Error) {

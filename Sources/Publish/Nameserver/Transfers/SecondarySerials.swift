@@ -25,9 +25,9 @@ package enum SecondarySerials {
 
     /// Asks all servers for all zones.
     ///
-    /// - `patience`: a server that has not answered by then counts as silent.
+    /// - `timeout`: a server that has not answered by then counts as silent.
     package static func ask(
-        _ servers: [Endpoint], for zones: [DomainName], within patience: Duration
+        _ servers: [Endpoint], for zones: [DomainName], within timeout: Duration
     ) async -> Answer {
         var open: [Question: UInt16] = [:]
         for server in servers {
@@ -46,10 +46,10 @@ package enum SecondarySerials {
         let answer = await withTaskGroup(of: Answer?.self) { group in
             group.addTask { await listen(asked.open, to: replies) }
             group.addTask {
-                let end = ContinuousClock.now + patience
+                let end = ContinuousClock.now + timeout
                 while !Task.isCancelled, .now < end {
                     asked.send()
-                    await Task.pause(for: min(pause, patience))
+                    await Task.pause(for: min(pause, timeout))
                 }
                 inbox.finish()
                 return nil

@@ -17,7 +17,7 @@ final class TransferAdmission: Sendable {
     private let notes = Mutex<[TransferNote]>([])
     private let statuses: Mutex<[SecondaryStatus]>
 
-    /// How many notes are kept between two calls of `takeNotes`. The counts have all events.
+    /// How many notes are kept between two calls of `drainNotes`. The counts have all events.
     private static let noteLimit = 64
 
     init(_ settings: TransferSettings) {
@@ -75,7 +75,7 @@ final class TransferAdmission: Sendable {
     }
 
     /// What happened to transfers since the last call.
-    func takeNotes() -> [TransferNote] {
+    func drainNotes() -> [TransferNote] {
         notes.withLock { notes in
             defer { notes = [] }
             return notes
@@ -144,10 +144,10 @@ package enum TransferEvent: Int, CaseIterable, Sendable {
     /// The signature of a request was wrong, whatever it asked for.
     case badSignature
     /// A notice was sent.
-    case notice
-    case noticeHeard
+    case notify
+    case notifyHeard
     /// A notice was not answered in time, and was sent again.
-    case noticeLost
+    case notifyLost
     /// A notice was answered with an error.
-    case noticeRefused
+    case notifyRefused
 }

@@ -28,14 +28,14 @@ package struct SecondaryStatus: Hashable, Sendable {
     /// How many notices it has not answered since, by zone.
     package var unheard: [DomainName: Int]
     /// Its refusal of the last notice, by zone.
-    package var refusals: [DomainName: NoticeRefusal] = [:]
+    package var refusals: [DomainName: NotifyRefusal] = [:]
     /// Zones that it has at a later serial than we, from another server: it copies no change.
     package var ahead: [DomainName: SerialNumber] = [:]
     /// We listen at no address of its family, IPv4 or IPv6, so it gets no notices.
     package var isOutOfReach = false
 
     /// After so many notices without an answer, half a minute, somebody has to look.
-    package static let patience = 6
+    package static let maximumUnanswered = 6
 
     package init(
         endpoint: Endpoint, heard: [DomainName: SerialNumber] = [:],
@@ -47,10 +47,10 @@ package struct SecondaryStatus: Hashable, Sendable {
     }
 
     /// It did not answer several notices of a zone.
-    package var isSilent: Bool { unheard.values.contains { $0 >= Self.patience } }
+    package var isSilent: Bool { unheard.values.contains { $0 >= Self.maximumUnanswered } }
 
     /// The first zone of which it refuses notices again and again.
-    package var lastingRefusal: (zone: DomainName, refusal: NoticeRefusal)? {
+    package var lastingRefusal: (zone: DomainName, refusal: NotifyRefusal)? {
         refusals.filter(\.value.isLasting).min { $0.key < $1.key }.map { ($0.key, $0.value) }
     }
 

@@ -80,7 +80,7 @@ struct ZoneLineScanner {
                 entry.close()
                 guard entry.depth > 0, entry.failure == nil else { return }
             } else if entry.failure == nil {
-                take(octet, &entry)
+                parse(octet, &entry)
             }
         }
         if entry.isQuoted { entry.failure = entry.failure ?? "a quote is missing at the end" }
@@ -95,9 +95,9 @@ struct ZoneLineScanner {
         return true
     }
 
-    private mutating func take(_ octet: UInt8, _ entry: inout Entry) {
+    private mutating func parse(_ octet: UInt8, _ entry: inout Entry) {
         switch octet {
-        case UInt8(ascii: "\\"): takeEscape(&entry)
+        case UInt8(ascii: "\\"): parseEscape(&entry)
         case UInt8(ascii: "\""): entry.quote()
         case _ where entry.isQuoted: entry.append(octet)
         case UInt8(ascii: " "), UInt8(ascii: "\t"): entry.close()
@@ -132,7 +132,7 @@ struct ZoneLineScanner {
     }
 
     /// A backslash and what follows it, which is never special. Of digits the first is enough here.
-    private mutating func takeEscape(_ entry: inout Entry) {
+    private mutating func parseEscape(_ entry: inout Entry) {
         guard position < octets.count, ![0x0A, 0x0D].contains(octets[position]) else {
             entry.failure = "nothing follows a backslash"
             return

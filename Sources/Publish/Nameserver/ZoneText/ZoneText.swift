@@ -40,7 +40,7 @@ package struct ZoneText: Sendable {
     /// Records that may mean something else than their author thinks; at most `remarkLimit`.
     package internal(set) var warnings: [Remark] = []
     /// How many warnings there are beyond `warnings`.
-    package internal(set) var untoldWarnings = 0
+    package internal(set) var unreportedWarnings = 0
 
     /// The longest file, in octets.
     package static let octetsLimit = 32 << 20

@@ -8,9 +8,9 @@ struct ZoneTextContext {
     private let apex: DomainName
     private var owner: DomainName?
     private var files: ZoneFileNesting
-    private var times: TimesToLive
+    private var times: TTLs
     private var generatedRecords = 0
-    private var toldNames: Set<String> = []
+    private var reportedNames: Set<String> = []
     /// A record of an exported file that cannot be served is left out; a single one is refused.
     private let isFile: Bool
 
@@ -38,7 +38,7 @@ struct ZoneTextContext {
         self.origin = origin
         apex = origin
         files = ZoneFileNesting(origin: origin)
-        times = TimesToLive(usualSeconds: ttlSeconds)
+        times = TTLs(usualSeconds: ttlSeconds)
     }
 
     /// Reads an entry: a directive, or records.
@@ -82,7 +82,7 @@ struct ZoneTextContext {
         _ reason: String, at line: ZoneLineScanner.Line, in text: inout ZoneText
     ) {
         guard text.warnings.count < ZoneText.remarkLimit else {
-            text.untoldWarnings += 1
+            text.unreportedWarnings += 1
             return
         }
         text.warnings.append(remark(reason, at: line))
@@ -165,7 +165,7 @@ extension ZoneTextContext {
         if !line.isIndented, let word = rest.popFirst() {
             let name = self.name(word, of: line)
             self.owner = try DomainName(written: name.text, in: origin)
-            if name != word { tell(name.text, for: word, at: line, in: &text) }
+            if name != word { warnOnce(name.text, for: word, at: line, in: &text) }
         }
         guard let owner else {
             throw ZoneTextError("the first record has no name; @ is the zone itself")
@@ -176,7 +176,7 @@ extension ZoneTextContext {
             return
         }
         let type = try Self.type(typeName)
-        if type == .soa { takeApex(name(line.words[0], of: line).text, at: line, in: &text) }
+        if type == .soa { adoptApex(name(line.words[0], of: line).text, at: line, in: &text) }
         let key = RecordSetKey(owner: self.owner ?? owner, type: type)
         let words =
             Self.textTypes.contains(type.rawValue) ? Array(rest) : rest.map { name($0, of: line) }
@@ -207,17 +207,17 @@ extension ZoneTextContext {
     }
 
     /// Warns once that DNS has a name in another form.
-    private mutating func tell(
+    private mutating func warnOnce(
         _ name: String, for word: RecordWord, at line: ZoneLineScanner.Line, in text: inout ZoneText
     ) {
-        guard toldNames.insert(name).inserted else { return }
+        guard reportedNames.insert(name).inserted else { return }
         let labels = DomainName(word.text)?.labels.map { String(decoding: $0, as: UTF8.self) } ?? []
         warn("\(labels.joined(separator: ".")) is \(name) in DNS", at: line, in: &text)
     }
 
     /// The zone's name without its dot, before an SOA record: nobody means a zone within the zone
     /// that has its name.
-    private mutating func takeApex(
+    private mutating func adoptApex(
         _ word: String, at line: ZoneLineScanner.Line, in text: inout ZoneText
     ) {
         guard owner != apex, DomainName(word) == apex else { return }
@@ -265,7 +265,7 @@ extension ZoneTextContext {
         while let word = rest.popFirst() {
             let text = word.text.uppercased()
             if text.utf8.first?.isDigit == true {
-                guard ttl == nil, let seconds = TimesToLive.seconds(text) else {
+                guard ttl == nil, let seconds = TTLs.seconds(text) else {
                     throw Self.noTTL(word.text, of: owner)
                 }
                 ttl = seconds

@@ -101,7 +101,7 @@ struct NetBoxVersion: Hashable, Comparable, Sendable, CustomStringConvertible {
     }
 
     /// An interface takes its MAC address as text; before, it takes a MAC object.
-    var takesMACAsText: Bool { self >= NetBoxVersion(major: 4, minor: 7) }
+    var acceptsMACAsText: Bool { self >= NetBoxVersion(major: 4, minor: 7) }
     /// The server knows `If-Match`, and adds and removes single tags.
     var matchesVersions: Bool { self >= NetBoxVersion(major: 4, minor: 6) }
     /// The server refuses a list with an object that is gone, or that the user may not write.

@@ -41,7 +41,7 @@ extension NetBoxComparison {
             let rows = index.addresses[key] ?? []
             if let row = rows.first(where: isOurs) {
                 keptAddresses.insert(row.id)
-                if question.purpose == .bringIntoStep {
+                if request.purpose == .bringIntoStep {
                     change(address, key, of: guest, row, place)
                 }
             } else if let row = rows.first(where: { !$0.mayBeDouble }) {
@@ -52,7 +52,7 @@ extension NetBoxComparison {
                     "NetBox has it in the VRF \(vrf); name that VRF for the guest's bridge or VLAN "
                         + "in proxmox.routing_domains, or, if that is another network, create the "
                         + "prefix of this one in the global table")
-            } else if question.purpose == .bringIntoStep, !guest.isDestroyed {
+            } else if request.purpose == .bringIntoStep, !guest.isDestroyed {
                 if let range = view.details?.fullRange(around: key) {
                     conflict(
                         address, guest,
@@ -72,10 +72,10 @@ extension NetBoxComparison {
         guard key.vrf == nil, let rows = index.addressesInVRFs[key.address] else { return nil }
         let hasPrefix = view.context.prefixLength(around: key.address, vrf: nil) != nil
         let row = rows.first { row in
-            let machine = row.parent.flatMap { index.interfaces[$0]?.parent }
-                .flatMap { index.machinesByNumber[$0] }
+            let vm = row.parent.flatMap { index.interfaces[$0]?.parent }
+                .flatMap { index.vmsByNumber[$0] }
             let isGuests =
-                machine.map { $0.mark == mark(of: guest.id) || takenMachines.contains($0.id) }
+                vm.map { $0.mark == mark(of: guest.id) || takenVMs.contains($0.id) }
                 ?? false
             return row.mark == nil && (isGuests || !hasPrefix)
         }
@@ -129,7 +129,7 @@ extension NetBoxComparison {
     ) {
         let holder = row.fields[.interface] ?? ""
         let isFree = holder.isEmpty || row.parent.map { place == .known($0) } ?? false
-        guard question.purpose == .adopt, isFree, row.mark == nil else {
+        guard request.purpose == .adopt, isFree, row.mark == nil else {
             if !isFree { othersAddresses.insert(row.id) }
             let isAdoptable = isFree && row.mark == nil
             let whose =
@@ -150,7 +150,7 @@ extension NetBoxComparison {
         let fields = fields(of: address, key, place)
         let merge = FieldMerge(
             current: row.fields, wanted: fields, written: row.written, isTakenOver: true)
-        var operation = NetBoxOperation(.machineChange, .address, .change(.known(row.id)))
+        var operation = NetBoxOperation(.vmChange, .address, .change(.known(row.id)))
         operation.mark(mark(of: guest.id), takenOver(row, fields, merge))
         plan.steps.append(
             Plan.Step(IPAMStep(.adopt, object(address, guest), of: guest.id), [operation]))
@@ -166,8 +166,8 @@ extension NetBoxComparison {
     /// What to do about an address that another interface has.
     private func remedy(for row: NetBoxRow, _ place: NetBoxReference) -> String {
         if row.mark != nil { return GuestMark.remedyForSharedAddress }
-        let machine = { (interface: Int?) in interface.flatMap { index.interfaces[$0]?.parent } }
-        if case .known(let id) = place, let own = machine(id), machine(row.parent) == own {
+        let vm = { (interface: Int?) in interface.flatMap { index.interfaces[$0]?.parent } }
+        if case .known(let id) = place, let own = vm(id), vm(row.parent) == own {
             return
                 "assign it there to \(index.interfaces[id]?.fields[.name] ?? "the guest's"), and "
                 + "pipamctl adopt \(plan.place) takes it over"
@@ -234,7 +234,7 @@ extension NetBoxComparison {
         plan.steps.append(
             Plan.Step(
                 IPAMStep(
-                    .change, object(address, guest), of: guest.id, fields: Self.told(shown),
+                    .change, object(address, guest), of: guest.id, fields: Self.reported(shown),
                     isCounted: isRenamed), operations))
     }
 
@@ -253,20 +253,20 @@ extension NetBoxComparison {
     /// - `place`: the interface that it goes to; `nil` for none.
     func clearingPrimary(_ row: NetBoxRow, to place: NetBoxReference? = nil) -> NetBoxOperation? {
         guard let former = row.parent.flatMap({ index.interfaces[$0]?.parent }),
-            let machine = index.machinesByNumber[former], let address = row.host,
-            !(place.map { isPart($0, of: machine) } ?? false)
+            let vm = index.vmsByNumber[former], let address = row.host,
+            !(place.map { isPart($0, of: vm) } ?? false)
         else { return nil }
         let field = address.bitWidth == 32 ? NetBoxField.primary4 : .primary6
-        guard machine.fields[field] == address.description else { return nil }
+        guard vm.fields[field] == address.description else { return nil }
         var operation = NetBoxOperation(.release, .machine, .change(.known(former)))
         operation.body = [field.rawValue: .null]
         return operation
     }
 
-    private func isPart(_ interface: NetBoxReference, of machine: NetBoxRow) -> Bool {
+    private func isPart(_ interface: NetBoxReference, of vm: NetBoxRow) -> Bool {
         switch interface {
-        case .known(let id): index.interfaces[id]?.parent == machine.id
-        case .made(.interface(let mark, _)): machine.mark == mark
+        case .known(let id): index.interfaces[id]?.parent == vm.id
+        case .made(.interface(let mark, _)): vm.mark == mark
         case .made: false
         }
     }

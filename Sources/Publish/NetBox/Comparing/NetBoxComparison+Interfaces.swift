@@ -8,22 +8,22 @@ import Planning
 extension NetBoxComparison {
     /// Compares the interfaces of one guest.
     ///
-    /// - `machine`: the row at NetBox; `nil` if this plan creates it.
-    mutating func compareInterfaces(of guest: IPAMGuest, in machine: NetBoxRow?) {
+    /// - `vm`: the row at NetBox; `nil` if this plan creates it.
+    mutating func compareInterfaces(of guest: IPAMGuest, in vm: NetBoxRow?) {
         let mark = mark(of: guest.id)
-        let rows = machine.flatMap { index.interfacesByMachine[$0.id] } ?? []
+        let rows = vm.flatMap { index.interfacesByVM[$0.id] } ?? []
         for interface in guest.interfaces {
             if let row = rows.first(where: { $0.mark == mark && $0.key == interface.key }) {
                 keptInterfaces.insert(row.id)
-                if question.purpose == .bringIntoStep { change(interface, of: guest, row) }
+                if request.purpose == .bringIntoStep { change(interface, of: guest, row) }
                 compareAddresses(of: interface, guest, .known(row.id))
-            } else if let stranger = stranger(for: interface, of: guest, among: rows) {
-                takeOver(interface, of: guest, stranger)
-            } else if question.purpose == .bringIntoStep, !guest.isDestroyed,
+            } else if let foreignRow = foreignRow(for: interface, of: guest, among: rows) {
+                takeOver(interface, of: guest, foreignRow)
+            } else if request.purpose == .bringIntoStep, !guest.isDestroyed,
                 !lacksFields(.interface, object(interface, guest), of: guest)
             {
                 let place = NetBoxPlace.interface(mark, interface.key)
-                create(interface, of: guest, place, in: machine)
+                create(interface, of: guest, place, in: vm)
                 compareAddresses(of: interface, guest, .made(place))
             }
         }
@@ -36,15 +36,15 @@ extension NetBoxComparison {
 
     /// Somebody else's interface that has the name, or the hardware address, that ours would have,
     /// or one of its addresses.
-    private func stranger(
+    private func foreignRow(
         for interface: IPAMGuest.Interface, of guest: IPAMGuest, among rows: [NetBoxRow]
     ) -> NetBoxRow? {
-        let strangers = rows.filter { $0.mark == nil }
-        return strangers.first { $0.fields[.name]?.lowercased() == interface.key }
+        let foreignRows = rows.filter { $0.mark == nil }
+        return foreignRows.first { $0.fields[.name]?.lowercased() == interface.key }
             ?? interface.mac.flatMap { mac in
-                strangers.first { $0.macObjects[mac.description] != nil }
-            } ?? strangers.first { $0.macObjects.isEmpty && has($0, addressOf: [interface]) }
-            ?? strangerByOrder(for: interface, of: guest, among: rows)
+                foreignRows.first { $0.macObjects[mac.description] != nil }
+            } ?? foreignRows.first { $0.macObjects.isEmpty && has($0, addressOf: [interface]) }
+            ?? foreignRowByOrder(for: interface, of: guest, among: rows)
     }
 
     private func has(_ row: NetBoxRow, addressOf interfaces: [IPAMGuest.Interface]) -> Bool {
@@ -56,7 +56,7 @@ extension NetBoxComparison {
 
     /// People, Ansible and Terraform name interfaces as the guest does and often give no hardware
     /// addresses: if there are as many as the guest has, they are matched in order.
-    private func strangerByOrder(
+    private func foreignRowByOrder(
         for interface: IPAMGuest.Interface, of guest: IPAMGuest, among rows: [NetBoxRow]
     ) -> NetBoxRow? {
         guard rows.count == guest.interfaces.count,
@@ -71,7 +71,7 @@ extension NetBoxComparison {
     private mutating func takeOver(
         _ interface: IPAMGuest.Interface, of guest: IPAMGuest, _ row: NetBoxRow
     ) {
-        guard question.purpose == .adopt else {
+        guard request.purpose == .adopt else {
             plan.conflicts.append(
                 IPAMConflict(
                     object(interface, guest), of: guest.id,
@@ -99,7 +99,7 @@ extension NetBoxComparison {
 
     private mutating func create(
         _ interface: IPAMGuest.Interface, of guest: IPAMGuest, _ place: NetBoxPlace,
-        in machine: NetBoxRow?
+        in vm: NetBoxRow?
     ) {
         let mark = mark(of: guest.id)
         let fields = wanted.interface(interface, vlan: vlan(of: interface))
@@ -109,13 +109,13 @@ extension NetBoxComparison {
         operation.body[NetBoxField.name.rawValue] = .string(interface.key)
         if merge.writes[.vlan] != nil { operation.body["mode"] = .string("access") }
         operation.references["virtual_machine"] =
-            machine.map { .known($0.id) } ?? .made(.machine(mark))
+            vm.map { .known($0.id) } ?? .made(.vm(mark))
         var written = merge.written.of(.created)
         written[NetBoxRow.keyName] = interface.key
         operation.mark(mark, written)
         var operations = [operation]
         if let mac = merge.writes[.mac] {
-            if view.version.takesMACAsText {
+            if view.version.acceptsMACAsText {
                 operations[0].body[NetBoxField.mac.rawValue] = .string(mac)
             } else {
                 operations += newMAC(mac, for: .made(place), mark, interface.key)
@@ -182,6 +182,6 @@ extension NetBoxComparison {
             Plan.Step(
                 IPAMStep(
                     .change, object(interface, guest), of: guest.id,
-                    fields: Self.told(shown(merge.writes, from: row.fields))), operations))
+                    fields: Self.reported(shown(merge.writes, from: row.fields))), operations))
     }
 }

@@ -8,13 +8,13 @@ extension NetBoxComparison {
 
     /// The guest with a primary address of each family for which it names none: the machine's
     /// present one, or else the first one of the card that had it.
-    func withPrimaries(_ guest: IPAMGuest, in machine: NetBoxRow) -> IPAMGuest {
+    func withPrimaries(_ guest: IPAMGuest, in vm: NetBoxRow) -> IPAMGuest {
         guard guest.interfaces.count > 1 else { return guest }
         var guest = guest
         for (field, bits) in Self.families
         where !guest.primary.contains(where: { $0.address.bitWidth == bits }) {
-            let present = machine.fields[field] ?? ""
-            let key = card(with: present, in: machine) ?? machine.written[Self.cardName(of: field)]
+            let present = vm.fields[field] ?? ""
+            let key = nic(with: present, in: vm) ?? vm.written[Self.nicName(of: field)]
             let kept = guest.interfaces.flatMap(\.addresses).first {
                 $0.scoped.address.description == present
             }
@@ -27,12 +27,12 @@ extension NetBoxComparison {
     }
 
     /// For `pipam_written`: the cards that have the primary addresses, if there are several.
-    func primaryCards(of guest: IPAMGuest) -> [String: String] {
+    func primaryNICs(of guest: IPAMGuest) -> [String: String] {
         guard guest.interfaces.count > 1, settings.fields.contains(.primaryIP) else { return [:] }
-        return Self.families.reduce(into: [:]) { cards, family in
-            cards[Self.cardName(of: family.0)] =
-                guest.interfaces.first { card in
-                    card.addresses.contains {
+        return Self.families.reduce(into: [:]) { nics, family in
+            nics[Self.nicName(of: family.0)] =
+                guest.interfaces.first { nic in
+                    nic.addresses.contains {
                         $0.scoped.address.bitWidth == family.1 && guest.primary.contains($0.scoped)
                     }
                 }?.key
@@ -40,13 +40,13 @@ extension NetBoxComparison {
     }
 
     /// The key of the interface that has an address at NetBox.
-    private func card(with address: String, in machine: NetBoxRow) -> String? {
-        index.interfacesByMachine[machine.id]?.first { interface in
+    private func nic(with address: String, in vm: NetBoxRow) -> String? {
+        index.interfacesByVM[vm.id]?.first { interface in
             (index.addressesByInterface[interface.id] ?? []).contains {
                 $0.host?.description == address
             }
         }?.key
     }
 
-    private static func cardName(of field: NetBoxField) -> String { "\(field.rawValue)_card" }
+    private static func nicName(of field: NetBoxField) -> String { "\(field.rawValue)_card" }
 }

@@ -8,37 +8,36 @@ import Planning
 extension NetBoxComparison {
     /// Removes or releases the objects with our mark that no guest has kept; see `ObjectEnd`.
     mutating func endLeftovers() {
-        let asked = question.only.map { Set($0.map { mark(of: $0) }) }
+        let asked = request.only.map { Set($0.map { mark(of: $0) }) }
         let isAsked = { [self] (row: NetBoxRow) in
             isOurs(row) && row.mark.map { asked?.contains($0) ?? true } ?? false
         }
         var (deleted, released): (Set<Int>, Set<Int>) = ([], [])
-        let machines = index.machines.values.map(\.row).filter { row in
-            isAsked(row) && (question.purpose != .bringIntoStep || shownGuest(of: row) == nil)
+        let vms = index.vms.values.map(\.row).filter { row in
+            isAsked(row) && (request.purpose != .bringIntoStep || shownGuest(of: row) == nil)
         }
-        for row in machines.sorted(by: { $0.id < $1.id }) {
-            switch endMachine(row) {
+        for row in vms.sorted(by: { $0.id < $1.id }) {
+            switch endVM(row) {
             case .remove?: deleted.insert(row.id)
             case .release?: released.insert(row.id)
             default: break
             }
         }
-        let machine = { [index] (interface: Int?) in
+        let vm = { [index] (interface: Int?) in
             interface.flatMap { index.interfaces[$0]?.parent } ?? 0
         }
         var leaving: Set<Int> = []
         for row in view.addresses
         where isAsked(row) && !keptAddresses.contains(row.id)
-            && !deleted.contains(machine(row.parent))
+            && !deleted.contains(vm(row.parent))
         {
-            if endAddress(row, withMachine: released.contains(machine(row.parent))) {
+            if endAddress(row, withVM: released.contains(vm(row.parent))) {
                 leaving.insert(row.id)
             }
         }
         for row in view.interfaces
-        where isAsked(row) && !keptInterfaces.contains(row.id) && !deleted.contains(machine(row.id))
-        {
-            endInterface(row, withMachine: released.contains(machine(row.id)), without: leaving)
+        where isAsked(row) && !keptInterfaces.contains(row.id) && !deleted.contains(vm(row.id)) {
+            endInterface(row, withVM: released.contains(vm(row.id)), without: leaving)
         }
         reportCopies()
     }
@@ -55,13 +54,13 @@ extension NetBoxComparison {
     }
 
     /// Returns what is done to the machine; `nil` if nothing.
-    private mutating func endMachine(_ row: NetBoxRow) -> IPAMStep.Action? {
-        guard let end = question.end(of: guest(of: row)) else { return nil }
+    private mutating func endVM(_ row: NetBoxRow) -> IPAMStep.Action? {
+        guard let end = request.end(of: guest(of: row)) else { return nil }
         let object = IPAMObjectName(
             kind: NetBoxModel.machine.word,
             name: "\(row.fields[.name] ?? "") (\(row.mark?.number ?? "?"))")
         // NetBox deletes everything below a machine with it.
-        let interfaces = index.interfacesByMachine[row.id] ?? []
+        let interfaces = index.interfacesByVM[row.id] ?? []
         let addresses = interfaces.flatMap { index.addressesByInterface[$0.id] ?? [] }
         for interface in interfaces { ask(about: interface, .interface, end) }
         for address in addresses { ask(about: address, .address, end) }
@@ -71,16 +70,16 @@ extension NetBoxComparison {
             written: row.written)
         if let reason = reasonToRelease(row, .machine, end, below: below) {
             var operation = release(
-                row, .machine, at: .removeMachine, end, written: offline.written)
+                row, .machine, at: .removeVM, end, written: offline.written)
             operation.body.merge(offline.writes.body) { $1 }
             let fields = [.releasing(since: reason)] + shown(offline.writes, from: row.fields)
             add(.release, object, row, fields, isCounted: end == .gone, [operation])
             return .release
         }
         guard end != .disowned else { return nil }
-        var operation = removal(row, .machine, at: .removeMachine, end)
+        var operation = removal(row, .machine, at: .removeVM, end)
         if !offline.writes.isEmpty, let mark = row.mark {
-            var change = NetBoxOperation(.machineChange, .machine, .change(.known(row.id)))
+            var change = NetBoxOperation(.vmChange, .machine, .change(.known(row.id)))
             change.body = offline.writes.body
             change.mark(mark, offline.written)
             operation.otherwise = change.body
@@ -91,27 +90,27 @@ extension NetBoxComparison {
 
     /// Returns whether the address leaves its interface.
     ///
-    /// - `withMachine`: its machine is released.
-    private mutating func endAddress(_ row: NetBoxRow, withMachine: Bool) -> Bool {
+    /// - `withVM`: its machine is released.
+    private mutating func endAddress(_ row: NetBoxRow, withVM: Bool) -> Bool {
         let name = row.host.map { "\($0)" } ?? ""
         // The address of a claim stays until the claim ends.
-        if !question.purpose.isCleaning, let claim = row.mark?.claim {
+        if !request.purpose.isCleaning, let claim = row.mark?.claim {
             plan.claimed[claim] = IPAMObjectName(kind: NetBoxModel.address.word, name: name)
             return false
         }
-        guard let end = question.end(of: guest(of: row)), !isAwaited(row) else { return false }
+        guard let end = request.end(of: guest(of: row)), !isAwaited(row) else { return false }
         let object = IPAMObjectName(
             kind: NetBoxModel.address.word, name: "\(label(of: row)) \(name)")
         let interface = row.parent.flatMap { index.interfaces[$0] }
         let isElsewhere = row.fields[.interface] != "" && interface.map(isOurs) != true
         let reason = reasonToRelease(
-            row, .address, end, withMachine: withMachine,
+            row, .address, end, withVM: withVM,
             below: isElsewhere ? "somebody assigned it to something else" : nil)
-        let isCounted = end == .gone && !withMachine && !isSeen(row)
+        let isCounted = end == .gone && !withVM && !isSeen(row)
         guard let reason else {
             guard end != .disowned else { return false }
             add(
-                .remove, object, row, [], isCounted: isCounted || withMachine,
+                .remove, object, row, [], isCounted: isCounted || withVM,
                 [removal(row, .address, at: .removeAddress, end)])
             return true
         }
@@ -131,23 +130,23 @@ extension NetBoxComparison {
                 .releasing(since: reason),
                 .init("assigned_object", from: interface.fields[.name] ?? ""),
             ],
-            isCounted: isCounted || withMachine,
+            isCounted: isCounted || withVM,
             [clearingPrimary(row), operation].compactMap(\.self))
         return true
     }
 
     /// - `leaving`: the addresses that leave their interfaces.
     private mutating func endInterface(
-        _ row: NetBoxRow, withMachine: Bool, without leaving: Set<Int>
+        _ row: NetBoxRow, withVM: Bool, without leaving: Set<Int>
     ) {
         let addresses = index.addressesByInterface[row.id] ?? []
-        guard let end = question.end(of: guest(of: row)), !addresses.contains(where: isAwaited)
+        guard let end = request.end(of: guest(of: row)), !addresses.contains(where: isAwaited)
         else { return }
         let object = IPAMObjectName(
             kind: NetBoxModel.interface.word, name: "\(label(of: row)) \(row.fields[.name] ?? "")")
         let left = addresses.first { !leaving.contains($0.id) && !keptAddresses.contains($0.id) }
         let reason = reasonToRelease(
-            row, .interface, end, withMachine: withMachine,
+            row, .interface, end, withVM: withVM,
             below: left.map { "it has the address \($0.fields[.address] ?? "")" })
         if let reason {
             let operation = release(
@@ -177,11 +176,11 @@ extension NetBoxComparison {
 
     /// - `below`: what else speaks against deleting it.
     private mutating func reasonToRelease(
-        _ row: NetBoxRow, _ model: NetBoxModel, _ end: ObjectEnd, withMachine: Bool = false,
+        _ row: NetBoxRow, _ model: NetBoxModel, _ end: ObjectEnd, withVM: Bool = false,
         below: String?
     ) -> String? {
         ask(about: row, model, end)
-        if end == .disowned, withMachine { return "its VM was adopted" }
+        if end == .disowned, withVM { return "its VM was adopted" }
         let inspection = view.inspection ?? NetBoxInspection()
         return end.reasonToRelease(
             adoption: inspection.adoption(of: row, model),
@@ -190,7 +189,7 @@ extension NetBoxComparison {
 
     /// Its guest lost the address only a short while ago.
     private func isAwaited(_ address: NetBoxRow) -> Bool {
-        guard question.purpose == .bringIntoStep, let host = address.host else { return false }
+        guard request.purpose == .bringIntoStep, let host = address.host else { return false }
         return shownGuest(of: address)?.missingAddresses.contains(host) ?? false
     }
 
@@ -199,18 +198,18 @@ extension NetBoxComparison {
 
     /// The guest that an object's mark names.
     private func guest(of row: NetBoxRow) -> GuestID? {
-        row.mark.flatMap { question.guest(named: $0, in: settings.cluster) }
+        row.mark.flatMap { request.guest(named: $0, in: settings.cluster) }
     }
 
     /// The same, if NetBox should show it.
     func shownGuest(of row: NetBoxRow) -> IPAMGuest? {
-        guest(of: row).flatMap { question.guests[$0] }
+        guest(of: row).flatMap { request.guests[$0] }
     }
 
     private func label(of row: NetBoxRow) -> String {
         if let guest = shownGuest(of: row) { return guest.label }
-        let machine = row.mark.flatMap { index.machines[$0]?.row.fields[.name] }
-        return "\(machine ?? "guest") (\(row.mark?.number ?? "?"))"
+        let vm = row.mark.flatMap { index.vms[$0]?.row.fields[.name] }
+        return "\(vm ?? "guest") (\(row.mark?.number ?? "?"))"
     }
 }
 

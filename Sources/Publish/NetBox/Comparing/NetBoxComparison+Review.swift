@@ -6,17 +6,17 @@ import Planning
 
 extension NetBoxComparison {
     /// Reports others' machines that a guest seems to be, and what taking one over would do.
-    mutating func report(_ strangers: [NetBoxRow], insteadOf guest: IPAMGuest) {
-        let current = strangers.map { "VM \($0.fields[.name] ?? "") (\($0.id))" }
-        guard strangers.count == 1, let stranger = strangers.first else {
+    mutating func report(_ foreignRows: [NetBoxRow], insteadOf guest: IPAMGuest) {
+        let current = foreignRows.map { "VM \($0.fields[.name] ?? "") (\($0.id))" }
+        guard foreignRows.count == 1, let foreignRow = foreignRows.first else {
             plan.conflicts.append(
                 IPAMConflict(
                     object(guest), of: guest.id,
-                    reason: "\(strangers.count) VMs in NetBox match this guest; rename or delete "
+                    reason: "\(foreignRows.count) VMs in NetBox match this guest; rename or delete "
                         + "all but one there", current: current))
             return
         }
-        let name = (stranger.fields[.name] ?? "").lowercased()
+        let name = (foreignRow.fields[.name] ?? "").lowercased()
         let isNamed =
             name == wanted.name(of: guest).lowercased()
             || name.hasPrefix("\(guest.name.lowercased()).")
@@ -25,7 +25,7 @@ extension NetBoxComparison {
                 object(guest), of: guest.id,
                 reason: "somebody made \(isNamed ? "this VM" : "a VM with its MAC address"); "
                     + "pipamctl adopt \(plan.place) takes it over"
-                    + consequences(of: guest, in: stranger),
+                    + consequences(of: guest, in: foreignRow),
                 isAdoptable: true, current: current))
     }
 
@@ -49,7 +49,7 @@ extension NetBoxComparison {
         let keys = guest.interfaces.flatMap(\.addresses).compactMap {
             view.context.key(of: $0.scoped)
         }
-        for row in index.strangers(elsewhere: guest, at: keys) {
+        for row in index.foreignRows(elsewhere: guest, at: keys) {
             let other = row.fields[.cluster] ?? ""
             guard other != cluster.map({ "\($0.row.id)" }) else { continue }
             guestsElsewhere[other, default: []].insert(row.fields[.name] ?? "")
@@ -68,11 +68,11 @@ extension NetBoxComparison {
         let own = cluster?.name ?? settings.clusterName
         let places = [("", "")] + view.context.clusters.map { ("\($0.row.id)", $0.name) }
         for (number, name) in places {
-            guard let machines = guestsElsewhere[number] else { continue }
+            guard let vms = guestsElsewhere[number] else { continue }
             notes.append(
                 "NetBox seems to have some of these guests "
                     + (number.isEmpty ? "in no cluster" : "in the cluster \(name)")
-                    + ": \(Self.list(machines.sorted(), upTo: 3)); before you approve this plan, "
+                    + ": \(Self.list(vms.sorted(), upTo: 3)); before you approve this plan, "
                     + "put them into the cluster \(own) there"
                     + (number.isEmpty ? "" : ", or name \(name) as ipam.netbox.cluster")
                     + ", or pipam makes them a second time")

@@ -11,11 +11,11 @@ struct NetBoxComparison {
     typealias Plan = IPAMPlan<[NetBoxOperation]>
 
     let view: NetBoxView
-    let question: IPAMQuestion
+    let request: IPAMPlanRequest
     let settings: NetBoxSettings
     let wanted: WantedFields
     let index: NetBoxIndex
-    /// By address, the guest that has it; see `IPAMQuestion.holders`.
+    /// By address, the guest that has it; see `IPAMPlanRequest.holders`.
     let holders: [NetBoxAddressKey: GuestID]
     /// Objects that the plan may delete, which depends on `view.inspection`.
     var ending: Set<NetBoxObject> = []
@@ -23,7 +23,7 @@ struct NetBoxComparison {
     var keptAddresses: Set<Int> = []
     var keptInterfaces: Set<Int> = []
     /// Others' machines that this plan takes over.
-    var takenMachines: Set<Int> = []
+    var takenVMs: Set<Int> = []
     /// Addresses that guests have and that belong to others at NetBox, by id.
     var othersAddresses: Set<Int> = []
     /// Others' machines in clusters that are not ours, or in none, which guests seem to be: names
@@ -36,38 +36,38 @@ struct NetBoxComparison {
     /// The cluster that machines go into.
     private(set) var cluster: NetBoxContext.Cluster?
 
-    init(_ view: NetBoxView, _ question: IPAMQuestion, _ settings: NetBoxSettings) {
-        let view = view.inherited(for: question, settings)
+    init(_ view: NetBoxView, _ request: IPAMPlanRequest, _ settings: NetBoxSettings) {
+        let view = view.inherited(for: request, settings)
         self.view = view
-        self.question = question
+        self.request = request
         self.settings = settings
         wanted = WantedFields(
-            question.guests, version: view.version, choices: settings.fields)
+            request.guests, version: view.version, choices: settings.fields)
         index = NetBoxIndex(view, cluster: settings.cluster)
-        holders = question.holders(by: view.context.key)
+        holders = request.holders(by: view.context.key)
         plan = Plan(place: Plan.place(of: settings.clusterName))
     }
 
     /// Makes the plan. Throws if a person has to correct something first.
     mutating func compare() throws(ProviderError) -> Plan {
         plan.server = "NetBox \(view.version)"
-        guard question.purpose == .bringIntoStep || question.purpose == .adopt else {
+        guard request.purpose == .bringIntoStep || request.purpose == .adopt else {
             findCluster()
             endLeftovers()
-            if question.purpose.isCleaning, question.only == nil { releaseCluster() }
+            if request.purpose.isCleaning, request.only == nil { releaseCluster() }
             return finished()
         }
         try compareCluster()
         compareTags()
-        for guest in lookedAt { compare(guest) }
-        if question.purpose == .bringIntoStep { endLeftovers() }
+        for guest in checkedGuests { compare(guest) }
+        if request.purpose == .bringIntoStep { endLeftovers() }
         return finished()
     }
 
     func mark(of id: GuestID) -> GuestMark { GuestMark(id, of: settings.cluster) }
 
     /// If only the record of what pipam wrote changes, the plan shows that.
-    static func told(_ fields: [IPAMStep.Field]) -> [IPAMStep.Field] {
+    static func reported(_ fields: [IPAMStep.Field]) -> [IPAMStep.Field] {
         fields.isEmpty ? [.init(GuestMark.writtenField, to: "as it stands")] : fields
     }
 
@@ -87,8 +87,8 @@ struct NetBoxComparison {
     }
 
     /// The guests that are asked for, by number.
-    private var lookedAt: [IPAMGuest] {
-        question.guests.values.filter { question.only?.contains($0.id) ?? true }
+    private var checkedGuests: [IPAMGuest] {
+        request.guests.values.filter { request.only?.contains($0.id) ?? true }
             .sorted { $0.id < $1.id }
     }
 }
@@ -143,7 +143,7 @@ extension NetBoxComparison {
     }
 
     private mutating func createCluster(_ name: String, _ mark: GuestMark) {
-        guard question.purpose == .bringIntoStep else { return }
+        guard request.purpose == .bringIntoStep else { return }
         var operations: [NetBoxOperation] = []
         var cluster = NetBoxOperation(.cluster, .cluster, .create(.cluster))
         cluster.body = [
@@ -186,9 +186,9 @@ extension NetBoxComparison {
 
     /// Creates the tags for virtual machines and containers; all others are used if they exist.
     private mutating func compareTags() {
-        guard question.purpose == .bringIntoStep, settings.fields.contains(.tags) else { return }
+        guard request.purpose == .bringIntoStep, settings.fields.contains(.tags) else { return }
         for kind in [Guest.Kind.qemu, .lxc] where !view.context.hasTag(kind.rawValue) {
-            guard lookedAt.contains(where: { $0.kind == kind }) else { continue }
+            guard checkedGuests.contains(where: { $0.kind == kind }) else { continue }
             var operation = NetBoxOperation(.tag, .tag, .create(nil))
             operation.body = ["name": .string(kind.rawValue), "slug": .string(kind.rawValue)]
             plan.steps.append(

@@ -5,28 +5,28 @@ import Planning
 /// The rows that were read, indexed for the comparison.
 struct NetBoxIndex {
     /// A machine of ours, with its interfaces, whoever made them.
-    struct Machine {
+    struct VM {
         let row: NetBoxRow
         var interfaces: [NetBoxRow] = []
     }
 
     /// Machines with our cluster's mark, by mark.
-    private(set) var machines: [GuestMark: Machine] = [:]
+    private(set) var vms: [GuestMark: VM] = [:]
     /// Further machines with a mark that one has already: copies that somebody made.
     private(set) var copies: [NetBoxRow] = []
     /// Machines without mark, by cluster and name in lower case: of several with one name, each has
     /// another tenant.
-    private var strangers: [String: [NetBoxRow]] = [:]
+    private var foreignRows: [String: [NetBoxRow]] = [:]
     /// All machines, by cluster and name in lower case.
     private var named: [String: [Int]] = [:]
-    private(set) var machinesByNumber: [Int: NetBoxRow] = [:]
+    private(set) var vmsByNumber: [Int: NetBoxRow] = [:]
     /// Machines without mark by id.
-    private var strangersByNumber: [Int: NetBoxRow] = [:]
+    private var foreignRowsByNumber: [Int: NetBoxRow] = [:]
     /// The same by the hardware addresses of their interfaces.
-    private var strangersByMAC: [String: [NetBoxRow]] = [:]
+    private var foreignRowsByMAC: [String: [NetBoxRow]] = [:]
     /// By id.
     private(set) var interfaces: [Int: NetBoxRow] = [:]
-    private(set) var interfacesByMachine: [Int: [NetBoxRow]] = [:]
+    private(set) var interfacesByVM: [Int: [NetBoxRow]] = [:]
     private(set) var addresses: [NetBoxAddressKey: [NetBoxRow]] = [:]
     /// Those outside the global table.
     private(set) var addressesInVRFs: [IPAddress: [NetBoxRow]] = [:]
@@ -35,7 +35,7 @@ struct NetBoxIndex {
     init(_ view: NetBoxView, cluster: ClusterID) {
         for row in view.interfaces {
             interfaces[row.id] = row
-            if let machine = row.parent { interfacesByMachine[machine, default: []].append(row) }
+            if let vm = row.parent { interfacesByVM[vm, default: []].append(row) }
         }
         for row in view.addresses {
             if let host = row.host {
@@ -46,23 +46,23 @@ struct NetBoxIndex {
                 addressesByInterface[interface, default: []].append(row)
             }
         }
-        for row in view.machines {
-            machinesByNumber[row.id] = row
+        for row in view.vms {
+            vmsByNumber[row.id] = row
             named[Self.place(row.fields[.cluster], row.fields[.name]), default: []].append(row.id)
             guard let mark = row.mark else {
-                strangersByNumber[row.id] = row
-                strangers[Self.place(row.fields[.cluster], row.fields[.name]), default: []]
+                foreignRowsByNumber[row.id] = row
+                foreignRows[Self.place(row.fields[.cluster], row.fields[.name]), default: []]
                     .append(row)
-                for mac in Set((interfacesByMachine[row.id] ?? []).flatMap(\.macObjects.keys)) {
-                    strangersByMAC[mac, default: []].append(row)
+                for mac in Set((interfacesByVM[row.id] ?? []).flatMap(\.macObjects.keys)) {
+                    foreignRowsByMAC[mac, default: []].append(row)
                 }
                 continue
             }
             guard mark.belongs(to: cluster) else { continue }
-            if machines[mark] != nil {
+            if vms[mark] != nil {
                 copies.append(row)
             } else {
-                machines[mark] = Machine(row: row, interfaces: interfacesByMachine[row.id] ?? [])
+                vms[mark] = VM(row: row, interfaces: interfacesByVM[row.id] ?? [])
             }
         }
     }
@@ -73,25 +73,25 @@ struct NetBoxIndex {
     }
 
     /// A machine of that name in the cluster of another one.
-    func machine(named name: String, beside row: NetBoxRow) -> NetBoxRow? {
+    func vm(named name: String, beside row: NetBoxRow) -> NetBoxRow? {
         guard name.lowercased() != row.fields[.name]?.lowercased() else { return nil }
-        return named[Self.place(row.fields[.cluster], name)]?.first.flatMap { machinesByNumber[$0] }
+        return named[Self.place(row.fields[.cluster], name)]?.first.flatMap { vmsByNumber[$0] }
     }
 
     /// Others' machines of that name in a cluster.
-    func strangers(named name: String, in cluster: Int) -> [NetBoxRow] {
-        strangers[Self.place("\(cluster)", name)] ?? []
+    func foreignRows(named name: String, in cluster: Int) -> [NetBoxRow] {
+        foreignRows[Self.place("\(cluster)", name)] ?? []
     }
 
     /// Others' machines in a cluster that are named like the guest in DNS, or like the guest in any
     /// domain if they have one of its addresses.
     ///
     /// - `keys`: the keys of the guest's addresses.
-    func strangers(
+    func foreignRows(
         namedInFull guest: IPAMGuest, at keys: [NetBoxAddressKey], in cluster: Int
     ) -> [NetBoxRow] {
-        let inDNS = guest.dnsNames.flatMap { strangers(named: $0, in: cluster) }
-        let holders = strangers(at: keys).filter { row in
+        let inDNS = guest.dnsNames.flatMap { foreignRows(named: $0, in: cluster) }
+        let holders = foreignRows(at: keys).filter { row in
             let name = (row.fields[.name] ?? "").lowercased()
             return row.fields[.cluster] == "\(cluster)"
                 && name.hasPrefix(guest.name.lowercased() + ".")
@@ -101,30 +101,30 @@ struct NetBoxIndex {
     }
 
     /// Others' machines that have one of these addresses.
-    private func strangers(at keys: [NetBoxAddressKey]) -> [NetBoxRow] {
+    private func foreignRows(at keys: [NetBoxAddressKey]) -> [NetBoxRow] {
         keys.flatMap { addresses[$0] ?? [] }.compactMap { address in
-            address.parent.flatMap { interfaces[$0]?.parent }.flatMap { strangersByNumber[$0] }
+            address.parent.flatMap { interfaces[$0]?.parent }.flatMap { foreignRowsByNumber[$0] }
         }
     }
 
     /// Others' machines that the guest seems to be, in any cluster: with its hardware address, with
     /// its name and one of its addresses, or with its name and in no cluster.
-    func strangers(elsewhere guest: IPAMGuest, at keys: [NetBoxAddressKey]) -> [NetBoxRow] {
+    func foreignRows(elsewhere guest: IPAMGuest, at keys: [NetBoxAddressKey]) -> [NetBoxRow] {
         let name = guest.name.lowercased()
-        let named = strangers(at: keys).filter { row in
+        let named = foreignRows(at: keys).filter { row in
             let other = (row.fields[.name] ?? "").lowercased()
             return other == name || other.hasPrefix("\(name).")
         }
-        let free = strangers[Self.place(nil, guest.name)] ?? []
-        let all = strangers(like: guest) + named + free
+        let free = foreignRows[Self.place(nil, guest.name)] ?? []
+        let all = foreignRows(like: guest) + named + free
         return Dictionary(all.map { ($0.id, $0) }) { first, _ in first }.values
             .sorted { $0.id < $1.id }
     }
 
     /// Others' machines with a hardware address of the guest's, in any cluster, by number.
-    func strangers(like guest: IPAMGuest) -> [NetBoxRow] {
+    func foreignRows(like guest: IPAMGuest) -> [NetBoxRow] {
         let rows = guest.interfaces.compactMap(\.mac).flatMap {
-            strangersByMAC[$0.description] ?? []
+            foreignRowsByMAC[$0.description] ?? []
         }
         return Dictionary(rows.map { ($0.id, $0) }) { first, _ in first }.values
             .sorted { $0.id < $1.id }

@@ -9,48 +9,48 @@ extension NetBoxView {
     ///
     /// - A guest that was made anew gets the objects of the destroyed one with its name.
     /// - A guest gets back what was released from it, and what pipam once created and released.
-    func inherited(for question: IPAMQuestion, _ settings: NetBoxSettings) -> NetBoxView {
+    func inherited(for request: IPAMPlanRequest, _ settings: NetBoxSettings) -> NetBoxView {
         var view = self
         if settings.interim != nil {
-            view.machines = machines.map(settings.assumingOurs)
+            view.vms = vms.map(settings.assumingOurs)
             view.interfaces = interfaces.map(settings.assumingOurs)
             view.addresses = addresses.map(settings.assumingOurs)
         }
-        guard question.purpose == .bringIntoStep else { return view }
+        guard request.purpose == .bringIntoStep else { return view }
         let asked =
-            question.only?.compactMap { question.guests[$0] } ?? Array(question.guests.values)
+            request.only?.compactMap { request.guests[$0] } ?? Array(request.guests.values)
         let living = asked.reduce(into: [GuestMark: IPAMGuest]()) { living, guest in
             if !guest.isDestroyed { living[GuestMark(guest.id, of: settings.cluster)] = guest }
         }
-        let heirs = view.heirs(among: living, question, settings)
+        let heirs = view.heirs(among: living, request, settings)
         view.passOn(to: heirs)
-        view.takeBack(for: living, heirs)
+        view.reclaim(for: living, heirs)
         return view
     }
 
     /// By the present or last mark of a machine, that of the guest without one that gets it.
     private func heirs(
-        among living: [GuestMark: IPAMGuest], _ question: IPAMQuestion, _ settings: NetBoxSettings
+        among living: [GuestMark: IPAMGuest], _ request: IPAMPlanRequest, _ settings: NetBoxSettings
     ) -> [GuestMark: GuestMark] {
-        let present = Set(machines.compactMap(\.mark))
+        let present = Set(vms.compactMap(\.mark))
         var waiting = living.filter { !present.contains($0.key) }
         guard !waiting.isEmpty else { return [:] }
         let byName = Dictionary(
             waiting.sorted { $0.value.id < $1.value.id }.map { ($1.name.lowercased(), $0) }
         ) { first, _ in first }
         var heirs: [GuestMark: GuestMark] = [:]
-        for mark in machines.compactMap(\.releasedMark) where waiting[mark] != nil {
+        for mark in vms.compactMap(\.releasedMark) where waiting[mark] != nil {
             (heirs[mark], waiting[mark]) = (mark, nil)
         }
-        for row in machines.sorted(by: { ($0.mark == nil ? 1 : 0) < ($1.mark == nil ? 1 : 0) }) {
+        for row in vms.sorted(by: { ($0.mark == nil ? 1 : 0) < ($1.mark == nil ? 1 : 0) }) {
             guard let mark = row.mark ?? (row.origin == .created ? row.releasedMark : nil),
-                heirs[mark] == nil, let id = question.guest(named: mark, in: settings.cluster),
-                question.guests[id]?.isDestroyed ?? !question.leftOut.contains(id)
+                heirs[mark] == nil, let id = request.guest(named: mark, in: settings.cluster),
+                request.guests[id]?.isDestroyed ?? !request.leftOut.contains(id)
             else { continue }
             // People often give a machine the name that its guest has in DNS.
             let name = (row.fields[.name] ?? "").lowercased()
             let names = [
-                question.guests[id]?.name.lowercased(), name, String(name.prefix { $0 != "." }),
+                request.guests[id]?.name.lowercased(), name, String(name.prefix { $0 != "." }),
             ]
             let candidates = names.compactMap { $0.flatMap { byName[$0] } }
             guard let heir = candidates.first(where: { waiting[$0] != nil }) else { continue }
@@ -63,11 +63,11 @@ extension NetBoxView {
     private mutating func passOn(to heirs: [GuestMark: GuestMark]) {
         guard !heirs.isEmpty else { return }
         var passed: Set<GuestMark> = []
-        for place in machines.indices {
-            guard let mark = machines[place].mark ?? machines[place].releasedMark,
+        for place in vms.indices {
+            guard let mark = vms[place].mark ?? vms[place].releasedMark,
                 let heir = heirs[mark], passed.insert(mark).inserted
             else { continue }
-            machines[place].assume(heir)
+            vms[place].assume(heir)
         }
         for rows in [\NetBoxView.interfaces, \.addresses] {
             for (place, row) in self[keyPath: rows].enumerated() {
@@ -79,7 +79,7 @@ extension NetBoxView {
     }
 
     /// Takes back released interfaces and addresses that guests have, unless somebody moved them.
-    private mutating func takeBack(
+    private mutating func reclaim(
         for living: [GuestMark: IPAMGuest], _ heirs: [GuestMark: GuestMark]
     ) {
         guard [interfaces, addresses].joined().contains(where: { $0.releasedMark != nil }) else {
@@ -88,13 +88,13 @@ extension NetBoxView {
         let mayHave = { (mark: GuestMark, row: NetBoxRow) in
             row.releasedMark.map { row.origin == .created || heirs[$0] ?? $0 == mark } ?? false
         }
-        let owners = machines.reduce(into: [Int: GuestMark]()) { $0[$1.id] = $1.mark }
-        var cardOwners: [Int: GuestMark] = [:]
+        let owners = vms.reduce(into: [Int: GuestMark]()) { $0[$1.id] = $1.mark }
+        var nicOwners: [Int: GuestMark] = [:]
         for (place, row) in interfaces.enumerated() {
             guard let mark = row.parent.flatMap({ owners[$0] }), let guest = living[mark] else {
                 continue
             }
-            cardOwners[row.id] = mark
+            nicOwners[row.id] = mark
             if mayHave(mark, row), guest.interfaces.contains(where: { $0.key == row.key }) {
                 interfaces[place].assume(mark)
             }
@@ -109,7 +109,7 @@ extension NetBoxView {
             guard let host = row.host,
                 let mark = users[NetBoxAddressKey(vrf: row.vrf, address: host)],
                 mayHave(mark, row),
-                row.fields[.interface] == "" || row.parent.flatMap({ cardOwners[$0] }) == mark
+                row.fields[.interface] == "" || row.parent.flatMap({ nicOwners[$0] }) == mark
             else { continue }
             addresses[place].assume(mark)
         }

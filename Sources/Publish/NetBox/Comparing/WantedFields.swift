@@ -49,7 +49,7 @@ struct WantedFields: Sendable {
     }
 
     /// The fields of a machine. Unknown values are left out, so that the fields stay as they are.
-    func machine(_ guest: IPAMGuest, hasDisks: Bool) -> FieldValues {
+    func vm(_ guest: IPAMGuest, hasDisks: Bool) -> FieldValues {
         var fields: FieldValues = [
             .name: name(of: guest),
             .comments: Self.trimmed(guest.comment.filter { $0 != "\0" }),

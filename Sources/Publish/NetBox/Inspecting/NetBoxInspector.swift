@@ -110,10 +110,10 @@ struct NetBoxInspector: Sendable {
             interfaces.map { NetBoxObject(.interface, $0.id) }
             + addresses.map { NetBoxObject(.address, $0.id) }
         let inspection = try await inspect(Set(ids.map { NetBoxObject(model, $0) } + below))
-        let cards = Dictionary(grouping: interfaces.map(settings.assumingOurs)) { $0.parent }
+        let nics = Dictionary(grouping: interfaces.map(settings.assumingOurs)) { $0.parent }
         let assigned = Dictionary(grouping: addresses.map(settings.assumingOurs)) { $0.parent }
         return ids.reduce(into: [:]) { obstacles, id in
-            let own = cards[id] ?? []
+            let own = nics[id] ?? []
             let holders = model == .machine ? own.map(\.id) : [id]
             obstacles[id] =
                 inspection.additions[NetBoxObject(model, id)]

@@ -23,7 +23,7 @@ struct WholeObject: Sendable {
     ) {
         let parsed =
             switch model {
-            case .machine: NetBoxRow.machine(value)
+            case .machine: NetBoxRow.vm(value)
             case .interface: NetBoxRow.interface(value)
             case .address: NetBoxRow.address(value)
             default: NetBoxRow(value)

@@ -7,7 +7,7 @@ import Planning
 struct NetBoxView: Sendable {
     var version: NetBoxVersion
     var context: NetBoxContext
-    var machines: [NetBoxRow] = []
+    var vms: [NetBoxRow] = []
     var interfaces: [NetBoxRow] = []
     var addresses: [NetBoxRow] = []
     /// `nil` if the plan does not depend on them.
@@ -132,14 +132,14 @@ struct NetBoxReader: Sendable {
 
     /// Every machine, interface and address.
     func everything(_ context: NetBoxContext) async throws(ProviderError) -> NetBoxView {
-        let machines = try await client.list(
-            .machine, fields: NetBoxRow.machineFields, read: NetBoxRow.machine)
+        let vms = try await client.list(
+            .machine, fields: NetBoxRow.vmFields, read: NetBoxRow.vm)
         let interfaces = try await client.list(
             .interface, fields: NetBoxRow.interfaceFields, read: NetBoxRow.interface)
         let addresses = try await client.list(
             .address, fields: NetBoxRow.addressFields, read: NetBoxRow.address)
         return NetBoxView(
-            version: try version(), context: context, machines: machines, interfaces: interfaces,
+            version: try version(), context: context, vms: vms, interfaces: interfaces,
             addresses: addresses)
     }
 
@@ -151,28 +151,28 @@ struct NetBoxReader: Sendable {
     func part(
         _ context: NetBoxContext, marks: Set<GuestMark>, guests: [GuestMark: IPAMGuest]
     ) async throws(ProviderError) -> NetBoxView {
-        var machines = try await client.list(
-            .machine, fields: NetBoxRow.machineFields,
+        var vms = try await client.list(
+            .machine, fields: NetBoxRow.vmFields,
             where: marks.map(\.text).sorted().map { ("cf_\(GuestMark.field)", $0) }
-        ).compactMap(NetBoxRow.machine).filter { $0.mark.map(marks.contains) ?? false }
-        var (interfaces, addresses) = try await below(machines.map(\.id))
+        ).compactMap(NetBoxRow.vm).filter { $0.mark.map(marks.contains) ?? false }
+        var (interfaces, addresses) = try await below(vms.map(\.id))
         let ours = addresses
-        let present = Set(machines.compactMap(\.mark))
+        let present = Set(vms.compactMap(\.mark))
         let newcomers = guests.filter { !present.contains($0.key) }.map(\.value)
         if !newcomers.isEmpty {
-            let strangers = try await strangers(like: newcomers)
+            let foreignRows = try await foreignRows(like: newcomers)
             let seen = Set(interfaces.map(\.id))
-            machines += strangers.machines
-            interfaces += strangers.interfaces.filter { !seen.contains($0.id) }
+            vms += foreignRows.vms
+            interfaces += foreignRows.interfaces.filter { !seen.contains($0.id) }
         }
-        let renamed = machines.compactMap { row -> String? in
+        let renamed = vms.compactMap { row -> String? in
             guard let name = row.mark.flatMap({ guests[$0] })?.name, name != row.fields[.name],
                 row.written[NetBoxField.name.rawValue] == row.fields[.name]
             else { return nil }
             return name.lowercased()
         }
-        machines += try await self.machines(named: Set(renamed))
-        machines = Dictionary(machines.map { ($0.id, $0) }) { first, _ in first }.values
+        vms += try await self.vms(named: Set(renamed))
+        vms = Dictionary(vms.map { ($0.id, $0) }) { first, _ in first }.values
             .sorted { $0.id < $1.id }
         let wanted = Set(
             guests.values.flatMap(\.interfaces).flatMap(\.addresses).map(\.scoped.address))
@@ -189,20 +189,20 @@ struct NetBoxReader: Sendable {
         if !newcomers.isEmpty {
             let seen = Set(interfaces.map(\.id))
             let holders = try await holders(
-                of: Set(addresses.compactMap(\.parent)).subtracting(seen), but: machines)
-            machines += holders.machines
+                of: Set(addresses.compactMap(\.parent)).subtracting(seen), but: vms)
+            vms += holders.vms
             interfaces += holders.interfaces
         }
         return NetBoxView(
-            version: try version(), context: context, machines: machines, interfaces: interfaces,
+            version: try version(), context: context, vms: vms, interfaces: interfaces,
             addresses: addresses)
     }
 
     /// Machines that have the name or a hardware address of one of the guests, and the
     /// interfaces with such a hardware address.
-    private func strangers(
+    private func foreignRows(
         like guests: [IPAMGuest]
-    ) async throws(ProviderError) -> (machines: [NetBoxRow], interfaces: [NetBoxRow]) {
+    ) async throws(ProviderError) -> (vms: [NetBoxRow], interfaces: [NetBoxRow]) {
         let macs = Set(guests.flatMap(\.interfaces).compactMap(\.mac).map(\.description))
         var interfaces: [NetBoxRow] = []
         if !macs.isEmpty {
@@ -214,24 +214,24 @@ struct NetBoxReader: Sendable {
             }
         }
         let names = Set(guests.flatMap { [$0.name.lowercased()] + $0.dnsNames })
-        var machines = try await machines(named: names)
-        let others = Set(interfaces.compactMap(\.parent)).subtracting(machines.map(\.id))
+        var vms = try await vms(named: names)
+        let others = Set(interfaces.compactMap(\.parent)).subtracting(vms.map(\.id))
         if !others.isEmpty {
-            machines += try await client.list(
-                .machine, fields: NetBoxRow.machineFields,
+            vms += try await client.list(
+                .machine, fields: NetBoxRow.vmFields,
                 where: others.sorted().map { ("id", "\($0)") }
-            ).compactMap(NetBoxRow.machine).filter { others.contains($0.id) }
+            ).compactMap(NetBoxRow.vm).filter { others.contains($0.id) }
         }
-        return (machines, interfaces)
+        return (vms, interfaces)
     }
 
     /// - `names`: in lower case.
-    private func machines(named names: Set<String>) async throws(ProviderError) -> [NetBoxRow] {
+    private func vms(named names: Set<String>) async throws(ProviderError) -> [NetBoxRow] {
         guard !names.isEmpty else { return [] }
         return try await client.list(
-            .machine, fields: NetBoxRow.machineFields,
+            .machine, fields: NetBoxRow.vmFields,
             where: names.sorted().map { ("name__ie", $0) }
-        ).compactMap(NetBoxRow.machine).filter {
+        ).compactMap(NetBoxRow.vm).filter {
             names.contains($0.fields[.name]?.lowercased() ?? "")
         }
     }
@@ -239,7 +239,7 @@ struct NetBoxReader: Sendable {
     /// The interfaces with these ids, and their machines that have no mark.
     private func holders(
         of numbers: Set<Int>, but known: [NetBoxRow]
-    ) async throws(ProviderError) -> (machines: [NetBoxRow], interfaces: [NetBoxRow]) {
+    ) async throws(ProviderError) -> (vms: [NetBoxRow], interfaces: [NetBoxRow]) {
         guard !numbers.isEmpty else { return ([], []) }
         let interfaces = try await client.list(
             .interface, fields: NetBoxRow.interfaceFields,
@@ -247,20 +247,20 @@ struct NetBoxReader: Sendable {
         ).compactMap(NetBoxRow.interface).filter { numbers.contains($0.id) }
         let others = Set(interfaces.compactMap(\.parent)).subtracting(known.map(\.id))
         guard !others.isEmpty else { return ([], interfaces) }
-        let machines = try await client.list(
-            .machine, fields: NetBoxRow.machineFields,
+        let vms = try await client.list(
+            .machine, fields: NetBoxRow.vmFields,
             where: others.sorted().map { ("id", "\($0)") }
-        ).compactMap(NetBoxRow.machine).filter { others.contains($0.id) && $0.mark == nil }
-        return (machines, interfaces)
+        ).compactMap(NetBoxRow.vm).filter { others.contains($0.id) && $0.mark == nil }
+        return (vms, interfaces)
     }
 
     /// Interfaces and addresses of machines.
     func below(
-        _ machines: [Int]
+        _ vms: [Int]
     ) async throws(ProviderError) -> (interfaces: [NetBoxRow], addresses: [NetBoxRow]) {
-        guard !machines.isEmpty else { return ([], []) }
-        let filters = machines.map { (name: "virtual_machine_id", value: "\($0)") }
-        let known = Set(machines)
+        guard !vms.isEmpty else { return ([], []) }
+        let filters = vms.map { (name: "virtual_machine_id", value: "\($0)") }
+        let known = Set(vms)
         let interfaces = try await client.list(
             .interface, fields: NetBoxRow.interfaceFields, where: filters
         ).compactMap(NetBoxRow.interface).filter { $0.parent.map(known.contains) ?? false }

@@ -76,11 +76,11 @@ struct NetBoxRow: Sendable {
 }
 
 extension NetBoxRow {
-    static let machineFields =
+    static let vmFields =
         "id,name,status,cluster,device,vcpus,memory,disk,tags,comments,primary_ip4,primary_ip6,"
         + "virtual_disk_count,custom_fields,last_updated"
 
-    static func machine(_ value: JSONValue) -> NetBoxRow? {
+    static func vm(_ value: JSONValue) -> NetBoxRow? {
         guard var row = NetBoxRow(value) else { return nil }
         row.fields = [
             .name: value["name"]?.text ?? "",
@@ -130,12 +130,12 @@ extension NetBoxRow {
         guard var row = NetBoxRow(value) else { return nil }
         row.vrf = value["vrf"]?["id"]?.integer
         row.role = value["role"]?["value"]?.text ?? ""
-        let isOnMachine =
+        let isOnVM =
             value["assigned_object_type"]?.text == NetBoxModel.interface.rawValue
         let object = value["assigned_object_id"]?.integer
-        row.parent = isOnMachine ? object : nil
+        row.parent = isOnVM ? object : nil
         // Any other holder is noted, so that the address does not seem free.
-        let holder = object.map { isOnMachine ? "\($0)" : "another object" } ?? ""
+        let holder = object.map { isOnVM ? "\($0)" : "another object" } ?? ""
         let address = value["address"]?.text ?? ""
         // Rows that an import wrote past the API may have capitals.
         let name = (value["dns_name"]?.text ?? "").lowercased()

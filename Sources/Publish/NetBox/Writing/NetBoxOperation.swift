@@ -6,7 +6,7 @@ import Inventory
 enum NetBoxPlace: Hashable, Sendable {
     case clusterType
     case cluster
-    case machine(GuestMark)
+    case vm(GuestMark)
     case interface(GuestMark, String)
     case macAddress(GuestMark, String)
     case address(NetBoxAddressKey)
@@ -32,11 +32,11 @@ package struct NetBoxOperation: Sendable {
         case clusterType, cluster, tag
         /// Frees names and primary addresses that other machines get.
         case release
-        case machine, interface, macAddress, primaryMAC, address
+        case vm, interface, macAddress, primaryMAC, address
         /// Changes of machines, since they name their primary addresses.
-        case machineChange
+        case vmChange
         /// Removals and releases.
-        case removeAddress, removeInterface, removeMachine, removeCluster
+        case removeAddress, removeInterface, removeVM, removeCluster
 
         static func < (left: Self, right: Self) -> Bool { left.rawValue < right.rawValue }
     }

@@ -64,14 +64,14 @@ struct NetBoxWriter {
         }
         for stage in NetBoxOperation.Stage.allCases {
             guard let operations = stages[stage], outcome.failure == nil else { continue }
-            await take(stage, operations)
+            await perform(stage, operations)
         }
         for (step, count) in left.enumerated() where count == 0 { outcome.done.insert(step) }
         outcome.failure = outcome.failure ?? NetBoxDenial.error(denials)
         return outcome
     }
 
-    private mutating func take(
+    private mutating func perform(
         _ stage: NetBoxOperation.Stage, _ operations: [(step: Int, operation: NetBoxOperation)]
     ) async {
         denied.formUnion(operations.filter { isDenied($0.operation) }.map(\.step))
@@ -123,7 +123,7 @@ struct NetBoxWriter {
             denied.contains(item.step) || isRefused(item.step)
         else { return nil }
         let operation = NetBoxOperation(
-            .machineChange, item.operation.model, .change(.known(id)))
+            .vmChange, item.operation.model, .change(.known(id)))
         guard !isDenied(operation) else { return nil }
         body["id"] = .integer(id)
         return Item(step: item.step, operation: operation, body: .object(body), id: id)
@@ -131,8 +131,8 @@ struct NetBoxWriter {
 
     /// Machines are removed one by one if the server can check that nobody changed them meanwhile.
     private func portion(for items: [Item]) -> Int {
-        let isMachine = items.first.map { $0.operation.model == .machine && $0.operation.isRemoval }
-        return isMachine == true && version.matchesVersions ? 1 : portion
+        let isVM = items.first.map { $0.operation.model == .machine && $0.operation.isRemoval }
+        return isVM == true && version.matchesVersions ? 1 : portion
     }
 
     /// `nil` if something that it refers to could not be created, which is reported there.
@@ -225,13 +225,13 @@ extension NetBoxWriter {
             }
             return answers
         }
-        for answer in answers { take(answer) }
+        for answer in answers { record(answer) }
         if let first = items.first, isDenied(first.operation) {
             denied.formUnion(items.map(\.step).filter { left[$0] > 0 })
         }
     }
 
-    private mutating func take(_ answer: NetBoxRequest.Answer) {
+    private mutating func record(_ answer: NetBoxRequest.Answer) {
         for (item, id) in answer.done {
             // A change in place of a refused step does not complete the step.
             if !isRefused(item.step), !denied.contains(item.step) { left[item.step] -= 1 }

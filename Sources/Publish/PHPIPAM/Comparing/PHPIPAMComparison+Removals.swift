@@ -9,14 +9,14 @@ extension PHPIPAMComparison {
     /// Removes or releases addresses of ours that no guest has kept; see `ObjectEnd`. Those of a
     /// guest that is gone are removed in one step, since the brake counts guests.
     mutating func endLeftovers() {
-        let asked = question.only.map { Set($0.map { mark(of: $0) }) }
+        let asked = request.only.map { Set($0.map { mark(of: $0) }) }
         var gone: [GuestMark: [PHPIPAMRow]] = [:]
         for row in rows.values.joined().sorted(by: { $0.id < $1.id }) where !kept.contains(row.id) {
             guard let mark = row.guestMark(settings), asked?.contains(mark) ?? true else {
                 continue
             }
             // The address of a claim stays until the claim ends.
-            if !question.purpose.isCleaning, let claim = mark.claim {
+            if !request.purpose.isCleaning, let claim = mark.claim {
                 plan.claimed[claim] = IPAMObjectName(kind: "address", name: "\(row.address)")
                 continue
             }
@@ -24,8 +24,8 @@ extension PHPIPAMComparison {
                 reportCopy(row)
                 continue
             }
-            guard let end = question.end(of: guest(of: mark)) else { continue }
-            let guest = end == .gone ? guest(of: mark).flatMap { question.guests[$0] } : nil
+            guard let end = request.end(of: guest(of: mark)) else { continue }
+            let guest = end == .gone ? guest(of: mark).flatMap { request.guests[$0] } : nil
             if let guest, mayBe(row, of: guest) || guest.missingAddresses.contains(row.address) {
                 continue
             }
@@ -59,7 +59,7 @@ extension PHPIPAMComparison {
         if networks.markField == nil || row.isMarkInOwner {
             operation.body[PHPIPAMField.owner.rawValue] = .string("")
         }
-        let shown = guest(of: mark).flatMap { question.guests[$0] }
+        let shown = guest(of: mark).flatMap { request.guests[$0] }
         let label = shown?.label ?? "\(row.fields[.hostname] ?? "") (\(mark.number))"
         plan.steps.append(
             Plan.Step(
@@ -72,7 +72,7 @@ extension PHPIPAMComparison {
     }
 
     private func guest(of mark: GuestMark) -> GuestID? {
-        question.guest(named: mark, in: settings.cluster)
+        request.guest(named: mark, in: settings.cluster)
     }
 
     /// Somebody copied an object of ours with its mark, or gave it another address.

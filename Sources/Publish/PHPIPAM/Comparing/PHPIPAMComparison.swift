@@ -9,10 +9,10 @@ struct PHPIPAMComparison {
     typealias Plan = IPAMPlan<[PHPIPAMOperation]>
 
     let networks: PHPIPAMNetworks
-    let question: IPAMQuestion
+    let request: IPAMPlanRequest
     let settings: PHPIPAMSettings
     let rows: [IPAddress: [PHPIPAMRow]]
-    /// By address, the guest that has it; see `IPAMQuestion.holders`.
+    /// By address, the guest that has it; see `IPAMPlanRequest.holders`.
     private let holders: [ScopedAddress: GuestID]
     /// Addresses of ours that stay.
     var kept: Set<Int> = []
@@ -23,14 +23,14 @@ struct PHPIPAMComparison {
     var plan: Plan
 
     init(
-        _ rows: [PHPIPAMRow], _ networks: PHPIPAMNetworks, _ question: IPAMQuestion,
+        _ rows: [PHPIPAMRow], _ networks: PHPIPAMNetworks, _ request: IPAMPlanRequest,
         _ settings: PHPIPAMSettings
     ) {
         self.networks = networks
-        self.question = question
+        self.request = request
         self.settings = settings
         self.rows = Dictionary(grouping: rows, by: \.address)
-        holders = question.holders { $0 }
+        holders = request.holders { $0 }
         plan = Plan(place: PHPIPAMProvider.name)
     }
 
@@ -38,11 +38,11 @@ struct PHPIPAMComparison {
 
     mutating func compare() -> Plan {
         plan.server = "phpIPAM"
-        if question.purpose == .bringIntoStep || question.purpose == .adopt {
-            let guests = question.guests.values.filter { question.only?.contains($0.id) ?? true }
+        if request.purpose == .bringIntoStep || request.purpose == .adopt {
+            let guests = request.guests.values.filter { request.only?.contains($0.id) ?? true }
             for guest in guests.sorted(by: { $0.id < $1.id }) { compare(guest) }
         }
-        if question.purpose != .adopt { endLeftovers() }
+        if request.purpose != .adopt { endLeftovers() }
         plan.conflicts.sort { $0.object < $1.object }
         addNotes()
         return plan
@@ -100,7 +100,7 @@ extension PHPIPAMComparison {
         let wanted = fields(of: address, on: interface, of: guest)
         if let row = ours(among: found, for: scoped) {
             kept.insert(row.id)
-            if question.purpose == .bringIntoStep { change(address, of: guest, row, wanted) }
+            if request.purpose == .bringIntoStep { change(address, of: guest, row, wanted) }
             return
         }
         guard !guest.isDestroyed else { return }
@@ -111,20 +111,20 @@ extension PHPIPAMComparison {
             return conflict(address, guest, error.reason, [])
         }
         if subnet.writesPTRs { reverseNetworks.insert(subnet.network) }
-        if let row = stranger(among: found, in: subnet) {
+        if let row = foreignRow(among: found, in: subnet) {
             takeOver(address, on: interface, of: guest, row, wanted)
         } else if !subnet.mayHold(scoped.address) {
             conflict(
                 address, guest,
                 "it is the first or last address of \(subnet.network), which phpIPAM accepts only "
                     + "in a pool; correct the subnet there", [])
-        } else if question.purpose == .bringIntoStep, !networks.requiredFields.isEmpty {
+        } else if request.purpose == .bringIntoStep, !networks.requiredFields.isEmpty {
             let fields = networks.requiredFields.joined(separator: " and ")
             conflict(
                 address, guest,
                 "phpIPAM requires the custom field \(fields) without a default; give one there, "
                     + "or let it be empty", [])
-        } else if question.purpose == .bringIntoStep {
+        } else if request.purpose == .bringIntoStep {
             create(address, of: guest, in: subnet, wanted)
         }
     }
@@ -145,7 +145,7 @@ extension PHPIPAMComparison {
     }
 
     /// Somebody else's row in the subnet, or else in another one of its section and VRF.
-    private func stranger(among found: [PHPIPAMRow], in subnet: PHPIPAMSubnet) -> PHPIPAMRow? {
+    private func foreignRow(among found: [PHPIPAMRow], in subnet: PHPIPAMSubnet) -> PHPIPAMRow? {
         let near = found.filter { row in
             networks.subnets[row.subnet].map {
                 $0.vrf == subnet.vrf && $0.section == subnet.section
@@ -170,7 +170,7 @@ extension PHPIPAMComparison {
         _ row: PHPIPAMRow, _ wanted: FieldValues
     ) {
         let isGuests = isFor(guest, interface, row, wanted)
-        guard question.purpose == .adopt, isGuests else {
+        guard request.purpose == .adopt, isGuests else {
             return conflict(
                 address, guest, obstacle(row, isGuests: isGuests), [row], isAdoptable: isGuests)
         }

@@ -48,7 +48,7 @@ struct PHPIPAMWriter {
             }
             if step.shown.action == .remove, isTroubled { continue }
             do throws(ProviderError) {
-                switch try await take(step.work) {
+                switch try await perform(step.work) {
                 case .done: outcome.done.insert(place)
                 case .refused(let reason): outcome.refused[place] = reason
                 case .outdated: break
@@ -61,7 +61,7 @@ struct PHPIPAMWriter {
         return outcome
     }
 
-    private mutating func take(
+    private mutating func perform(
         _ operations: [PHPIPAMOperation]
     ) async throws(ProviderError) -> Result {
         for operation in operations {

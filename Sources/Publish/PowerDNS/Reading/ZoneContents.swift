@@ -105,9 +105,9 @@ struct ZoneContents {
 }
 
 extension RawSet {
-    /// Calls `take` with each element of `rrsets` of an answer. `call` is for the error's text.
+    /// Calls `consume` with each element of `rrsets` of an answer. `call` is for the error's text.
     fileprivate static func each(
-        in answer: [UInt8], call: String, _ take: (RawSet) -> Void
+        in answer: [UInt8], call: String, _ consume: (RawSet) -> Void
     ) throws(ProviderError) {
         let ranges: [Range<Int>]?
         do {
@@ -115,7 +115,7 @@ extension RawSet {
         } catch {
             throw ProviderError(malformed: call, at: "\(error)")
         }
-        guard let ranges else { return try eachOfTree(in: answer, call: call, take) }
+        guard let ranges else { return try eachOfTree(in: answer, call: call, consume) }
         guard ranges.count <= ZoneContents.maximumSets else {
             throw ProviderError(
                 .permanent,
@@ -124,12 +124,12 @@ extension RawSet {
         }
         for (index, range) in ranges.enumerated() {
             if let set = PlainReader.set(answer, at: range) {
-                take(set)
+                consume(set)
                 continue
             }
             let place = ".rrsets[\(index)]"
             do {
-                take(try RawSet(JSONValue(parsing: Array(answer[range]))))
+                consume(try RawSet(JSONValue(parsing: Array(answer[range]))))
             } catch let error as Malformed {
                 throw ProviderError(malformed: call, at: place + error.place)
             } catch {
@@ -140,13 +140,13 @@ extension RawSet {
 
     /// Does the same for a document whose elements are found only by parsing all of it.
     private static func eachOfTree(
-        in answer: [UInt8], call: String, _ take: (RawSet) -> Void
+        in answer: [UInt8], call: String, _ consume: (RawSet) -> Void
     ) throws(ProviderError) {
         guard let elements = try PowerDNSClient.document(answer, call: call)["rrsets"]?.elements
         else { throw ProviderError(malformed: call, at: ".rrsets") }
         for (index, element) in elements.enumerated() {
             do {
-                take(try RawSet(element))
+                consume(try RawSet(element))
             } catch {
                 throw ProviderError(malformed: call, at: ".rrsets[\(index)]\(error.place)")
             }

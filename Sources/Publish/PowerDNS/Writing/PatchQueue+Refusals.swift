@@ -10,7 +10,7 @@ extension PatchQueue {
 
     /// Updates the queue after an answer. `false` if the backend keeps no comments, so that nothing
     /// was written.
-    mutating func take(
+    mutating func handle(
         _ response: HTTPResponse, to patch: Patch, of zone: String
     ) throws(ProviderError) -> Bool {
         let failure = ProviderError(response, to: "PATCH \(zone)")

@@ -43,7 +43,7 @@ struct SignatureTally: Sendable {
         if change > 0 { longestTTLSeconds = max(longestTTLSeconds, set.ttlSeconds) }
         guard !set.signatures.isEmpty else { return }
         signedSets += change
-        guard !set.key.type.tellsOfKeys else { return }
+        guard !set.key.type.describesKeys else { return }
         for data in set.signatures {
             guard let head = SignatureHead(data) else { continue }
             let count = counts[head.tag, default: 0] + change
@@ -54,7 +54,7 @@ struct SignatureTally: Sendable {
     /// Called for each set at the beginning. Nobody knows then which set was the last to be
     /// replaced, so the one with the latest signature counts.
     mutating func noteSigning(_ set: RecordSet, near seconds: UInt64) {
-        guard !set.key.type.tellsOfKeys,
+        guard !set.key.type.describesKeys,
             let made = SetSigner.madeSeconds(of: set, atSeconds: seconds)
         else { return }
         latestSeconds = max(latestSeconds, min(made, seconds))
@@ -68,5 +68,5 @@ struct SignatureTally: Sendable {
 
 extension RecordType {
     /// Signed by keys that sign keys.
-    var tellsOfKeys: Bool { self == .dnskey || self == .cds || self == .cdnskey }
+    var describesKeys: Bool { self == .dnskey || self == .cds || self == .cdnskey }
 }

@@ -39,14 +39,14 @@ struct DomainFilter: Hashable, Sendable {
         return Rule(domain: domain, isBelowOnly: isBelowOnly)
     }
 
-    func takes(_ name: DomainName) -> Bool {
+    func accepts(_ name: DomainName) -> Bool {
         (included.isEmpty || included.contains { $0.matches(name) })
             && !excluded.contains { $0.matches(name) }
     }
 
     /// The provider takes at least one name at or below this one.
-    func takesAny(of zone: DomainName) -> Bool {
-        takes(zone) || included.contains { $0.domain.isAtOrBelow(zone) && takes($0.domain) }
+    func acceptsAny(of zone: DomainName) -> Bool {
+        accepts(zone) || included.contains { $0.domain.isAtOrBelow(zone) && accepts($0.domain) }
             || included.contains { $0.isBelowOnly && $0.domain == zone }
     }
 }

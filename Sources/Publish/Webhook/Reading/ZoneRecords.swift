@@ -111,15 +111,15 @@ extension ZoneRecords {
         var entries: [RecordSetKey: FoundEntry<RecordSet>] = [:]
         for key in endpoints.keys where !isMark(key) {
             if case .another(let mark) = registry[key] {
-                entries[key] = FoundEntry(told(key, ttls), .another(mark.cluster))
+                entries[key] = FoundEntry(reported(key, ttls), .another(mark.cluster))
             } else if let text = markText(of: key) ?? kept[key] {
                 let mark = WrittenMark(text)
                 let content = data(of: key).flatMap { mark?.content(key, $0, &sealer) }
                 entries[key] = FoundEntry(
-                    content ?? told(key, ttls), .ours(isIntact: content != nil))
+                    content ?? reported(key, ttls), .ours(isIntact: content != nil))
             } else {
                 let controller = controllers[key].map(Ownership.another)
-                entries[key] = FoundEntry(told(key, ttls), controller ?? .unmarked)
+                entries[key] = FoundEntry(reported(key, ttls), controller ?? .unmarked)
             }
         }
         addOrphans(kept, except: wanted, to: &entries)
@@ -127,7 +127,7 @@ extension ZoneRecords {
     }
 
     /// A set as the provider lists it.
-    private func told(_ key: RecordSetKey, _ ttls: [RecordSetKey: UInt32]) -> RecordSet? {
+    private func reported(_ key: RecordSetKey, _ ttls: [RecordSetKey: UInt32]) -> RecordSet? {
         let ttl = endpoints[key]?.first?.json["recordTTL"]?.integer ?? 0
         let ttlSeconds = UInt32(exactly: ttl).flatMap { $0 > 0 ? $0 : nil } ?? ttls[key] ?? 0
         return data(of: key).map {

@@ -28,7 +28,7 @@ struct ChangeSender {
     /// Nothing is sent later.
     let end: ContinuousClock.Instant
     /// The failure may be temporary: if nothing at all succeeds, no set is refused for it.
-    let isPatient: Bool
+    let retriesFailures: Bool
     /// Sets that failed when others succeeded: they are the cause, not the provider.
     let suspects: Set<RecordSetKey>
     /// What the provider listed last.
@@ -36,12 +36,12 @@ struct ChangeSender {
 
     init(
         _ client: WebhookClient, _ settings: WebhookSettings, until end: ContinuousClock.Instant,
-        isPatient: Bool, suspects: Set<RecordSetKey> = [], _ records: ZoneRecords
+        retriesFailures: Bool, suspects: Set<RecordSetKey> = [], _ records: ZoneRecords
     ) {
         self.client = client
         self.settings = settings
         self.end = end
-        self.isPatient = isPatient
+        self.retriesFailures = retriesFailures
         self.suspects = suspects
         self.records = records
     }
@@ -80,10 +80,11 @@ struct ChangeSender {
                     continue
                 }
                 alone += 1
-                let isEverything = alone >= Self.maximumAlone || isPatient && queue.isEmpty
+                let isEverything = alone >= Self.maximumAlone || retriesFailures && queue.isEmpty
                 guard isEverything, outcome.done == hadNothing else { continue }
                 // A host whose zone is full refuses whatever is new, for as long as it is asked.
-                guard !isPatient, open.allSatisfy({ groups[$0].allSatisfy(\.old.isEmpty) }) else {
+                guard !retriesFailures, open.allSatisfy({ groups[$0].allSatisfy(\.old.isEmpty) })
+                else {
                     throw failure
                 }
                 for place in open { outcome.refused[place] = failure.description }
@@ -100,7 +101,7 @@ struct ChangeSender {
         let failure = try await postUnchecked(changes)
         try await readRecords()
         // Some hosts show a change late.
-        for pause in settings.patience where failure == nil {
+        for pause in settings.retryDelays where failure == nil {
             if isDone(changes) { break }
             do {
                 try await Task.sleep(for: pause)

@@ -185,7 +185,7 @@ extension ChunkWriter {
             let failure = try await sender.post(first)
             if sender.records.hasMarks { return true }
             guard let failure else { break }
-            if sender.isPatient { throw failure }
+            if sender.retriesFailures { throw failure }
         }
         try await checkSight()
         return false

@@ -5,7 +5,7 @@ package struct ControlClient: Sendable {
     package static let defaultSocketPath = "/run/pipam/control.sock"
 
     /// The default deadline of a question.
-    package static let questionDeadline: Duration = .seconds(60)
+    package static let readDeadline: Duration = .seconds(60)
     /// The longest answer that is accepted.
     private static let maximumAnswerOctets = 256 << 20
     /// Longer than the agent's own deadline, so that the agent can report what took so long.
@@ -14,23 +14,23 @@ package struct ControlClient: Sendable {
     private static let followDeadline: Duration = .seconds(100 * 365 * 86_400)
 
     private let path: String
-    private let questionDeadline: Duration
+    private let readDeadline: Duration
 
     /// - `socketPath`: where the agent listens.
-    /// - `questionDeadline`: a shorter one for callers that cannot wait.
+    /// - `readDeadline`: a shorter one for callers that cannot wait.
     package init(
         socketPath: String = defaultSocketPath,
-        questionDeadline: Duration = questionDeadline
+        readDeadline: Duration = readDeadline
     ) {
         path = socketPath
-        self.questionDeadline = questionDeadline
+        self.readDeadline = readDeadline
     }
 
     /// Whether an agent listens. Throws `notPermitted` if the user may not use the socket, which
     /// leaves that unknown.
     package func isAgentRunning() throws(ControlError) -> Bool {
         do {
-            _ = try AgentConnection(path, deadline: questionDeadline)
+            _ = try AgentConnection(path, deadline: readDeadline)
             return true
         } catch {
             switch error {
@@ -54,7 +54,7 @@ package struct ControlClient: Sendable {
     ) async throws(ControlError) -> [UInt8] {
         let request = Self.request(call.target, body: call.body, type: call.bodyType)
         let connection = try AgentConnection(
-            path, deadline: call.isLong ? Self.actionDeadline : questionDeadline)
+            path, deadline: call.isLong ? Self.actionDeadline : readDeadline)
         let (status, body): (Int, [UInt8])
         do {
             (status, body) = try await connection.answer(
@@ -73,15 +73,15 @@ package struct ControlClient: Sendable {
         return body
     }
 
-    /// Passes events to `take` as they come, each as one line of JSON with its end.
+    /// Passes events to `consume` as they come, each as one line of JSON with its end.
     ///
     /// - `from`: the index of the first one; 0 for the oldest that the agent keeps.
-    /// - `follow`: wait for further events, until the task is cancelled or `take` returns false.
+    /// - `follow`: wait for further events, until the task is cancelled or `consume` returns false.
     package func events(
-        from: UInt64, follow: Bool, take: ([UInt8]) async -> Bool
+        from: UInt64, follow: Bool, consume: ([UInt8]) async -> Bool
     ) async throws(ControlError) {
         let connection = try AgentConnection(
-            path, deadline: follow ? Self.followDeadline : questionDeadline)
+            path, deadline: follow ? Self.followDeadline : readDeadline)
         var answer = HTTPAnswer()
         var lines = LineBuffer()
         var last: [UInt8] = []
@@ -95,10 +95,10 @@ package struct ControlClient: Sendable {
                     refusal += part
                     continue
                 }
-                for line in lines.take(part) {
+                for line in lines.append(part) {
                     last = line
                     guard !ControlError.isMessage(line) else { continue }
-                    guard await take(line) else { return }
+                    guard await consume(line) else { return }
                 }
             }
         } catch {
@@ -144,7 +144,7 @@ private struct LineBuffer {
     private var rest: [UInt8] = []
 
     /// The lines that are complete now, each with its end.
-    mutating func take(_ part: [UInt8]) -> [[UInt8]] {
+    mutating func append(_ part: [UInt8]) -> [[UInt8]] {
         rest += part
         var lines: [[UInt8]] = []
         var start = rest.startIndex

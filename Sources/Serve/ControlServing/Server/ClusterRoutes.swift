@@ -1,9 +1,9 @@
 import Control
 
 extension Route {
-    static let clusterRoutes = clusterQuestions + joiningRoutes + memberRoutes
+    static let clusterRoutes = clusterReads + joiningRoutes + memberRoutes
 
-    private static let clusterQuestions = [
+    private static let clusterReads = [
         Route(.cluster) { arguments, service throws(ControlError) in
             try arguments.finish()
             return try json(await service.clusterStatus())

@@ -37,7 +37,7 @@ struct ControlResponder: Sendable {
     ) async throws(ControlError) -> ServedResponse {
         let (route, arguments, caller) = try await read(request, by: peer)
         let user: RequestShares.User = caller.map { .remote($0.user.name) } ?? .local(peer.user)
-        let place = try await withDeadline(settings.questionDeadline) { () throws(ControlError) in
+        let place = try await withDeadline(settings.readDeadline) { () throws(ControlError) in
             try await shares.enter(.init(route.operation), as: user)
         }
         defer { withExtendedLifetime(place) {} }
@@ -76,8 +76,8 @@ struct ControlResponder: Sendable {
     private func author(
         of request: ServedRequest, _ peer: SocketPeer, _ route: Route, _ caller: RemoteCaller?
     ) -> ControlAuthor {
-        let told = request.header(LoginNumber.header).flatMap { UInt32($0) }
-        let author = ControlAuthor(peer, told: told, route: route, for: caller?.user)
+        let claimed = request.header(LoginNumber.header).flatMap { UInt32($0) }
+        let author = ControlAuthor(peer, claimed: claimed, route: route, for: caller?.user)
         var metadata: Logger.Metadata = [
             "path": "\(route.operation.path)", "user": "\(peer.user)", "process": "\(peer.process)",
         ]
@@ -108,7 +108,7 @@ struct ControlResponder: Sendable {
     private func body(
         of request: ServedRequest, limit: Int = ControlSettings.maximumBodyOctets
     ) async throws(ControlError) -> [UInt8] {
-        try await withDeadline(settings.questionDeadline) { () throws(ControlError) in
+        try await withDeadline(settings.readDeadline) { () throws(ControlError) in
             do throws(HTTPServerError) {
                 return try await request.body(upTo: limit)
             } catch {

@@ -33,7 +33,7 @@ package struct ControlServer: Service {
             limits: HTTPListener.Limits(
                 connections: settings.connections,
                 headerOctets: ControlSettings.maximumHeaderOctets,
-                idleTimeout: settings.idleTimeout, writeDeadline: settings.questionDeadline),
+                idleTimeout: settings.idleTimeout, writeDeadline: settings.readDeadline),
             logger: logger, identify: LoginUser.peer, respond: responder.respond)
         let descriptor = try socket.duplicate()
         whenListening()

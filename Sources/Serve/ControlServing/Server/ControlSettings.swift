@@ -11,7 +11,7 @@ package struct ControlSettings: Hashable, Sendable {
     /// operations that are open to these. Its directory is the group's too.
     package var isForWeb = false
     /// How long a question may take. Default 30 s.
-    package var questionDeadline: Duration = .seconds(30)
+    package var readDeadline: Duration = .seconds(30)
     /// How long an action may take. Default 10 min.
     package var actionDeadline: Duration = .seconds(600)
     /// How long a connection may be silent before and between requests. Default 10 s.

@@ -53,7 +53,7 @@ extension Route {
     func reply(
         to arguments: Arguments, from service: any ControlService, within settings: ControlSettings
     ) async throws(ControlError) -> Reply {
-        let deadline = operation.isLong ? settings.actionDeadline : settings.questionDeadline
+        let deadline = operation.isLong ? settings.actionDeadline : settings.readDeadline
         return try await withDeadline(deadline, isAction: operation.kind == .action) {
             () throws(ControlError) in
             try await reply(to: arguments, from: service)

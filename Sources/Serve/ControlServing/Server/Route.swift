@@ -28,7 +28,7 @@ struct Route: Sendable {
     private let path: PathTemplate
     private let handler: Handler
 
-    var method: String { operation.kind == .question ? "GET" : "POST" }
+    var method: String { operation.kind == .read ? "GET" : "POST" }
 
     /// An empty state would give wrong answers. The other routes show why it is empty, or end that.
     var needsState: Bool {

@@ -7,10 +7,10 @@ extension Route {
 
     /// The whole API.
     static let all: [Route] =
-        questions + guestRoutes + zoneRoutes + planRoutes + actions + clusterRoutes + configRoutes
+        reads + guestRoutes + zoneRoutes + planRoutes + actions + clusterRoutes + configRoutes
         + addressRoutes + staticRoutes + signingRoutes + historyRoutes + editRoutes + keyRoutes
 
-    private static let questions = [
+    private static let reads = [
         Route(.status) { arguments, service throws(ControlError) in
             try arguments.finish()
             return try json(await service.status())

@@ -4,7 +4,7 @@ import FoundationEssentials
 /// the router has for phones and laptops in a guest's network.
 package enum LostReverseNames {
     /// A router has its own names at hand.
-    private static let patience = Duration.seconds(2)
+    private static let timeout = Duration.seconds(2)
 
     /// This host's IPv4 default gateway; `nil` if it has none.
     package static func router() -> NameServerEndpoint? {
@@ -28,8 +28,8 @@ package enum LostReverseNames {
         guard record.name.hasSuffix(".in-addr.arpa"), resolver != router else { return nil }
         let network = record.name.drop { $0 != "." }
         let questions = (1...254).map { DNSQuestion(name: "\($0)\(network)", type: .ptr) }
-        let told = await DNSExchange.ask(questions.map { (router, $0) }, patience: patience)
-        let named = zip(questions, told).compactMap { question, outcome in
+        let reported = await DNSExchange.ask(questions.map { (router, $0) }, timeout: timeout)
+        let named = zip(questions, reported).compactMap { question, outcome in
             outcome.reply.flatMap { WantedRecord.data(of: .ptr, in: $0).first }
                 .map { (question: question, name: $0) }
         }

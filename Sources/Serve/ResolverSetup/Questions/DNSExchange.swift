@@ -21,7 +21,7 @@ enum DNSExchange {
     }
 
     /// How long an answer may take: long enough for a resolver to report that it got none itself.
-    static let patience = Duration.seconds(5)
+    static let timeout = Duration.seconds(5)
     /// When a query is repeated, since the datagram may have been lost.
     private static let repetition = Duration.milliseconds(1500)
 
@@ -29,13 +29,13 @@ enum DNSExchange {
     /// own, as `AgentConnection` does.
     static func ask(
         _ questions: [(server: NameServerEndpoint, question: DNSQuestion)],
-        patience: Duration = patience
+        timeout: Duration = timeout
     ) async -> [Outcome] {
         await withCheckedContinuation { continuation in
             do throws(OwnThreadError) {
                 try OwnThread("pipamctl-dns") {
                     let inquiries = questions.map { Inquiry($0.question, to: $0.server) }
-                    wait(for: inquiries, until: .now + patience)
+                    wait(for: inquiries, until: .now + timeout)
                     continuation.resume(returning: inquiries.map { $0.outcome ?? .silence })
                 }.detach()
             } catch {

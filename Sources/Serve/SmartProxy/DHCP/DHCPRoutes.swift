@@ -41,10 +41,10 @@ extension ProxyRoute {
                     400, "\(from) can't be lower IP address than \(to) - change the order?")
             }
         }
-        let wish = AddressRequest(
+        let addressRequest = AddressRequest(
             in: network, for: mac ?? nil, from: from, to: to, requester: call.requester)
         do throws(ProvisioningError) {
-            let address = try await call.service.offer(wish)
+            let address = try await call.service.offer(addressRequest)
             return .json(.members(["ip": address.map { .text("\($0)") } ?? .null]))
         } catch {
             throw error.failure

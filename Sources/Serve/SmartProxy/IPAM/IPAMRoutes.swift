@@ -45,10 +45,10 @@ extension ProxyRoute {
             throw error.status == 404 ? ProxyFailure(500, error.text) : error
         }
         let mac = try call.ipamMAC()
-        let wish = AddressRequest(
+        let addressRequest = AddressRequest(
             in: network, for: mac, isLowest: true, requester: call.requester)
         do throws(ProvisioningError) {
-            guard let address = try await call.service.offer(wish) else {
+            guard let address = try await call.service.offer(addressRequest) else {
                 // This is not an error status, so that Foreman shows the text.
                 return .json(.members(["error": .text("No free addresses found")]))
             }

@@ -3,7 +3,7 @@ import Control
 /// Checks logins, remembers for a moment what Proxmox said of them, and limits failures by client.
 /// It keeps digests, and no ticket, token or cookie.
 actor Logins {
-    private struct Question: Hashable {
+    private struct Request: Hashable {
         let digest: [UInt8]
         let path: String
     }
@@ -22,10 +22,10 @@ actor Logins {
 
     private let source: (any PermissionSource)?
     private let now: @Sendable () -> ContinuousClock.Instant
-    private var answers: [Question: (task: Task<Answer, Never>, end: ContinuousClock.Instant)] = [:]
+    private var answers: [Request: (task: Task<Answer, Never>, end: ContinuousClock.Instant)] = [:]
     private var failures: [String: [(digest: [UInt8], end: ContinuousClock.Instant)]] = [:]
     /// Each client's logins that are new, and are being checked.
-    private var checks: [String: [Question: Task<Answer, Never>]] = [:]
+    private var checks: [String: [Request: Task<Answer, Never>]] = [:]
     private var accepted: [[UInt8]: ContinuousClock.Instant] = [:]
 
     /// - `source`: `nil` without Proxmox.
@@ -59,20 +59,20 @@ actor Logins {
                 "this host has no Proxmox to check the login",
                 remedy: "open a link from pipamctl web")
         }
-        let question = Question(digest: credential.digest, path: path)
+        let request = Request(digest: credential.digest, path: path)
         // No more are checked at a time than may still fail; the others wait for their outcome.
-        while answer(to: question) == nil, !wasAccepted(question.digest) {
-            let room = try requireRoom(for: question.digest, from: client)
+        while answer(to: request) == nil, !wasAccepted(request.digest) {
+            let room = try requireRoom(for: request.digest, from: client)
             guard let running = checks[client], running.count >= room else { break }
             _ = await running.first?.value.value
         }
-        let task = answer(to: question) ?? ask(source, question, credential, from: client)
+        let task = answer(to: request) ?? ask(source, request, credential, from: client)
         guard let privileges = try await task.value.get() else { throw .refused(credential) }
         return privileges
     }
 
-    private func answer(to question: Question) -> Task<Answer, Never>? {
-        answers[question].flatMap { $0.end > now() ? $0.task : nil }
+    private func answer(to request: Request) -> Task<Answer, Never>? {
+        answers[request].flatMap { $0.end > now() ? $0.task : nil }
     }
 
     private func wasAccepted(_ digest: [UInt8]) -> Bool {
@@ -80,36 +80,36 @@ actor Logins {
     }
 
     private func ask(
-        _ source: any PermissionSource, _ question: Question, _ credential: Credential,
+        _ source: any PermissionSource, _ request: Request, _ credential: Credential,
         from client: String
     ) -> Task<Answer, Never> {
         let task = Task { () -> Answer in
             let answer: Answer
             do throws(WebRefusal) {
-                answer = .success(try await source.privileges(of: credential, on: question.path))
+                answer = .success(try await source.privileges(of: credential, on: request.path))
             } catch {
                 answer = .failure(error)
             }
-            record(answer, to: question, from: client)
+            record(answer, to: request, from: client)
             return answer
         }
         if answers.count >= Self.limit { answers = [:] }
-        answers[question] = (task, now() + Self.memory)
-        if !wasAccepted(question.digest) { checks[client, default: [:]][question] = task }
+        answers[request] = (task, now() + Self.memory)
+        if !wasAccepted(request.digest) { checks[client, default: [:]][request] = task }
         return task
     }
 
-    private func record(_ answer: Answer, to question: Question, from client: String) {
-        checks[client]?[question] = nil
+    private func record(_ answer: Answer, to request: Request, from client: String) {
+        checks[client]?[request] = nil
         if checks[client]?.isEmpty ?? false { checks[client] = nil }
         switch answer {
-        case .failure: answers[question] = nil
+        case .failure: answers[request] = nil
         case .success(nil):
-            accepted[question.digest] = nil
-            recordFailure(question.digest, from: client)
+            accepted[request.digest] = nil
+            recordFailure(request.digest, from: client)
         case .success:
             if accepted.count >= Self.limit { accepted = [:] }
-            accepted[question.digest] = now() + Self.acceptanceMemory
+            accepted[request.digest] = now() + Self.acceptanceMemory
         }
     }
 

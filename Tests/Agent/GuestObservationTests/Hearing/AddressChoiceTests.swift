@@ -58,7 +58,7 @@ import Testing
 
     // MARK: Leases
 
-    @Test mutating func twoRunningMachinesSwapTheirLeases() throws {
+    @Test mutating func twoRunningVMsSwapTheirLeases() throws {
         try start()
         try start([], 101)
         try lease("10.0.0.5")
@@ -245,7 +245,7 @@ import Testing
     }
 
     @Test(arguments: [true, false])
-    mutating func anotherMACCountsOnlyIfTheMachineAnswersForIt(isOwnBridge: Bool) throws {
+    mutating func anotherMACCountsOnlyIfTheVMAnswersForIt(isOwnBridge: Bool) throws {
         try start()
         alive = isOwnBridge ? ["10.0.0.5"] : []
         let mac = try #require(MACAddress("02:00:00:00:00:99"))

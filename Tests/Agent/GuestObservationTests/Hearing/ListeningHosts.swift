@@ -33,7 +33,7 @@ struct ListeningHosts {
     {
         var configuration = Configuration()
         (configuration.listensToGuests, configuration.asksGuests) = (true, asks)
-        configuration.takesNeighbours = hints
+        configuration.usesNeighbours = hints
         self.configuration = configuration
         state = ReplicatedState(knownLevels: 1...level)
         try apply(.found(SampleCluster().id))
@@ -72,7 +72,7 @@ struct ListeningHosts {
         let new = HostGuest(vmid: vmid, kind: .qemu, settings: [:], isRunning: false)
         guests[vmid, default: ("pve1", new)].guest.settings = GuestConfigurationFile.values(
             in: Array(text.joined(separator: "\n").utf8))
-        try tell(vmid)
+        try sendReport(vmid)
     }
 
     /// Starts or stops a VM. Its port carries the VLANs 20 to 29.
@@ -95,21 +95,21 @@ struct ListeningHosts {
         guard let (node, host) = guests[vmid], var guest = state.guest(numbered: vmid)?.guest else {
             return
         }
-        let card = Transcript.card(addresses ?? [], mac: Self.mac(vmid))
+        let nic = Transcript.nic(addresses ?? [], mac: Self.mac(vmid))
         guest.interfaces = AddressMatch.attach(
-            addresses == nil ? [] : [card],
+            addresses == nil ? [] : [nic],
             to: GuestConfiguration(host.settings, kind: .qemu).interfaces, origin: .agent)
         guest.runState = .running
         let report = GuestReport(
             guest: guest,
             addresses: addresses == nil ? .unknown(reason: .agentNotRunning) : .observed)
-        try merge([.api(report, lookedAt: now.instant)], on: node)
+        try merge([.api(report, polledAt: now.instant)], on: node)
     }
 
     /// The host's neighbour table has a VM with an address, or no longer has it.
     mutating func hint(_ address: String?, of vmid: UInt32) throws {
         guests[vmid]?.guest.neighbours["net0"] = address.flatMap { InterfaceAddress($0) }
-        try tell(vmid)
+        try sendReport(vmid)
     }
 
     // MARK: The wire
@@ -120,7 +120,7 @@ struct ListeningHosts {
             if case .source = frame, ports[vmid]?.wantsSample(at: now.instant) != true { continue }
             ports[vmid]?.record(frame, tag: tag, at: now)
         }
-        try tellChanges(of: vmid)
+        try reportChanges(of: vmid)
     }
 
     /// Lets a second pass.
@@ -133,9 +133,11 @@ struct ListeningHosts {
                 guard let answer = respond(vmid, request) else { continue }
                 ports[vmid]?.record(answer, tag: request.tag, at: now)
             }
-            try tellChanges(of: vmid)
+            try reportChanges(of: vmid)
         }
-        for vmid in merges.values.flatMap({ $0.due(at: now.instant) }).sorted() { try tell(vmid) }
+        for vmid in merges.values.flatMap({ $0.due(at: now.instant) }).sorted() {
+            try sendReport(vmid)
+        }
         if state.nextDueSeconds ?? .max <= now.seconds { try apply(.advance) }
     }
 
@@ -163,18 +165,18 @@ struct ListeningHosts {
             isOpen ? PortMemory(of: $0, at: now.instant) : nil
         }
         guests[vmid]?.guest.heard = [:]
-        try tell(vmid)
+        try sendReport(vmid)
     }
 
-    private mutating func tellChanges(of vmid: UInt32) throws {
+    private mutating func reportChanges(of vmid: UInt32) throws {
         guard let heard = ports[vmid]?.heard,
             heard != guests[vmid]?.guest.heard["net0"] ?? HeardPort()
         else { return }
         guests[vmid]?.guest.heard = ["net0": heard]
-        try tell(vmid)
+        try sendReport(vmid)
     }
 
-    private mutating func tell(_ vmid: UInt32) throws {
+    private mutating func sendReport(_ vmid: UInt32) throws {
         let (node, guest) = try #require(guests[vmid])
         try merge([.host(guest)], on: node)
     }
@@ -194,7 +196,7 @@ struct ListeningHosts {
             }
         }
         guard hasChanged else { return }
-        for vmid in merges.values.flatMap(\.contests.keys).sorted() { try tell(vmid) }
+        for vmid in merges.values.flatMap(\.contests.keys).sorted() { try sendReport(vmid) }
     }
 
     private mutating func report(of vmid: UInt32, on node: String) -> GuestReport? {

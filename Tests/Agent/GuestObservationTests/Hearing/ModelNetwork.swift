@@ -15,7 +15,7 @@ struct ModelNetwork {
         case agent(UInt32, [String]?)
     }
 
-    struct Machine {
+    struct VM {
         /// Its own address; `nil` while it is stopped.
         var address: IPAddress?
         /// What it takes at a start; `nil` for a lease.
@@ -35,7 +35,7 @@ struct ModelNetwork {
 
     static let shared = address(200)
 
-    private(set) var machines: [UInt32: Machine] = [:]
+    private(set) var vms: [UInt32: VM] = [:]
     /// An address was shared, copied or forged.
     private(set) var isMuddled = false
     /// What has happened, for a test that fails.
@@ -51,11 +51,11 @@ struct ModelNetwork {
     init(seed: UInt64, mayMuddle: Bool) {
         (random, self.mayMuddle) = (SeededRandom(seed: seed), mayMuddle)
         for vmid in UInt32(100)..<103 {
-            var machine = Machine()
-            machine.agent.isEnabled = random.oneIn(2)
-            machine.configured = random.oneIn(3) ? fixedAddress(of: vmid) : nil
-            machine.fixed = random.oneIn(2) ? machine.configured : nil
-            create(vmid, machine)
+            var vm = VM()
+            vm.agent.isEnabled = random.oneIn(2)
+            vm.configured = random.oneIn(3) ? fixedAddress(of: vmid) : nil
+            vm.fixed = random.oneIn(2) ? vm.configured : nil
+            create(vmid, vm)
         }
     }
 
@@ -74,19 +74,19 @@ struct ModelNetwork {
     /// speaks at least every 45 s.
     mutating func tick() -> [Sign] {
         time += 1
-        for (vmid, machine) in machines.sorted(by: { $0.key < $1.key }) {
-            guard let address = machine.address else { continue }
-            if time >= machine.nextWord {
-                machines[vmid]?.nextWord = time + Int.random(in: 15...45, using: &random)
+        for (vmid, vm) in vms.sorted(by: { $0.key < $1.key }) {
+            guard let address = vm.address else { continue }
+            if time >= vm.nextWord {
+                vms[vmid]?.nextWord = time + Int.random(in: 15...45, using: &random)
                 signs.append(.frames(vmid, [.request(sender: address)]))
             }
             if random.oneIn(6) {
-                let source = machine.hasShared && random.oneIn(2) ? Self.shared : address
+                let source = vm.hasShared && random.oneIn(2) ? Self.shared : address
                 signs.append(.frames(vmid, [.source(source)]))
             }
-            guard machine.agent.isEnabled, time.isMultiple(of: 15) else { continue }
-            let all = [address] + (machine.hasShared ? [Self.shared] : [])
-            signs.append(.agent(vmid, machine.agent.isRunning ? all.map { "\($0)/24" } : nil))
+            guard vm.agent.isEnabled, time.isMultiple(of: 15) else { continue }
+            let all = [address] + (vm.hasShared ? [Self.shared] : [])
+            signs.append(.agent(vmid, vm.agent.isRunning ? all.map { "\($0)/24" } : nil))
         }
         defer { signs = [] }
         return signs
@@ -94,8 +94,8 @@ struct ModelNetwork {
 
     func answer(of vmid: UInt32, to request: ARPRequest) -> PortFrame? {
         let hasIt =
-            machines[vmid]?.address == request.target
-            || machines[vmid]?.hasShared == true && request.target == Self.shared
+            vms[vmid]?.address == request.target
+            || vms[vmid]?.hasShared == true && request.target == Self.shared
         return hasIt ? .reply(sender: request.target, to: request.sender) : nil
     }
 
@@ -103,22 +103,22 @@ struct ModelNetwork {
 
     /// Lets one thing happen.
     mutating func stir() {
-        let vmid = random.pick(machines.keys.sorted())
-        guard let machine = machines[vmid], let address = machine.address else { return boot(vmid) }
+        let vmid = random.pick(vms.keys.sorted())
+        guard let vm = vms[vmid], let address = vm.address else { return boot(vmid) }
         switch Int.random(in: 0..<(mayMuddle ? 13 : 10), using: &random) {
         case 0, 1: lease(vmid)
-        case 2: if machine.fixed == nil { renew(vmid, address) }
+        case 2: if vm.fixed == nil { renew(vmid, address) }
         case 3, 4: assign(fixedAddress(of: vmid), to: vmid)
         case 5:
-            machines[vmid]?.agent.isRunning.toggle()
-            note("\(vmid) \(machine.agent.isRunning ? "loses" : "gains") its agent")
+            vms[vmid]?.agent.isRunning.toggle()
+            note("\(vmid) \(vm.agent.isRunning ? "loses" : "gains") its agent")
         case 6: stop(vmid)
         case 7:
             note("\(vmid) migrates")
             signs += [
                 .migrates(vmid), .frames(vmid, random.oneIn(2) ? [.announcement(address)] : []),
             ]
-        case 8: clone(machine)
+        case 8: clone(vm)
         case 9: resetRouter()
         case 10, 11: share(with: vmid)
         default: forge(by: vmid)
@@ -127,43 +127,43 @@ struct ModelNetwork {
 
     private mutating func note(_ text: String) { story.append("\(time) s: \(text)") }
 
-    private mutating func create(_ vmid: UInt32, _ machine: Machine) {
-        machines[vmid] = machine
+    private mutating func create(_ vmid: UInt32, _ vm: VM) {
+        vms[vmid] = vm
         let lines = [
-            machine.agent.isEnabled ? "agent: 1" : nil,
-            machine.configured.map { "ipconfig0: ip=\($0)/24" },
+            vm.agent.isEnabled ? "agent: 1" : nil,
+            vm.configured.map { "ipconfig0: ip=\($0)/24" },
         ].compactMap(\.self)
         note("\(vmid) is created with \(lines)")
         signs.append(.file(vmid, lines))
     }
 
-    private mutating func clone(_ original: Machine) {
-        guard machines.count < 5 else { return }
-        var clone = Machine(agent: original.agent)
+    private mutating func clone(_ original: VM) {
+        guard vms.count < 5 else { return }
+        var clone = VM(agent: original.agent)
         if mayMuddle { (clone.fixed, clone.configured) = (original.fixed, original.configured) }
         isMuddled = isMuddled || clone.fixed != nil || clone.configured != nil
-        create(100 + UInt32(machines.count), clone)
+        create(100 + UInt32(vms.count), clone)
     }
 
     private mutating func boot(_ vmid: UInt32) {
         note("\(vmid) boots")
         signs.append(.runs(vmid, true))
-        if let fixed = machines[vmid]?.fixed { assign(fixed, to: vmid) } else { lease(vmid) }
+        if let fixed = vms[vmid]?.fixed { assign(fixed, to: vmid) } else { lease(vmid) }
     }
 
     private mutating func stop(_ vmid: UInt32) {
         note("\(vmid) stops")
-        machines[vmid]?.address = nil
-        machines[vmid]?.hasShared = false
+        vms[vmid]?.address = nil
+        vms[vmid]?.hasShared = false
         signs.append(.runs(vmid, false))
     }
 
     private mutating func assign(_ address: IPAddress, to vmid: UInt32) {
         note("\(vmid) takes \(address)")
-        machines[vmid]?.address = address
-        machines[vmid]?.fixed = address
-        machines[vmid]?.tookUnheard = false
-        machines[vmid]?.wasHeardLeasing = false
+        vms[vmid]?.address = address
+        vms[vmid]?.fixed = address
+        vms[vmid]?.tookUnheard = false
+        vms[vmid]?.wasHeardLeasing = false
         if random.oneIn(2) {
             signs.append(.frames(vmid, [.probe(address), .announcement(address)]))
         }
@@ -171,15 +171,15 @@ struct ModelNetwork {
 
     /// The server has six addresses, and gives any that no running VM has.
     private mutating func lease(_ vmid: UInt32) {
-        let used = machines.filter { $0.key != vmid }.compactMap(\.value.address)
+        let used = vms.filter { $0.key != vmid }.compactMap(\.value.address)
         let address = random.pick(
             (UInt32(100)..<106).map(Self.address).filter { !used.contains($0) })
         note("\(vmid) leases \(address)")
         lessees[address, default: []].insert(vmid)
-        machines[vmid]?.address = address
-        machines[vmid]?.fixed = nil
-        machines[vmid]?.tookUnheard = !isHeard && lessees[address] != [vmid]
-        machines[vmid]?.wasHeardLeasing = isHeard
+        vms[vmid]?.address = address
+        vms[vmid]?.fixed = nil
+        vms[vmid]?.tookUnheard = !isHeard && lessees[address] != [vmid]
+        vms[vmid]?.wasHeardLeasing = isHeard
         exchange(vmid, address, isRenewal: false)
     }
 
@@ -199,21 +199,21 @@ struct ModelNetwork {
 
     private mutating func resetRouter() {
         note("the router forgets its leases")
-        let leased = machines.filter { $0.value.address != nil && $0.value.fixed == nil }.keys
+        let leased = vms.filter { $0.value.address != nil && $0.value.fixed == nil }.keys
             .sorted()
-        for vmid in leased { machines[vmid]?.address = nil }
+        for vmid in leased { vms[vmid]?.address = nil }
         for vmid in leased { lease(vmid) }
     }
 
     private mutating func share(with vmid: UInt32) {
         note("\(vmid) gets the shared address")
         isMuddled = true
-        for other in machines.keys { machines[other]?.hasShared = other == vmid }
+        for other in vms.keys { vms[other]?.hasShared = other == vmid }
         signs.append(.frames(vmid, [.announcement(Self.shared)]))
     }
 
     private mutating func forge(by vmid: UInt32) {
-        let address = random.pick(machines.values.compactMap(\.address).sorted())
+        let address = random.pick(vms.values.compactMap(\.address).sorted())
         note("\(vmid) forges \(address)")
         isMuddled = true
         signs.append(.frames(vmid, [.request(sender: address)]))

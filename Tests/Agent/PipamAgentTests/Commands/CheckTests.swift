@@ -44,7 +44,7 @@ import Testing
         #expect(try OneShot.check(path: path, environment: [:]).warnings.isEmpty)
     }
 
-    @Test func authoritiesThatCannotBeReadAreFound() throws {
+    @Test func unreadableCAsAreFound() throws {
         let directory = try TemporaryDirectory()
         try directory.write(Array("no certificate".utf8), to: "ca.pem")
         let place = "\(directory.path)/config.toml: proxmox.ca_file: \(directory.path)"

@@ -28,7 +28,7 @@ import Testing
         try NameserverSettings(try decode(text))?.dnstap
     }
 
-    @Test func thereIsNoneUnlessToldSo() throws {
+    @Test func thereIsNoneUnlessAsked() throws {
         #expect(try settings("") == nil)
     }
 
@@ -65,7 +65,7 @@ import Testing
             "nameserver.dnstap.socket: found 108 bytes, wanted at most 107"
         ),
     ])
-    func mistakesAreTold(lines: String, problem: String) throws {
+    func mistakesAreReported(lines: String, problem: String) throws {
         let error = #expect(throws: ConfigurationError.self) {
             try decode("[nameserver.dnstap]\n" + lines)
         }

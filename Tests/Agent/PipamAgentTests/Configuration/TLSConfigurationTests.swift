@@ -25,7 +25,7 @@ import Testing
     /// 32 octets.
     private static let base64 = "AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8="
 
-    @Test func thereIsNoneUnlessToldSo() throws {
+    @Test func thereIsNoneUnlessAsked() throws {
         let loaded = try sample.load("")
         #expect(loaded.configuration.nameserver.tls == nil)
         #expect(try NameserverSettings(loaded.configuration)?.tls == nil)
@@ -126,7 +126,7 @@ import Testing
                 tls = true
                 """, "remove it from this list"
         ),
-    ]) func mistakesAreTold(text: String, message: String) {
+    ]) func mistakesAreReported(text: String, message: String) {
         let found = sample.problems(text)
         #expect(found.contains { $0.contains(message) }, "\(found)")
     }

@@ -92,7 +92,7 @@ import Testing
             "[nameserver.secondaries.a]\naddress = \"192.0.2.1\"\nkey = \"x\"",
             "there is no [nameserver.keys.\"x\"]"
         ),
-    ]) func mistakesAreTold(text: String, message: String) {
+    ]) func mistakesAreReported(text: String, message: String) {
         let found = sample.problems(text)
         #expect(found.contains { $0.contains(message) }, "\(found)")
     }

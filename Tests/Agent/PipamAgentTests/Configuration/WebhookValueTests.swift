@@ -66,7 +66,7 @@ import Testing
         ("[dns.webhook.a]\ntoken = \"x\"", "unknown key"),
     ]
 
-    @Test(arguments: mistakes) func mistakesAreTold(line: String, problem: String) {
+    @Test(arguments: mistakes) func mistakesAreReported(line: String, problem: String) {
         let problems = sample.problems(line)
         #expect(problems.count == 1 && problems[0].contains(problem), "\(problems)")
     }

@@ -73,7 +73,7 @@ import Zones
     }
 
     @Test(arguments: [RecordType.dnskey, .cds, .cdnskey, .nsec3param])
-    func whatSigningChangesByItselfIsTold(type: RecordType) {
+    func whatSigningChangesByItselfIsReported(type: RecordType) {
         #expect(
             signed([(apex, type)]) == ["info zone signed changed=1 removed=0 zone=example.com.\n"])
         #expect(
@@ -82,7 +82,7 @@ import Zones
         #expect(signed([(guest, type)]).allSatisfy { $0.hasPrefix("debug ") })
     }
 
-    @Test func aZoneThatBeginsOrEndsIsTold() {
+    @Test func aZoneThatBeginsOrEndsIsReported() {
         #expect(
             lines(.replaced(apex: apex, sets: [set(apex, .soa)]))
                 == ["info zone replaced sets=1 zone=example.com.\n"])

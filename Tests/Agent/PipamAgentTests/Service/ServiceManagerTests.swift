@@ -56,7 +56,7 @@ import Testing
         #expect(manager.watchdogInterval == .milliseconds(2))
         return ReadinessService(
             manager: manager, parts: parts, turn: turn, statusLine: { statusLine },
-            patience: .seconds(3_600))
+            timeout: .seconds(3_600))
     }
 
     @Test func itIsReadyOnceDNSAnswersAndAliveFromThenOn() async throws {
@@ -102,7 +102,7 @@ import Testing
     }
 
     @Test(arguments: ["", "relative", "@", "vsock:2:1", "/" + String(repeating: "x", count: 200)])
-    func whatIsNoSocketIsNotTold(name: String) {
+    func whatIsNoSocketIsNotReported(name: String) {
         #expect(ServiceManager(environment: ["NOTIFY_SOCKET": name]) == nil)
         #expect(ServiceManager(environment: [:]) == nil)
     }

@@ -195,7 +195,7 @@ import Zones
         #expect(settings.routingDomains == ["vmbr9": try #require(RoutingDomain("blue"))])
         #expect(
             settings.trust
-                == HTTPTrust(authorityFile: "/etc/ssl/ca.pem", includesSystemRoots: false))
+                == HTTPTrust(caFile: "/etc/ssl/ca.pem", includesSystemRoots: false))
     }
 
     /// The self-test checks whether the token sees who is in them.

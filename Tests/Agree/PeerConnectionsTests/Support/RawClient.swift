@@ -68,7 +68,7 @@ final class RawClient: Sendable {
     ) async {
         let hello = Hello(
             versions: versions, purpose: purpose, cluster: cluster,
-            identity: identity ?? TestAuthority.identity(number), replica: ReplicaID(number),
+            identity: identity ?? TestCA.identity(number), replica: ReplicaID(number),
             incarnation: incarnation)
         await write(.hello, hello.encoded())
     }
@@ -104,7 +104,7 @@ private final class RawHandler: ChannelInboundHandler {
     }
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-        unwrapInboundIn(data).withUnsafeReadableBytes { reader.take($0) }
+        unwrapInboundIn(data).withUnsafeReadableBytes { reader.append($0) }
         while let frame = try? reader.next() { seen.change { $0.frames.append(frame) } }
     }
 
@@ -121,14 +121,14 @@ private final class RawHandler: ChannelInboundHandler {
 extension TLSContext {
     /// A client with these credentials, or with none.
     static func client(
-        _ credentials: PeerCredentials?, trusting authority: TestAuthority,
+        _ credentials: PeerCredentials?, trusting ca: TestCA,
         protocols: [String] = [PeerProtocol.raft]
     ) throws -> TLSContext {
         try TLSContext(
             role: .client,
             chain: try credentials.map { try Certificate.chain(pem: $0.chain) } ?? [],
             key: try credentials.map { try PrivateKey(pem: $0.key) },
-            trust: .authorities([authority.authority.certificate]),
+            trust: .caCertificates([ca.ca.certificate]),
             protocols: protocols.map { TLSProtocol($0) })
     }
 }

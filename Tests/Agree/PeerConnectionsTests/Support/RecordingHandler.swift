@@ -120,9 +120,9 @@ final class WaitableState<State>: Sendable {
         content.withLock { body($0.state) }
     }
 
-    /// Returns when `isMet` is true of the state; throws after `patience`.
+    /// Returns when `isMet` is true of the state; throws after `timeout`.
     func wait(
-        _ patience: Duration = .seconds(20), until isMet: @escaping @Sendable (State) -> Bool
+        _ timeout: Duration = .seconds(20), until isMet: @escaping @Sendable (State) -> Bool
     ) async throws {
         let number = content.withLock { content in
             content.last += 1
@@ -139,7 +139,7 @@ final class WaitableState<State>: Sendable {
                 }
             }
             group.addTask {
-                try? await Task.sleep(for: patience)
+                try? await Task.sleep(for: timeout)
                 self.giveUp(number)
                 return false
             }

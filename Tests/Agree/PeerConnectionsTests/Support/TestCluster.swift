@@ -22,13 +22,13 @@ final class ChangingCredentials: CredentialsSource {
 }
 
 /// A certificate authority, and the credentials that it issues to nodes.
-struct TestAuthority {
+struct TestCA {
     static let now = Int64(Date().timeIntervalSince1970)
 
-    let authority: CertificateAuthority
+    let ca: CertificateAuthority
 
     init() throws {
-        authority = try CertificateAuthority.create(
+        ca = try CertificateAuthority.create(
             name: "test", validDays: 30, nowSeconds: Self.now)
     }
 
@@ -36,16 +36,16 @@ struct TestAuthority {
 
     /// A certificate for node `number`, which also trusts `others`.
     func credentials(
-        _ number: UInt64, validSeconds: Int64 = 86_400, others: [TestAuthority] = []
+        _ number: UInt64, validSeconds: Int64 = 86_400, others: [TestCA] = []
     ) throws -> PeerCredentials {
         let key = try PrivateKey.generate()
-        let leaf = try authority.issue(
+        let leaf = try ca.issue(
             key.publicKey, uri: Self.identity(number), name: "node \(number)",
             // An expired certificate has to begin before it ends.
             nowSeconds: Self.now + min(0, validSeconds), notAfterSeconds: Self.now + validSeconds)
         return PeerCredentials(
             chain: try leaf.pem, key: key.pem,
-            authorities: try ([self] + others).map { try $0.authority.certificate.pem }.joined())
+            caCertificates: try ([self] + others).map { try $0.ca.certificate.pem }.joined())
     }
 }
 
@@ -59,7 +59,7 @@ struct TestNode {
     var replica: ReplicaID { testReplica(number) }
     var peer: Peer {
         Peer(
-            replica: replica, identity: TestAuthority.identity(number), addresses: [address])
+            replica: replica, identity: TestCA.identity(number), addresses: [address])
     }
 
     /// The refusals, once there are so many: a client may know that it is refused before the server
@@ -103,7 +103,7 @@ func withNode<Value: Sendable>(
     let source = ChangingCredentials(credentials)
     let network = try PeerNetwork(
         settings: PeerSettings(
-            cluster: "test", identity: TestAuthority.identity(number),
+            cluster: "test", identity: TestCA.identity(number),
             replica: testReplica(number), incarnation: incarnation,
             listen: try ([listen] + others).map(endpoint),
             limits: limits),
@@ -129,27 +129,27 @@ func withNode<Value: Sendable>(
 /// Starts `count` nodes, lets each reach all others, and runs `body`.
 func withCluster(
     of count: UInt64, limits: PeerLimits = testLimits(),
-    _ body: @escaping @Sendable (TestAuthority, [TestNode]) async throws -> Void
+    _ body: @escaping @Sendable (TestCA, [TestNode]) async throws -> Void
 ) async throws {
-    let authority = try TestAuthority()
-    try await withNodes(1...count, authority, limits, []) { nodes in
+    let ca = try TestCA()
+    try await withNodes(1...count, ca, limits, []) { nodes in
         for node in nodes { node.network.update(peers: nodes.map(\.peer)) }
         for node in nodes {
             let others = Set(nodes.map(\.replica)).subtracting([node.replica])
             try await node.handler.seen.wait { others.isSubset(of: $0.reached) }
         }
-        try await body(authority, nodes)
+        try await body(ca, nodes)
     }
 }
 
 private func withNodes(
-    _ numbers: ClosedRange<UInt64>, _ authority: TestAuthority, _ limits: PeerLimits,
+    _ numbers: ClosedRange<UInt64>, _ ca: TestCA, _ limits: PeerLimits,
     _ started: [TestNode], _ body: @escaping @Sendable ([TestNode]) async throws -> Void
 ) async throws {
     let number = numbers.lowerBound + UInt64(started.count)
     guard number <= numbers.upperBound else { return try await body(started) }
-    try await withNode(number, authority.credentials(number), limits: limits) { node in
-        try await withNodes(numbers, authority, limits, started + [node], body)
+    try await withNode(number, ca.credentials(number), limits: limits) { node in
+        try await withNodes(numbers, ca, limits, started + [node], body)
     }
 }
 

@@ -97,7 +97,7 @@ package enum ClaimModel: SequentialModel {
             return [next]
         case .read:
             guard case .places(let seen) = output else { return output == nil ? [state] : [] }
-            return told(state, of: seen).map { [$0] } ?? []
+            return reported(state, of: seen).map { [$0] } ?? []
         }
     }
 
@@ -181,9 +181,9 @@ package enum ClaimModel: SequentialModel {
             change(&next.places[place])
             switch output {
             case nil: results.append(next)
-            case .holding(place, let told) where holding.fence ?? fence ?? told == told:
-                if next.places[place] != nil { next.places[place]?.fence = told }
-                next.lastFence = max(next.lastFence, told)
+            case .holding(place, let reported) where holding.fence ?? fence ?? reported == reported:
+                if next.places[place] != nil { next.places[place]?.fence = reported }
+                next.lastFence = max(next.lastFence, reported)
                 results.append(next)
             default: break
             }
@@ -203,7 +203,7 @@ package enum ClaimModel: SequentialModel {
         return next
     }
 
-    private static func told(_ state: State, of seen: [Holding?]) -> State? {
+    private static func reported(_ state: State, of seen: [Holding?]) -> State? {
         var next = state
         for (place, holding) in seen.enumerated() {
             guard let holding else {

@@ -91,7 +91,8 @@ struct ClientLoad {
     }
 
     /// A submission became this proposal of a node.
-    mutating func took(_ kind: Kind, node: NodeID, incarnation: UInt64, sequence: UInt64) {
+    mutating func recordProposal(_ kind: Kind, node: NodeID, incarnation: UInt64, sequence: UInt64)
+    {
         guard case .claim(let operation, _, _) = kind else { return }
         let key = ProposalKey(node: node, incarnation: incarnation, sequence: sequence)
         proposed[key] = operation

@@ -125,7 +125,7 @@ extension SimulatedCluster {
             return false
         }
         life.submissionCount += 1
-        clients.took(
+        clients.recordProposal(
             kind, node: node.node, incarnation: node.disk.incarnation,
             sequence: life.submissionCount)
         perform(actions, on: node)
@@ -165,10 +165,11 @@ extension SimulatedCluster {
             return
         }
         if life.state.level == Scenario.levels.lowerBound,
-            let stranger = schema.stranger(inSnapshot: file.chunks)
+            let unknownField = schema.unknownField(inSnapshot: file.chunks)
         {
             watch.report(
-                "node \(node.slot) writes a snapshot that old programs cannot read: \(stranger)")
+                "node \(node.slot) writes a snapshot that old programs cannot read: \(unknownField)"
+            )
         }
         life.snapshotIndex = life.state.index
         watch.count(.snapshotsTaken)

@@ -54,8 +54,8 @@ extension SimulatedCluster {
             case .configuration(_, let context, _, _): (context, "MembershipContext")
             case .empty: ([], "Proposal")
             }
-        if let stranger = schema.stranger(in: octets[...], as: name) {
-            watch.report("entry \(entry.index) says what old programs stop at: \(stranger)")
+        if let unknownField = schema.unknownField(in: octets[...], as: name) {
+            watch.report("entry \(entry.index) says what old programs stop at: \(unknownField)")
         }
     }
 }

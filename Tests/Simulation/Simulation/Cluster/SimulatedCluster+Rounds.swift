@@ -40,8 +40,8 @@ extension SimulatedCluster {
                 [Command(.raiseLevel(common), atSeconds: seconds, term: life.status.term)], .level,
                 on: node)
         }
-        if let stranger = life.state.strangers.first.flatMap(ReplicaID.init) {
-            propose(.remove(stranger), MembershipContext(timeSeconds: seconds), on: node)
+        if let foreignReplica = life.state.foreignReplicas.first.flatMap(ReplicaID.init) {
+            propose(.remove(foreignReplica), MembershipContext(timeSeconds: seconds), on: node)
         }
     }
 
@@ -146,15 +146,15 @@ extension SimulatedCluster {
         guard let life = node.life else { return }
         do {
             while let progress = try life.replica.process(send: { send($0, from: node) }) {
-                take(progress, on: node, life)
+                handle(progress, on: node, life)
             }
         } catch {
             processEnded(node, error)
         }
-        let elapsed = node.disk.takeElapsed()
+        let elapsed = node.disk.consumeElapsed()
         node.busyUntil = max(node.busyUntil, now.later(microseconds: elapsed))
         if node.keepsEntriesBack { crashAsNewLeader(node) }
-        if node.disk.takeNewTerm(), scenario.kind == .elections { crashInElection(node) }
+        if node.disk.consumeNewTerm(), scenario.kind == .elections { crashInElection(node) }
     }
 
     /// In elections many a leader fails while its first entries are on its own disk alone. Two
@@ -184,7 +184,7 @@ extension SimulatedCluster {
         schedule(.start(slot: node.slot), inMilliseconds: random.number(1...20))
     }
 
-    private func take(_ progress: Progress, on node: SimulatedNode, _ life: NodeLife) {
+    private func handle(_ progress: Progress, on node: SimulatedNode, _ life: NodeLife) {
         if let descriptor = progress.snapshot {
             install(descriptor, on: node, life)
             watch.count(.snapshotsInstalled)

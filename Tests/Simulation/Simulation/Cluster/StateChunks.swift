@@ -12,7 +12,7 @@ extension ReplicatedState {
     /// Reads a snapshot's file, as a program does that knows these levels.
     init(chunks: [[UInt8]], knownLevels: ClosedRange<UInt32>) throws(ClusterStateError) {
         var reader = SnapshotReader(knownLevels: knownLevels)
-        for chunk in chunks { try reader.take(chunk) }
+        for chunk in chunks { try reader.append(chunk) }
         self = try reader.finish()
     }
 }

@@ -43,7 +43,7 @@ final class SimulatedDisk {
     private(set) var failure: Fault?
     /// What each loss of power took.
     private(set) var losses: [SimulatedFile<Record>.Loss] = []
-    /// How long the disk has worked since the last `takeElapsed`.
+    /// How long the disk has worked since the last `consumeElapsed`.
     private(set) var elapsedMicroseconds: Int64 = 0
     var syncMicroseconds: Int64
     /// How many entries replaced one of a later term, which takes two failed leaders in a row.
@@ -92,13 +92,13 @@ final class SimulatedDisk {
     }
 
     /// Whether a new term was written since the last call.
-    func takeNewTerm() -> Bool {
+    func consumeNewTerm() -> Bool {
         defer { hasNewTerm = false }
         return hasNewTerm
     }
 
     /// How long the disk has worked since the last call.
-    func takeElapsed() -> Int64 {
+    func consumeElapsed() -> Int64 {
         defer { elapsedMicroseconds = 0 }
         return elapsedMicroseconds
     }

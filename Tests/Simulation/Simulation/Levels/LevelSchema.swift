@@ -31,7 +31,7 @@ struct LevelSchema {
     }
 
     /// The path of the first part of a message that is not known; `nil` if all of it is.
-    func stranger(in octets: ArraySlice<UInt8>, as name: String) -> String? {
+    func unknownField(in octets: ArraySlice<UInt8>, as name: String) -> String? {
         guard let fields = messages[name] else { return name }
         var rest = octets
         while !rest.isEmpty {
@@ -51,7 +51,7 @@ struct LevelSchema {
                 }
                 let content = rest.prefix(Int(count))
                 rest = rest.dropFirst(Int(count))
-                if let message = field.message, let found = stranger(in: content, as: message) {
+                if let message = field.message, let found = unknownField(in: content, as: message) {
                     return "\(name).\(tag >> 3): \(found)"
                 }
             default: return "\(name).\(tag >> 3) of wire type \(tag & 7)"
@@ -61,13 +61,15 @@ struct LevelSchema {
     }
 
     /// The same for a whole snapshot, whose records have eight octets before each.
-    func stranger(inSnapshot chunks: [[UInt8]]) -> String? {
+    func unknownField(inSnapshot chunks: [[UInt8]]) -> String? {
         let octets = chunks.flatMap(\.self)
         var rest = octets[...]
         while rest.count >= 8 {
             let length = rest.prefix(4).reversed().reduce(0) { $0 << 8 | Int($1) }
             rest = rest.dropFirst(8)
-            if let found = stranger(in: rest.prefix(length), as: "SnapshotRecord") { return found }
+            if let found = unknownField(in: rest.prefix(length), as: "SnapshotRecord") {
+                return found
+            }
             rest = rest.dropFirst(length)
         }
         return nil

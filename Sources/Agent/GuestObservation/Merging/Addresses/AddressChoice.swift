@@ -32,7 +32,7 @@ struct AddressChoice {
         if let known = facts.known { keepSightings(of: known, silentFor: reason) }
         guard report.guest.kind == .qemu, !report.guest.settings.isIgnored else { return }
         for index in report.guest.interfaces.indices
-        where !report.guest.interfaces[index].isOtherCard {
+        where !report.guest.interfaces[index].isOtherNIC {
             var choice = PortChoice(report.guest.interfaces[index], of: report.guest, facts)
             choice.choose(by: &judge)
             report.guest.interfaces[index] = choice.interface
@@ -46,12 +46,12 @@ struct AddressChoice {
     private mutating func keepMissing(of known: Guest) {
         var interfaces = report.guest.interfaces
         // An other card is in a report only while it has an address.
-        for var card in known.interfaces where card.isOtherCard {
-            card.addresses = []
-            if !interfaces.contains(where: { $0.key == card.key }) { interfaces.append(card) }
+        for var nic in known.interfaces where nic.isOtherNIC {
+            nic.addresses = []
+            if !interfaces.contains(where: { $0.key == nic.key }) { interfaces.append(nic) }
         }
         for (index, interface) in interfaces.enumerated() {
-            let former = known.interfaces.first(where: interface.isSameCard)
+            let former = known.interfaces.first(where: interface.isSameNIC)
             for bitWidth in [32, 128] where interface.sightings(bitWidth).isEmpty {
                 let heard = former?.addresses(bitWidth).filter { $0.origin == .heard } ?? []
                 let lost = (former?.sightings(bitWidth) ?? []) + heard
@@ -69,7 +69,7 @@ struct AddressChoice {
                 if isAwaited { report.addresses = .unknown(reason: .starting) }
             }
         }
-        report.guest.interfaces = interfaces.filter { !$0.isOtherCard || !$0.addresses.isEmpty }
+        report.guest.interfaces = interfaces.filter { !$0.isOtherNIC || !$0.addresses.isEmpty }
             .sorted { $0.key < $1.key }
     }
 
@@ -80,7 +80,7 @@ struct AddressChoice {
         let yields = isBlind || [known, report.guest].contains { $0.runState == .stopped }
         var hasBeenObserved = known.hasBeenObserved
         for (index, interface) in report.guest.interfaces.enumerated() {
-            let former = known.interfaces.first(where: interface.isSameCard)
+            let former = known.interfaces.first(where: interface.isSameNIC)
             var seen = former?.addresses.filter(\.origin.isObserved) ?? []
             if yields {
                 let new = interface.configured(since: former, isBlind: isBlind)
@@ -91,8 +91,8 @@ struct AddressChoice {
             report.guest.interfaces[index].keep(seen)
         }
         report.guest.hasBeenObserved = hasBeenObserved
-        if !report.guest.interfaces.contains(where: \.isOtherCard) {
-            report.guest.interfaces += known.interfaces.filter(\.isOtherCard)
+        if !report.guest.interfaces.contains(where: \.isOtherNIC) {
+            report.guest.interfaces += known.interfaces.filter(\.isOtherNIC)
         }
     }
 }

@@ -224,9 +224,11 @@ struct LinkChoice {
         let leases = choice.heard.compactMap { entry in
             entry.prefixLength.flatMap { InterfaceAddress(entry.address, prefixLength: $0) }
         }
-        let told = interface.addresses.filter { $0.origin > .neighbour }.map(\.address)
+        let reported = interface.addresses.filter { $0.origin > .neighbour }.map(\.address)
         let network =
-            (leases + told).map(\.network).first { $0.prefixLength < 32 && $0.contains(address) }
+            (leases + reported).map(\.network).first {
+                $0.prefixLength < 32 && $0.contains(address)
+            }
             ?? judge.prefixLength(of: address, on: interface).flatMap {
                 InterfaceAddress(address, prefixLength: $0)?.network
             }

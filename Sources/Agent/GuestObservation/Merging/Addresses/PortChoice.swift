@@ -20,7 +20,7 @@ struct PortChoice {
     /// - `interface`: with its configured addresses, and those that were seen earlier.
     init(_ interface: GuestInterface, of guest: Guest, _ facts: AddressFacts) {
         (self.interface, self.guest, self.facts) = (interface, guest, facts)
-        former = facts.known?.interfaces.first(where: interface.isSameCard)
+        former = facts.known?.interfaces.first(where: interface.isSameNIC)
         port = facts.ports?[interface.key] ?? HeardPort()
         configured = interface.addresses.filter(\.origin.isConfigured)
         guard facts.ports != nil else { return }
@@ -43,7 +43,7 @@ struct PortChoice {
             link.choose(by: &judge)
             self = link.choice
         }
-        takeHint()
+        applyHint()
         if isAwake { chooseIPv6(by: &judge) }
         for found in interface.addresses
         where found.origin == .heard && former?.has(found.address.address) != true {
@@ -94,7 +94,7 @@ struct PortChoice {
     // MARK: The neighbour table and IPv6
 
     /// A neighbour table may be long out of date, so it counts only where nothing else does.
-    private mutating func takeHint() {
+    private mutating func applyHint() {
         guard let hint = facts.hints?[interface.key], !guest.hasBeenObserved,
             interface.addresses(32).allSatisfy({ $0.origin == .neighbour }),
             !heard.contains(where: { $0.isFirm && $0.address.bitWidth == 32 })

@@ -17,7 +17,7 @@ package struct UseConflict: Hashable, Sendable {
 extension AddressTable {
     /// The conflicts, sorted by address.
     package var conflicts: [UseConflict] {
-        let claimed = state.claimTable.claims.values.lazy.filter { stranger(at: $0) != nil }
+        let claimed = state.claimTable.claims.values.lazy.filter { foreignHolder(at: $0) != nil }
         return conflicts(
             at: state.guestAddresses.living.shared.union(state.hostAddresses.keys)
                 .union(state.zones.keptPointers.keys).union(claimed.map(\.scopedAddress))
@@ -57,7 +57,7 @@ extension AddressTable {
             case .reservation: isDisplaced(owner(of: address, among: living), at: address)
             case .claim(let claim):
                 isDisplaced(owner(of: address, among: living), at: address)
-                    || stranger(at: claim) != nil
+                    || foreignHolder(at: claim) != nil
             case .entry(let entry): !rivals.contains { entry.isOf($0.entry.guest) }
             case .guest, .gateway, .record, .keyRecord, .nameServer, .device, .behind, .range: false
             }
@@ -78,7 +78,7 @@ extension AddressTable {
     }
 
     /// A guest at the address of a claim that is for another one, while that one is not there.
-    func stranger(at claim: Claim) -> GuestID? {
+    func foreignHolder(at claim: Claim) -> GuestID? {
         guard let wanted = claim.guest else { return nil }
         let address = claim.scopedAddress
         let there = state.guests(using: address)

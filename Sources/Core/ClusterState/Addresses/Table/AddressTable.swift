@@ -45,7 +45,7 @@ package struct AddressTable {
 
     /// The address is claimed or reserved for other hardware addresses than the guest's.
     func isDisplaced(_ guest: AddressUse?, at address: ScopedAddress) -> Bool {
-        let kept = state.hardwareAddresses(keeping: address)
+        let kept = state.macAddresses(keeping: address)
         guard let guest, !kept.isEmpty else { return false }
         return !(guest.interface?.mac.map(kept.contains) ?? false)
     }
@@ -101,7 +101,7 @@ struct GuestUse {
     /// The guest has the address for itself. Templates never run, other cards may be inner
     /// networks, and a virtual router's address is there to be shared.
     var isRival: Bool {
-        !entry.guest.isTemplate && !interface.isOtherCard && !address.isLinkLocal
+        !entry.guest.isTemplate && !interface.isOtherNIC && !address.isLinkLocal
             && found.contains { $0.deviceMAC == nil && !$0.isGivenUp }
     }
 

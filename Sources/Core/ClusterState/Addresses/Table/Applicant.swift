@@ -174,7 +174,7 @@ extension AddressTable {
         _ use: AddressUse, at address: ScopedAddress, hearing heard: HeardAddress,
         on interface: GuestInterface, of guest: Guest
     ) -> Bool {
-        let isKeptForIt = state.hardwareAddresses(keeping: address).contains { $0 == interface.mac }
+        let isKeptForIt = state.macAddresses(keeping: address).contains { $0 == interface.mac }
         switch use.usedBy {
         case .guest(let other, _, _, _):
             return other.vmid == guest.id.vmid || yields(other, address, to: heard)

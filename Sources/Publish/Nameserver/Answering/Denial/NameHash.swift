@@ -32,7 +32,7 @@ struct NameHash: ~Copyable {
     }
 
     /// Hashes a name's ancestor with so many labels.
-    mutating func take(_ name: borrowing LookupName, labels: Int) {
+    mutating func compute(_ name: borrowing LookupName, labels: Int) {
         let octets = name.writeWire(labels: labels, to: wire)
         hasher.hash(UnsafeRawBufferPointer(start: wire, count: octets), into: room)
         // Five octets are eight digits.

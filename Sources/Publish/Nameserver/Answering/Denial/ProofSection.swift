@@ -117,7 +117,7 @@ extension ProofSection {
         _ name: borrowing LookupName, labels: Int, _ subject: Subject, _ table: TableView,
         _ writer: borrowing AnswerWriter
     ) {
-        hash.take(name, labels: labels)
+        hash.compute(name, labels: labels)
         guard let found = table.hash(notBehind: hash, in: table.zones[subject.zone]) else { return }
         guard !found.isEqual else { return add(found.node, name, subject, table, writer) }
         _ = addEncloser(name, encloserLabels: labels - 1, subject, table, writer)
@@ -131,7 +131,7 @@ extension ProofSection {
         let labels = addEncloser(name, encloserLabels: encloserLabels, subject, table, writer)
         wildcard.load(name, labels: labels)
         guard wildcard.prependAsterisk() else { return }
-        hash.take(wildcard, labels: wildcard.labels)
+        hash.compute(wildcard, labels: wildcard.labels)
         guard let found = table.hash(notBehind: hash, in: table.zones[subject.zone]) else { return }
         add(found.node, name, subject, table, writer)
     }
@@ -145,7 +145,7 @@ extension ProofSection {
         let zone = table.zones[subject.zone]
         var labels = max(encloserLabels, zone.apexLabels)
         while true {
-            hash.take(name, labels: labels)
+            hash.compute(name, labels: labels)
             guard let found = table.hash(notBehind: hash, in: zone) else { return labels }
             if found.isEqual {
                 add(found.node, name, subject, table, writer)
@@ -164,7 +164,7 @@ extension ProofSection {
         _ name: borrowing LookupName, labels: Int, _ subject: Subject, _ table: TableView,
         _ writer: borrowing AnswerWriter
     ) {
-        hash.take(name, labels: labels)
+        hash.compute(name, labels: labels)
         guard let found = table.hash(notBehind: hash, in: table.zones[subject.zone]) else { return }
         add(found.node, name, subject, table, writer)
     }

@@ -2,7 +2,7 @@ import Glibc
 
 /// Limits the reading of links to a fifth of a processor over some seconds: each look is charged
 /// five times its time. Up to five seconds may be owed, so that no single event waits.
-struct LookBudget {
+struct PollBudget {
     /// When nothing is owed for earlier looks any more.
     private var paidUntil = ContinuousClock.now
 
@@ -10,14 +10,14 @@ struct LookBudget {
     private static let allowance = Duration.seconds(5)
 
     /// When the next look may begin.
-    var nextLook: ContinuousClock.Instant { paidUntil - Self.allowance }
+    var nextPoll: ContinuousClock.Instant { paidUntil - Self.allowance }
 
     mutating func pay<Value, Failure: Error>(
-        for look: () throws(Failure) -> Value
+        for work: () throws(Failure) -> Value
     ) throws(Failure) -> Value {
         let before = Self.processorTime
         defer { paidUntil = max(paidUntil, .now) + (Self.processorTime - before) * Self.cost }
-        return try look()
+        return try work()
     }
 
     /// The processor time that this thread has used. Elapsed time would charge more on a busy host.

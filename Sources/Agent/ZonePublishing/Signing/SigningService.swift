@@ -9,7 +9,7 @@ import Zones
 
 /// On the leader: signs changes in signed zones, renews signatures before they expire, and replaces
 /// keys.
-package struct SigningDuty: Service {
+package struct SigningService: Service {
     /// The pause after an error.
     private static let retry = Duration.seconds(5)
     /// The longest time between two checks of all zones.
@@ -84,10 +84,10 @@ package struct SigningDuty: Service {
             result.failingSince = since
             // A node that was down learns the cluster's time and secrets only a moment later.
             let mayPass = error is SigningProblem || error is SecretError
-            let isTold = !mayPass || ContinuousClock.now - since >= Self.retry
-            result.problem = isTold ? "\(error)" : former?.problem
+            let isReported = !mayPass || ContinuousClock.now - since >= Self.retry
+            result.problem = isReported ? "\(error)" : former?.problem
             results.put(result, of: apex)
-            if isTold, former?.problem == nil {
+            if isReported, former?.problem == nil {
                 logger.error("a zone cannot be signed: \(error)", metadata: ["zone": "\(apex)"])
             }
             return Self.retry

@@ -1,6 +1,6 @@
 /// What the name of an interface inside a guest suggests. A matching hardware address goes before
 /// that.
-package enum CardName {
+package enum NICName {
     /// Made by container engines, hypervisors and tunnels inside the guest.
     private static let innerPrefixes = [
         "antrea", "cali", "cilium", "cni", "docker", "dummy", "epair", "flannel", "fwbr", "fwln",

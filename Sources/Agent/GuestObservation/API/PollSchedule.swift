@@ -7,7 +7,7 @@ import Proxmox
 ///
 /// Between two readings of the list, and while another member reports changes in it, only guests
 /// that are due are read.
-struct LookSchedule {
+struct PollSchedule {
     /// How many octets of the list are read in a second at most: with more guests, the list is read
     /// less often. 10,000 guests take 3 MiB.
     static let listOctetsPerSecond = 2.0 * 1024 * 1024
@@ -87,7 +87,7 @@ struct LookSchedule {
     }
 
     /// Called after a collection that succeeded.
-    mutating func take(_ collection: Collection) {
+    mutating func record(_ collection: Collection) {
         if collection.listOctets > 0 { listOctets = collection.listOctets }
         isBusy = collection.pendingGuests > 0
         isIdle = collection.isIdle
@@ -107,7 +107,7 @@ struct LookSchedule {
     ///
     /// - `renumberedAt`: when a machine was last heard with a new address. It takes a moment to set
     ///   it, so its guest agent is asked again soon.
-    func nextLook(
+    func nextPoll(
         after time: ContinuousClock.Instant, renumberedAt: ContinuousClock.Instant? = nil
     ) -> ContinuousClock.Instant {
         if missesGuests, !isCollectingInFull { return time }

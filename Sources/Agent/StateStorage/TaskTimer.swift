@@ -2,7 +2,7 @@ import Threads
 
 /// Paces a task that checks the state again and again: once a second while it has work or the state
 /// changes, and otherwise at the beat.
-package struct DutyTimer: Sendable {
+package struct TaskTimer: Sendable {
     private let stateChanged = Signal()
 
     /// The store keeps the timer's signal for good, so make one for each task, and not per round.

@@ -3,7 +3,7 @@ import Glibc
 import Inventory
 
 /// What the kernel is asked to list.
-enum LinkQuestion: Hashable {
+enum LinkRequest: Hashable {
     /// All links of our namespace.
     case links
     /// The VLANs of bridges' ports, in ranges.

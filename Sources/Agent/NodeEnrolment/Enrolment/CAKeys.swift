@@ -4,7 +4,7 @@ import OpenSSL
 /// The private keys of the cluster's authorities: of the issuing one, and of the next one while the
 /// authority is being replaced. The certificates in the cluster's document decide which key is
 /// which, so a crash between two steps leaves no doubt.
-struct AuthorityKeys {
+struct CAKeys {
     /// The file with the issuing authority's key.
     static let currentName = "ca.key"
     /// The file with the next authority's key.
@@ -17,8 +17,8 @@ struct AuthorityKeys {
 
     static func read(
         in directory: GuardedDirectory, isReplicated: Bool
-    ) throws(OperationError) -> AuthorityKeys {
-        AuthorityKeys(
+    ) throws(OperationError) -> CAKeys {
+        CAKeys(
             current: try key(currentName, in: directory, isReplicated: isReplicated),
             next: try key(nextName, in: directory, isReplicated: isReplicated))
     }
@@ -40,11 +40,11 @@ struct AuthorityKeys {
     }
 
     /// The authority whose certificate this is; `nil` if its key is not here.
-    package func authority(_ authority: ClusterDocument.Authority) -> CertificateAuthority? {
+    package func ca(_ ca: ClusterDocument.CA) -> CertificateAuthority? {
         for key in [current, next].compactMap(\.self) {
             // A key that does not belong to the certificate is not the one that is looked for.
             if let found = try? CertificateAuthority(
-                keyPEM: key, certificatePEM: authority.certificate)
+                keyPEM: key, certificatePEM: ca.certificate)
             {
                 return found
             }
@@ -53,9 +53,9 @@ struct AuthorityKeys {
     }
 
     /// Whether `key` belongs to this authority's certificate.
-    static func isOf(_ key: String?, _ authority: ClusterDocument.Authority) -> Bool {
+    static func isOf(_ key: String?, _ ca: ClusterDocument.CA) -> Bool {
         guard let key = key.flatMap({ try? PrivateKey(pem: $0) }),
-            let certificate = try? Certificate(pem: authority.certificate),
+            let certificate = try? Certificate(pem: ca.certificate),
             let publicKey = try? key.publicKey
         else { return false }
         return certificate.publicKey == publicKey

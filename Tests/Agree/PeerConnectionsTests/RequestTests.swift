@@ -6,10 +6,10 @@ import Testing
 @testable import Consensus
 @testable import PeerConnections
 
-@Suite struct QuestionTests {
+@Suite struct RequestTests {
     /// A question to a peer that never answers ends with the network at the latest.
-    @Test func aQuestionEndsWithTheNetwork() async throws {
-        let authority = try TestAuthority()
+    @Test func aRequestEndsWithTheNetwork() async throws {
+        let ca = try TestCA()
         let silent = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
         defer { close(silent) }
         try #require(listen(silent, 1) == 0)
@@ -22,10 +22,10 @@ import Testing
         }
         try #require(status == 0)
         let port = UInt16(bigEndian: address.sin_port)
-        try await withNode(1, authority.credentials(1)) { node in
+        try await withNode(1, ca.credentials(1)) { node in
             let network = node.network
             async let answer = network.request(
-                address: "127.0.0.1:\(port)", identity: TestAuthority.identity(2), [1],
+                address: "127.0.0.1:\(port)", identity: TestCA.identity(2), [1],
                 within: .seconds(600))
             network.stop()
             do {
@@ -38,10 +38,10 @@ import Testing
     }
 
     /// The caller gets an error although the event loop, which would report it, has ended.
-    @Test(.timeLimit(.minutes(5))) func whoeverAsksAfterTheEndIsTold() async throws {
-        let authority = try TestAuthority()
+    @Test(.timeLimit(.minutes(5))) func whoeverAsksAfterTheEndGetsAnAnswer() async throws {
+        let ca = try TestCA()
         let ended = Mutex<PeerNetwork?>(nil)
-        try await withNode(1, authority.credentials(1)) { node in
+        try await withNode(1, ca.credentials(1)) { node in
             ended.withLock { $0 = node.network }
         }
         let network = try #require(ended.withLock { $0 })
@@ -81,13 +81,13 @@ import Testing
     }
 
     @Test func anAnswerThatTakesTooLongIsNotWaitedFor() async throws {
-        let authority = try TestAuthority()
+        let ca = try TestCA()
         let slow = RecordingHandler { octets, _ in
             try? await Task.sleep(for: .seconds(600))
             return octets
         }
-        try await withNode(1, authority.credentials(1)) { node in
-            try await withNode(2, authority.credentials(2), handler: slow) { other in
+        try await withNode(1, ca.credentials(1)) { node in
+            try await withNode(2, ca.credentials(2), handler: slow) { other in
                 other.network.update(peers: [node.peer])
                 node.network.update(peers: [other.peer])
                 try await node.handler.seen.wait { !$0.reached.isEmpty }
@@ -99,15 +99,15 @@ import Testing
         }
     }
 
-    @Test func soManyQuestionsAtOnceAndNoMore() async throws {
-        let authority = try TestAuthority()
+    @Test func soManyRequestsAtOnceAndNoMore() async throws {
+        let ca = try TestCA()
         let gate = WaitableState(false)
         let waiting = RecordingHandler { octets, _ in
             try? await gate.wait { $0 }
             return octets
         }
-        try await withNode(1, authority.credentials(1)) { node in
-            try await withNode(2, authority.credentials(2), handler: waiting) { other in
+        try await withNode(1, ca.credentials(1)) { node in
+            try await withNode(2, ca.credentials(2), handler: waiting) { other in
                 other.network.update(peers: [node.peer])
                 node.network.update(peers: [other.peer])
                 try await node.handler.seen.wait { !$0.reached.isEmpty }
@@ -132,32 +132,32 @@ import Testing
     }
 
     /// Node 3 has a certificate of the authority but is no member.
-    @Test func aStrangerWithCertificateMayAsk() async throws {
-        try await withCluster(of: 1) { authority, nodes in
-            try await withNode(3, authority.credentials(3)) { stranger in
-                let answer = try await stranger.network.request(
+    @Test func aNonMemberWithCertificateMayAsk() async throws {
+        try await withCluster(of: 1) { ca, nodes in
+            try await withNode(3, ca.credentials(3)) { nonMember in
+                let answer = try await nonMember.network.request(
                     address: nodes[0].address, identity: nodes[0].peer.identity, [1, 2],
                     within: .seconds(10))
                 #expect(answer == [1, 2])
                 #expect(
                     nodes[0].handler.seen.read { $0.callers }
-                        == [.certified(identity: TestAuthority.identity(3))])
+                        == [.certified(identity: TestCA.identity(3))])
                 await #expect(throws: PeerError.self) {
-                    try await stranger.network.request(
-                        address: nodes[0].address, identity: TestAuthority.identity(2), [1],
+                    try await nonMember.network.request(
+                        address: nodes[0].address, identity: TestCA.identity(2), [1],
                         within: .seconds(10))
                 }
             }
         }
     }
 
-    @Test func aStrangerMayNotSendMessagesOrSnapshots() async throws {
-        try await withCluster(of: 1) { authority, nodes in
+    @Test func aNonMemberMayNotSendMessagesOrSnapshots() async throws {
+        try await withCluster(of: 1) { ca, nodes in
             for kind in [FrameKind.message, .snapshot] {
                 let client = try await RawClient.connect(
-                    nodes[0].address, tls: .client(authority.credentials(3), trusting: authority))
+                    nodes[0].address, tls: .client(ca.credentials(3), trusting: ca))
                 try await client.shakeHands()
-                await client.greet(as: 3, purpose: .question)
+                await client.greet(as: 3, purpose: .request)
                 await client.write(kind, [1])
                 _ = try await client.closed()
             }
@@ -180,68 +180,68 @@ import Testing
         }
     }
 
-    private func question(_ binding: [UInt8]) -> [UInt8] {
+    private func request(_ binding: [UInt8]) -> [UInt8] {
         MessageCode.make(over: binding, secret: Self.secret)
     }
 
     @Test func aTokenIsEnough() async throws {
-        let authority = try TestAuthority()
-        try await withNode(1, authority.credentials(1), handler: answering()) { node in
+        let ca = try TestCA()
+        try await withNode(1, ca.credentials(1), handler: answering()) { node in
             let answer = try await PeerJoin.ask(
                 addresses: ["127.0.0.1:1", node.address],
-                authority: authority.authority.certificate.fingerprint, within: .seconds(10),
-                question: question)
+                ca: ca.ca.certificate.fingerprint, within: .seconds(10),
+                request: request)
             #expect(answer == [1])
         }
     }
 
     /// A proof that is valid on one connection is refused on another.
     @Test func aProofHeardElsewhereProvesNothing() async throws {
-        let authority = try TestAuthority()
-        try await withNode(1, authority.credentials(1), handler: answering()) { node in
+        let ca = try TestCA()
+        try await withNode(1, ca.credentials(1), handler: answering()) { node in
             let answer = try await PeerJoin.ask(
                 addresses: [node.address],
-                authority: authority.authority.certificate.fingerprint, within: .seconds(10)
-            ) { _ in question(RandomOctets.make(32)) }
+                ca: ca.ca.certificate.fingerprint, within: .seconds(10)
+            ) { _ in request(RandomOctets.make(32)) }
             #expect(answer == [0])
         }
     }
 
-    @Test func aServerOfAnotherAuthorityHearsNothing() async throws {
-        let authority = try TestAuthority()
-        let other = try TestAuthority()
+    @Test func aServerOfAnotherCAHearsNothing() async throws {
+        let ca = try TestCA()
+        let other = try TestCA()
         try await withNode(1, other.credentials(1), handler: answering()) { node in
             await #expect(throws: PeerError.self) {
                 try await PeerJoin.ask(
                     addresses: [node.address],
-                    authority: authority.authority.certificate.fingerprint,
+                    ca: ca.ca.certificate.fingerprint,
                     within: .seconds(10)
                 ) { binding in
                     Issue.record("asked a server that is not the one")
-                    return question(binding)
+                    return request(binding)
                 }
             }
             #expect(node.handler.seen.read { $0.callers.isEmpty })
         }
     }
 
-    private func withStranger(
+    private func withNonMember(
         limits: PeerLimits = testLimits(), protocols: [String] = [PeerProtocol.join],
         _ body: @escaping @Sendable (RawClient, TestNode) async throws -> Void
     ) async throws {
-        let authority = try TestAuthority()
+        let ca = try TestCA()
         try await withNode(
-            1, authority.credentials(1), limits: limits, handler: answering()
+            1, ca.credentials(1), limits: limits, handler: answering()
         ) { node in
             let client = try await RawClient.connect(
-                node.address, tls: .client(nil, trusting: authority, protocols: protocols))
+                node.address, tls: .client(nil, trusting: ca, protocols: protocols))
             try await body(client, node)
         }
     }
 
     @Test(arguments: [FrameKind.hello, .message, .request, .snapshot, .ping])
-    func withoutCertificateNothingElseIsTaken(kind: FrameKind) async throws {
-        try await withStranger { client, node in
+    func withoutCertificateNothingElseIsAccepted(kind: FrameKind) async throws {
+        try await withNonMember { client, node in
             try await client.shakeHands()
             await client.write(kind, kind == .ping ? [] : [1])
             _ = try await client.closed()
@@ -253,14 +253,14 @@ import Testing
     /// A client that offers both protocols still needs a certificate: the server prefers the other
     /// one.
     @Test func offeringBothProtocolsNeedsACertificate() async throws {
-        try await withStranger(protocols: [PeerProtocol.join, PeerProtocol.raft]) { client, node in
+        try await withNonMember(protocols: [PeerProtocol.join, PeerProtocol.raft]) { client, node in
             _ = try await client.closed()
             #expect(await node.refusals() == [.handshake: 1])
         }
     }
 
-    @Test func aLargeQuestionIsRefused() async throws {
-        try await withStranger { client, node in
+    @Test func aLargeRequestIsRefused() async throws {
+        try await withNonMember { client, node in
             try await client.shakeHands()
             var word = FrameHeader.word(kind: .join, octets: 0) | 16_385
             await client.write(withUnsafeBytes(of: &word) { Array($0) })
@@ -269,8 +269,8 @@ import Testing
         }
     }
 
-    @Test func aSecondQuestionIsRefused() async throws {
-        try await withStranger { client, node in
+    @Test func aSecondRequestIsRefused() async throws {
+        try await withNonMember { client, node in
             try await client.shakeHands()
             await client.write(.join, [1])
             try await client.seen.wait { $0.frames.first?.kind == .joinAnswer }
@@ -281,23 +281,23 @@ import Testing
     }
 
     @Test func oneAddressMayAskAFewTimesPerMinute() async throws {
-        let authority = try TestAuthority()
+        let ca = try TestCA()
         var limits = testLimits()
         limits.joinsPerMinute = 2
         try await withNode(
-            1, authority.credentials(1), limits: limits, handler: answering()
+            1, ca.credentials(1), limits: limits, handler: answering()
         ) { node in
-            let fingerprint = authority.authority.certificate.fingerprint
+            let fingerprint = ca.ca.certificate.fingerprint
             for _ in 0..<2 {
                 let answer = try await PeerJoin.ask(
-                    addresses: [node.address], authority: fingerprint, within: .seconds(10),
-                    question: question)
+                    addresses: [node.address], ca: fingerprint, within: .seconds(10),
+                    request: request)
                 #expect(answer == [1])
             }
             await #expect(throws: PeerError.self) {
                 try await PeerJoin.ask(
-                    addresses: [node.address], authority: fingerprint, within: .seconds(10),
-                    question: question)
+                    addresses: [node.address], ca: fingerprint, within: .seconds(10),
+                    request: request)
             }
             #expect(await node.refusals() == [.overload: 1])
             #expect(node.handler.seen.read { $0.callers.count } == 2)

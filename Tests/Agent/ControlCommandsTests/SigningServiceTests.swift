@@ -20,7 +20,7 @@ import Zones
 @testable import ZonePublishing
 
 /// A leading agent signs zones, through the whole life of a key.
-@Suite struct SigningDutyTests {
+@Suite struct SigningServiceTests {
     /// An agent of one node with one zone; its clock stands still unless a test advances it.
     private final class Lab: Sendable {
         let alone: AloneKeeper
@@ -56,10 +56,10 @@ import Zones
                 for command in applied.commands { signing.results.count(command.body) }
                 signing.signal.send()
             }
-            let duty = SigningDuty(
+            let service = SigningService(
                 stateStore: alone.stateStore, signing: signing, logger: Logger(label: "test"),
                 clock: { clock.seconds.withLock { $0 } })
-            work = Task { try await duty.run() }
+            work = Task { try await service.run() }
             try await pass(0)
         }
 
@@ -261,7 +261,7 @@ import Zones
     }
 
     /// Every node can tell from the signatures in the zone, without the one that signs.
-    @Test func signaturesThatNobodyRenewsAreTold() async throws {
+    @Test func signaturesThatNobodyRenewsAreReported() async throws {
         let lab = try await Lab()
         _ = try await lab.control.enableSigning(.init(zone: "example.com."))
         let zone = try await sees("signed", lab, isSigned)

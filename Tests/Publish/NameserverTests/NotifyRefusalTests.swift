@@ -6,14 +6,14 @@ import Testing
 import Zones
 
 /// Secondaries that answer notices by refusing them.
-@Suite(.serialized) struct NoticeRefusalTests {
+@Suite(.serialized) struct NotifyRefusalTests {
     private static let zone = name("example.com")
 
     /// The answer to a notice with a code, with the question or without.
     private static func answer(
-        _ notice: [UInt8], code: UInt8, hasQuestion: Bool, error: UInt16? = nil
+        _ notify: [UInt8], code: UInt8, hasQuestion: Bool, error: UInt16? = nil
     ) -> [UInt8] {
-        var answer = Array(notice[..<(hasQuestion ? 12 + zone.wire.count + 4 : 12)])
+        var answer = Array(notify[..<(hasQuestion ? 12 + zone.wire.count + 4 : 12)])
         answer[2] |= 0x80
         answer[3] = code
         answer.replaceSubrange(4..<12, with: [0, hasQuestion ? 1 : 0, 0, 0, 0, 0, 0, 0])
@@ -22,7 +22,7 @@ import Zones
         // Without a signature, since the secondary does not have the key.
         var data = name("hmac-sha256").wire
         data += [0, 0, 0, 0, 0, 0, 1, 44, 0, 0]
-        data += notice[..<2]
+        data += notify[..<2]
         data += octets(error)
         data += [0, 0]
         answer += name("k.example").wire
@@ -31,10 +31,10 @@ import Zones
     }
 
     private func wait(
-        for server: DNSServer, within patience: Duration = .seconds(60),
+        for server: DNSServer, within timeout: Duration = .seconds(60),
         until isDone: (SecondaryStatus) -> Bool
     ) async throws -> SecondaryStatus {
-        let deadline = ContinuousClock.now + patience
+        let deadline = ContinuousClock.now + timeout
         while true {
             let status = try #require(server.transferStatistics.secondaries.first)
             if isDone(status) || ContinuousClock.now > deadline { return status }
@@ -53,20 +53,20 @@ import Zones
             var status = try #require(server.transferStatistics.secondaries.first)
             // On a busy machine an answer may come after the notice was repeated.
             for _ in 0..<20 where status.refusals.isEmpty {
-                guard let (notice, sender) = try secondary.receive() else { continue }
+                guard let (notify, sender) = try secondary.receive() else { continue }
                 try secondary.send(
-                    Self.answer(notice, code: code, hasQuestion: hasQuestion), to: sender)
+                    Self.answer(notify, code: code, hasQuestion: hasQuestion), to: sender)
                 status = try await wait(for: server, within: .seconds(5)) {
                     !$0.refusals.isEmpty
                 }
             }
-            #expect(status.refusals == [Self.zone: NoticeRefusal(code: UInt16(code))])
+            #expect(status.refusals == [Self.zone: NotifyRefusal(code: UInt16(code))])
             #expect(status.unheard.isEmpty && status.heard.isEmpty && !status.isSilent)
-            #expect(server.transfers[.noticeRefused] == 1)
+            #expect(server.transfers[.notifyRefused] == 1)
             // Without the answer there would be a notice every second; earlier ones are still read.
-            var notices = 0
-            while notices < 20, try secondary.receive() != nil { notices += 1 }
-            #expect(notices < 20)
+            var notifies = 0
+            while notifies < 20, try secondary.receive() != nil { notifies += 1 }
+            #expect(notifies < 20)
         }
     }
 
@@ -81,30 +81,30 @@ import Zones
             settings.transfer.secondaries = [.init(endpoint: secondary.endpoint, key: key.name)]
         }
         try await withServer(try store(["example.com.": []]), change: change) { _, server in
-            let (notice, sender) = try #require(try secondary.receive())
+            let (notify, sender) = try #require(try secondary.receive())
             try secondary.send(
-                Self.answer(notice, code: 9, hasQuestion: true, error: 17), to: sender)
+                Self.answer(notify, code: 9, hasQuestion: true, error: 17), to: sender)
             let status = try await wait(for: server) { !$0.refusals.isEmpty }
             #expect(status.refusals[Self.zone]?.description == "NOTAUTH (BADKEY)")
         }
     }
 
-    @Test func aSecondaryThatDoesNotKnowNoticesHasHeardNothing() async throws {
+    @Test func aSecondaryThatDoesNotKnowNotifyHasHeardNothing() async throws {
         let secondary = try Datagrams()
         let change = { (settings: inout NameserverSettings) in
             settings.transfer.notifyDelay = .milliseconds(10)
             settings.transfer.secondaries = [.init(endpoint: secondary.endpoint)]
         }
         try await withServer(try store(["example.com.": []]), change: change) { _, server in
-            let (notice, sender) = try #require(try secondary.receive())
-            try secondary.send(Self.answer(notice, code: 4, hasQuestion: false), to: sender)
+            let (notify, sender) = try #require(try secondary.receive())
+            try secondary.send(Self.answer(notify, code: 4, hasQuestion: false), to: sender)
             let status = try await wait(for: server) { !$0.refusals.isEmpty }
             #expect(status.lastingRefusal?.zone == Self.zone && status.heard.isEmpty)
         }
     }
 
     /// The kernel refuses to send to port 0, as it does without a route.
-    @Test func aSecondaryThatCannotBeSentToCostsTheOthersNoNotices() async throws {
+    @Test func aSecondaryThatCannotBeSentToCostsTheOthersNoNotifies() async throws {
         let secondary = try Datagrams()
         let nowhere = Endpoint(address: secondary.endpoint.address, port: 0)
         let change = { (settings: inout NameserverSettings) in
@@ -114,8 +114,8 @@ import Zones
             ]
         }
         try await withServer(try store(["example.com.": []]), change: change) { _, _ in
-            let notice = try secondary.receive()
-            #expect(notice != nil)
+            let notify = try secondary.receive()
+            #expect(notify != nil)
         }
     }
 

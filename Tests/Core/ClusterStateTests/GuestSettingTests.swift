@@ -4,11 +4,13 @@ import Records
 import Testing
 
 /// A wish in the notes that is refused costs nothing but itself.
-@Suite struct WishTests {
-    private func guest(trusts: Bool, wish: (inout GuestSettings) -> Void) throws -> StateUnderTest {
+@Suite struct GuestSettingTests {
+    private func guest(trusts: Bool, configure: (inout GuestSettings) -> Void) throws
+        -> StateUnderTest
+    {
         var test = try StateUnderTest { $0.naming.mappings[0].trustsAll = trusts }
         try test.apply(.reportGuests([try test.report(1, "taken"), try test.report(2, "sonarr")]))
-        try test.apply(.reportGuests([try test.report(2, "sonarr") { wish(&$0.settings) }]))
+        try test.apply(.reportGuests([try test.report(2, "sonarr") { configure(&$0.settings) }]))
         try test.restart()
         return test
     }

@@ -7,9 +7,9 @@ import Threads
 /// Makes the cluster's secret, and gives every full member a copy. Only the leader makes secrets.
 /// Any member that has one can make copies: the leader does so at once, and others if it does not,
 /// since a new leader may have no copy itself.
-package struct SecretDuty: Sendable {
+package struct SecretTask: Sendable {
     /// How many checks another member waits before it makes missing copies in place of the leader.
-    private static let patience = 10
+    private static let maximumMisses = 10
 
     private let stateStore: StateStore
     private let node: NodeID
@@ -37,13 +37,13 @@ package struct SecretDuty: Sendable {
 
     /// Runs until the task is cancelled.
     package func run() async {
-        var duty = self
-        let timer = await DutyTimer(stateStore)
+        var task = self
+        let timer = await TaskTimer(stateStore)
         while !Task.isCancelled {
             var isIdle = false
             do {
-                try await duty.perform()
-                isIdle = duty.misses == 0
+                try await task.perform()
+                isIdle = task.misses == 0
             } catch {
                 // The next check, in a second, tries again.
                 logger.debug("cannot share the cluster's secret: \(error), retrying")
@@ -69,8 +69,8 @@ package struct SecretDuty: Sendable {
 
     /// Opens this node's copies, and proposes nothing.
     package func openCopies() async {
-        var duty = self
-        if let view = await currentView() { duty.learn(from: view) }
+        var task = self
+        if let view = await currentView() { task.learn(from: view) }
     }
 
     private struct View: Sendable {
@@ -133,7 +133,7 @@ package struct SecretDuty: Sendable {
             return copies.isEmpty ? nil : SecretOffer(id: kept.id, copies: copies)
         }
         misses = offers.isEmpty ? 0 : misses + 1
-        guard isLeader ? !offers.isEmpty : misses > Self.patience else { return }
+        guard isLeader ? !offers.isEmpty : misses > Self.maximumMisses else { return }
         misses = 0
         try await stateStore.propose(
             offers.map { .shareSecret($0) }, atSeconds: WallClock.nowSeconds())

@@ -1,7 +1,7 @@
 import DNSWire
 
 /// The answer of a secondary that refuses a notice, a NOTIFY message.
-package struct NoticeRefusal: Hashable, Sendable {
+package struct NotifyRefusal: Hashable, Sendable {
     /// Its response code, 1...15.
     package let code: UInt16
     /// The TSIG error in the answer (RFC 8945 section 3); 0 if there is none.
@@ -44,7 +44,7 @@ package struct NoticeRefusal: Hashable, Sendable {
     }
 }
 
-extension NoticeRefusal: CustomStringConvertible {
+extension NotifyRefusal: CustomStringConvertible {
     /// `REFUSED`, or `NOTAUTH (BADKEY)`.
     package var description: String {
         let name = ResponseCode(rawValue: code).map { "\($0)" } ?? "response code \(code)"

@@ -3,7 +3,7 @@ import OpenSSL
 import PeerConnections
 
 /// Writes the credentials of the nodes into one directory, as files `<number>.<part>`.
-enum BenchAuthority {
+enum BenchCA {
     static let nodes = 3
     private static let validSeconds: Int64 = 86_400
 
@@ -11,16 +11,16 @@ enum BenchAuthority {
 
     static func write(to directory: String) throws {
         let now = Int64(Date().timeIntervalSince1970)
-        let authority = try CertificateAuthority.create(
+        let ca = try CertificateAuthority.create(
             name: "bench", validDays: 2, nowSeconds: now)
         for number in 1...UInt64(nodes) {
             let key = try PrivateKey.generate()
-            let leaf = try authority.issue(
+            let leaf = try ca.issue(
                 key.publicKey, uri: identity(number), name: "node \(number)", nowSeconds: now,
                 notAfterSeconds: now + validSeconds)
             let parts = [
                 "chain": try leaf.pem, "key": key.pem,
-                "authorities": try authority.certificate.pem,
+                "authorities": try ca.certificate.pem,
             ]
             for (part, text) in parts {
                 try text.write(
@@ -30,14 +30,14 @@ enum BenchAuthority {
     }
 }
 
-/// Reads the credentials that `BenchAuthority` wrote.
+/// Reads the credentials that `BenchCA` wrote.
 struct BenchCredentials: CredentialsSource {
     let directory: String
     let number: UInt64
 
     func read() throws(PeerError) -> PeerCredentials {
         PeerCredentials(
-            chain: try part("chain"), key: try part("key"), authorities: try part("authorities"))
+            chain: try part("chain"), key: try part("key"), caCertificates: try part("authorities"))
     }
 
     private func part(_ name: String) throws(PeerError) -> String {

@@ -3,7 +3,7 @@ extension GuestInterface {
 
     /// A card that the guest reports and Proxmox's configuration does not have as a netN, such as
     /// one that is passed through.
-    package init(otherCard name: String, mac: MACAddress) {
+    package init(otherNIC name: String, mac: MACAddress) {
         let short = String(decoding: name.asciiLowercased.utf8.prefix(48), as: UTF8.self)
         self.init(key: Self.otherPrefix + short)
         self.mac = mac
@@ -11,7 +11,7 @@ extension GuestInterface {
     }
 
     /// It is no netN.
-    package var isOtherCard: Bool { key.utf8.starts(with: Self.otherPrefix.utf8) }
+    package var isOtherNIC: Bool { key.utf8.starts(with: Self.otherPrefix.utf8) }
 }
 
 extension Guest {
@@ -19,9 +19,9 @@ extension Guest {
     /// and without the addresses of cards whose names are those of inner networks.
     package var judgedByNames: Guest {
         var guest = self
-        guest.interfaces.removeAll(where: \.isOtherCard)
+        guest.interfaces.removeAll(where: \.isOtherNIC)
         for index in guest.interfaces.indices {
-            guest.interfaces[index].addresses.removeAll { CardName.isInner($0.device) }
+            guest.interfaces[index].addresses.removeAll { NICName.isInner($0.device) }
         }
         return guest
     }

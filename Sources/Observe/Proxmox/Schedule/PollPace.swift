@@ -2,13 +2,13 @@ import Inventory
 
 /// Decides how soon a guest is asked for its interfaces again: often while an address is to be
 /// expected, and seldom otherwise.
-struct LookPace {
+struct PollPace {
     /// What an answer says about that.
     struct Answer {
         /// The guest has an address, or no interface that could have one.
         let isSettled: Bool
         /// How many cards have an IPv4 address.
-        let cardsWithIPv4: Int
+        let nicsWithIPv4: Int
         /// A card that is plugged in has no IPv4 address, which often comes later than IPv6.
         let lacksIPv4: Bool
         /// The configuration has an address that the guest does not use.
@@ -18,8 +18,8 @@ struct LookPace {
         init(_ interfaces: [GuestInterface], isSettled: Bool) {
             let bare = interfaces.filter { $0.sightings(32).isEmpty }
             self.isSettled = isSettled
-            cardsWithIPv4 = interfaces.count - bare.count
-            lacksIPv4 = cardsWithIPv4 == 0 || bare.contains { !$0.isLinkDown }
+            nicsWithIPv4 = interfaces.count - bare.count
+            lacksIPv4 = nicsWithIPv4 == 0 || bare.contains { !$0.isLinkDown }
             differs = interfaces.contains { $0.addresses.contains(where: \.origin.isConfigured) }
         }
     }
@@ -27,7 +27,7 @@ struct LookPace {
     private var backOff = BackOff()
     /// When the guest last started or moved, its interfaces changed, or it lost an IPv4 address.
     private var stirredAt: ContinuousClock.Instant?
-    private var cardsWithIPv4 = 0
+    private var nicsWithIPv4 = 0
     /// The remaining pauses after a change that the guest agent may notice late.
     private var followUps: ArraySlice<Duration> = []
 
@@ -63,8 +63,8 @@ struct LookPace {
         _ settings: ProxmoxSettings, random: Double
     ) -> Duration {
         if let answer {
-            if answer.cardsWithIPv4 < cardsWithIPv4 { stir(at: now) }
-            cardsWithIPv4 = answer.cardsWithIPv4
+            if answer.nicsWithIPv4 < nicsWithIPv4 { stir(at: now) }
+            nicsWithIPv4 = answer.nicsWithIPv4
         }
         let age = stirredAt.map { now - $0 } ?? Self.waitingLength
         let isRecent = age < Self.waitingLength

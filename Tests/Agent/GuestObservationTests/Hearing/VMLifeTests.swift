@@ -5,9 +5,9 @@ import Testing
 
 /// Whatever VMs do, and whenever pipam starts: 90 s later DNS is right, or status says that it may
 /// not be.
-@Suite struct MachineLifeTests {
+@Suite struct VMLifeTests {
     @Test(arguments: UInt64(1)...40)
-    func aMachineThatSpeaksGetsItsAddress(seed: UInt64) throws {
+    func aVMThatSpeaksGetsItsAddress(seed: UInt64) throws {
         try live(seed: seed, mayMuddle: false)
     }
 
@@ -60,16 +60,16 @@ import Testing
     private func check(_ hosts: ListeningHosts, against network: ModelNetwork, asks: Bool) {
         let notices = hosts.notices.map(\.message)
         let story = network.story.joined(separator: "\n")
-        for (vmid, machine) in network.machines {
-            guard let address = machine.address else { continue }
+        for (vmid, vm) in network.vms {
+            guard let address = vm.address else { continue }
             // Until it is seen to move, a shared address cannot be told from a VM's second one.
             let answer = hosts.answer(vmid).filter {
-                !machine.hasShared || $0 != "\(ModelNetwork.shared)"
+                !vm.hasShared || $0 != "\(ModelNetwork.shared)"
             }
             // A lease ends the old address, also where another VM seems to have the new one.
-            let needsAsking = !machine.wasHeardLeasing || answer.isEmpty
+            let needsAsking = !vm.wasHeardLeasing || answer.isEmpty
             let isExcused =
-                (network.isMuddled || machine.tookUnheard || !asks && needsAsking)
+                (network.isMuddled || vm.tookUnheard || !asks && needsAsking)
                 && notices.contains { $0.contains("\(vmid) (g\(vmid))") }
             #expect(
                 answer == ["\(address)"] || isExcused,

@@ -3,7 +3,7 @@ import Records
 /// The time to live of records without one of their own: that of $TTL (RFC 2308 section 4), else
 /// the last field of an SOA record without a time of its own, else the time of the record before
 /// (RFC 1035 section 5.1), as with BIND.
-struct TimesToLive {
+struct TTLs {
     private let usualSeconds: UInt32
     private var defaultSeconds: UInt32?
     private var lastSeconds: UInt32?

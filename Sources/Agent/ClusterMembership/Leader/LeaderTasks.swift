@@ -7,18 +7,18 @@ import Threads
 
 /// The leader's tasks for the whole cluster: it advances the state's time, keeps enough voters, and
 /// raises the level once every member supports the next one.
-struct LeaderDuties: Sendable {
+struct LeaderTasks: Sendable {
     /// A learner that lacks at most this many entries may vote, since they are on their way.
     private static let tolerableLag: UInt64 = 1_000
     /// How long most clocks have to be behind the state's time before they are believed, if it did
     /// not leap over them.
-    private static let clockPatience = Duration.seconds(3_600)
+    private static let clockTimeout = Duration.seconds(3_600)
     /// The beginning of 2026. A clock that says less has lost its time.
     private static let earliestSeconds: UInt64 = 1_767_225_600
 
     let stateStore: StateStore
     let replica: any ReplicaControl
-    let patience: Duration
+    let timeout: Duration
     /// How many members should vote; `nil` lets the number of members decide.
     let voters: Int?
     /// The members that are being shut down, by their numbers in the log.
@@ -31,10 +31,10 @@ struct LeaderDuties: Sendable {
     func run() async {
         let clock = ContinuousClock()
         let started = clock.now
-        var keeping = VoterSelection(patience: patience, wanted: voters)
+        var keeping = VoterSelection(timeout: timeout, wanted: voters)
         var term: UInt64 = 0
         var aheadSince: ContinuousClock.Instant?
-        let timer = await DutyTimer(stateStore)
+        let timer = await TaskTimer(stateStore)
         var isIdle = false
         while !Task.isCancelled {
             await timer.pause(isIdle: isIdle)
@@ -44,7 +44,7 @@ struct LeaderDuties: Sendable {
             guard lead.isOurs else { continue }
             if lead.term != term {
                 (term, aheadSince) = (lead.term, nil)
-                keeping = VoterSelection(patience: patience, wanted: voters)
+                keeping = VoterSelection(timeout: timeout, wanted: voters)
             }
             do {
                 try await turnClockBack(&aheadSince, under: term)
@@ -79,7 +79,7 @@ struct LeaderDuties: Sendable {
         }
         aheadSince = isAhead ? aheadSince ?? .now : nil
         guard let aheadSince else { return }
-        let hasLasted = .now - aheadSince >= Self.clockPatience && now >= Self.earliestSeconds
+        let hasLasted = .now - aheadSince >= Self.clockTimeout && now >= Self.earliestSeconds
         guard hasLeapt || hasLasted else { return }
         try await stateStore.propose([.turnClockBack], atSeconds: now, underTerm: term)
         logger.notice(
@@ -115,7 +115,9 @@ struct LeaderDuties: Sendable {
     ) async throws(ConsensusError) -> Bool {
         let status = try await replica.status()
         guard status.role == .leader else { return false }
-        let (members, strangers) = await stateStore.read { ($0.memberList, $0.strangers) }
+        let (members, foreignReplicas) = await stateStore.read {
+            ($0.memberList, $0.foreignReplicas)
+        }
         // A member that was replaced is about to be removed, so it does not count.
         let memberStates = members.filter { $0.successor == nil }.map {
             memberState(of: $0, in: status)
@@ -123,7 +125,7 @@ struct LeaderDuties: Sendable {
         let step = keeping.step(memberStates, leader: status.id.number, at: now)
         report(silent(members, keeping, at: now))
         if handOver(members, status) { return false }
-        if let gone = departed(members, strangers, status) {
+        if let gone = departed(members, foreignReplicas, status) {
             await change(.remove(gone), "a member goes")
         } else if case .promote(let number) = step, let id = ReplicaID(number) {
             await change(.addVoter(id), "a member becomes a voter")
@@ -185,9 +187,9 @@ struct LeaderDuties: Sendable {
     /// The next replica to remove: one without a member, or a member that was replaced and whose
     /// successor has caught up. So the cluster never has fewer usable voters than before.
     private func departed(
-        _ members: [Member], _ strangers: [UInt64], _ status: ReplicaStatus
+        _ members: [Member], _ foreignReplicas: [UInt64], _ status: ReplicaStatus
     ) -> ReplicaID? {
-        if let stranger = strangers.first { return ReplicaID(stranger) }
+        if let foreignReplica = foreignReplicas.first { return ReplicaID(foreignReplica) }
         for member in members {
             guard let successor = member.successor,
                 let next = members.first(where: { $0.node == successor }),

@@ -7,7 +7,7 @@ package import Threads
 
 /// On the leader: removes addresses from IPAM servers when their claim has ended or their request
 /// was interrupted.
-package struct AllocationDuty: Service {
+package struct AllocationService: Service {
     private static let interval = Duration.seconds(30)
     /// How many are removed at a time.
     private static let portion = 100
@@ -30,19 +30,19 @@ package struct AllocationDuty: Service {
     /// Runs until the agent ends.
     package func run() async throws {
         await cancelWhenGracefulShutdown {
-            var told: String?
+            var reported: String?
             while !Task.isCancelled {
                 await changed.wait(until: .now + Self.interval)
                 do {
                     while try await removeSome() {}
-                    told = nil
+                    reported = nil
                 } catch {
                     let problem = "\(error)"
-                    if problem != told, !Task.isCancelled {
+                    if problem != reported, !Task.isCancelled {
                         logger.warning(
                             "cannot remove addresses of claims that are over: \(problem), retrying")
                     }
-                    told = problem
+                    reported = problem
                     await Task.pause(for: Self.interval)
                 }
             }

@@ -7,13 +7,13 @@ import Testing
 @testable import AgentTestSupport
 
 /// `pipam enroll --rotate-ca`: all hosts trust the new authority, then it issues, then it is alone.
-@Suite struct AuthorityChangeTests {
+@Suite struct CAChangeTests {
     private let lab: EnrolmentLab
 
     init() throws { lab = try EnrolmentLab() }
 
     private func fingerprints(_ host: String) throws -> [CertificateFingerprint] {
-        try lab.credentials(host).authorities.map(\.fingerprint)
+        try lab.credentials(host).caCertificates.map(\.fingerprint)
     }
 
     private func expectTrust() throws {
@@ -27,7 +27,7 @@ import Testing
         try await lab.enroll("b")
         let old = try #require(try fingerprints("a").first)
 
-        let report = try await lab.enroll("a") { $0.rotatesAuthority = true }
+        let report = try await lab.enroll("a") { $0.rotatesCA = true }
         #expect(report.warnings.contains { $0.contains("waits for pipam enroll on b") })
         let new = try #require(try fingerprints("a").last)
         #expect(new != old)
@@ -68,22 +68,22 @@ import Testing
 
     @Test func aSecondChangeWaitsForTheFirst() async throws {
         try await lab.enroll("a")
-        try await lab.enroll("a") { $0.rotatesAuthority = true }
+        try await lab.enroll("a") { $0.rotatesCA = true }
         let bundle = try fingerprints("a")
         // A second request during a change starts no further one.
-        try await lab.enroll("a") { $0.rotatesAuthority = true }
+        try await lab.enroll("a") { $0.rotatesCA = true }
         #expect(try fingerprints("a") == bundle)
         lab.now += 61
         try await lab.enroll("a")
         await #expect {
-            try await lab.enroll("a") { $0.rotatesAuthority = true }
+            try await lab.enroll("a") { $0.rotatesCA = true }
         } throws: { "\($0)".contains("still trusted until") }
     }
 
     @Test func aHostThatIsGoneIsWaitedForUntilItsCertificateExpires() async throws {
         try await lab.enroll("a")
         let gone = try #require(try await lab.enroll("b").identity?.node)
-        try await lab.enroll("a") { $0.rotatesAuthority = true }
+        try await lab.enroll("a") { $0.rotatesCA = true }
         lab.now += 30 * EnrolmentLab.day
         #expect(try await lab.enroll("a").done.isEmpty)
         let report = try await lab.enroll("a") { $0.forgotten = gone }
@@ -93,7 +93,7 @@ import Testing
     @Test func anOldHostThatWasOffForMonthsComesBack() async throws {
         try await lab.enroll("a")
         try await lab.enroll("b")
-        try await lab.enroll("a") { $0.rotatesAuthority = true }
+        try await lab.enroll("a") { $0.rotatesCA = true }
         lab.now += 92 * EnrolmentLab.day
         try await lab.enroll("a")
         lab.now += 92 * EnrolmentLab.day
@@ -103,7 +103,7 @@ import Testing
         try expectTrust()
     }
 
-    @Test func theLossOfTheAuthoritysKeyIsTold() async throws {
+    @Test func theLossOfTheCAKeyIsReported() async throws {
         try await lab.enroll("a")
         try FileManager.default.removeItem(atPath: "\(lab.place.path)/ca.key")
         #expect(try await lab.enroll("a").done.isEmpty)
@@ -112,7 +112,7 @@ import Testing
         }
     }
 
-    @Test func anAuthorityNearItsEndIsTold() async throws {
+    @Test func aCANearItsEndIsReported() async throws {
         try await lab.enroll("a")
         lab.now += 3_300 * EnrolmentLab.day
         let report = try await lab.enroll("a")

@@ -4,35 +4,35 @@ import ProxmoxGuests
 extension HostModel {
     /// Reads the kernel's neighbour table for this host's virtual machines. Returns those whose
     /// addresses changed; throws if the table cannot be read.
-    mutating func lookAtNeighbours(
+    mutating func pollNeighbours(
         with kernel: some LinkKernel
     ) throws(HostNetworkError) -> Set<UInt32> {
         let neighbours = try kernel.list(.neighbours) { Neighbour($0) }
         let own = try kernel.list(.ownAddresses) { LinkAddress($0, namespace: nil) }
         let networks = Dictionary(grouping: own, by: \.link).mapValues { $0.map(\.address.network) }
-        let cards = self.cards ?? machineCards
-        self.cards = cards
+        let nics = self.nics ?? vmNICs
+        self.nics = nics
         let table = table
-        return self.neighbours.take(neighbours, networks: networks, cards: cards) { card, mac in
-            guard let port = table["tap\(card.vmid)i\(card.key.dropFirst(3))"],
+        return self.neighbours.update(neighbours, networks: networks, nics: nics) { nic, mac in
+            guard let port = table["tap\(nic.vmid)i\(nic.key.dropFirst(3))"],
                 let bridge = table[port.master], case .bridge(let hasVLANs, _) = bridge.kind
             else { return false }
-            let question = LinkQuestion.port(
+            let request = LinkRequest.port(
                 of: mac, bridge: bridge.index, vlan: hasVLANs ? table.vlans(of: port)?.native : nil)
             // The kernel refuses if the bridge does not know the address.
-            let found = try? kernel.list(question) { Neighbour.port($0) }
+            let found = try? kernel.list(request) { Neighbour.port($0) }
             return found?.contains(port.index) ?? false
         }
     }
 
-    private var machineCards: [MACAddress: NeighbourHints.Card] {
-        var cards: [MACAddress: [NeighbourHints.Card]] = [:]
+    private var vmNICs: [MACAddress: NeighbourHints.NIC] {
+        var nics: [MACAddress: [NeighbourHints.NIC]] = [:]
         for (vmid, guest) in files.own where guest.entry.kind == .qemu {
             for interface in GuestConfiguration(guest.settings, kind: .qemu).interfaces {
                 guard let mac = interface.mac else { continue }
-                cards[mac, default: []].append(.init(vmid: vmid, key: interface.key))
+                nics[mac, default: []].append(.init(vmid: vmid, key: interface.key))
             }
         }
-        return cards.compactMapValues { $0.count == 1 ? $0[0] : nil }
+        return nics.compactMapValues { $0.count == 1 ? $0[0] : nil }
     }
 }

@@ -7,7 +7,7 @@ import NodeEnrolment
 
 /// The questions that nodes ask each other, besides the engine's messages. Encoded as one octet for
 /// the kind, followed by the question.
-package enum PeerQuestion: Hashable, Sendable {
+package enum PeerRequest: Hashable, Sendable {
     /// A question about certificates or tokens, which `EnrolmentHandler` decodes.
     case enrolment([UInt8])
     /// A node asks to become a member.
@@ -19,7 +19,7 @@ package enum PeerQuestion: Hashable, Sendable {
     /// Tells a node that may have been away for long who the members are: see `PeerIntroductions`.
     case introduction([JoinReply.Contact])
     /// Asks for the digests of zones at certain serials.
-    case digests([DigestQuestion])
+    case digests([DigestRequest])
     /// The leader has read the list of guests. A member of an earlier version, which does not know
     /// this question, keeps reading the list itself.
     case list(ListNotice)
@@ -33,11 +33,11 @@ package enum PeerQuestion: Hashable, Sendable {
     package var octets: [UInt8] {
         switch self {
         case .enrolment(let octets): [1] + octets
-        case .join(let wish): [2] + PeerJSON.encode(wish)
+        case .join(let candidate): [2] + PeerJSON.encode(candidate)
         case .control(let octets): [3] + octets
         case .stateDigest: [4]
         case .introduction(let contacts): [5] + PeerJSON.encode(contacts)
-        case .digests(let questions): [6] + PeerJSON.encode(questions)
+        case .digests(let requests): [6] + PeerJSON.encode(requests)
         case .list(let notice): [7] + PeerJSON.encode(notice)
         case .presence(let presence): [8] + PeerJSON.encode(presence)
         case .providers: [9]
@@ -52,8 +52,8 @@ package enum PeerQuestion: Hashable, Sendable {
         switch kind {
         case 1: self = .enrolment(rest)
         case 2:
-            guard let wish = PeerJSON.decode(JoinCandidate.self, rest) else { return nil }
-            self = .join(wish)
+            guard let candidate = PeerJSON.decode(JoinCandidate.self, rest) else { return nil }
+            self = .join(candidate)
         case 3: self = .control(rest)
         case 4 where rest.isEmpty: self = .stateDigest
         case 5:
@@ -62,8 +62,8 @@ package enum PeerQuestion: Hashable, Sendable {
             }
             self = .introduction(contacts)
         case 6:
-            guard let questions = PeerJSON.decode([DigestQuestion].self, rest) else { return nil }
-            self = .digests(questions)
+            guard let requests = PeerJSON.decode([DigestRequest].self, rest) else { return nil }
+            self = .digests(requests)
         case 7:
             guard let notice = PeerJSON.decode(ListNotice.self, rest) else { return nil }
             self = .list(notice)

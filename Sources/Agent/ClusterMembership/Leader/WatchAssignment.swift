@@ -2,7 +2,7 @@ package import Proxmox
 
 /// Which guests this node reads and reports: those of its own host and, on the leader, also the
 /// list of hosts and the guests of hosts that cannot report.
-package struct WatchDuty: Hashable, Sendable {
+package struct WatchAssignment: Hashable, Sendable {
     /// The guests that this node reads.
     package let scope: CollectionScope
     /// Silent members whose guests this node reads too.
@@ -11,11 +11,11 @@ package struct WatchDuty: Hashable, Sendable {
     package let isLeader: Bool
     /// On the leader, the members that read their own guests and get notices of changes in the
     /// list, sorted. Empty on others.
-    package let told: [String]
+    package let notified: [String]
 
     /// Everything, for a node that is alone.
-    package static let everything = WatchDuty(
-        scope: .cluster, covered: [], isLeader: true, told: [])
+    package static let everything = WatchAssignment(
+        scope: .cluster, covered: [], isLeader: true, notified: [])
 
     /// Divides the work between this node and the others.
     ///
@@ -27,20 +27,20 @@ package struct WatchDuty: Hashable, Sendable {
         guard isLeader else {
             scope = .only([node])
             covered = []
-            told = []
+            notified = []
             return
         }
         let absent = others.intersection(silent)
         let present = others.subtracting(absent)
         scope = .allBut(present)
         covered = absent.sorted()
-        told = present.sorted()
+        notified = present.sorted()
     }
 
-    private init(scope: CollectionScope, covered: [String], isLeader: Bool, told: [String]) {
+    private init(scope: CollectionScope, covered: [String], isLeader: Bool, notified: [String]) {
         self.scope = scope
         self.covered = covered
         self.isLeader = isLeader
-        self.told = told
+        self.notified = notified
     }
 }

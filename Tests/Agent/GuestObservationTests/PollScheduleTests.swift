@@ -5,12 +5,12 @@ import Testing
 @testable import GuestObservation
 
 /// When Proxmox is asked, and which member reads the list of guests.
-@Suite struct LookScheduleTests {
+@Suite struct PollScheduleTests {
     private let start = ContinuousClock.now
     private let mine = CollectionScope.only(["pve1"])
 
-    private func schedule() -> LookSchedule {
-        LookSchedule(quickInterval: .seconds(2), fullInterval: .seconds(30), now: start)
+    private func schedule() -> PollSchedule {
+        PollSchedule(quickInterval: .seconds(2), fullInterval: .seconds(30), now: start)
     }
 
     private static func ended(octets: Int = 1000) -> Collection {
@@ -27,14 +27,14 @@ import Testing
             let now = start + .seconds(seconds)
             depths.append(schedule.next(at: now, in: mine, isAskedFor: false) { false })
             // The first collection takes 10 s.
-            schedule.take(seconds == 10 || seconds > 30 ? Self.ended() : Collection())
-            #expect(schedule.nextLook(after: now) == now + .seconds(2))
+            schedule.record(seconds == 10 || seconds > 30 ? Self.ended() : Collection())
+            #expect(schedule.nextPoll(after: now) == now + .seconds(2))
         }
         #expect(depths.indices.filter { depths[$0] == .full } == [0, 15, 30])
         #expect(!depths.contains(.due))
     }
 
-    @Test func aStandingProblemIsCheckedAgainWhileTheHostTells() {
+    @Test func aStandingProblemIsCheckedAgainWhileTheHostReports() {
         var schedule = schedule()
         func isFull(at seconds: Int) -> Bool {
             schedule.next(
@@ -42,35 +42,35 @@ import Testing
             ) { false } == .full
         }
         #expect(isFull(at: 0))
-        schedule.take(Self.ended())
+        schedule.record(Self.ended())
         schedule.hasProblem = true
         #expect(!isFull(at: 6) && isFull(at: 8))
-        schedule.take(Self.ended())
+        schedule.record(Self.ended())
         schedule.hasProblem = false
         #expect(!isFull(at: 100))
     }
 
-    @Test func aGuestThatVanishedIsLookedIntoAtOnceAndOnce() {
+    @Test func aGuestThatVanishedIsCheckedAtOnceAndOnce() {
         var schedule = schedule()
         #expect(schedule.next(at: start, in: mine, isAskedFor: false) { false } == .full)
-        schedule.take(Self.ended())
+        schedule.record(Self.ended())
         let later = start + .seconds(4)
         #expect(schedule.next(at: later, in: mine, isAskedFor: false) { false } == .changes)
         var collection = Collection()
         collection.missesGuests = true
-        schedule.take(collection)
-        #expect(schedule.nextLook(after: later) == later)
+        schedule.record(collection)
+        #expect(schedule.nextPoll(after: later) == later)
         #expect(schedule.next(at: later, in: mine, isAskedFor: false) { false } == .full)
-        #expect(schedule.nextLook(after: later) == later + .seconds(2), "while it goes on")
-        schedule.take(Self.ended())
+        #expect(schedule.nextPoll(after: later) == later + .seconds(2), "while it goes on")
+        schedule.record(Self.ended())
         let last = later + .seconds(2)
-        #expect(schedule.nextLook(after: later) == last)
+        #expect(schedule.nextPoll(after: later) == last)
         #expect(schedule.next(at: last, in: mine, isAskedFor: false) { false } == .changes)
     }
 
     /// While the host reports on its guests, Proxmox is asked only about these until something
     /// happens.
-    @Test func nothingIsAskedWhileTheHostTells() {
+    @Test func nothingIsAskedWhileTheHostReports() {
         var schedule = schedule()
         func next(_ seconds: Int, isQuiet: Bool) -> CollectionDepth {
             schedule.next(
@@ -78,19 +78,19 @@ import Testing
             ) { false }
         }
         #expect(next(0, isQuiet: false) == .full)
-        schedule.take(Self.ended())
+        schedule.record(Self.ended())
         let depths = Set(stride(from: 2, to: 600, by: 2).map { next($0, isQuiet: true) })
         #expect(depths == [.due])
         #expect(next(600, isQuiet: false) == .full)
-        schedule.take(Self.ended())
+        schedule.record(Self.ended())
         #expect(next(602, isQuiet: false) == .changes)
         #expect(next(1230, isQuiet: true) == .full)
     }
 
-    @Test func theListIsLeftToWhoeverTellsOfChanges() {
+    @Test func theListIsLeftToWhoeverReportsOnChanges() {
         var schedule = schedule()
         #expect(schedule.next(at: start, in: mine, isAskedFor: false) { true } == .full)
-        schedule.take(Self.ended())
+        schedule.record(Self.ended())
         let later = start + .seconds(2)
         #expect(schedule.next(at: later, in: mine, isAskedFor: false) { true } == .due)
         #expect(schedule.next(at: later, in: mine, isAskedFor: false) { false } == .changes)
@@ -103,9 +103,9 @@ import Testing
     @Test func aLongerListIsReadLessOften() {
         var schedule = schedule()
         #expect(schedule.next(at: start, in: mine, isAskedFor: false) { false } == .full)
-        schedule.take(Self.ended(octets: 3 << 20))
+        schedule.record(Self.ended(octets: 3 << 20))
         #expect(schedule.listInterval == .seconds(2), "10,000 guests")
-        schedule.take(Self.ended(octets: 20 << 20))
+        schedule.record(Self.ended(octets: 20 << 20))
         #expect(schedule.listInterval == .seconds(10))
         let now = start + .seconds(12)
         #expect(schedule.next(at: now, in: mine, isAskedFor: false) { false } == .changes)
@@ -120,18 +120,18 @@ import Testing
     @Test func aListThatIsDueAMomentLaterIsWaitedFor() {
         var schedule = schedule()
         #expect(schedule.next(at: start, in: mine, isAskedFor: false) { false } == .full)
-        schedule.take(Self.ended(octets: 5 << 20))
+        schedule.record(Self.ended(octets: 5 << 20))
         var now = start + .seconds(4)
         #expect(schedule.next(at: now, in: mine, isAskedFor: false) { false } == .changes)
         for _ in 1...3 {
-            #expect(schedule.nextLook(after: now) == now + .seconds(2.5))
+            #expect(schedule.nextPoll(after: now) == now + .seconds(2.5))
             now += .seconds(2.5)
             #expect(schedule.next(at: now, in: mine, isAskedFor: false) { false } == .changes)
         }
-        schedule.take(Self.ended(octets: 20 << 20))
+        schedule.record(Self.ended(octets: 20 << 20))
         #expect(
             schedule.next(at: now + .seconds(4), in: mine, isAskedFor: false) { false } == .changes)
-        #expect(schedule.nextLook(after: now + .seconds(4)) == now + .seconds(6))
+        #expect(schedule.nextPoll(after: now + .seconds(4)) == now + .seconds(6))
     }
 
     @Test func whatFailedIsTriedAgainAtOnce() {
@@ -150,60 +150,60 @@ import Testing
         var notices = ListNotices()
         return steps.map { step in
             switch step {
-            case .told(let notice, let seconds):
-                notices.take(notice, now: start + .seconds(seconds))
-            case .looks(let seconds): notices.isListLeft(at: start + .seconds(seconds))
+            case .notified(let notice, let seconds):
+                notices.record(notice, now: start + .seconds(seconds))
+            case .polls(let seconds): notices.isListLeft(at: start + .seconds(seconds))
             }
         }
     }
 
     private enum Step {
-        case told(ListNotice, at: Int = 0)
-        case looks(at: Int = 0)
+        case notified(ListNotice, at: Int = 0)
+        case polls(at: Int = 0)
     }
 
-    @Test func aMemberLooksWhenItIsToldOfSomethingNew() {
+    @Test func aMemberPollsWhenItIsNotifiedOfSomethingNew() {
         let first = ListNotice(list: 1, interval: .seconds(2))
         let second = ListNotice(list: 2, interval: .seconds(2))
         // The hosts' copies of the list may differ for a moment, so the member reads it twice.
         let steps: [Step] = [
-            .looks(), .told(first), .looks(), .looks(), .looks(), .told(first), .looks(),
-            .told(second), .looks(),
+            .polls(), .notified(first), .polls(), .polls(), .polls(), .notified(first), .polls(),
+            .notified(second), .polls(),
         ]
         #expect(
             answers(to: steps) == [false, true, false, false, true, false, true, true, false])
     }
 
-    @Test func aMemberLooksByItselfWhenNobodyTellsAnythingAnyMore() {
+    @Test func aMemberPollsByItselfWhenNobodyReportsAnythingAnyMore() {
         let notice = ListNotice(list: 1, interval: .seconds(2))
-        let steps: [Step] = [.told(notice), .looks(), .looks(), .looks(at: 9), .looks(at: 10)]
+        let steps: [Step] = [.notified(notice), .polls(), .polls(), .polls(at: 9), .polls(at: 10)]
         #expect(answers(to: steps) == [true, false, false, true, false])
         var endless = notice
         endless.seconds = .max
         let end = ListNotice.maximumSeconds
         let more: [Step] = [
-            .told(endless), .looks(), .looks(), .looks(at: end - 1), .looks(at: end),
+            .notified(endless), .polls(), .polls(), .polls(at: end - 1), .polls(at: end),
         ]
         #expect(answers(to: more) == [true, false, false, true, false])
     }
 
     @Test func aNoticeIsReadAsItWasSentAndNotWhenCut() {
-        let question = PeerQuestion.list(ListNotice(list: .max, interval: .seconds(2)))
-        #expect(PeerQuestion(question.octets) == question)
-        for length in 1..<question.octets.count {
-            #expect(PeerQuestion(Array(question.octets.prefix(length))) == nil)
+        let request = PeerRequest.list(ListNotice(list: .max, interval: .seconds(2)))
+        #expect(PeerRequest(request.octets) == request)
+        for length in 1..<request.octets.count {
+            #expect(PeerRequest(Array(request.octets.prefix(length))) == nil)
         }
     }
 
     @Test func aMemberThatDoesNotAnswerKeepsNothingFromTheOthers() async {
-        let (told, heard) = AsyncStream.makeStream(of: String.self)
+        let (notified, heard) = AsyncStream.makeStream(of: String.self)
         let notifier = ListNotifier { notice, member in
             heard.yield("\(member) \(notice.list)")
             // This member does not answer until the end of the test.
             if member == "pve2" { try? await Task.sleep(for: .seconds(3600)) }
         }
         let task = Task { await notifier.run() }
-        var messages = told.makeAsyncIterator()
+        var messages = notified.makeAsyncIterator()
         let notices = { (list: UInt64) in
             ["pve2", "pve3"].map { ($0, ListNotice(list: list, interval: .seconds(2))) }
         }

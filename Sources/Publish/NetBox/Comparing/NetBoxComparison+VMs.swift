@@ -9,21 +9,21 @@ extension NetBoxComparison {
     /// Compares one guest with everything below it.
     mutating func compare(_ guest: IPAMGuest) {
         let mark = mark(of: guest.id)
-        if let machine = index.machines[mark]?.row {
-            let guest = withPrimaries(guest, in: machine)
-            if question.purpose == .bringIntoStep { change(guest, machine) }
-            compareInterfaces(of: guest, in: machine)
+        if let vm = index.vms[mark]?.row {
+            let guest = withPrimaries(guest, in: vm)
+            if request.purpose == .bringIntoStep { change(guest, vm) }
+            compareInterfaces(of: guest, in: vm)
             return
         }
         guard !guest.isDestroyed else { return }
-        let strangers = strangers(for: guest)
-        if let stranger = strangers.first {
-            guard question.purpose == .adopt, strangers.count == 1 else {
-                return report(strangers, insteadOf: guest)
+        let foreignRows = foreignRows(for: guest)
+        if let foreignRow = foreignRows.first {
+            guard request.purpose == .adopt, foreignRows.count == 1 else {
+                return report(foreignRows, insteadOf: guest)
             }
-            takeOver(stranger, for: withPrimaries(guest, in: stranger))
-            compareInterfaces(of: guest, in: stranger)
-        } else if question.purpose == .bringIntoStep,
+            takeOver(foreignRow, for: withPrimaries(guest, in: foreignRow))
+            compareInterfaces(of: guest, in: foreignRow)
+        } else if request.purpose == .bringIntoStep,
             !lacksFields(.machine, object(guest), of: guest)
         {
             noteOtherCluster(of: guest)
@@ -34,20 +34,20 @@ extension NetBoxComparison {
 
     /// Others' machines in our cluster that the guest seems to be: by its name, or else by its
     /// hardware address or its name in DNS. Of several, the hardware address tells the right one.
-    private func strangers(for guest: IPAMGuest) -> [NetBoxRow] {
+    private func foreignRows(for guest: IPAMGuest) -> [NetBoxRow] {
         guard let cluster else { return [] }
-        let named = index.strangers(named: wanted.name(of: guest), in: cluster.row.id)
+        let named = index.foreignRows(named: wanted.name(of: guest), in: cluster.row.id)
         guard named.count != 1 else { return named }
-        let alike = index.strangers(like: guest).filter { row in
-            row.fields[.cluster] == "\(cluster.row.id)" && !takenMachines.contains(row.id)
+        let alike = index.foreignRows(like: guest).filter { row in
+            row.fields[.cluster] == "\(cluster.row.id)" && !takenVMs.contains(row.id)
                 && !wanted.isName(row.fields[.name] ?? "", ofOtherThan: guest.id)
         }
         guard alike.isEmpty, named.isEmpty else { return alike.isEmpty ? named : alike }
         let keys = guest.interfaces.flatMap(\.addresses).compactMap {
             view.context.key(of: $0.scoped)
         }
-        return index.strangers(namedInFull: guest, at: keys, in: cluster.row.id).filter {
-            !takenMachines.contains($0.id)
+        return index.foreignRows(namedInFull: guest, at: keys, in: cluster.row.id).filter {
+            !takenVMs.contains($0.id)
         }
     }
 
@@ -58,19 +58,19 @@ extension NetBoxComparison {
     private mutating func create(_ guest: IPAMGuest) {
         let mark = mark(of: guest.id)
         // Somebody else may have the address that would be the primary one.
-        var fresh = wanted.machine(guest, hasDisks: false)
+        var fresh = wanted.vm(guest, hasDisks: false)
         fresh.merge(device(of: guest, in: nil)) { $1 }
         let all = fresh.filter { field, value in
             !field.isPrimary || reference(toPrimary: value, of: guest) != nil
         }
         let merge = FieldMerge(
             current: [:], wanted: all.filter { !$0.key.isPrimary }, written: [:])
-        var operation = NetBoxOperation(.machine, .machine, .create(.machine(mark)))
+        var operation = NetBoxOperation(.vm, .machine, .create(.vm(mark)))
         operation.body = merge.writes.body
         operation.body[NetBoxField.name.rawValue] = .string(wanted.name(of: guest))
         let tags = TagMerge(current: [], wanted: tags(for: guest), written: "")
         operation.body["tags"] = tags.result.json
-        var written = merge.written.of(.created).merging(primaryCards(of: guest)) { $1 }
+        var written = merge.written.of(.created).merging(primaryNICs(of: guest)) { $1 }
         if !tags.written.isEmpty { written[TagMerge.name] = tags.written }
         if let cluster {
             operation.body["cluster"] = .integer(cluster.row.id)
@@ -84,7 +84,7 @@ extension NetBoxComparison {
         let primary = all.filter { $0.key.isPrimary }
         if !primary.isEmpty {
             let values = FieldMerge(current: [:], wanted: primary, written: written)
-            if let later = primaryChange(.made(.machine(mark)), guest, values) {
+            if let later = primaryChange(.made(.vm(mark)), guest, values) {
                 operations.append(later)
             }
         }
@@ -99,9 +99,9 @@ extension NetBoxComparison {
 
     /// Sets the primary addresses, which have to be on the machine's interfaces by then.
     private func primaryChange(
-        _ machine: NetBoxReference, _ guest: IPAMGuest, _ merge: FieldMerge<NetBoxField>
+        _ vm: NetBoxReference, _ guest: IPAMGuest, _ merge: FieldMerge<NetBoxField>
     ) -> NetBoxOperation? {
-        var operation = NetBoxOperation(.machineChange, .machine, .change(machine))
+        var operation = NetBoxOperation(.vmChange, .machine, .change(vm))
         for field in merge.writes.keys where field.isPrimary {
             guard let reference = reference(toPrimary: merge.writes[field] ?? "", of: guest) else {
                 continue
@@ -121,14 +121,14 @@ extension NetBoxComparison {
         else { return nil }
         let rows = index.addresses[key] ?? []
         if let ours = rows.first(where: isOurs) { return .known(ours.id) }
-        let isTaken = rows.contains { !$0.mayBeDouble } && question.purpose != .adopt
+        let isTaken = rows.contains { !$0.mayBeDouble } && request.purpose != .adopt
         return isTaken || inOtherTable(key, of: guest) != nil
             || view.details?.fullRange(around: key) != nil ? nil : .made(.address(key))
     }
 
     /// The fields that a machine should have, without a primary address that somebody else has.
     func fields(of guest: IPAMGuest, in row: NetBoxRow) -> FieldValues {
-        var fields = wanted.machine(guest, hasDisks: row.attachments > 0)
+        var fields = wanted.vm(guest, hasDisks: row.attachments > 0)
         if let cluster { fields[.cluster] = "\(cluster.row.id)" }
         fields.merge(device(of: guest, in: row)) { $1 }
         if guest.isDestroyed || isNameHeld(fields[.name], against: row) { fields[.name] = nil }
@@ -149,7 +149,7 @@ extension NetBoxComparison {
 
     /// Another machine in the cluster has the name, and pipam will not rename that one.
     private func isNameHeld(_ name: String?, against row: NetBoxRow) -> Bool {
-        guard let name, let holder = index.machine(named: name, beside: row) else { return false }
+        guard let name, let holder = index.vm(named: name, beside: row) else { return false }
         return shownGuest(of: holder)?.isDestroyed ?? true
     }
 
@@ -158,7 +158,7 @@ extension NetBoxComparison {
         guard field.isPrimary, row.fields[field] == "",
             row.written[field.rawValue] == NetBoxField.digest(value)
         else { return false }
-        return (index.interfacesByMachine[row.id] ?? []).contains { interface in
+        return (index.interfacesByVM[row.id] ?? []).contains { interface in
             (index.addressesByInterface[interface.id] ?? []).contains {
                 isOurs($0) && $0.host?.description == value
             }
@@ -174,7 +174,7 @@ extension NetBoxComparison {
         note(merge.kept + cleared.keys.sorted { $0.rawValue < $1.rawValue }, of: guest.label)
         let before = row.written[TagMerge.name] ?? ""
         let tags = TagMerge(current: row.tags, wanted: self.tags(for: guest), written: before)
-        var written = merge.written.merging(primaryCards(of: guest)) { $1 }
+        var written = merge.written.merging(primaryNICs(of: guest)) { $1 }
         if !tags.written.isEmpty || !before.isEmpty { written[TagMerge.name] = tags.written }
         let changesTags = !tags.added.isEmpty || !tags.removed.isEmpty
         guard !merge.writes.isEmpty || changesTags || written != row.written || row.needsMark else {
@@ -182,7 +182,7 @@ extension NetBoxComparison {
             return
         }
         var operation = NetBoxOperation(
-            .machineChange, .machine, .change(.known(row.id)), lastUpdated: row.lastUpdated)
+            .vmChange, .machine, .change(.known(row.id)), lastUpdated: row.lastUpdated)
         operation.body = merge.writes.filter { !$0.key.isPrimary }.body
         for (field, value) in merge.writes where field.isPrimary {
             operation.references[field.rawValue] = reference(toPrimary: value, of: guest)
@@ -199,7 +199,7 @@ extension NetBoxComparison {
         operation.mark(mark(of: guest.id), written)
         plan.steps.append(
             Plan.Step(
-                IPAMStep(.change, object(guest), of: guest.id, fields: Self.told(shown)),
+                IPAMStep(.change, object(guest), of: guest.id, fields: Self.reported(shown)),
                 [preparation(merge, guest, row), operation].compactMap(\.self)))
     }
 
@@ -230,14 +230,14 @@ extension NetBoxComparison {
 
     /// Writes only the mark. The next plan changes the fields that differ.
     private mutating func takeOver(_ row: NetBoxRow, for guest: IPAMGuest) {
-        takenMachines.insert(row.id)
+        takenVMs.insert(row.id)
         let fields = fields(of: guest, in: row).filter { field, value in
             !field.isPrimary || row.fields[field] == value
         }
         let merge = FieldMerge(
             current: row.fields, wanted: fields, written: row.written, isTakenOver: true)
         var operation = NetBoxOperation(
-            .machineChange, .machine, .change(.known(row.id)), lastUpdated: row.lastUpdated)
+            .vmChange, .machine, .change(.known(row.id)), lastUpdated: row.lastUpdated)
         operation.mark(mark(of: guest.id), takenOver(row, fields, merge))
         plan.steps.append(
             Plan.Step(IPAMStep(.adopt, object(guest), of: guest.id), [operation]))
