@@ -5,9 +5,9 @@ package import Planning
 package import Records
 
 extension DynamicUpdateProvider {
-    /// Sends one update, or several if one has no room for all or is refused. A group is written or
-    /// refused as a whole; one whose records were changed by somebody else is left for the next
-    /// plan.
+    /// Writes a chunk as one UPDATE, or several if one is too long or is refused. A group is
+    /// written or refused as a whole; one whose records were changed by somebody else is left for
+    /// the next plan.
     package func apply(
         _ chunk: [Plan<RecordSetKey, RecordSet>.Group], to zone: String, stamp: FencingStamp
     ) async throws(ProviderError) -> ChunkOutcome<RecordSetKey> {

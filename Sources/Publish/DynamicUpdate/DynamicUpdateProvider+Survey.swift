@@ -5,12 +5,12 @@ package import Planning
 package import Records
 
 extension DynamicUpdateProvider {
-    /// How many questions are sent before their answers are awaited.
+    /// How many queries are sent before their answers are awaited.
     static let maximumQuestions = 64
 
-    /// Asks which zones hold the entries. Neighbouring entries share a question. If the server
-    /// cannot tell the zone of some, these are neither placed nor homeless, and the zones that may
-    /// hold them have an obstacle.
+    /// Finds the zone of each record set by SOA queries, which neighbouring names share. Sets whose
+    /// query fails count as neither placed nor without a zone, and the zones that may hold them get
+    /// an obstacle.
     package func survey(
         _ keys: some Sequence<RecordSetKey> & Sendable
     ) async throws(ProviderError) -> Survey<RecordSetKey> {
@@ -35,7 +35,7 @@ extension DynamicUpdateProvider {
             placeable.append(key)
         }
         var survey = place(placeable, in: found, listed: listed)
-        // A zone may refuse questions and still be transferred, or be back since the answer. Its
+        // A zone may refuse queries and still be transferred, or be back since the answer. Its
         // entries were placed elsewhere or nowhere, so it must not be compared.
         for name in answered {
             let found = finder.zone(around: name)
@@ -92,7 +92,7 @@ extension DynamicUpdateProvider {
     package func drainChangedZones() -> Set<DomainName> { finder.drainChanges() }
 
     /// Asks which zones hold these names; with `anew`, also where that is known. Returns the names
-    /// whose zone the server cannot tell.
+    /// whose zone the server cannot determine.
     func find(
         _ names: Set<DomainName>, anew: Bool = false
     ) async throws(ProviderError) -> [DomainName: ProviderError] {
@@ -124,7 +124,7 @@ extension DynamicUpdateProvider {
     }
 
     /// Asks for several names at once. For an alias, the name above it is asked for instead.
-    /// Returns the names whose zone the server cannot tell.
+    /// Returns the names whose zone the server cannot determine.
     private static func ask(
         for names: [DomainName], _ conversation: inout Conversation, _ finder: inout ZoneFinder,
         _ failures: Failures

@@ -4,8 +4,8 @@ import Inventory
 package import Planning
 package import Records
 
-/// Record sets in zones of any server that takes dynamic updates (RFC 2136): BIND, Knot, PowerDNS
-/// and the like.
+/// Publishes record sets to any server that accepts dynamic updates (RFC 2136): BIND, Knot,
+/// PowerDNS and the like.
 ///
 /// The present records are known from a copy of the zone (`ZoneCopy`), which a transfer updates
 /// before each use. A record set is ours if our mark is beside it (`MarkRecords`). Every change
@@ -21,18 +21,18 @@ package actor DynamicUpdateProvider: Provider {
     /// Entries are whole record sets.
     package typealias Content = RecordSet
 
-    /// The server's name in settings and messages.
+    /// The provider's name in settings and messages.
     package static let name = "rfc2136"
-    /// The name that settings and messages use.
+    /// The provider's name in settings and messages.
     package nonisolated var name: String { Self.name }
-    /// What fits into eight messages.
+    /// The size limit of a chunk: what fits into eight UPDATE messages.
     package nonisolated let chunkLimit = ChunkLimit(
         steps: 1_000, octets: 8 * UpdateQueue.maximumOctets)
 
     let settings: DynamicUpdateSettings
     let client: DNSClient
     let turn = Turn()
-    /// By name, as the survey returned it.
+    /// The local copies of the zones, keyed by the zone names of the survey.
     var copies: [String: ZoneCopy] = [:]
     var finder = ZoneFinder()
     var misses = FailedExpectations()
@@ -41,14 +41,14 @@ package actor DynamicUpdateProvider: Provider {
     /// What is known of updates that failed without a cause, by zone.
     var serverFailures: [String: ServerFailures<UpdateGroup>] = [:]
 
-    /// Sends nothing.
+    /// Creates the provider without contacting the server.
     package init(_ settings: DynamicUpdateSettings) {
         self.settings = settings
         client = DNSClient(settings)
     }
 
-    /// An estimate. The mark takes more room than the record, and both are in an update twice: as
-    /// prerequisites and as changes.
+    /// Estimates a step's size in an UPDATE. The mark is larger than the record, and both appear
+    /// twice: as prerequisites and as changes.
     package nonisolated func octets(of step: Plan<RecordSetKey, RecordSet>.Step) -> Int {
         let name = step.key.owner.wire.count
         switch step {

@@ -1,9 +1,9 @@
 import DNSWire
 import Inventory
 
-/// A request to a server, as messages describe it.
+/// A request to a DNS server, as error messages name it.
 enum Call: Hashable, Sendable {
-    /// The question which zone holds a name.
+    /// The SOA query that finds the zone of a name.
     case question(DomainName)
     /// A transfer of a zone, or of what changed in it.
     case transfer(DomainName)
@@ -13,7 +13,7 @@ enum Call: Hashable, Sendable {
     /// How to permit such a request to a key in the server's configuration.
     var permission: String {
         switch self {
-        // Knot refuses even the question if a key has no permission at all.
+        // Knot refuses even the query if a key has no permission at all.
         case .question, .transfer:
             "let the key transfer the zone (allow-transfer in BIND, an acl with action transfer in "
                 + "Knot, TSIG-ALLOW-AXFR in PowerDNS): pipam has to read the zone before it "

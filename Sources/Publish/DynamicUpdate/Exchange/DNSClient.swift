@@ -5,7 +5,7 @@ import NIOPosix
 import Planning
 import Synchronization
 
-/// Talks to the server over TCP. Each call of `connected` has a connection of its own.
+/// A DNS client over TCP. Each call of `connected` has a connection of its own.
 struct DNSClient: Sendable {
     /// The longest time to connect. Cancelling the task does not end that, so a stop of the agent
     /// and a new configuration wait for it.

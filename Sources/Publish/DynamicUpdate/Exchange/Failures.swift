@@ -92,7 +92,7 @@ struct Failures: Sendable {
     }
 
     /// Why a record set was not written if the server fails without a cause. The most frequent one
-    /// is a set of more `records` than the server takes.
+    /// is a set of more `records` than the server accepts.
     func failed(_ code: UInt16, to zone: DomainName, records: Int) -> String {
         let refusal = refused(code, to: .update(zone))
         let reason = refusal.reason

@@ -1,7 +1,7 @@
 import DNSWire
 import NIOCore
 
-/// Messages of a TCP stream, each behind its length (RFC 1035 section 4.2.2).
+/// Frames DNS messages on a TCP stream with a length prefix (RFC 1035 section 4.2.2).
 final class FrameCodec: ByteToMessageDecoder, MessageToByteEncoder {
     typealias InboundOut = [UInt8]
     typealias OutboundIn = [UInt8]

@@ -2,7 +2,7 @@ import DNSWire
 import Inventory
 import Records
 
-/// Puts the records of a transfer together (RFC 5936 section 2.2, RFC 1995 section 4). Pure.
+/// Assembles an AXFR or IXFR from its records (RFC 5936 section 2.2, RFC 1995 section 4). Pure.
 ///
 ///     begin --SOA--> opened --record--> whole --SOA--> finished
 ///                      |   '--SOA of the serial that is there--> removing
@@ -24,7 +24,7 @@ struct TransferReader {
         case unchanged(serial: UInt32)
     }
 
-    /// The records are not in the order of a transfer.
+    /// The error for a zone transfer whose records arrive in an invalid order.
     struct Disorder: Error, Hashable, CustomStringConvertible {
         let description: String
     }
@@ -61,7 +61,7 @@ struct TransferReader {
         copy = ZoneCopy(apex: apex, serial: 0)
     }
 
-    /// Takes the records of one message. Returns the outcome once the transfer is complete.
+    /// Parses the records of one message. Returns the outcome once the transfer is complete.
     mutating func parse(_ records: [WireRecord]) throws(Disorder) -> Outcome? {
         count += records.count
         octets += records.reduce(0) { $0 + $1.owner.count + $1.data.count }

@@ -6,7 +6,7 @@ import Records
 
 /// A copy of a zone on a server, made by a transfer and updated by later ones.
 struct ZoneCopy: Sendable {
-    /// A record set without its name and type.
+    /// The TTL and data of one record set in the zone copy.
     struct Found: Hashable, Sendable {
         var ttlSeconds: UInt32
         /// In the order in which it came.
@@ -46,7 +46,7 @@ struct ZoneCopy: Sendable {
     mutating func add(_ record: WireRecord) {
         guard let key = key(of: record) else { return }
         var found = names[key.owner, default: [:]][key.type] ?? Found(ttlSeconds: 0, data: [])
-        // A set has one time to live (RFC 2181 section 5.2).
+        // A set has one TTL (RFC 2181 section 5.2).
         found.ttlSeconds = record.ttlSeconds
         // A record that is sent twice counts once (RFC 5936 section 2.2). Large sets are not
         // searched, or a server that sends endless records could keep us busy at will.

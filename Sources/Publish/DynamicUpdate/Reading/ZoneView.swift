@@ -3,8 +3,8 @@ import Inventory
 import Planning
 import Records
 
-/// What a copy of a zone has at some names, or at all: record sets with their owners, and the
-/// obstacles for ours.
+/// The record sets of a `ZoneCopy`, at some names or all, with who owns each and what keeps ours
+/// from being written.
 struct ZoneView {
     /// All record sets at the names, except marks whose set exists.
     let entries: [RecordSetKey: FoundEntry<RecordSet>]

@@ -1,7 +1,7 @@
 import Inventory
 import Planning
 
-/// Which zones have to wait while a server cannot tell the zone of some names. BIND answers
+/// Decides which zones must not be written while SOA queries for some names fail. BIND answers
 /// SERVFAIL for names in a zone that it could not load. Pure.
 ///
 /// An entry may lie in any zone at or above its name. If its own zone is in doubt, the entry is

@@ -6,9 +6,9 @@ import Records
 /// Finds the zones of a server that hold our names. A server does not list its zones, so it is
 /// asked for the SOA of names: the answer names the zone around them. Pure.
 struct ZoneFinder: Sendable {
-    /// The answer for a name.
+    /// The cached result of the SOA query for a name.
     private struct Answer {
-        /// `nil`: no zone of the server holds it.
+        /// The zone that holds the name; `nil` if the server has none.
         let zone: DomainName?
         let at: ContinuousClock.Instant
         /// The answer was signed, or there is no key to sign with.
@@ -94,13 +94,13 @@ struct ZoneFinder: Sendable {
         answers[name] = Answer(zone: zone, at: now, isVerified: isVerified)
     }
 
-    // MARK: Questions
+    // MARK: Queries
 
     /// The label counts of the smallest reverse zones that are looked for: /24 and /64 networks.
     private static let reverseLabels = (v4: 5, v6: 18)
 
     /// The name to ask for to find the zone of an entry. Neighbouring entries share one, so that
-    /// few questions are needed.
+    /// few queries are needed.
     static func probe(for owner: DomainName, listed: Set<DomainName>) -> DomainName {
         if listed.contains(owner) { return owner }
         let limit =
@@ -116,7 +116,7 @@ struct ZoneFinder: Sendable {
         RequestWriter(id: id, name: name.wire, type: RecordType.soa.rawValue)
     }
 
-    /// What an answer says.
+    /// What the answer to an SOA query says about the zone of a name.
     enum Finding: Hashable {
         /// This zone holds it.
         case zone(DomainName)
@@ -128,7 +128,7 @@ struct ZoneFinder: Sendable {
         case failed(UInt16)
     }
 
-    /// Reads the answer to the question for a name.
+    /// Reads the answer to the query for a name.
     static func finding(_ message: ServerMessage, for name: DomainName) -> Finding {
         let isNone = message.code == ResponseCode.nameError.rawValue
         guard isNone || message.code == ResponseCode.noError.rawValue else {

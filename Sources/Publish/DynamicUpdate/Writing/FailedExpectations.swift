@@ -1,8 +1,8 @@
 import Records
 
-/// Counts how often the server found other records of an entry than had been read, since it was
-/// last written. Once means that somebody else changed them; several times mean that the server
-/// transfers other data than it compares.
+/// Counts the failed UPDATE prerequisites of each record set since it was last written. One failure
+/// means that somebody else changed the set; several mean that the server transfers other data than
+/// it compares.
 struct FailedExpectations: Sendable {
     /// From so many failed comparisons on, the operator is told.
     static let maximum = 3

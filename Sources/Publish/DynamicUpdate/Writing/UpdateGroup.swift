@@ -4,9 +4,9 @@ import Inventory
 import Planning
 import Records
 
-/// A group of a plan in an update: prerequisites, and the changes that are made if they hold.
+/// The prerequisites and changes of an UPDATE that carry out one group of a plan.
 struct UpdateGroup: Hashable, Sendable, SentGroup {
-    /// A record of an update.
+    /// One record in the prerequisite or update section of an UPDATE.
     struct Element: Hashable, Sendable {
         let owner: DomainName
         let type: UInt16

@@ -3,7 +3,7 @@ import Inventory
 import Planning
 import Records
 
-/// The updates that carry out a chunk, and what to send next after each answer. Pure.
+/// Packs a chunk into UPDATE messages, and decides what to send after each answer. Pure.
 ///
 ///     groups -> packed -> sent -> done
 ///                          |----> not as it was: one by one, by halves; that one is left for later
