@@ -2,8 +2,8 @@ package import Inventory
 package import Planning
 
 extension IPAMPlanRequest {
-    /// By the server's key for an address, the guest that holds it. Where the server cannot tell
-    /// two routing domains apart, a guest that exists gets it, then the lowest number.
+    /// Maps each address, by its key at the IPAM server, to the guest that holds it. If two routing
+    /// domains share a key, a guest that still exists wins, then the lowest VMID.
     ///
     /// - `key`: `nil` if the server has none for an address.
     package func holders<Key: Hashable>(

@@ -1,7 +1,7 @@
 package import Inventory
 
 extension CIDR {
-    /// From its first address to its last.
+    /// The range from the network's first address to its last.
     package var addresses: ClosedRange<IPAddress> {
         switch network {
         case .v4(let first):

@@ -14,15 +14,17 @@ package protocol InventoryField: Hashable, Sendable, RawRepresentable where RawV
 /// A field belongs to pipam as long as it has the value that pipam wrote last. Whoever changes it
 /// owns it, until it has the right value again or is emptied.
 package struct FieldMerge<Field: InventoryField>: Sendable {
-    /// The values of fields as texts. Equal values have equal texts.
+    /// An object's field values as strings, normalised so that equal values compare equal.
     package typealias Values = [Field: String]
 
     package private(set) var writes: Values = [:]
-    /// What pipam will have written after these writes, by field, as digests.
+    /// Digests of the values that pipam will have written after this merge, keyed by field.
     package private(set) var written: [String: String]
-    /// Fields with another value, which somebody else owns.
+    /// Fields that differ from the wanted value but are left alone, since somebody else owns them.
     package private(set) var kept: [Field] = []
 
+    /// Compares an object's current fields with the wanted ones.
+    ///
     /// - `wanted`: the values that pipam would write.
     /// - `written`: what we wrote last, by field, as digests.
     /// - `isTakenOver`: somebody else made the object; facts are ours from now on.
@@ -50,8 +52,8 @@ package struct FieldMerge<Field: InventoryField>: Sendable {
         }
     }
 
-    /// What counts as written by pipam once an object is taken over: present values that are right
-    /// or facts. All other fields stay people's.
+    /// Returns the digests to record as written by pipam when it adopts an object: current values
+    /// that are correct or that only Proxmox knows. All other fields stay the users'.
     package func takenOver(
         _ current: Values, wanted: Values, written: [String: String]
     ) -> [String: String] {

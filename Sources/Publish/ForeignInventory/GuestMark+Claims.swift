@@ -19,7 +19,7 @@ extension GuestMark {
 }
 
 extension GuestMark {
-    /// The owner of an object with the mark of another cluster, for messages.
+    /// Describes, for messages, the owner of an object that has another cluster's mark.
     ///
     /// - `cluster`: that cluster's name at the server; `nil` if it is not known.
     package func owner(in cluster: String? = nil) -> String {
@@ -27,8 +27,8 @@ extension GuestMark {
             + " of " + (cluster.map { "the cluster \($0)" } ?? "another pipam cluster")
     }
 
-    /// What to do if guests of two clusters have the same address, which is right if their networks
-    /// are separate.
+    /// The advice shown when guests of two clusters have the same address, which is valid if their
+    /// networks are separate.
     package static var remedyForSharedAddress: String {
         "give one of the two another address, or, if both networks may have it, name a VRF for one "
             + "of them under proxmox.routing_domains"

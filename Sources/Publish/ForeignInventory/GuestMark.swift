@@ -1,8 +1,8 @@
 package import Inventory
 package import Planning
 
-/// The mark of an object at an IPAM server: the cluster's id, the guest's number and its
-/// incarnation, which tells it from an earlier guest with that number.
+/// The ownership mark of an object at an IPAM server: the cluster's id, the VMID and the guest's
+/// incarnation, which distinguishes it from an earlier guest with that VMID.
 package struct GuestMark: Hashable, Sendable {
     /// The mark's text at the server: `cluster/number/incarnation`.
     package let text: String
@@ -25,24 +25,24 @@ package struct GuestMark: Hashable, Sendable {
         self.text = text
     }
 
-    /// The mark is one of this cluster's.
+    /// Whether the mark names `cluster`.
     package func belongs(to cluster: ClusterID) -> Bool {
         text == cluster.description || text.hasPrefix("\(cluster)/")
     }
 
-    /// The mark as `cluster` would write it, if it is one of `interim`'s; otherwise itself.
+    /// Rewrites a mark of `interim` to name `cluster`; returns any other mark unchanged.
     package func moved(from interim: ClusterID?, to cluster: ClusterID) -> GuestMark {
         guard let interim, belongs(to: interim) else { return self }
         return GuestMark(text: "\(cluster)\(text.dropFirst(interim.description.count))")
     }
 
-    /// The guest's number, for people; "?" where there is none.
+    /// The VMID in the mark, for messages; "?" if there is none.
     package var number: String {
         let parts = text.split(separator: "/", omittingEmptySubsequences: false)
         return parts.count > 1 ? String(parts[1]) : "?"
     }
 
-    /// The guest that it names; `nil` if it is another cluster's or names none.
+    /// The guest that the mark names; `nil` if it is another cluster's or names none.
     ///
     /// - `own`: the cluster that the guests are in now, which differs after a restore.
     package func guest(in cluster: ClusterID, now own: ClusterID) -> GuestID? {

@@ -12,14 +12,14 @@ package enum ObjectEnd: Sendable {
     case leftOut
     /// A person takes pipam out of the server.
     case cleaned
-    /// The same, and the person has agreed to delete what would be released.
+    /// Like `cleaned`, but the operator agreed to also delete what would be released.
     case purged
     /// A person undoes adoptions. It is never deleted, and stays ours if we created it.
     case disowned
 }
 
 extension IPAMPlanRequest {
-    /// What ends the objects of a guest that no comparison has kept; `nil` if they have to wait.
+    /// Why a guest's leftover objects are to be removed; `nil` if they have to stay for now.
     ///
     /// - `guest`: `nil` for a mark that names none.
     package func end(of guest: GuestID?) -> ObjectEnd? {
@@ -37,7 +37,7 @@ extension IPAMPlanRequest {
 }
 
 extension ObjectEnd {
-    /// Why an object is released; `nil` if it is deleted, or with `disowned`, stays ours.
+    /// Why an object only loses its mark; `nil` if it is deleted or, with `disowned`, stays ours.
     ///
     /// - `adoption`: why it does not count as created by us; `nil` if it does.
     /// - `addition`: what people added to it; `nil` if nothing.
@@ -52,6 +52,6 @@ extension ObjectEnd {
 }
 
 extension IPAMStep.Field {
-    /// Tells in a plan why an object is released.
+    /// The field of a plan step that shows why an object is released instead of deleted.
     package static func releasing(since reason: String) -> Self { Self("kept:", to: reason) }
 }
