@@ -2,8 +2,8 @@ package import Inventory
 package import Planning
 package import Records
 
-/// The names at which a zone of a server ends, since what is below them is answered elsewhere: NS
-/// sets below the apex delegate (RFC 1034 section 4.2.1), DNAME redirects (RFC 6672 section 2.4).
+/// The zone cuts in a provider's zone, below which names are answered elsewhere: NS sets below the
+/// apex delegate (RFC 1034 section 4.2.1), DNAME redirects (RFC 6672 section 2.4).
 package struct Cuts: Sendable {
     private enum Kind { case delegation, redirection }
 
@@ -27,7 +27,7 @@ package struct Cuts: Sendable {
         begin = now
     }
 
-    /// The cuts are older than `lifetime`.
+    /// Whether the cuts are older than `lifetime` and have to be read again.
     package func isOutdated(now: ContinuousClock.Instant) -> Bool { now - begin > Self.lifetime }
 
     /// Forgets what is known of these names. Called before they are read again.
@@ -39,8 +39,8 @@ package struct Cuts: Sendable {
         }
     }
 
-    /// Notes a record set that the zone serves. A name with NS and DNAME records is delegated: a
-    /// server looks for NS first (RFC 1034 section 4.3.2, RFC 6672 section 3.2).
+    /// Records the cut that an NS or DNAME set makes. A name with NS and DNAME records is
+    /// delegated: a server looks for NS first (RFC 1034 section 4.3.2, RFC 6672 section 3.2).
     ///
     /// - `names`: the name servers of an NS record set.
     package mutating func note(_ key: RecordSetKey, hosts names: [DomainName] = []) {
@@ -52,10 +52,10 @@ package struct Cuts: Sendable {
         }
     }
 
-    /// Called when all record sets at these names were noted.
+    /// Marks these names as known, once all their record sets were passed to `note`.
     package mutating func finish(_ names: some Sequence<DomainName>) { known.formUnion(names) }
 
-    /// Called when all record sets of the zone were noted.
+    /// Marks the whole zone as known, once all its record sets were passed to `note`.
     package mutating func finishAll() { isComplete = true }
 
     /// The ancestors of `name` that have to be read to know whether a cut is above it.

@@ -2,8 +2,8 @@ import Inventory
 package import Planning
 package import Records
 
-/// The mark of a record set in a zone of a server: which cluster wrote it, and a seal over its
-/// content. It stands in a TXT record set (`MarkRecords`), or wherever else the server can keep it.
+/// The ownership mark of a record set at a provider: which cluster wrote it, and a hash of its
+/// content. Stored in a TXT record set (`MarkRecords`), or wherever else the server can keep it.
 package struct Mark: Hashable, Sendable {
     /// The id of the cluster that wrote the set, as 32 hexadecimal digits.
     package let cluster: String

@@ -1,12 +1,12 @@
 package import Inventory
 package import Records
 
-/// The registry: marks as TXT record sets, where nothing else can hold them:
+/// The registry: stores ownership marks as TXT record sets, where nothing else can hold them:
 ///
 ///     _pipam.<type>.<name> TXT "heritage=pipam,cluster=<cluster>,seal=<seal>"
 ///
-/// The mark of `web1.example.com. A` is `_pipam.a.web1.example.com. TXT`. PowerDNS's API takes "*"
-/// as first label only, so the mark of `*.example.com. A` is `_pipam.a._wildcard.example.com.`
+/// The mark of `web1.example.com. A` is `_pipam.a.web1.example.com. TXT`. PowerDNS's API accepts
+/// "*" as first label only, so the mark of `*.example.com. A` is `_pipam.a._wildcard.example.com.`
 package enum MarkRecords {
     private static let prefix = Array("_pipam".utf8)
     private static let wildcard = Array("*".utf8)
@@ -29,7 +29,7 @@ package enum MarkRecords {
         types.compactMap { owner(of: RecordSetKey(owner: name, type: $0)) }
     }
 
-    /// The record set whose mark has this name; `nil` if a mark has no such name.
+    /// The record set whose mark has this name; `nil` if it is not the name of a mark.
     package static func key(markedAt owner: DomainName) -> RecordSetKey? {
         let labels = owner.labels
         guard labels.count > 2, labels[0].elementsEqual(prefix),
@@ -48,7 +48,7 @@ package enum MarkRecords {
         "\"heritage=pipam,cluster=\(cluster),seal=\(Seal(of: set, in: cluster))\""
     }
 
-    /// The data of a mark's record: the string behind its length. `text` has quotes around it.
+    /// Converts a mark's quoted `text` to TXT record data: one length-prefixed string.
     package static func data(_ text: String) -> [UInt8] {
         let octets = text.utf8.dropFirst().dropLast()
         return [UInt8(clamping: octets.count)] + octets

@@ -7,13 +7,13 @@ package struct Obstacles: Sendable {
     private let cuts: Cuts
     private let foreign: [RecordSetKey: RegistryEntry]?
 
-    /// `registry` is `nil` if the zone's marks are not in the registry.
+    /// Collects a zone's obstacles. `registry` is `nil` if its marks are not TXT records.
     package init(cuts: Cuts, registry: [RecordSetKey: RegistryEntry]?) {
         self.cuts = cuts
         foreign = registry?.filter(\.value.isForeign)
     }
 
-    /// Why a record set cannot be there, with the remedy; `nil` if it can.
+    /// Why a record set cannot be written, with the remedy; `nil` if it can.
     package func objection(to key: RecordSetKey) -> String? {
         if let foreign {
             if MarkRecords.owner(of: key) == nil { return RegistryEntry.noRoom(for: key) }

@@ -18,7 +18,7 @@ package struct Placement: Sendable {
         case allowed
     }
 
-    /// Where an entry goes.
+    /// The zone that a record set is written to, or why there is none.
     package enum Place: Hashable, Sendable {
         /// Into a zone that the server has.
         case zone(DomainName)
@@ -37,7 +37,8 @@ package struct Placement: Sendable {
     /// Places that were found before, by the parent of the owner's name.
     private var byParent: [DomainName: Place] = [:]
 
-    /// `present` are the server's zones, `listed` the operator's; `server` is its name in messages.
+    /// Creates a placement from the server's zones (`present`) and the operator's (`listed`).
+    /// `server` names the server in messages.
     package init(
         server: String, present: Set<DomainName>, listed: Set<DomainName>,
         creation: Creation
@@ -59,7 +60,7 @@ package struct Placement: Sendable {
         }
     }
 
-    /// Where a record set goes. The result is kept for other names with the same parent.
+    /// Finds the zone for a record set. The result is cached for names with the same parent.
     package mutating func place(of key: RecordSetKey) -> Place {
         guard RecordType.published.contains(key.type) else {
             return .nowhere("records of type \(key.type) are not written to \(server)")

@@ -2,9 +2,9 @@ package import Inventory
 package import Planning
 package import Records
 
-/// What stands at the name of a record set's mark.
+/// What a zone holds at the name reserved for a record set's TXT ownership mark.
 package enum RegistryEntry: Hashable, Sendable {
-    /// Our mark, with its presentation form and time to live.
+    /// Our mark, with its presentation form and TTL.
     case ours(Mark, text: String, ttlSeconds: UInt32)
     /// Another cluster's mark.
     case another(Mark)
@@ -19,12 +19,12 @@ package enum RegistryEntry: Hashable, Sendable {
         }
     }
 
-    /// A record set that is no mark is there.
+    /// Whether a record set that is not a mark occupies the mark's name.
     package var isForeign: Bool {
         if case .foreign = self { true } else { false }
     }
 
-    /// Our mark is there.
+    /// Whether the entry is a mark of our cluster.
     package var isOurs: Bool {
         if case .ours = self { true } else { false }
     }
@@ -33,7 +33,7 @@ package enum RegistryEntry: Hashable, Sendable {
     /// if it does not have the name of a mark, or leaves room for one.
     ///
     /// - `text`: the presentation form of the set's only record; `nil` if it cannot be a mark.
-    /// - `ttlSeconds`: `nil` if the server shows a time to live that DNS does not have.
+    /// - `ttlSeconds`: `nil` if the server shows a TTL that DNS does not have.
     /// - `interim`: see `Sealer`.
     package static func read(
         _ found: RecordSetKey, text: String?, ttlSeconds: UInt32?, cluster: ClusterID,
@@ -69,7 +69,7 @@ package enum RegistryEntry: Hashable, Sendable {
         }
     }
 
-    /// Why a mark of ours cannot be written there; `nil` if it can.
+    /// Why this entry keeps us from writing the mark for `key`; `nil` if it does not.
     package func objection(to key: RecordSetKey) -> String? {
         switch self {
         case .ours: nil
@@ -82,7 +82,7 @@ package enum RegistryEntry: Hashable, Sendable {
         }
     }
 
-    /// Why a name cannot be marked in the registry at all.
+    /// The message for a record set whose name is too long to get a TXT mark.
     package static func noRoom(for key: RecordSetKey) -> String {
         "\(key.owner) is too long for the name of its mark, which begins with _pipam.<type>; "
             + "rename the guest"

@@ -29,7 +29,7 @@ package struct Seal: Hashable, Sendable {
         self.low = low
     }
 
-    /// The seal of one set; for many, `Sealer` takes less time.
+    /// Computes the seal of one record set; `Sealer` is faster for many.
     package init(of set: RecordSet, in cluster: ClusterID) {
         var sealer = Sealer(cluster: cluster)
         self = sealer.seal(set)
@@ -63,7 +63,7 @@ package struct Seal: Hashable, Sendable {
 }
 
 extension Seal: CustomStringConvertible {
-    /// 32 hexadecimal digits in lower case.
+    /// The seal as 32 hexadecimal digits in lower case.
     package var description: String {
         let digits = [high, low].flatMap { number in
             stride(from: 60, through: 0, by: -4).map { shift in
@@ -75,7 +75,7 @@ extension Seal: CustomStringConvertible {
     }
 }
 
-/// Makes the seals of one cluster; for many sets, this is faster than `Seal(of:in:)`.
+/// Hashes record sets for one cluster's marks; faster than `Seal(of:in:)` for many sets.
 package struct Sealer: ~Copyable {
     package let cluster: ClusterID
     /// The cluster's id as it stands in marks: 32 hexadecimal digits.
@@ -85,6 +85,8 @@ package struct Sealer: ~Copyable {
     private var hasher = SHA256Hasher()
     private let head: [UInt8]
 
+    /// Creates a sealer for our cluster's marks.
+    ///
     /// - `cluster`: whose marks we write.
     /// - `interim`: whose marks we wrote before a backup was restored; they stay ours.
     package init(cluster: ClusterID, interim: ClusterID? = nil) {
@@ -97,12 +99,12 @@ package struct Sealer: ~Copyable {
         self.head = head
     }
 
-    /// Marks that name this cluster are ours.
+    /// Whether marks with this cluster id count as ours.
     package func owns(_ cluster: String) -> Bool {
         cluster == clusterText || cluster == interim?.description
     }
 
-    /// The seal that a set has in a mark of ours that names this cluster.
+    /// Hashes a record set for a mark that names `cluster`: our own id or the interim one.
     package mutating func seal(_ set: RecordSet, in cluster: String) -> Seal {
         guard cluster != clusterText, let interim else { return seal(set) }
         return Seal(of: set, in: interim)

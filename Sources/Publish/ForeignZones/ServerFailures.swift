@@ -22,7 +22,7 @@ package struct ServerFailures<Group: SentGroup>: Sendable where Group: Sendable 
 
     package init() {}
 
-    /// An earlier call failed too, so a request that fails now is divided.
+    /// Whether to split a failing request to find the cause: true if an earlier call failed too.
     package var arePursued: Bool { calls > 0 }
 
     /// Records a group that failed alone. False if the server seems to fail at everything.
@@ -31,8 +31,8 @@ package struct ServerFailures<Group: SentGroup>: Sendable where Group: Sendable 
         return isAnythingDone || alone.count < Self.maximumAlone
     }
 
-    /// Called when everything was sent. Returns the groups that the server will not write; `nil` if
-    /// the server itself seems to fail.
+    /// Ends a call in which everything was sent. Returns the groups that the server will not write;
+    /// `nil` if the server itself seems to fail.
     package mutating func end(isAnythingDone: Bool) -> [Lone]? {
         let lone = alone
         guard isAnythingDone || lone.isEmpty || calls >= Self.maximumFailures else {
@@ -43,7 +43,7 @@ package struct ServerFailures<Group: SentGroup>: Sendable where Group: Sendable 
         return lone
     }
 
-    /// Called when the server itself fails.
+    /// Counts a call as a failure of the whole server, and forgets the groups that failed alone.
     package mutating func giveUp() {
         alone = []
         calls += 1

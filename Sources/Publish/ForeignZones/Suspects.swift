@@ -30,10 +30,10 @@ package struct Suspects: Sendable {
         return suspicion.size
     }
 
-    /// The group was refused in a request of its own.
+    /// Whether the server refused the group even when it was sent alone.
     package func isGuilty(_ group: some SentGroup) -> Bool { size(group) == 1 }
 
-    /// Notes the groups of a refused request.
+    /// Records the groups of a refused request.
     package mutating func add(_ groups: [some SentGroup]) {
         if suspicions.count + groups.count > Self.maximum { suspicions = [:] }
         for group in groups {

@@ -1,6 +1,6 @@
 import Synchronization
 
-/// Lets one caller through at a time, in the order in which they came.
+/// An asynchronous lock that admits callers in FIFO order.
 package final class Turn: Sendable {
     private struct State {
         var isTaken = false

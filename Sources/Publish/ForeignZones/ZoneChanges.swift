@@ -1,6 +1,6 @@
 package import Inventory
 
-/// Notices zones of a server that were added, removed or restored from a backup, since their
+/// Detects zones of a server that were added, removed or restored from a backup, since their
 /// records are no longer those that were written last.
 package struct ZoneChanges: Sendable {
     private var serials: [DomainName: UInt32]?
@@ -39,7 +39,7 @@ package struct ZoneChanges: Sendable {
         return changed
     }
 
-    /// The order of serials (RFC 1982 section 3.2).
+    /// Whether `serial` precedes `other` in serial number arithmetic (RFC 1982 section 3.2).
     package static func isEarlier(_ serial: UInt32, than other: UInt32) -> Bool {
         Int32(bitPattern: serial &- other) < 0
     }
