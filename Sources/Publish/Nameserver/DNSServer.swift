@@ -16,9 +16,9 @@ package final class DNSServer: Sendable {
     private let admission: TransferAdmission
     private let hub: DnstapHub?
 
-    /// `onListening` is called once, when all endpoints are bound and answers are given, with the
-    /// endpoints in the order of the settings, those for TLS last, and the ports that the kernel
-    /// chose.
+    /// Creates the server; `run` starts it. `onListening` is called once, when all endpoints are
+    /// bound and answers are given, with the endpoints in the order of the settings, those for TLS
+    /// last, and the ports that the kernel chose.
     ///
     /// - `identity`: what is shown over TLS. While it is empty, connections there are closed.
     package init(
@@ -37,7 +37,7 @@ package final class DNSServer: Sendable {
         datagramCounters = (0..<workers).map { _ in AnswerCounters() }
     }
 
-    /// What was answered so far, over all workers.
+    /// Counts of the answers so far, summed over all workers.
     package var statistics: AnswerStatistics {
         var sum = AnswerStatistics()
         let numbers = store.snapshot.numbers
@@ -55,7 +55,7 @@ package final class DNSServer: Sendable {
         return all
     }
 
-    /// Queries that were taken for the log since the last call. One caller at a time.
+    /// Returns the queries sampled for the log since the last call. One caller at a time.
     package func drainSamples() -> [QuerySample] {
         allCounters.flatMap { $0.drainSamples() }
     }
@@ -64,24 +64,24 @@ package final class DNSServer: Sendable {
         datagramCounters + [streams.plain.counters] + (streams.secure.map { [$0.counters] } ?? [])
     }
 
-    /// Counts of transfer requests and of notices.
+    /// Counts of transfer requests and of NOTIFY messages.
     package var transfers: [TransferEvent: UInt64] { admission.statistics }
 
-    /// The same counts, with the transfers under way and what each secondary was told.
+    /// Transfer and NOTIFY counts, with the running transfers and each secondary's status.
     package var transferStatistics: TransferStatistics {
         TransferStatistics(
             events: admission.statistics, underWay: admission.underWay,
             secondaries: admission.secondaries)
     }
 
-    /// Transfers that came to an end, or were refused, since the last call; a bounded number of
+    /// Returns the transfers that ended or were refused since the last call; a bounded number of
     /// them. One caller at a time.
     package func drainTransferNotes() -> [TransferNote] { admission.drainNotes() }
 
-    /// What happened to dnstap; `nil` where it is off.
+    /// The connection state and counters of dnstap; `nil` if it is off.
     package var dnstap: DnstapStatistics? { hub?.statistics }
 
-    /// How many transfers there are now.
+    /// The number of zone transfers in progress.
     package var transfersUnderWay: Int { admission.underWay }
 
     /// Binds every endpoint, then serves until the task is cancelled, then closes all sockets and
@@ -136,8 +136,8 @@ package final class DNSServer: Sendable {
         let sockets: [DatagramSocket]
     }
 
-    /// TCP first: without SO_REUSEPORT it notices another name server on the same endpoint, which
-    /// shared UDP sockets would not.
+    /// Binds an endpoint, TCP first: without SO_REUSEPORT it detects another name server on the
+    /// same endpoint, which shared UDP sockets would not.
     private func bind(
         _ endpoint: Endpoint, _ streams: StreamService
     ) async throws(NameserverError) -> Bound {

@@ -1,7 +1,7 @@
 package import Inventory
 package import Records
 
-/// Why the name server could not take data or could not start. After any of them nothing of the
+/// Why the name server could not load data or could not start. After any of them nothing of the
 /// refused change is visible and no socket stays open.
 package enum NameserverError: Error, Equatable, Sendable {
     /// Record data does not fit its type. The names are those of the record set at fault.
@@ -35,7 +35,7 @@ package enum NameserverError: Error, Equatable, Sendable {
 extension NameserverError: CustomStringConvertible {
     package var description: String { "\(reason); \(remedy)" }
 
-    /// What is wrong.
+    /// What went wrong, as a message for the operator.
     package var reason: String {
         switch self {
         case .invalidData(let owner, let type, let reason):
@@ -61,7 +61,7 @@ extension NameserverError: CustomStringConvertible {
         }
     }
 
-    /// What an operator can do.
+    /// What the operator can do to fix the error.
     package var remedy: String {
         switch self {
         case .invalidData: "correct the record"

@@ -26,33 +26,33 @@ package struct NameserverSettings: Sendable {
     package var socketBufferOctets = 4 << 20
     /// The settings for answers. `tcp.idleTimeout` takes the place of their `keepalive`.
     package var answers = AnswerSettings()
-    /// The limits of TCP.
+    /// The connection limits and timeouts of DNS over TCP.
     package var tcp = TCP()
     /// DNS over TLS (RFC 7858); `nil`: none.
     package var tls: TLS?
-    /// Who may transfer zones, and who gets notices of their changes.
+    /// Who may transfer zones, and who is notified of their changes.
     package var transfer = TransferSettings()
-    /// dnstap; `nil`: off.
+    /// The settings for logging queries by dnstap; `nil`: off.
     package var dnstap: DnstapSettings?
 
     /// Limits of TCP service (RFC 7766, RFC 9210).
     package struct TCP: Sendable {
-        /// Connections at once.
+        /// The maximum number of open connections.
         package var connections = 512
-        /// Connections at once from one IPv4 address or one IPv6 /64.
+        /// The maximum number of open connections from one IPv4 address or one IPv6 /64.
         package var connectionsPerClient = 16
         /// A connection without a complete query for so long is closed. A client that sends its
         /// query octet by octet is bound by it too, and so is one that reads no answers.
         package var idleTimeout = Duration.seconds(10)
-        /// The longest query taken in octets; a longer one closes the connection.
+        /// The longest query accepted, in octets; a longer one closes the connection.
         package var queryOctets = 4_096
-        /// Connections that wait to be accepted.
+        /// The listen backlog: how many connections may wait to be accepted.
         package var backlog = 128
 
         package init() {}
     }
 
-    /// TLS service (RFC 7858, RFC 9103). What is not said here is as with TCP.
+    /// The settings of DNS over TLS (RFC 7858, RFC 9103). Other limits are those of TCP.
     package struct TLS: Sendable {
         /// Where to listen, over TLS alone.
         package var endpoints: [Endpoint]

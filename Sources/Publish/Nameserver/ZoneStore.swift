@@ -3,10 +3,10 @@ package import Inventory
 package import Zones
 import Synchronization
 
-/// The zones that a name server answers from. Any thread may publish; the workers take a new
+/// The zones that a name server answers from. Any thread may publish; the workers load a new
 /// snapshot when the generation has moved, which they see without a lock.
 package final class ZoneStore: Sendable {
-    /// What the next publication is based on.
+    /// The writer's state, from which the next snapshot is built.
     private struct Contents {
         var table: ZoneTable
         var privateZones: PrivateZones
@@ -22,8 +22,8 @@ package final class ZoneStore: Sendable {
     /// The dynamic updates of these zones, and the keys that may send them.
     package let updates = UpdateQueue()
 
-    /// Begins without zones. The key under which names are hashed is drawn here, so that nobody can
-    /// choose names that collide; so are the secrets of cookies, until `use` brings the cluster's.
+    /// Creates an empty store with a random hash key, so that nobody can choose names that collide.
+    /// The cookie secrets are random too, until `use` sets the cluster's.
     ///
     /// With `holdsPrivateZones`, private reverse space that no zone covers is answered for (RFC
     /// 6303).
@@ -73,14 +73,14 @@ package final class ZoneStore: Sendable {
     /// The latest changes of a zone.
     func journal(of apex: DomainName) -> ZoneJournal? { journals.withLock { $0[apex] } }
 
-    /// From now on, secondaries get neither transfers nor notices of these zones, but of all
-    /// others. Questions are answered as before.
+    /// Replaces the set of zones for which transfers and NOTIFY are suspended. Queries for these
+    /// zones are still answered.
     package func withhold(_ apexes: Set<DomainName>) {
         withheld.withLock { $0 = apexes }
         announcer.withLock { $0.withhold(apexes) }
     }
 
-    /// Secondaries get neither transfers nor notices of the zone.
+    /// Whether transfers and NOTIFY are suspended for the zone.
     func isWithheld(_ apex: DomainName) -> Bool { withheld.withLock { $0.contains(apex) } }
 
     /// Calls `listener` with the SOA sets of all zones now, and with changed ones from now on.
@@ -93,8 +93,8 @@ package final class ZoneStore: Sendable {
         announcer.withLock { $0.end() }
     }
 
-    /// Makes cookies with other secrets from now on. All servers that share an address need the
-    /// same, or their clients become strangers when one takes over.
+    /// Replaces the secrets of DNS cookies. All servers that share an address need the same ones,
+    /// or clients' cookies become invalid on failover.
     package func use(_ cookies: CookieSecrets) {
         contents.withLock { contents in
             contents.cookies = cookies
@@ -117,18 +117,17 @@ package final class ZoneStore: Sendable {
         generation.wrappingAdd(1, ordering: .releasing)
     }
 
-    /// How much is served now.
+    /// The counts and memory use of the zones being served.
     package var statistics: TableSnapshot.Statistics { snapshot.statistics }
 
-    /// What is served now.
+    /// The current snapshot of all served zones.
     package var snapshot: TableSnapshot { published.withLock { $0 } }
 
     /// Counts publications.
     var currentGeneration: UInt64 { generation.load(ordering: .acquiring) }
 }
 
-/// A worker's hold on the store: the snapshot it has and which generation it is. Belongs to one
-/// thread.
+/// A worker's cached snapshot of the `ZoneStore`, with its generation. Belongs to one thread.
 struct SnapshotReader: ~Copyable {
     private let store: ZoneStore
     private var generation: UInt64
@@ -136,12 +135,12 @@ struct SnapshotReader: ~Copyable {
 
     init(store: ZoneStore) {
         self.store = store
-        // First the number: a publication in between only costs one more look.
+        // First the number: a publication in between only costs one more check.
         generation = store.currentGeneration
         snapshot = store.snapshot
     }
 
-    /// Takes the newest snapshot if there is a newer one. Called once per batch.
+    /// Loads the newest snapshot if there is a newer one. Called once per batch.
     mutating func refresh() {
         let current = store.currentGeneration
         guard current != generation else { return }

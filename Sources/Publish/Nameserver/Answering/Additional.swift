@@ -13,7 +13,7 @@ struct AdditionalSection: ~Copyable {
     private var addedCount = 0
     private var isSecure = false
 
-    /// A record set that was written, and where.
+    /// A record set that is already in the answer, with its offsets.
     struct Written: BitwiseCopyable {
         let set: SetView
         /// The number of the set's zone.

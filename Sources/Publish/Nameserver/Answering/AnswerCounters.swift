@@ -3,14 +3,14 @@ package import Inventory
 package import Records
 import Synchronization
 
-/// What answers were given, summed over all workers.
+/// Counts of the name server's answers, summed over all workers.
 package struct AnswerStatistics: Equatable, Sendable {
     package var codes: [ResponseCode: UInt64] = [:]
-    /// Answers by the type asked for; rare types count under `otherTypes`.
+    /// Answer counts by query type; rare types count under `otherTypes`.
     package var types: [RecordType: UInt64] = [:]
     /// Answers about types without a counter of their own.
     package var otherTypes: UInt64 = 0
-    /// Answers by zone; those of the first thousand zones that were ever served.
+    /// Answer counts by zone, for the first thousand zones that were ever served.
     package var zones: [DomainName: UInt64] = [:]
     /// Answers from zones without a counter of their own, and from zones that are gone.
     package var otherZones: UInt64 = 0
@@ -56,12 +56,12 @@ package final class AnswerCounters: Sendable {
     private let limited = Atomic<UInt64>(0)
     private let slipped = Atomic<UInt64>(0)
     private let knownClients = Atomic<UInt64>(0)
-    /// Queries that were taken for the log.
+    /// Queries that were sampled for the log.
     let samples = QuerySamples()
 
     package init() {}
 
-    /// Queries that were taken for the log since the last call. One caller at a time.
+    /// Returns the queries sampled for the log since the last call. One caller at a time.
     package func drainSamples() -> [QuerySample] { samples.drain() }
 
     /// Counts an answer that was given before the question was read.

@@ -46,7 +46,7 @@ struct AnswerWriter {
         }
     }
 
-    /// The sections that take records.
+    /// The sections of an answer that hold records.
     enum Section {
         case answer
         case authority
@@ -93,8 +93,8 @@ struct AnswerWriter {
         }
     }
 
-    /// Adds a SOA to the authority section with the time to live of negative answers, and with
-    /// `isSigned` its signatures, which have the same.
+    /// Adds a SOA to the authority section with the TTL of negative answers, and with `isSigned`
+    /// its signatures, which have the same.
     mutating func appendNegative(
         _ zone: UnsafePointer<ZoneView>, apex: Int, isSigned: Bool = false
     ) -> Bool {
@@ -119,8 +119,8 @@ struct AnswerWriter {
                 bigEndian: (start + place).loadUnaligned(fromByteOffset: 10, as: UInt16.self)))
     }
 
-    /// Adds a record that no table holds: its owner is the question's name, its time to live zero.
-    /// Such texts are short enough for every answer.
+    /// Adds a record that no table holds: its owner is the question's name, its TTL zero. Such
+    /// texts are short enough for every answer.
     mutating func appendText(_ text: UnsafeRawBufferPointer, recordClass: UInt16) {
         let octets = SetView.recordHeaderOctets + 1 + text.count
         guard position + octets <= limit, text.count <= UInt8.max else { return truncate() }

@@ -1,6 +1,6 @@
 import DNSWire
 
-/// Answers the question which server this is: class CHAOS (RFC 4892) and NSID.
+/// Answers queries for the server's identity and version: class CHAOS (RFC 4892) and NSID.
 struct FixedTexts: ~Copyable {
     static let chaos: UInt16 = 3
 
@@ -25,7 +25,7 @@ struct FixedTexts: ~Copyable {
         room.deallocate()
     }
 
-    /// The text for a question in class CHAOS, if we have one.
+    /// The text for a query in class CHAOS, if we have one.
     func text(for name: UnsafePointer<UInt8>, type: UInt16) -> UnsafeRawBufferPointer? {
         guard type == TypeNumber.txt || type == RecordTypeNumber.any else { return nil }
         let text: UnsafeRawBufferPointer

@@ -1,18 +1,18 @@
 import DNSWire
 
-/// What the zones hold for a name.
+/// The result of looking up a name in the served zones.
 enum Finding: BitwiseCopyable {
     /// No zone of ours holds it.
     case outside
     /// Its node, or the wildcard's that stands for it (RFC 4592).
     case node(NodeView)
-    /// It lies at or below a delegation; `labels` are those of the delegated name.
+    /// The name is at or below a delegation; `labels` are those of the delegated name.
     case delegated(NodeView, labels: Int)
-    /// It lies below the owner of a DNAME record; `labels` are those of the owner.
+    /// The name is below the owner of a DNAME record; `labels` are those of the owner.
     case redirected(NodeView, labels: Int)
-    /// It exists without records.
+    /// The name exists without records.
     case empty(zone: Int)
-    /// It does not exist.
+    /// The name does not exist.
     case missing(zone: Int)
 }
 

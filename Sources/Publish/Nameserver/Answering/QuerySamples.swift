@@ -6,7 +6,7 @@ import Synchronization
 
 /// A sampled query, for the log.
 package struct QuerySample: Equatable, Sendable {
-    /// When, in seconds since 1970 modulo 2^32.
+    /// The time of the query, in seconds since 1970 modulo 2^32.
     package let seconds: UInt32
     package let client: IPAddress?
     package let transport: Transport
@@ -19,7 +19,7 @@ package struct QuerySample: Equatable, Sendable {
     package let sizeOctets: Int
 }
 
-/// A ring of samples between the worker that takes them and the task that logs them. When nobody
+/// A ring of samples between the worker that records them and the task that logs them. When nobody
 /// reads, the ring fills and further samples are left out: the worker never waits.
 final class QuerySamples: Sendable {
     private static let capacity = 64
@@ -38,7 +38,7 @@ final class QuerySamples: Sendable {
         start = UInt(bitPattern: room.base)
     }
 
-    /// What a worker knows of a query it answered.
+    /// One sampled query as a worker records it.
     struct Entry: BitwiseCopyable {
         let seconds: UInt32
         let client: ClientAddress
@@ -48,7 +48,7 @@ final class QuerySamples: Sendable {
         let sizeOctets: Int
     }
 
-    /// Takes a sample. Called by the one worker that it belongs to.
+    /// Records a sample. Called by the one worker that it belongs to.
     func put(_ entry: Entry, name: UnsafePointer<UInt8>, nameOctets: Int) {
         let place = written.load(ordering: .relaxed)
         guard place - read.load(ordering: .acquiring) < Self.capacity,

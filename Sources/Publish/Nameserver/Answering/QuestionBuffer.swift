@@ -1,6 +1,6 @@
 import DNSWire
 
-/// Room for the canonical name of a question.
+/// A buffer for a query's name in canonical form.
 struct QuestionBuffer: ~Copyable {
     let octets: UnsafeMutableBufferPointer<UInt8>
 

@@ -5,7 +5,7 @@ import Glibc
 /// ISC-TN-2012-1). One table of fixed size per worker: a flood of any kind makes nothing grow, and
 /// two networks that share an entry of it are only counted less exactly.
 struct RateLimiter: ~Copyable {
-    /// What to do with an answer.
+    /// The rate limiter's decision on one answer.
     enum Judgement: BitwiseCopyable {
         case send
         /// Send it without records: a real client asks again over TCP.
@@ -13,7 +13,7 @@ struct RateLimiter: ~Copyable {
         case drop
     }
 
-    /// Answers of one kind to one network.
+    /// The token bucket for one kind of answer to one network.
     private struct Account: BitwiseCopyable {
         var tag: UInt32
         var second: UInt32

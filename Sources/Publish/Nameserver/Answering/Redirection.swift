@@ -1,8 +1,8 @@
 import DNSWire
 import Glibc
 
-/// Builds the new names of what lies below a DNAME record (RFC 6672 section 3.2), for the CNAME
-/// records that follow from it, out of octets that are already in the answer.
+/// Performs DNAME substitution (RFC 6672 section 3.2): builds the target of the synthesised CNAME
+/// record from bytes that are already in the answer.
 struct Redirection: ~Copyable {
     /// The new name in canonical wire form.
     let name: UnsafeMutablePointer<UInt8>

@@ -29,7 +29,7 @@ extension Responder {
         }
     }
 
-    /// Signatures make answers many times as long as questions. A long answer counts as several, so
+    /// Signatures make answers many times as long as queries. A long answer counts as several, so
     /// that a signed zone is of no more use for a flood than an unsigned one.
     func cost(
         of writer: borrowing AnswerWriter, to query: Query, _ octets: Int

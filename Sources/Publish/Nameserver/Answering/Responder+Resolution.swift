@@ -1,6 +1,6 @@
 import DNSWire
 
-// Answers a question from the zones.
+// Answers a query from the zones.
 
 extension Responder {
     mutating func verdict(
@@ -28,7 +28,7 @@ extension Responder {
         var aliases = 0
         /// The client wants signatures, and proofs of what is not there (RFC 3225).
         var isSecure = false
-        /// Hashes of the names that aliases led through, to notice a circle.
+        /// Hashes of the names that aliases led through, to detect a loop.
         var visited = InlineArray<8, UInt64>(repeating: 0)
     }
 

@@ -6,7 +6,7 @@ package import DNSWire
 package struct Responder: ~Copyable {
     /// Aliases followed per answer.
     static let maximumAliases = 8
-    /// Up to so many times the length of its question, an answer counts as one.
+    /// Up to so many times the length of its query, an answer counts as one.
     static let usualAmplification = 5
     /// The longest answer over TCP (RFC 1035 section 4.2.2).
     package static let maximumOctets = 65_535
@@ -30,7 +30,7 @@ package struct Responder: ~Copyable {
     /// includes them.
     var trailerOctets = 0
 
-    /// `payloadOctets` is the longest answer over UDP, 512...65,535.
+    /// Creates a responder whose UDP answers have at most `payloadOctets`, 512...65,535.
     package init(
         payloadOctets: Int, settings: AnswerSettings = AnswerSettings(),
         counters: AnswerCounters = AnswerCounters()
@@ -50,8 +50,8 @@ package struct Responder: ~Copyable {
     }
 
     /// Answers one message. The answer is put into `buffer`, which must hold `payloadOctets` over
-    /// UDP and `maximumOctets` over TCP. Gives its size in octets, or `nil` if there is to be none.
-    /// `seconds` is the time since 1970 modulo 2^32.
+    /// UDP and `maximumOctets` over TCP. Returns its size in octets, or `nil` if there is to be
+    /// none. `seconds` is the time since 1970 modulo 2^32.
     package mutating func answer(
         _ message: Span<UInt8>, from snapshot: TableSnapshot, over transport: Transport,
         for client: ClientAddress = .unspecified, at seconds: UInt32 = 0,

@@ -1,7 +1,7 @@
 import DNSWire
 
 extension Responder {
-    /// How an answer ended.
+    /// The outcome of a query: response code, AA flag, extended error and the source of the answer.
     struct Verdict: BitwiseCopyable {
         var code: ResponseCode
         var isAuthoritative: Bool

@@ -2,7 +2,7 @@ import DNSWire
 import Glibc
 import Synchronization
 
-/// A query and its answer without their octets.
+/// The header of a dnstap buffer entry: times, addresses and lengths of a query and its answer.
 struct DnstapHead: BitwiseCopyable {
     /// Since 1970.
     var arrivedNanoseconds: UInt64

@@ -3,13 +3,13 @@ import DnstapMessages
 import FoundationEssentials
 import SwiftProtobuf
 
-/// Makes frames of dnstap: Protocol Buffers of the type dnstap.Dnstap.
+/// Encodes dnstap frames: Protocol Buffers of the type dnstap.Dnstap.
 struct DnstapEncoder {
     private let identity: Data
     private let version: Data
     private let messages: Set<DnstapSettings.Message>
 
-    /// - `answers`: the identity and version that frames name.
+    /// Creates an encoder whose frames carry the server identity and version from `answers`.
     init(_ settings: DnstapSettings, answers: AnswerSettings) {
         identity = Data(answers.identity)
         version = Data(answers.version)

@@ -36,7 +36,7 @@ final class DnstapHub: Sendable {
         state.withLock { $0.problem = problem }
     }
 
-    /// Counts messages that the reader's socket took.
+    /// Counts messages that the reader's socket accepted.
     func countWritten(_ messages: Int) {
         written.add(UInt64(messages), ordering: .relaxed)
     }

@@ -31,7 +31,7 @@ final class DnstapService: Sendable {
     }
 }
 
-/// The loop of the thread.
+/// The loop of the dnstap thread: connects to the reader and sends it frames.
 ///
 ///     nobody reads ──> connected ──> agreed on the content ──> frames ──> STOP, FINISH
 ///          ^               │                   │                 │
@@ -41,7 +41,7 @@ private struct DnstapWriter: Sendable {
     private static let retryInterval = Duration.seconds(1)
     /// A reader has to agree on the content within so long.
     private static let greetingTimeout = Duration.seconds(5)
-    /// A reader that takes nothing for so long loses the connection.
+    /// A reader that reads nothing for so long loses the connection.
     private static let stallTimeout = Duration.seconds(30)
     /// What is left at the end is sent, and the end acknowledged, within so long.
     private static let farewellTimeout = Duration.seconds(1)
@@ -200,7 +200,7 @@ extension DnstapWriter {
     }
 }
 
-/// Why no reader gets dnstap.
+/// Why the connection to the dnstap reader failed.
 enum DnstapProblem: Error, CustomStringConvertible {
     case unreachable(path: String, errno: Int32)
     /// The connection failed.

@@ -1,6 +1,6 @@
 /// The settings for dnstap: the reader, and which queries and answers it gets.
 package struct DnstapSettings: Equatable, Sendable {
-    /// The kinds of messages.
+    /// The kinds of DNS messages that dnstap can log.
     package enum Message: String, CaseIterable, Sendable {
         /// Queries, when they came (AUTH_QUERY).
         case query
@@ -10,13 +10,13 @@ package struct DnstapSettings: Equatable, Sendable {
 
     /// The reader's unix socket. It may appear and disappear.
     package var socketPath: String
-    /// One query in so many is sent, with its answer; 1: each of them.
+    /// Logs one in this many queries, with its answer; 1: all.
     package var sampleInterval = 1
     /// The kinds of messages sent. Default: both, so that a query without an answer can be
     /// recognised.
     package var messages = Set(Message.allCases)
-    /// The size of each worker's buffer in octets, a power of two. What the reader takes too late
-    /// is lost.
+    /// The size of each worker's buffer in octets, a power of two. Messages are dropped while it is
+    /// full.
     package var roomOctets = 1 << 20
 
     /// The longest path of a unix socket: unix(7) has 108 octets, with the zero at the end.
@@ -44,11 +44,11 @@ package struct DnstapSettings: Equatable, Sendable {
     }
 }
 
-/// What happened to dnstap.
+/// The state of the dnstap connection, with counts of sent and lost messages.
 package struct DnstapStatistics: Equatable, Sendable {
-    /// A reader is connected.
+    /// Whether a dnstap reader is connected.
     package let isRead: Bool
-    /// Messages that the reader's socket took.
+    /// The number of messages written to the reader's socket.
     package let written: UInt64
     /// Messages that were lost: no reader was connected, or it was too slow.
     package let lost: UInt64

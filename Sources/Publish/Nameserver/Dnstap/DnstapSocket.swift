@@ -1,7 +1,7 @@
 import CSystemCalls
 import Glibc
 
-/// A non-blocking connection to a reader.
+/// A non-blocking connection to the dnstap reader's unix socket.
 struct DnstapSocket: ~Copyable {
     let descriptor: Int32
 
@@ -16,7 +16,7 @@ struct DnstapSocket: ~Copyable {
         close(descriptor)
     }
 
-    /// Sends what the kernel takes now; gives how many octets that were.
+    /// Sends what the kernel accepts now; gives how many octets that were.
     func send(_ octets: ArraySlice<UInt8>) throws(DnstapProblem) -> Int {
         let count = octets.withUnsafeBytes {
             // If the reader is gone, this is an error, and no signal.

@@ -67,7 +67,7 @@ final class DnstapWakeup: Sendable {
     }
 }
 
-/// When a wait ends.
+/// The deadline of a wait in the dnstap thread.
 struct DnstapDeadline {
     private let end: ContinuousClock.Instant
 

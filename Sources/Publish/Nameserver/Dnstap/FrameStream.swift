@@ -50,11 +50,11 @@ enum FrameStream {
         return octets + body
     }
 
-    /// What came from the other side.
+    /// The result of parsing a control frame from the dnstap reader.
     enum Reading: Equatable {
         /// More has to come.
         case incomplete
-        /// It is no control frame of this protocol, or one for other content.
+        /// Not a control frame of this protocol, or one for other content.
         case malformed
         /// A control frame, with its length.
         case control(Control, octets: Int)

@@ -10,7 +10,7 @@ extension ClientAddress {
         }
     }
 
-    /// `nil` for what is no internet address.
+    /// Identifies a client by its socket address; `nil` unless that is IPv4 or IPv6.
     init?(_ address: SocketAddress?) {
         switch address {
         case .v4(let address):

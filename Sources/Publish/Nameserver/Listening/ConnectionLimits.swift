@@ -10,7 +10,7 @@ final class ConnectionLimits: Sendable {
         private let prefix: UInt64
         private let isIPv4: Bool
 
-        /// `nil` for what is no internet address.
+        /// Identifies a client by its socket address; `nil` unless that is IPv4 or IPv6.
         init?(_ address: SocketAddress?) {
             guard let address = ClientAddress(address) else { return nil }
             isIPv4 = address.isIPv4
@@ -78,7 +78,7 @@ final class ConnectionLimits: Sendable {
         }
     }
 
-    /// The place of one connection within the limits.
+    /// One admitted connection's slot in the connection limits.
     final class Admission: Sendable {
         private let client: Client
         private let limits: ConnectionLimits
@@ -97,7 +97,7 @@ final class ConnectionLimits: Sendable {
     }
 }
 
-/// Connections of one transport since the name server began.
+/// Connection counts of one transport since the name server started.
 package struct ConnectionStatistics: Equatable, Sendable {
     /// Connections that are open now.
     package let open: Int

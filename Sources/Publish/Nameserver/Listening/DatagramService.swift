@@ -66,7 +66,7 @@ final class DatagramService: Sendable {
     }
 }
 
-/// Set when a service has to end.
+/// A flag that signals a service's threads to stop.
 final class StopMark: Sendable {
     private let mark = Atomic<Bool>(false)
 
@@ -87,7 +87,7 @@ enum CoarseClock {
     }
 }
 
-/// The loop of one worker.
+/// The loop of one UDP thread: receives queries and sends the answers.
 private struct DatagramWorker: Sendable {
     let socket: DatagramSocket
     let settings: NameserverSettings

@@ -47,7 +47,7 @@ struct DatagramBatch: ~Copyable {
     /// Messages per system call. More would wait longer for little: the calls' share of the cost
     /// per message is small from here on.
     static let capacity: UInt32 = 64
-    /// The longest query taken in octets; longer ones are dropped.
+    /// The longest query accepted, in octets; longer ones are dropped.
     private static let queryOctets = 4_096
 
     private let batch: OpaquePointer

@@ -1,8 +1,8 @@
 package import OpenSSL
 import Synchronization
 
-/// The certificate that DNS over TLS presents now. Open connections keep the one that they began
-/// with, so replacing it disturbs nobody.
+/// The certificate that DNS over TLS currently presents. Open connections keep the one that they
+/// began with, so replacing it disturbs nobody.
 package final class ServedIdentity: Sendable {
     /// The ALPN identifier of DNS (RFC 9103 section 7.1). A client that names no protocol is
     /// answered, one that names only others is not.
@@ -32,13 +32,13 @@ package final class ServedIdentity: Sendable {
         held.withLock { $0 = Held(identity: identity, context: context) }
     }
 
-    /// `nil` before the first certificate.
+    /// The certificate for new connections; `nil` until one is set.
     package var current: ServerIdentity? { held.withLock { $0.identity } }
 
     var context: TLSContext? { held.withLock { $0.context } }
 }
 
-/// What TLS shows about a client.
+/// What the TLS handshake established about a client: its ALPN protocol and public key.
 struct SecurePeer: Hashable, Sendable {
     /// The client named DNS as its protocol, by ALPN.
     let speaksDNS: Bool

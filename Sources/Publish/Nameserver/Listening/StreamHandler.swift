@@ -7,8 +7,8 @@ import OpenSSL
 /// their lengths, any number, answered in the order they came.
 ///
 /// The memory that a client can use is bounded: one read and one incomplete query inward; outward,
-/// reading stops while the kernel takes no more. The time is bounded too: only complete queries
-/// restart the time-out.
+/// reading stops while the kernel accepts no more. The time is bounded too: only complete queries
+/// restart the timeout.
 final class StreamHandler: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
     typealias OutboundOut = ByteBuffer
@@ -114,7 +114,7 @@ final class StreamHandler: ChannelInboundHandler {
 
     private var timeout: TimeAmount { TimeAmount(settings.idleTimeout) }
 
-    /// Answers complete queries as long as the client takes the answers, then asks for more.
+    /// Answers complete queries as long as the client reads the answers, then asks for more.
     private func answerPending(_ context: ChannelHandlerContext) {
         // A flush may report that the channel is writable again; the loop below sees to that.
         guard !isAnswering else { return }
@@ -144,7 +144,7 @@ final class StreamHandler: ChannelInboundHandler {
         }
     }
 
-    /// Closes once the kernel has taken everything; the time-out runs on if a client reads nothing.
+    /// Closes once the kernel has taken everything; the timeout runs on if a client reads nothing.
     private func closeWhenSent(_ context: ChannelHandlerContext) {
         guard !isClosing else { return }
         isClosing = true
@@ -178,7 +178,7 @@ final class StreamHandler: ChannelInboundHandler {
         responder.updates.put(update) { link.deliver($0) }
     }
 
-    /// The next message of a transfer. Data that the client has taken restarts the time-out, as a
+    /// The next message of a transfer. Data that the client has read restarts the timeout, as a
     /// query does.
     private func send(_ transfer: Transfer, _ context: ChannelHandlerContext) {
         lastQuery = .now()

@@ -2,8 +2,8 @@ import DNSWire
 import Inventory
 import NIOCore
 
-/// What all connections of one transport on one event loop share: a responder, its hold on the
-/// zones, and room for one answer. Belongs to that event loop.
+/// What all connections of one transport on one event loop share: a responder, its snapshot of the
+/// zones, and a buffer for one answer. Belongs to that event loop.
 final class StreamResponder {
     /// The reply to a query.
     enum Reply {

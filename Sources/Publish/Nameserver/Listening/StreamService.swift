@@ -90,7 +90,7 @@ final class StreamService: Sendable {
     }
 }
 
-/// What the connections of one transport have in common, on the thread that serves them.
+/// Admits and sets up new connections of one transport, on the thread that serves them.
 private struct Gate: Sendable {
     /// There are too many connections, or no certificate: the new one is closed.
     private struct NotAdmitted: Error {}
@@ -198,7 +198,7 @@ struct Listener: Sendable {
     }
 }
 
-/// Takes the errors of connections that were not admitted, which were closed by then.
+/// Discards the errors of refused connections, which are already closed.
 private final class RefusalSink: ChannelInboundHandler {
     typealias InboundIn = any Channel
 

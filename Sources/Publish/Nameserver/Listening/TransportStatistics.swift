@@ -1,7 +1,7 @@
 /// The answers and connections of one transport since the name server began.
 package struct TransportStatistics: Equatable, Sendable {
     package let answers: UInt64
-    /// `nil` for UDP.
+    /// The connection counts; `nil` for UDP.
     package let connections: ConnectionStatistics?
 
     package init(answers: UInt64, connections: ConnectionStatistics?) {

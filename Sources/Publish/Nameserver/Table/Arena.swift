@@ -23,7 +23,7 @@ struct Arena: Sendable {
 
     /// Octets of all nodes that are referred to.
     var liveOctets: Int { chunks.reduce(0) { $0 + ($1.map { $0.used - $0.dead } ?? 0) } }
-    /// Octets of memory taken from the system.
+    /// Octets of memory allocated.
     var sizeOctets: Int { chunks.reduce(0) { $0 + ($1?.block.sizeOctets ?? 0) } }
 
     func node(_ reference: NodeReference) -> NodeView {

@@ -4,17 +4,16 @@ import Inventory
 import Records
 
 /// One resource record inside ldns, freed with its owner. Only data of our own comes here: ldns is
-/// known to leak and to abort on some messages that strangers can send.
+/// known to leak and to abort on some messages that unauthenticated clients can send.
 struct LDNSRecord: ~Copyable {
-    /// Why ldns does not take or give a record, in its words.
+    /// The error message of ldns for a record that it cannot parse or convert.
     struct Refusal: Error {
         let reason: String
     }
 
     private let record: UnsafeMutablePointer<ldns_rr>
 
-    /// Reads a record in wire form without compression: owner, type, class, time to live, length,
-    /// data.
+    /// Reads a record in wire form without compression: owner, type, class, TTL, length, data.
     init(wire: [UInt8]) throws(Refusal) {
         var made: UnsafeMutablePointer<ldns_rr>?
         var position = 0
@@ -33,7 +32,7 @@ struct LDNSRecord: ~Copyable {
         record = made
     }
 
-    /// ldns takes data that ends between two fields, even before the first: updates have such
+    /// ldns accepts data that ends between two fields, even before the first: updates have such
     /// records. Of a type that it does not know, it knows no fields.
     private static func hasAllFields(_ record: UnsafeMutablePointer<ldns_rr>) -> Bool {
         guard let descriptor = ldns_rr_descript(UInt16(ldns_rr_get_type(record).rawValue)),
@@ -93,7 +92,7 @@ extension LDNSRecord {
         guard data.count <= RecordSet.dataLimitOctets else {
             throw Refusal(reason: "\(data.count) bytes of data; the limit is 65535")
         }
-        // The root as its owner, type, class, time to live and length.
+        // The root as its owner, type, class, TTL and length.
         let head =
             [0, UInt8(type.rawValue >> 8), UInt8(truncatingIfNeeded: type.rawValue), 0, 1]
             + [0, 0, 0, 0, UInt8(data.count >> 8), UInt8(truncatingIfNeeded: data.count)]

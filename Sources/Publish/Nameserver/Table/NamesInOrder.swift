@@ -14,7 +14,7 @@ struct NamesInOrder {
         let runs: ArraySlice<Run>
     }
 
-    /// Sets of one owner, one after the other.
+    /// Consecutive record sets with the same owner, and that owner's sort key.
     struct Run: BitwiseCopyable {
         /// The first octets of the key below the apex, as a number that sorts like them.
         let prefix: UInt64

@@ -1,7 +1,7 @@
 import Inventory
 import Records
 
-/// What a name is in its zone, worked out once per change of the name.
+/// A node's name relative to its zone's apex, computed once per change of the name.
 struct NodeName {
     /// The key below the apex.
     let key: ArraySlice<UInt8>
@@ -27,8 +27,8 @@ struct NodeName {
     }
 }
 
-/// Writes nodes as `NodeView` describes them, one after the other in the same room: first the name,
-/// then its sets in order of types, one at least.
+/// Writes nodes as `NodeView` describes them, one after the other in the same buffer: first the
+/// name, then its sets in order of types, one at least.
 struct NodeBuilder {
     /// The node, whole after `finish`.
     private(set) var node: [UInt8] = []

@@ -84,7 +84,7 @@ struct SetView: BitwiseCopyable {
     static let headerOctets = 10
     /// Marks the number of records of a signed set; sets have fewer than it.
     static let signedMark: UInt16 = 0x8000
-    /// Octets in front of a record's data: owner, type, class, time to live, length.
+    /// Octets in front of a record's data: owner, type, class, TTL, length.
     static let recordHeaderOctets = 12
 
     let base: UnsafeRawPointer
@@ -149,7 +149,7 @@ extension SetView {
     }
 }
 
-/// Signatures one after the other.
+/// The signatures of a compiled record set, stored back to back.
 struct SignatureList: BitwiseCopyable {
     fileprivate var first: SignatureView
     fileprivate let end: UnsafeRawPointer

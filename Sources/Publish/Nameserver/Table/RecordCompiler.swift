@@ -76,9 +76,9 @@ enum RecordCompiler {
         return min(ttl, minimum)
     }
 
-    /// Aliases, starts of authority and proofs of denial stand alone (RFC 2181 sections 6.1 and
-    /// 10.1, RFC 4034 section 4), some types are for questions or messages only (RFC 6895 section
-    /// 3.1), and signatures are part of the sets that they sign.
+    /// Rejects sets that cannot be served. CNAME, SOA and denial sets have a single record
+    /// (RFC 2181 sections 6.1 and 10.1, RFC 4034 section 4), some types are for queries or messages
+    /// only (RFC 6895 section 3.1), and signatures are part of the sets that they sign.
     private static func check(_ set: RecordSet) throws(NameserverError) {
         let number = set.key.type.rawValue
         guard number != 0, number != RecordTypeNumber.opt, number != TypeNumber.rrsig,

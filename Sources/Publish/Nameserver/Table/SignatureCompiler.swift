@@ -3,7 +3,7 @@ import Records
 
 /// Turns the signatures of a record set into the form that `SignatureView` describes.
 enum SignatureCompiler {
-    /// The form that stands behind the records of a set.
+    /// A set's compiled signatures, which are stored after its records.
     struct Compiled {
         /// Nothing if there are no signatures.
         var octets: [UInt8] = []
@@ -12,7 +12,7 @@ enum SignatureCompiler {
     }
 
     /// Compiles the signatures of a set of the zone `apex`. They must be the zone's own, over this
-    /// set, with its time to live (RFC 4035 section 2.2).
+    /// set, with its TTL (RFC 4035 section 2.2).
     static func compile(
         _ set: RecordSet, apex: DomainName
     ) throws(NameserverError) -> Compiled {

@@ -61,7 +61,7 @@ struct SlotPages: Sendable {
         self[place] = Slot(tag: tag, reference: new)
     }
 
-    /// Takes a reference out and closes the gap, so that probing needs no tombstones.
+    /// Removes a reference and closes the gap, so that probing needs no tombstones.
     mutating func remove(tag: UInt32, reference: NodeReference) {
         guard var gap = place(tag: tag, where: { $0 == reference }) else {
             preconditionFailure("node \(reference) is not in the table")

@@ -1,6 +1,6 @@
 /// The nodes of one zone in canonical order, in pieces of 4 KiB that snapshots share until one is
-/// written to. It tells which names have others below them, and which NSEC or NSEC3 record covers a
-/// name.
+/// written to. Used to find which names have others below them, and which NSEC or NSEC3 record
+/// covers a name.
 struct SortedIndex: Sendable {
     /// References in a full piece.
     static let pieceCapacity = 1_024
@@ -69,7 +69,7 @@ struct SortedIndex: Sendable {
         if pieces[piece].count == Self.pieceCapacity { split(piece, epoch: epoch) }
     }
 
-    /// Takes out the node that compares equal; it must be there.
+    /// Removes the node that compares equal; it must be there.
     mutating func remove(epoch: UInt64, order: (NodeReference) -> Int) {
         let (piece, place, isThere) = locate(order)
         precondition(isThere, "a node that the index does not hold")

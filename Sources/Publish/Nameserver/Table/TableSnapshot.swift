@@ -15,16 +15,16 @@ package final class TableSnapshot: Sendable {
         package let recordSets: Int
         /// Octets of nodes in use.
         package let liveOctets: Int
-        /// Octets taken from the system for nodes and hash table.
+        /// Bytes allocated for nodes and the hash table.
         package let sizeOctets: Int
     }
 
-    /// How much the snapshot holds.
+    /// The snapshot's counts of zones, names and record sets, and its memory use.
     package let statistics: Statistics
 
     /// The secrets for DNS cookies.
     let cookies: CookieSecrets
-    /// The zones' numbers, by which answers are counted.
+    /// Each zone's index in the answer counters, keyed by apex.
     package let numbers: [DomainName: Int]
 
     private let memory: [MemoryBlock]

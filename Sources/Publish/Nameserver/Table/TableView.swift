@@ -1,11 +1,11 @@
 import DNSWire
 import Glibc
 
-/// A node by chunk and place: twelve bits for the chunk, twenty for the offset in units of eight
-/// octets. Zero is no node.
+/// A node's location in the arena: twelve bits for the chunk, twenty for the offset in units of
+/// eight octets. Zero is no node.
 typealias NodeReference = UInt32
 
-/// One place of the hash table. Empty if the reference is zero.
+/// One slot of the hash table. Empty if the reference is zero.
 struct Slot: BitwiseCopyable {
     /// The low half of the name's hash, of which the low bits are also the home of the slot.
     var tag: UInt32
@@ -22,13 +22,13 @@ struct IndexPiece: BitwiseCopyable {
 enum DenialKind: UInt8, BitwiseCopyable {
     /// Not at all: it is not signed.
     case none
-    /// By the names before and behind it (RFC 4034 section 4).
+    /// NSEC records name the neighbours of a missing name (RFC 4034 section 4).
     case nsec
-    /// By the hashes of names (RFC 5155).
+    /// NSEC3 records cover the hash of a missing name (RFC 5155).
     case nsec3
 }
 
-/// A zone as the readers see it.
+/// A read-only view of one zone of a snapshot, for the threads that answer queries.
 struct ZoneView: BitwiseCopyable {
     let apexKey: UnsafeRawPointer
     let apexKeyOctets: Int
@@ -152,7 +152,7 @@ struct TableView: BitwiseCopyable {
         }
     }
 
-    /// Where a name without a node would be among those of a zone.
+    /// The closest encloser of a name without a node, and whether it is an empty non-terminal.
     struct Surroundings {
         /// Labels, counted from the root, that it shares with one of its neighbours: its closest
         /// encloser (RFC 4592 section 3.3.1), as an ancestor of a node exists.

@@ -3,7 +3,7 @@ import Inventory
 import Records
 import Zones
 
-/// One zone as the writer sees it.
+/// The mutable state of one zone in a `ZoneTable`.
 struct ZoneContents: Sendable {
     let apex: DomainName
     /// The apex's key; readers use the copy in `apexBlock`.

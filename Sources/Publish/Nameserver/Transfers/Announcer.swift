@@ -2,7 +2,7 @@ import Inventory
 import Records
 import Zones
 
-/// Tells one listener which SOA each zone has, as zones are published.
+/// Reports each zone's SOA to one listener as zones are published, to trigger NOTIFY.
 struct Announcer {
     /// Called with the present SOA sets of zones; `nil` for a zone that is gone.
     typealias Listener = @Sendable ([DomainName: RecordSet?]) -> Void

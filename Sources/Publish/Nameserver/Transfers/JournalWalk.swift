@@ -12,7 +12,7 @@ struct JournalWalk {
     /// Where in the part the next record begins, counted from the part's start.
     private var offset = 0
 
-    /// `nil` if there is no step.
+    /// Starts a walk over the journal's steps; `nil` if there are none.
     init?(from start: ZoneJournal.Start, steps: [ZoneJournal.Step]) {
         guard !steps.isEmpty else { return nil }
         self.start = start

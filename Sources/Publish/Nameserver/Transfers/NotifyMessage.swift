@@ -2,11 +2,11 @@ import DNSWire
 import Inventory
 import Records
 
-/// Messages of RFC 1996.
+/// Encodes NOTIFY messages and parses their replies (RFC 1996).
 enum NotifyMessage {
     private static let opcode = Flags(rawValue: 4 << 11)
 
-    /// A notice, with the SOA as a hint (section 3.7).
+    /// Encodes a NOTIFY, with the SOA as a hint (section 3.7).
     static func octets(of notify: NotifySchedule.Notify) -> [UInt8] {
         var header = Header(id: notify.id, flags: [opcode, .authoritative])
         header.questionCount = 1
@@ -20,16 +20,16 @@ enum NotifyMessage {
         return octets
     }
 
-    /// The answer of a secondary to a notice.
+    /// The answer of a secondary to a NOTIFY.
     struct Reply {
         let id: UInt16
         /// The zone; `nil` in a refusal without the question.
         let apex: DomainName?
-        /// Why it refuses the notice; `nil` if it took it.
+        /// Why the secondary refused the NOTIFY; `nil` if it accepted it.
         let refusal: NotifyRefusal?
         let signatureOffset: Int?
 
-        /// `nil` for anything else than a reply to a notice.
+        /// Parses the reply to a NOTIFY; `nil` for any other message.
         init?(_ message: Span<UInt8>) {
             guard let header = Header(message), header.flags.contains(.response),
                 header.flags.opcode == 4

@@ -1,12 +1,12 @@
 import DNSWire
 
-/// The answer of a secondary that refuses a notice, a NOTIFY message.
+/// A secondary's error response to a NOTIFY.
 package struct NotifyRefusal: Hashable, Sendable {
-    /// Its response code, 1...15.
+    /// The response code, 1...15.
     package let code: UInt16
     /// The TSIG error in the answer (RFC 8945 section 3); 0 if there is none.
     package let signatureError: UInt16
-    /// How often in a row notices of one zone were refused.
+    /// How often in a row NOTIFY messages of one zone were refused.
     package var count = 1
 
     package init(code: UInt16, signatureError: UInt16 = 0) {
@@ -14,14 +14,14 @@ package struct NotifyRefusal: Hashable, Sendable {
         self.signatureError = signatureError
     }
 
-    /// It does not know notices at all, and is not sent this one again (RFC 1996 section 3.6).
+    /// Whether the secondary lacks NOTIFY, so this one is not retried (RFC 1996 section 3.6).
     var isFinal: Bool { code == ResponseCode.notImplemented.rawValue }
 
-    /// An operator has to correct something. One refusal is no reason: a secondary may learn of a
-    /// new zone a moment after the notice, from a catalog.
+    /// Whether the operator has to step in. One refusal is not enough: a secondary may learn of a
+    /// new zone a moment after the NOTIFY, from a catalog.
     package var isLasting: Bool { isFinal || count > 1 }
 
-    /// What to do at the secondary.
+    /// What the operator should change at the secondary.
     package var remedy: String {
         switch (TSIGError(rawValue: signatureError), ResponseCode(rawValue: code)) {
         case (.badTime, _):
@@ -45,7 +45,7 @@ package struct NotifyRefusal: Hashable, Sendable {
 }
 
 extension NotifyRefusal: CustomStringConvertible {
-    /// `REFUSED`, or `NOTAUTH (BADKEY)`.
+    /// The response code and any TSIG error: `REFUSED`, or `NOTAUTH (BADKEY)`.
     package var description: String {
         let name = ResponseCode(rawValue: code).map { "\($0)" } ?? "response code \(code)"
         let reason: String? =

@@ -2,7 +2,7 @@ import Inventory
 import Records
 
 /// Decides when which secondary is notified of which zone (RFC 1996 section 3). Changes are
-/// gathered for a while, and a notice is repeated with growing pauses until the secondary answers.
+/// gathered for a while, and a NOTIFY is repeated with growing pauses until the secondary answers.
 /// It has no clock: callers give the time in milliseconds.
 struct NotifySchedule {
     /// A NOTIFY message for one secondary.
@@ -13,7 +13,7 @@ struct NotifySchedule {
         /// The zone's present SOA.
         let authority: RecordSet
         let id: UInt16
-        /// It was sent before, and not answered.
+        /// Whether this is a retry of an unanswered NOTIFY.
         var isRepeated = false
     }
 
@@ -23,10 +23,10 @@ struct NotifySchedule {
     }
 
     private struct Entry {
-        /// How many notices were sent without an answer.
+        /// How many NOTIFY messages were sent without an answer.
         var attempts = 0
         var dueMilliseconds: Int64
-        /// The id of the last notice; `nil` once there was an answer.
+        /// The id of the last NOTIFY; `nil` once there was an answer.
         var id: UInt16?
         /// How often the secondary refused.
         var refusals = 0
@@ -34,10 +34,10 @@ struct NotifySchedule {
 
     /// The first pause; each is twice the one before.
     private static let firstPause: Int64 = 1_000
-    /// The longest pause, and that after a refusal. Only a notice shows that a secondary's problem
+    /// The longest pause, and that after a refusal. Only a NOTIFY shows that a secondary's problem
     /// is over.
     private static let longestPause: Int64 = 10_000
-    /// The most notices at one time: at the start every secondary gets one for every zone.
+    /// The most NOTIFY messages at once: at startup every secondary gets one for every zone.
     static let burst = 64
 
     private let secondaries: Int
@@ -46,7 +46,7 @@ struct NotifySchedule {
     private var authorities: [DomainName: RecordSet] = [:]
     private var entries: [Key: Entry] = [:]
 
-    /// Begins without notices.
+    /// Creates an empty schedule.
     ///
     /// - `zones`: by index, the zones of secondaries that are notified of these alone.
     init(
@@ -57,7 +57,7 @@ struct NotifySchedule {
         delay = delayMilliseconds
     }
 
-    /// Takes the present SOA sets of changed zones, and schedules notices of them.
+    /// Records the current SOA sets of changed zones, and schedules NOTIFY messages for them.
     mutating func enqueue(_ changes: [DomainName: RecordSet?], now: Int64) {
         for (apex, authority) in changes {
             authorities[apex] = authority
@@ -67,7 +67,7 @@ struct NotifySchedule {
                     entries[key] = nil
                     continue
                 }
-                // The first notice is still to be sent, and will have the newest SOA.
+                // The first NOTIFY is still to be sent, and will have the newest SOA.
                 if let entry = entries[key], entry.attempts == 0 { continue }
                 // After a refusal the pause goes on, since a change does not correct the cause.
                 if entries[key]?.refusals ?? 0 > 0 {
@@ -79,7 +79,7 @@ struct NotifySchedule {
         }
     }
 
-    /// The notices that are due now, the longest overdue first.
+    /// The NOTIFY messages that are due now, the longest overdue first.
     mutating func due(now: Int64, id: () -> UInt16) -> [Notify] {
         let due = entries.filter { $0.value.dueMilliseconds <= now }
             .sorted { left, right in
@@ -100,7 +100,7 @@ struct NotifySchedule {
         }
     }
 
-    /// A secondary took the notice with this id: `false` if that is not the last one sent.
+    /// Records that a secondary accepted a NOTIFY; `false` if `id` is not the last one sent.
     mutating func acknowledge(_ apex: DomainName, secondary: Int, id: UInt16) -> Bool {
         let key = Key(secondary: secondary, apex: apex)
         guard entries[key]?.id == id else { return false }
@@ -108,8 +108,8 @@ struct NotifySchedule {
         return true
     }
 
-    /// A secondary refused the notice with this id, and is left alone for a while: `false` if that
-    /// is not the last one sent.
+    /// Records that a secondary refused a NOTIFY, and backs off; `false` if `id` is not the last
+    /// one sent.
     mutating func refuse(
         _ apex: DomainName, secondary: Int, id: UInt16, now: Int64
     ) -> Bool {
@@ -122,12 +122,12 @@ struct NotifySchedule {
         return true
     }
 
-    /// The zone of the notice with this id that a secondary has not answered.
+    /// The zone of the NOTIFY with this id that a secondary has not answered.
     func zone(awaitedFrom secondary: Int, id: UInt16) -> DomainName? {
         entries.first { $0.key.secondary == secondary && $0.value.id == id }?.key.apex
     }
 
-    /// The notice with this id is not answered yet.
+    /// Whether the NOTIFY with this id is still unanswered.
     func awaits(_ apex: DomainName, secondary: Int, id: UInt16) -> Bool {
         entries[Key(secondary: secondary, apex: apex)]?.id == id
     }
@@ -135,6 +135,6 @@ struct NotifySchedule {
     /// A zone's present SOA; `nil` if there is no such zone.
     func authority(of apex: DomainName) -> RecordSet? { authorities[apex] }
 
-    /// When the next notice is due; `nil` if there is none.
+    /// When the next NOTIFY is due; `nil` if there is none.
     var nextDueMilliseconds: Int64? { entries.values.lazy.map(\.dueMilliseconds).min() }
 }

@@ -11,7 +11,7 @@ final class NotifyService: Sendable {
     private let store: ZoneStore
     private let core: NIOLoopBound<NotifyCore>?
 
-    /// Starts to send notices; does nothing without secondaries.
+    /// Starts to send NOTIFY messages; does nothing without secondaries.
     init(
         settings: NameserverSettings, store: ZoneStore, admission: TransferAdmission,
         eventLoop: any EventLoop
@@ -43,7 +43,7 @@ final class NotifyService: Sendable {
         }
     }
 
-    /// Sends no more notices. The channels are closed with the event loop.
+    /// Sends no more NOTIFY messages. The channels are closed with the event loop.
     func stop() {
         store.stopAnnouncing()
     }
@@ -70,7 +70,7 @@ final class NotifyService: Sendable {
     }
 }
 
-/// The schedule, its clock and its sockets. Belongs to one event loop.
+/// Sends NOTIFY messages on schedule and handles the replies. Belongs to one event loop.
 private final class NotifyCore {
     /// How often secondaries that are ahead are asked for their serials.
     private static let serialInterval = TimeAmount.seconds(10)
@@ -78,17 +78,18 @@ private final class NotifyCore {
     private let secondaries: [TransferSettings.Secondary]
     private let admission: TransferAdmission
     /// One for each secondary within reach: SwiftNIO closes a channel when the kernel refuses to
-    /// send, for example without a route, and the other secondaries have to get their notices.
+    /// send, for example without a route, and the other secondaries have to get their NOTIFY
+    /// messages.
     private var channels: [Int: any Channel]
     /// Where the channels are bound, each at any port.
     private let sources: [Int: SocketAddress]
     private let eventLoop: any EventLoop
     private var schedule: NotifySchedule
-    /// The signature of the last notice, by secondary and id.
+    /// The signature of the last NOTIFY, by secondary and id.
     private var sessions: [Sent: TSIGSession] = [:]
-    /// The serial of the last notice.
+    /// The serial of the last NOTIFY.
     private var serials: [Sent: SerialNumber] = [:]
-    /// The ids of questions for a secondary's own serial that it has not answered.
+    /// The ids of queries for a secondary's own serial that it has not answered.
     private var questions: [Sent: UInt16] = [:]
     private var timer: Scheduled<Void>?
 
@@ -179,7 +180,7 @@ private final class NotifyCore {
             sessions[Sent(secondary: notify.secondary, apex: notify.apex)] = session
         }
         note(notify)
-        // A lost notice is sent again.
+        // A lost NOTIFY is sent again.
         send(octets, to: notify.secondary)
     }
 
@@ -195,7 +196,7 @@ private final class NotifyCore {
             promise: nil)
     }
 
-    /// Opens a closed channel again, for the next notice: the present one counts as lost.
+    /// Opens a closed channel again, for the next NOTIFY: the present one counts as lost.
     private func reopen(for secondary: Int) {
         guard let source = sources[secondary],
             let closed = channels.removeValue(forKey: secondary)
@@ -207,13 +208,13 @@ private final class NotifyCore {
                 try channel.pipeline.syncOperations.addHandler(NotifyHandler(core: self))
                 channels[secondary] = channel
             } catch {
-                // Such as an address that this host does not have now. The next notice tries again.
+                // Such as an address that this host does not have now. The next NOTIFY tries again.
                 channels[secondary] = closed
             }
         }
     }
 
-    /// Counts a notice. One that is sent again was not answered.
+    /// Counts a NOTIFY. One that is sent again was not answered.
     private func note(_ notify: NotifySchedule.Notify) {
         admission.count(.notify)
         if notify.isRepeated { admission.count(.notifyLost) }
@@ -222,8 +223,8 @@ private final class NotifyCore {
         admission.update(secondary: notify.secondary) { $0.unheard[notify.apex, default: 0] += 1 }
     }
 
-    /// Takes a datagram. It is ignored unless it is the answer to the last notice, from the address
-    /// that this was sent to.
+    /// Handles a datagram. It is ignored unless it is the answer to the last NOTIFY, from the
+    /// address that this was sent to.
     func handle(_ octets: [UInt8], from sender: SocketAddress) {
         guard let address = ClientAddress(sender).flatMap({ IPAddress($0) }),
             let port = sender.port
@@ -240,8 +241,8 @@ private final class NotifyCore {
             else { continue }
             let sent = Sent(secondary: index, apex: apex)
             if let refusal = reply.refusal {
-                // Taken without a signature: a secondary without the key cannot sign, and a refusal
-                // only causes a pause.
+                // Accepted without a signature: a secondary without the key cannot sign, and a
+                // refusal only causes a pause.
                 record(refusal, to: sent, id: reply.id)
             } else if isSigned(octets, reply, to: sent) {
                 acknowledge(sent, id: reply.id)
@@ -274,15 +275,15 @@ private final class NotifyCore {
     }
 
     /// Asks for the serial that a secondary has. If that is later than ours, because it had the
-    /// zone from another server, it takes all notices and copies nothing (RFC 1034 section 4.3.5).
-    /// If the answer is lost, the next change asks again.
+    /// zone from another server, it accepts every NOTIFY and copies nothing (RFC 1034 section
+    /// 4.3.5). If the answer is lost, the next change asks again.
     private func ask(_ sent: Sent) {
         let id = UInt16.random(in: .min ... .max)
         questions[sent] = id
         send(SerialReply.question(sent.apex, id: id), to: sent.secondary)
     }
 
-    /// A secondary that is ahead may copy the zone again, as its operator is advised, and no notice
+    /// A secondary that is ahead may copy the zone again, as its operator is advised, and no NOTIFY
     /// shows that until the zone changes.
     private func askAgainLater() {
         eventLoop.assumeIsolated().scheduleTask(in: Self.serialInterval) { [self] in
@@ -321,7 +322,7 @@ private final class NotifyCore {
     }
 }
 
-/// Gives datagrams to the core.
+/// Passes received datagrams to `NotifyCore`.
 private final class NotifyHandler: ChannelInboundHandler {
     typealias InboundIn = AddressedEnvelope<ByteBuffer>
 
@@ -337,7 +338,7 @@ private final class NotifyHandler: ChannelInboundHandler {
     }
 
     func errorCaught(context: ChannelHandlerContext, error: any Error) {
-        // Such as a port that nobody listens on: the notice counts as lost.
+        // Such as a port that nobody listens on: the NOTIFY counts as lost.
     }
 }
 

@@ -1,6 +1,6 @@
 import DNSWire
 
-/// What all messages of one reply have in common.
+/// The id, flags, question and OPT record that all messages of one reply share.
 struct ReplyFrame {
     let id: UInt16
     let flags: Flags

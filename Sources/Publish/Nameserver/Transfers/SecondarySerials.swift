@@ -8,7 +8,7 @@ import Threads
 /// Asks other name servers which serial they have of our zones, as `dig SOA` does. Needed if our
 /// own serials may be earlier than those that they once got.
 package enum SecondarySerials {
-    /// The answers of all servers together.
+    /// The serials that the queried servers reported, and the servers that did not answer.
     package struct Answer: Sendable {
         /// The latest serial of each zone that anybody has (RFC 1982).
         package internal(set) var latest: [DomainName: SerialNumber] = [:]
@@ -16,14 +16,14 @@ package enum SecondarySerials {
         package internal(set) var silent: [Endpoint] = []
     }
 
-    /// The pause before questions are sent again.
+    /// The pause before queries are sent again.
     private static let pause = Duration.milliseconds(500)
     /// For how many zones servers are asked.
     private static let zoneLimit = 1_000
     /// How many answers may wait to be read.
     private static let backlog = 4_096
 
-    /// Asks all servers for all zones.
+    /// Queries every server for the SOA serial of every zone.
     ///
     /// - `timeout`: a server that has not answered by then counts as silent.
     package static func ask(
@@ -66,7 +66,7 @@ package enum SecondarySerials {
         return answer
     }
 
-    /// Takes answers until none is open, or no more come.
+    /// Collects answers until none is open, or no more come.
     private static func listen(
         _ asked: [Question: UInt16], to replies: AsyncStream<(SerialReply, Endpoint)>
     ) async -> Answer {
@@ -92,7 +92,7 @@ package enum SecondarySerials {
         let zone: DomainName
     }
 
-    /// All questions, which are sent several times.
+    /// The SOA queries to send and retry, with the channel for each server.
     private struct Asked: Sendable {
         let open: [Question: UInt16]
         let channels: [Endpoint: any Channel]
@@ -105,7 +105,7 @@ package enum SecondarySerials {
                         ipAddress: address.description, port: Int(question.server.port))
                 else { continue }
                 let octets = SerialReply.question(question.zone, id: id)
-                // Lost questions are sent again.
+                // Lost queries are sent again.
                 channel.writeAndFlush(
                     AddressedEnvelope(remoteAddress: target, data: ByteBuffer(bytes: octets)),
                     promise: nil)
@@ -126,7 +126,7 @@ package enum SecondarySerials {
     }
 }
 
-/// Reads the answers.
+/// Receives the answers to the SOA queries.
 private final class SerialHandler: ChannelInboundHandler {
     typealias InboundIn = AddressedEnvelope<ByteBuffer>
 
@@ -147,18 +147,18 @@ private final class SerialHandler: ChannelInboundHandler {
     }
 
     func errorCaught(context: ChannelHandlerContext, error: any Error) {
-        // Such as a port that nobody listens on: the question counts as lost.
+        // Such as a port that nobody listens on: the query counts as lost.
     }
 }
 
-/// What another name server says to a question about a zone's SOA record.
+/// Another name server's answer to an SOA query.
 struct SerialReply: Equatable, Sendable {
     let id: UInt16
     let zone: DomainName
-    /// `nil` from a server that does not have the zone.
+    /// The zone's serial; `nil` if the server does not have the zone.
     let serial: SerialNumber?
 
-    /// The question itself, without EDNS: an answer of one record is short.
+    /// The SOA query, without EDNS: an answer of one record is short.
     static func question(_ zone: DomainName, id: UInt16) -> [UInt8] {
         [UInt8(id >> 8), UInt8(id & 0xFF), 0, 0, 0, 1, 0, 0, 0, 0, 0, 0]
             + zone.wire + [0, UInt8(TypeNumber.soa), 0, 1]

@@ -3,11 +3,11 @@ import Inventory
 import NIOCore
 import Threads
 
-/// One zone on its way to a client, message by message as the client takes them; there is never
-/// more of it in memory than one message and what the connection holds. It keeps the zone as it was
-/// when the transfer began. Belongs to one event loop.
+/// An outgoing zone transfer, produced message by message as the client reads; there is never more
+/// of it in memory than one message and what the connection holds. It keeps the zone as it was when
+/// the transfer began. Belongs to one event loop.
 final class Transfer {
-    /// What is sent.
+    /// Where a transfer's records come from: the whole zone (AXFR) or its journal (IXFR).
     enum Source {
         case zone(ZoneWalk)
         case journal(JournalWalk)

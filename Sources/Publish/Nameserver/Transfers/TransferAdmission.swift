@@ -3,7 +3,7 @@ import Glibc
 import Inventory
 import Synchronization
 
-/// What all workers share about transfers: who may have them, and how many there are.
+/// The access control and concurrency limit of zone transfers, shared by all workers.
 final class TransferAdmission: Sendable {
     let settings: TransferSettings
     private let keys: [[UInt8]: TSIGKey]
@@ -110,7 +110,7 @@ final class TransferAdmission: Sendable {
         return Place(admission: self)
     }
 
-    /// A transfer's place within the limit, which is free again when this object is released.
+    /// A transfer's slot within the limit, which is free again when this object is released.
     final class Place: Sendable {
         let admission: TransferAdmission
 
@@ -131,7 +131,7 @@ extension TransferSettings.Demand {
     }
 }
 
-/// What can become of requests for transfers, and of notices.
+/// The outcomes of transfer requests and NOTIFY messages, as statistics count them.
 package enum TransferEvent: Int, CaseIterable, Sendable {
     /// A whole zone was sent to its end.
     case wholeZone
@@ -143,11 +143,11 @@ package enum TransferEvent: Int, CaseIterable, Sendable {
     case refused
     /// The signature of a request was wrong, whatever it asked for.
     case badSignature
-    /// A notice was sent.
+    /// A NOTIFY was sent.
     case notify
     case notifyHeard
-    /// A notice was not answered in time, and was sent again.
+    /// A NOTIFY was not answered in time, and was sent again.
     case notifyLost
-    /// A notice was answered with an error.
+    /// A NOTIFY was answered with an error.
     case notifyRefused
 }

@@ -4,9 +4,9 @@ import Records
 import Threads
 import Zones
 
-/// Takes requests that are signed or ask for a transfer. Belongs to one worker.
+/// Handles TSIG-signed requests and zone transfer requests. Belongs to one worker.
 ///
-///     signed? ──> verified ──> a question: the answer, signed
+///     signed? ──> verified ──> a query: the answer, signed
 ///        │            └──────> a transfer: allowed? ──> the zone's changes, or the whole zone
 ///        └─> refused, and told why (RFC 8945 section 5.2)
 final class TransferHandler {
@@ -21,7 +21,7 @@ final class TransferHandler {
         case update(UpdateQueue.Admitted)
     }
 
-    /// Answers a question without its signature. The last number is how many octets will follow.
+    /// Answers a query without its signature. The last number is how many octets will follow.
     typealias Answering = (Span<UInt8>, UnsafeMutableRawBufferPointer, Int) -> Int?
 
     private let admission: TransferAdmission
@@ -86,7 +86,7 @@ final class TransferHandler {
         return signedAnswer(to: message, query, frame, session, over: transport, answering)
     }
 
-    /// A request for a transfer whose signature, if it has one, holds.
+    /// An AXFR or IXFR request whose TSIG signature, if any, was verified.
     private struct Request {
         let query: Query
         let frame: ReplyFrame
@@ -112,7 +112,7 @@ final class TransferHandler {
     }
 }
 
-// MARK: - Questions
+// MARK: - Queries
 
 extension TransferHandler {
     /// The answer to the same message without its signature, signed. One that becomes too long by
@@ -262,7 +262,7 @@ extension Query {
     }
 }
 
-/// Room for the longest answer.
+/// A buffer for the longest answer.
 private final class AnswerBuffer {
     let octets = UnsafeMutableRawBufferPointer.allocate(
         byteCount: Responder.maximumOctets, alignment: 16)

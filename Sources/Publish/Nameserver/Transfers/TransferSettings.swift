@@ -1,19 +1,19 @@
 package import DNSWire
 package import Inventory
 
-/// Who may copy whole zones, and who is notified of their changes. By default nobody is: a zone
-/// lists everything that a network has.
+/// Who may transfer zones, and who is notified of their changes. By default nobody is: a zone lists
+/// everything that a network has.
 package struct TransferSettings: Sendable {
-    /// Another name server that copies our zones.
+    /// Another name server that transfers our zones.
     package struct Secondary: Hashable, Sendable {
-        /// Where notices are sent to.
+        /// The secondary's address and port for NOTIFY messages.
         package var endpoint: Endpoint
-        /// The name in wire form of the key for messages to and from it; it may copy the zones with
-        /// that key and no other way. Without one it may copy them by its address.
+        /// The name, in wire form, of the TSIG key for messages to and from the secondary; its
+        /// transfers then require that key. Without one, they are allowed by its address.
         package var key: [UInt8]?
-        /// How it has to connect to copy zones.
+        /// The transport security that this secondary must use for transfers.
         package var demand = Demand.none
-        /// The zones that it is notified of; empty: all.
+        /// The zones that this secondary is notified of; empty: all.
         package var zones: Set<DomainName> = []
 
         package init(endpoint: Endpoint, key: [UInt8]? = nil, demand: Demand = .none) {
@@ -23,7 +23,7 @@ package struct TransferSettings: Sendable {
         }
     }
 
-    /// How a client has to connect to copy zones.
+    /// The transport security that a client must use for zone transfers.
     package enum Demand: Hashable, Sendable {
         /// Over TCP or TLS.
         case none
@@ -44,19 +44,19 @@ package struct TransferSettings: Sendable {
         }
     }
 
-    /// The keys that requests may be signed with.
+    /// The TSIG keys that requests may be signed with.
     package var keys: [TSIGKey] = []
-    /// Networks from where zones may be copied without a signature.
+    /// Networks from which zones may be transferred without TSIG.
     package var networks: [CIDR] = []
-    /// Names in wire form of keys that allow to copy zones, from anywhere.
+    /// The names, in wire form, of TSIG keys that allow transfers from any address.
     package var allowedKeys: Set<[UInt8]> = []
-    /// Name servers that copy our zones and are notified of changes.
+    /// Name servers that transfer our zones and are notified of changes.
     package var secondaries: [Secondary] = []
-    /// Zones are copied over TLS only, whoever asks.
+    /// Whether every client must use TLS for zone transfers.
     package var isOverTLSOnly = false
-    /// Zones that are sent at one time; more are refused for the moment.
+    /// The maximum number of concurrent transfers; further ones are refused.
     package var transfers = 16
-    /// A transfer that takes longer is broken off.
+    /// How long a transfer may run before it is aborted.
     package var timeout = Duration.seconds(600)
     /// How long changes are gathered before secondaries are notified.
     package var notifyDelay = Duration.seconds(2)
@@ -66,7 +66,7 @@ package struct TransferSettings: Sendable {
     /// Some clients may copy zones over TLS only.
     var needsTLS: Bool { isOverTLSOnly || secondaries.contains { $0.demand != .none } }
 
-    /// Somebody has to show a certificate, so that clients are asked for one.
+    /// Whether TLS clients are asked for a certificate, because some secondary must present one.
     package var asksForCertificates: Bool {
         secondaries.contains { secondary in
             if case .publicKeys = secondary.demand { true } else { false }

@@ -1,13 +1,13 @@
 package import Inventory
 package import Records
 
-/// What happened to transfers and notices since the name server began.
+/// Statistics of zone transfers and NOTIFY messages since the name server started.
 package struct TransferStatistics: Sendable {
     /// How often each event happened.
     package let events: [TransferEvent: UInt64]
-    /// Transfers that go on now.
+    /// The number of transfers in progress.
     package let underWay: Int
-    /// How far each secondary was notified, in the order of the settings.
+    /// The NOTIFY status of each secondary, in the order of the settings.
     package let secondaries: [SecondaryStatus]
 
     package init(
@@ -19,22 +19,23 @@ package struct TransferStatistics: Sendable {
     }
 }
 
-/// How far one secondary was notified of our zones' changes.
+/// Which NOTIFY messages one secondary has acknowledged, refused or left unanswered.
 package struct SecondaryStatus: Hashable, Sendable {
-    /// Where notices are sent to.
+    /// The secondary's address and port for NOTIFY messages.
     package let endpoint: Endpoint
-    /// The serial of the last notice that it took, by zone.
+    /// The serial of the last NOTIFY that the secondary acknowledged, keyed by zone.
     package var heard: [DomainName: SerialNumber]
-    /// How many notices it has not answered since, by zone.
+    /// The number of unanswered NOTIFY messages since the last acknowledged one, keyed by zone.
     package var unheard: [DomainName: Int]
-    /// Its refusal of the last notice, by zone.
+    /// The secondary's refusal of the last NOTIFY, keyed by zone.
     package var refusals: [DomainName: NotifyRefusal] = [:]
-    /// Zones that it has at a later serial than we, from another server: it copies no change.
+    /// The secondary's serials that are ahead of ours, from another primary, keyed by zone. It
+    /// transfers no changes of these zones.
     package var ahead: [DomainName: SerialNumber] = [:]
-    /// We listen at no address of its family, IPv4 or IPv6, so it gets no notices.
+    /// Whether the secondary gets no NOTIFY because we listen on no address of its IP family.
     package var isOutOfReach = false
 
-    /// After so many notices without an answer, half a minute, somebody has to look.
+    /// How many unanswered NOTIFY messages (half a minute) make a secondary count as silent.
     package static let maximumUnanswered = 6
 
     package init(
@@ -46,19 +47,19 @@ package struct SecondaryStatus: Hashable, Sendable {
         self.unheard = unheard
     }
 
-    /// It did not answer several notices of a zone.
+    /// Whether the secondary left `maximumUnanswered` NOTIFY messages of some zone unanswered.
     package var isSilent: Bool { unheard.values.contains { $0 >= Self.maximumUnanswered } }
 
-    /// The first zone of which it refuses notices again and again.
+    /// The first zone, by name, whose NOTIFY the secondary keeps refusing, with the refusal.
     package var lastingRefusal: (zone: DomainName, refusal: NotifyRefusal)? {
         refusals.filter(\.value.isLasting).min { $0.key < $1.key }.map { ($0.key, $0.value) }
     }
 
-    /// How many zones have a last notice that it refused or did not answer.
+    /// The number of zones whose last NOTIFY the secondary refused or did not answer.
     package var unheardZones: Int { Set(unheard.keys).union(refusals.keys).count }
 }
 
-/// A transfer that came to its end, or that somebody was refused.
+/// A zone transfer that ended or was refused, for the log.
 package struct TransferNote: Hashable, Sendable {
     package let event: TransferEvent
     /// The zone; `nil` if there is no such zone, or it does not matter.

@@ -1,8 +1,8 @@
 import NIOCore
 import Synchronization
 
-/// Takes the answer of an update from any thread to its connection, as long as that is open. Once
-/// it has closed, its event loop may be gone too.
+/// Delivers the answer of an update from any thread to its connection, as long as that is open.
+/// Once it has closed, its event loop may be gone too.
 final class UpdateLink: Sendable {
     private typealias Receiver = NIOLoopBoundBox<(([UInt8]) -> Void)?>
 

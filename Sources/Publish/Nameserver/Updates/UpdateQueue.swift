@@ -3,10 +3,10 @@ package import Inventory
 package import Records
 import Synchronization
 
-/// Where workers leave dynamic updates whose signatures hold, so that they never wait. Whoever
-/// carries them out also says which keys there are.
+/// Queues dynamic updates with a valid TSIG signature, so that workers never wait for them. The
+/// consumer that applies the updates also supplies the keys.
 package final class UpdateQueue: Sendable {
-    /// A key that may send updates.
+    /// A TSIG key that may send dynamic updates, with the zones that it may transfer.
     package struct Grant: Sendable {
         let name: String
         let key: TSIGKey
@@ -18,7 +18,7 @@ package final class UpdateQueue: Sendable {
         }
     }
 
-    /// An update that waits for its answer.
+    /// A queued dynamic update, whose client waits for the result.
     package struct Job: Sendable {
         package let keyName: String
         package let octets: [UInt8]
@@ -27,7 +27,7 @@ package final class UpdateQueue: Sendable {
         package let finish: @Sendable (UpdateResult) -> Void
     }
 
-    /// An update that has its place in the queue, and needs a way back to its client.
+    /// An update that was admitted to the queue, but has no return path to its client yet.
     struct Admitted {
         let keyName: String
         let octets: [UInt8]
@@ -36,7 +36,7 @@ package final class UpdateQueue: Sendable {
         let answer: @Sendable (UpdateResult) -> [UInt8]
     }
 
-    /// What one key has sent to this host.
+    /// The rate limit state and the number of pending updates of one key on this host.
     private struct Account {
         /// When it has paid off its updates so far.
         var paidAt = ContinuousClock.now
@@ -47,8 +47,8 @@ package final class UpdateQueue: Sendable {
     private static let cost = Duration.seconds(1) / updatesPerSecond
     /// So far a key may be ahead of its rate.
     private static let credit = Duration.seconds(5)
-    /// How many updates of one key may wait for their answers. The cluster takes 256 commands of a
-    /// host at a time, and guests' reports need some of them.
+    /// How many updates of one key may wait for their answers. The cluster accepts 256 commands of
+    /// a host at a time, and guests' reports need some of them.
     private static let waitingLimit = 128
 
     /// The updates in the order in which they came. For one reader.
@@ -59,7 +59,7 @@ package final class UpdateQueue: Sendable {
 
     init() { (jobs, continuation) = AsyncStream.makeStream(of: Job.self) }
 
-    /// Replaces the keys.
+    /// Replaces the TSIG keys that may send updates.
     package func use(_ list: [Grant]) {
         let byName = Dictionary(list.map { ($0.key.name, $0) }) { first, _ in first }
         grants.withLock { $0 = byName }
@@ -67,8 +67,8 @@ package final class UpdateQueue: Sendable {
         accounts.withLock { $0 = $0.filter { names.contains($0.key) || $0.value.waiting > 0 } }
     }
 
-    /// Whether the name server could answer with a set. One that it could not would keep all
-    /// changes of zones from being served.
+    /// Whether the name server can serve a record set. Accepting one that it cannot would block all
+    /// further zone changes.
     package static func canServe(_ set: RecordSet, in apex: DomainName) -> Bool {
         (try? RecordCompiler.compile(set, apex: apex)) != nil
     }
@@ -78,7 +78,7 @@ package final class UpdateQueue: Sendable {
     /// The key of a name in wire form.
     func grant(_ name: [UInt8]) -> Grant? { grants.withLock { $0[name] } }
 
-    /// Takes a place for one update; `false` if the key sends too many.
+    /// Reserves a slot for one update; `false` if the key sends too many.
     func admit(_ keyName: String) -> Bool {
         let now = ContinuousClock.now
         return accounts.withLock { accounts in

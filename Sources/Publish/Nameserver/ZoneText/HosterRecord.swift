@@ -1,8 +1,8 @@
 package import Inventory
 import Records
 
-/// What hosters answer by programs of their own, and still write into the files that they export.
-/// No other name server can serve it.
+/// Proprietary records of DNS hosting services, such as ALIAS or URL, which appear in exported zone
+/// files but which no other name server can serve.
 package enum HosterRecord {
     /// Types that stand for the addresses of another name, for a web page or for a program.
     package static let types: Set<String> = [
@@ -15,7 +15,7 @@ package enum HosterRecord {
     /// What cli53 and the Azure CLI write as the class of an ALIAS: `a 60 AWS ALIAS A lb.test. Z1`.
     private static let classes: Set<String> = ["AWS", "AZURE"]
 
-    /// What to tell of a record that is left out because of its type.
+    /// The message for a record that is skipped because its type is proprietary.
     package static func remark(on type: String, of owner: DomainName) -> String {
         "\(owner) \(type) is left out: \(foreignType); \(remedy(for: owner))"
     }

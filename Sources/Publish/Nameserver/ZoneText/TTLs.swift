@@ -1,14 +1,14 @@
 import Records
 
-/// The time to live of records without one of their own: that of $TTL (RFC 2308 section 4), else
-/// the last field of an SOA record without a time of its own, else the time of the record before
-/// (RFC 1035 section 5.1), as with BIND.
+/// The TTL of records without one of their own: that of $TTL (RFC 2308 section 4), else the last
+/// field of an SOA record without a time of its own, else the time of the record before (RFC 1035
+/// section 5.1), as with BIND.
 struct TTLs {
     private let usualSeconds: UInt32
     private var defaultSeconds: UInt32?
     private var lastSeconds: UInt32?
 
-    /// The longest time to live (RFC 2181 section 8).
+    /// The longest TTL (RFC 2181 section 8).
     private static let limitSeconds: UInt32 = 1 << 31 - 1
 
     init(usualSeconds: UInt32) {
@@ -26,7 +26,7 @@ struct TTLs {
         return true
     }
 
-    /// - `stated`: the time that the record itself has.
+    /// Returns a record's TTL: `stated`, its own, or else the default in effect.
     mutating func seconds(stated: UInt32?, for type: RecordType, data: [UInt8]) -> UInt32 {
         if let stated {
             lastSeconds = stated

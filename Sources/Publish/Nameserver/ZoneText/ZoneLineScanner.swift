@@ -5,11 +5,11 @@ import Records
 /// Cuts a zone file into its entries, and these into words: comments are left out, lines between
 /// parentheses joined (RFC 1035 section 5.1). Lines end as they do on Unix, Windows or an old Mac.
 struct ZoneLineScanner {
-    /// One entry.
+    /// One entry of a zone file, a record or a directive, split into words.
     struct Line {
         /// Where it begins; the first line is 1.
         let number: Int
-        /// It begins with a space: it has the owner of the entry before.
+        /// Whether the entry begins with white space, and so inherits the previous owner.
         let isIndented: Bool
         /// At least one, unless there is a failure.
         let words: [RecordWord]
@@ -88,7 +88,7 @@ struct ZoneLineScanner {
         entry.close()
     }
 
-    /// Takes the second octet of a line end of Windows too.
+    /// Consumes the second octet of a line end of Windows too.
     private mutating func isLineEnd(_ octet: UInt8) -> Bool {
         guard octet == UInt8(ascii: "\r") else { return octet == UInt8(ascii: "\n") }
         if position < octets.count, octets[position] == UInt8(ascii: "\n") { position += 1 }

@@ -1,13 +1,13 @@
 package import Inventory
 package import Records
 
-/// A record of an operator's zone file, compiled.
+/// A record parsed from an operator's zone file.
 package struct ZoneTextRecord: Hashable, Sendable {
     package let key: RecordSetKey
     package let ttlSeconds: UInt32
-    /// In wire form, names in lower case.
+    /// The record data in wire form, with names in lower case.
     package let data: [UInt8]
-    /// Where it begins; the first line is 1.
+    /// The line of the file on which the record begins, counted from 1.
     package let line: Int
 
     package init(key: RecordSetKey, ttlSeconds: UInt32, data: [UInt8], line: Int) {
@@ -22,7 +22,7 @@ package struct ZoneTextRecord: Hashable, Sendable {
 package struct ZoneText: Sendable {
     /// A problem, or a warning, about one line.
     package struct Remark: Hashable, Sendable {
-        /// Where; the first line is 1.
+        /// The line of the file that the remark is about, counted from 1.
         package let line: Int
         /// What is wrong or should be known.
         package let reason: String
@@ -49,7 +49,7 @@ package struct ZoneText: Sendable {
     /// The most records that are read.
     package static let recordLimit = 500_000
 
-    /// The result of reading a file of another kind.
+    /// Wraps records and remarks that were parsed from a format other than a zone file.
     package init(
         records: [ZoneTextRecord] = [], problems: [Remark] = [], warnings: [Remark] = []
     ) {
@@ -71,7 +71,7 @@ extension ZoneText {
         self.init(reading: octets, &context) { _ in false }
     }
 
-    /// - `isEnough`: true once nothing more has to be read.
+    /// Parses a zone file, and stops early once `isEnough` returns true.
     init(
         reading octets: [UInt8], _ context: inout ZoneTextContext,
         until isEnough: (ZoneText) -> Bool

@@ -1,7 +1,7 @@
 import Inventory
 import Records
 
-/// What holds while a zone file is read: $ORIGIN, the times to live, the last owner.
+/// The state of the zone file parser: $ORIGIN, the default TTLs and the last owner.
 struct ZoneTextContext {
     /// Where names without a dot at their end belong.
     private(set) var origin: DomainName
@@ -256,8 +256,8 @@ extension ZoneTextContext {
         }
     }
 
-    /// What stands before the data: time to live and class in any order, the type, and the hour at
-    /// which Windows last heard of a record.
+    /// What stands before the data: TTL and class in any order, the type, and the hour at which
+    /// Windows last heard of a record.
     private func head(
         _ rest: inout ArraySlice<RecordWord>, of owner: DomainName
     ) throws(ZoneTextError) -> (type: String, ttlSeconds: UInt32?) {

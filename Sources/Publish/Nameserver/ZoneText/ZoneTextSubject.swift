@@ -2,18 +2,18 @@ package import Inventory
 import InternationalNames
 import Records
 
-/// The zone that a file is about, as far as the file says so.
+/// The name of the zone that a zone file describes, as far as the file states it.
 package enum ZoneTextSubject: Hashable, Sendable {
     /// Its SOA record has a whole name.
     case named(DomainName)
-    /// It says "@" or nothing: the name stands elsewhere, as in the configuration of BIND. What
-    /// comments and other records suggest may be right, and is for a person to confirm.
+    /// The file says "@" or nothing: the name stands elsewhere, as in the configuration of BIND.
+    /// What comments and other records suggest may be right, and is for a person to confirm.
     case unnamed(likely: DomainName?)
 
     /// Stands for the unknown name of the zone; no name in a file can end so.
     private static let unknown = DomainName(label: [0], in: .root) ?? .root
 
-    /// Reads up to the first SOA record.
+    /// Finds the zone's name by parsing a zone file up to its first SOA record.
     package init(of octets: [UInt8]) {
         var context = ZoneTextContext(origin: Self.unknown, ttlSeconds: 0)
         let text = ZoneText(reading: octets, &context) { $0.records.last?.key.type == .soa }

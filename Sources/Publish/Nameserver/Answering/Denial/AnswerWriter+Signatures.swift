@@ -63,7 +63,7 @@ extension AnswerWriter {
         let dataOctets = SignatureView.fixedDataOctets + signerOctets + signature.octets
         let record = start + position
         store(TypeNumber.rrsig, at: position)
-        // Class and time to live are those of the set's records.
+        // Class and TTL are those of the set's records.
         memcpy(record + 2, set.wire + 4, 6)
         store(UInt16(truncatingIfNeeded: dataOctets), at: position + 8)
         let data = record + 10

@@ -1,8 +1,8 @@
 import DNSWire
 import OpenSSL
 
-/// Works out the hashes of names (RFC 5155 section 5), without salt and further iterations (RFC
-/// 9276 section 3.1). Its memory is allocated once; it belongs to one thread.
+/// Computes the NSEC3 hashes of names (RFC 5155 section 5), without salt and further iterations
+/// (RFC 9276 section 3.1). Its memory is allocated once; it belongs to one thread.
 struct NameHash: ~Copyable {
     /// Base32hex digits, five bits each.
     private static let digits = 32

@@ -1,8 +1,8 @@
 import DNSWire
 
-/// Collects the records that prove what does not exist, and writes them into the authority section
-/// once the answer section is complete (RFC 4035 section 3.1.3, RFC 5155 section 7.2). A record
-/// that several proofs need is written once.
+/// Collects the NSEC or NSEC3 records that prove non-existence, and writes them into the authority
+/// section once the answer section is complete (RFC 4035 section 3.1.3, RFC 5155 section 7.2). A
+/// record that several proofs need is written once.
 struct ProofSection: ~Copyable {
     /// One record for each wildcard among the aliases, and three for what they lead to.
     private static let capacity = 24
@@ -16,7 +16,7 @@ struct ProofSection: ~Copyable {
         let offset: Int
     }
 
-    /// What is asked about, and where it is in the answer.
+    /// The name that a proof is about: its zone and its offset in the answer.
     struct Subject: BitwiseCopyable {
         /// The number of the zone that is authoritative.
         let zone: Int
