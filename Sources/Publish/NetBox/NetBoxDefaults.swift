@@ -14,6 +14,8 @@ package struct NetBoxDefaults: Hashable, Sendable {
 
     private let values: [String: String]
 
+    /// Creates the defaults from the operator's settings.
+    ///
     /// - `values`: by NetBox's name for a field, or that of a custom field. A value that is another
     ///   object is its slug or name.
     package init(_ values: [String: String] = [:]) {
@@ -23,7 +25,7 @@ package struct NetBoxDefaults: Hashable, Sendable {
     /// The names of custom fields, sorted.
     var customFields: [String] { values.keys.filter { Self.models[$0] == nil }.sorted() }
 
-    /// Fields of NetBox's own for a new object, as the API takes them.
+    /// Fields of NetBox's own for a new object, as the API accepts them.
     func body(for model: NetBoxModel) -> [String: JSONValue] {
         values.reduce(into: [:]) { body, field in
             guard Self.models[field.key]?.contains(model) ?? false else { return }
@@ -32,7 +34,7 @@ package struct NetBoxDefaults: Hashable, Sendable {
         }
     }
 
-    /// The same fields as a plan shows them.
+    /// The default fields of a new object of this kind, as a plan shows them.
     func shown(for model: NetBoxModel) -> [IPAMStep.Field] {
         values.sorted { $0.key < $1.key }.compactMap { name, value in
             Self.models[name]?.contains(model) ?? false ? .init(name, to: value) : nil

@@ -3,7 +3,7 @@ import HTTPClient
 import Inventory
 package import Planning
 
-/// Shows guests at a NetBox, 4.2 or later.
+/// Syncs guests, their interfaces and addresses to NetBox 4.2 or later.
 ///
 ///     guests ──┐
 ///              ├─> NetBoxComparison ──plan──> NetBoxWriter ──> NetBox
@@ -12,9 +12,9 @@ package actor NetBoxProvider: IPAMProvider {
     /// For more guests, everything is read, which takes fewer requests.
     private static let fewGuests = 30
 
-    /// The name in settings and messages.
+    /// The provider's name in settings and messages.
     package nonisolated let name: String = NetBoxProvider.name
-    /// The name in settings and messages.
+    /// The provider's name in settings and messages.
     package static let name = "netbox"
 
     private let settings: NetBoxSettings
@@ -26,7 +26,7 @@ package actor NetBoxProvider: IPAMProvider {
     /// How many objects go into a request: fewer for a while after the server did not keep up.
     private var portion = NetBoxWriter.largestPortion
 
-    /// Sends nothing yet. Throws if the URL or the trust cannot be used.
+    /// Sets up the HTTP client without connecting. Throws if the URL or TLS trust is unusable.
     package init(_ settings: NetBoxSettings) throws(ProviderError) {
         self.settings = settings
         client = try NetBoxClient(settings)
@@ -68,7 +68,7 @@ package actor NetBoxProvider: IPAMProvider {
         return try comparison.compare()
     }
 
-    /// Writes up to 100 objects a request. What an object refers to comes before it, removals last.
+    /// Applies a plan, up to 100 objects a request: dependencies first, removals last.
     package func carryOut(
         _ steps: [IPAMPlan<[NetBoxOperation]>.Step],
         mayWrite: @escaping @Sendable () async throws(ProviderError) -> Void
@@ -111,7 +111,7 @@ package actor NetBoxProvider: IPAMProvider {
             let isMoving = view.addresses.contains { row in
                 row.mark.map { $0.belongs(to: settings.cluster) && !marks.contains($0) } ?? false
             }
-            // So has a machine that a guest may inherit.
+            // So has a VM that a guest may inherit.
             let mayInherit =
                 !Set(guests.keys).isSubset(of: view.vms.compactMap(\.mark))
                 && view.vms.map(settings.assumingOurs).contains { row in

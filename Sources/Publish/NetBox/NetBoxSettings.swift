@@ -2,30 +2,30 @@ import ForeignInventory
 package import HTTPClient
 package import Inventory
 
-/// What `NetBoxProvider` needs to know of a server.
+/// The settings for syncing guests to one NetBox.
 package struct NetBoxSettings: Sendable {
     /// Scheme, host, port and, where NetBox has one, path: `ipam.netbox.url`.
     package var baseURL: String
     /// The token that requests are sent with.
     package var token: NetBoxToken
-    /// Our cluster, whose marks are written.
+    /// Our cluster's id, as written in ownership marks.
     package var cluster: ClusterID
-    /// The cluster whose marks we wrote before a backup was restored; they stay ours.
+    /// The cluster id that we used before a backup was restored; its marks still count as ours.
     package var interim: ClusterID?
-    /// The NetBox cluster that machines are put into, by its name.
+    /// The NetBox cluster that VMs are put into, by its name.
     package var clusterName: String
     /// The fields that are written; the others are left to people.
     package var fields = Set(NetBoxField.Choice.allCases)
     /// Values for new objects, in fields that pipam does not change later.
     package var defaults = NetBoxDefaults()
-    /// Which certificates are trusted.
+    /// Which TLS certificates of the server are trusted.
     package var trust = HTTPTrust()
-    /// How long a request that writes may take. A new leader waits so long before it writes.
+    /// The timeout of a write request. A new leader waits this long before it writes.
     package var writeDeadline: Duration = .seconds(60)
-    /// How long one that reads may take.
+    /// The timeout of a read request.
     package var readDeadline: Duration = .seconds(60)
 
-    /// Uses the defaults for everything else.
+    /// Creates settings from the required values, with defaults for the rest.
     package init(baseURL: String, token: NetBoxToken, cluster: ClusterID, clusterName: String) {
         self.baseURL = baseURL
         self.token = token
@@ -41,11 +41,11 @@ package struct NetBoxSettings: Sendable {
     }
 }
 
-/// A token of NetBox's API. It shows in no description.
+/// A NetBox API token, redacted when printed.
 package struct NetBoxToken: Hashable, Sendable {
     private let secret: String
 
-    /// `nil` if the text is empty or has white space or control characters.
+    /// Wraps a secret; `nil` if it is empty or has white space or control characters.
     package init?(_ secret: String) {
         guard !secret.isEmpty, secret.utf8.allSatisfy({ $0 > 0x20 && $0 < 0x7F }) else {
             return nil

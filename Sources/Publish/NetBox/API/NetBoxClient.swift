@@ -34,7 +34,7 @@ final class NetBoxClient: Sendable {
         self.settings = settings
     }
 
-    /// The version that the last answer told; `nil` before the first.
+    /// The version that the last answer reported; `nil` before the first.
     var version: NetBoxVersion? { latest.withLock { $0 } }
     /// Requests sent so far.
     var requests: Int { sent.load(ordering: .relaxed) }
@@ -47,7 +47,7 @@ final class NetBoxClient: Sendable {
         var headers = headers + [("Authorization", settings.token.header)]
         // Some refusals are told apart by their text, which has to be English for that.
         headers += [("Accept", "application/json"), ("Accept-Language", "en")]
-        // Without it, NetBox 4.2 does not tell its version, not even in answers to GET.
+        // Without it, NetBox 4.2 does not report its version, not even in answers to GET.
         headers.append(("Content-Type", "application/json"))
         sent.add(1, ordering: .relaxed)
         let request = HTTPRequest(
@@ -72,7 +72,7 @@ final class NetBoxClient: Sendable {
         try await list(model, fields: fields, where: filters) { $0 }
     }
 
-    /// The same; `nil` if the token's user may not view this kind of object.
+    /// Lists the objects that match; `nil` if the token's user may not view this kind of object.
     ///
     /// - `condition`: a further part of the query, which begins with "&".
     func listIfPermitted(
@@ -137,7 +137,7 @@ final class NetBoxClient: Sendable {
         var (count, last) = (0, 0)
         while count < Self.maximumRows {
             var query = "?limit=\(Self.pageRows)&ordering=id&fields=\(fields)"
-            // Up to 4.6, NetBox computes it for each machine, though no field asks for it.
+            // Up to 4.6, NetBox computes it for each VM, though no field asks for it.
             if model == .machine { query += "&exclude=config_context" }
             if last > 0 { query += "&id__gt=\(last)" }
             query += filter

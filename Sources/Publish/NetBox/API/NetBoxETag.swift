@@ -3,7 +3,7 @@ struct NetBoxETag: Hashable, Sendable {
     /// The value of `If-Match`.
     let text: String
 
-    /// `nil` for anything else than a time with an offset, such as
+    /// Derives the ETag from a timestamp; `nil` unless that has an offset, such as
     /// `2026-01-01T00:30:00.123456+01:00`.
     ///
     /// - `time`: `last_updated` as the API has it, in the time zone that TIME_ZONE names at NetBox.

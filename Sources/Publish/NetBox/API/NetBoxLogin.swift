@@ -1,8 +1,8 @@
 import HTTPClient
 import ProviderHTTP
 
-/// What an answer with the status 401 or 403 is about. NetBox uses them for tokens and for
-/// permissions, and only its text tells the two apart.
+/// The cause of an answer with status 401 or 403. NetBox uses them for tokens and for permissions,
+/// and only its text tells the two apart.
 enum NetBoxLogin {
     /// The token is valid, but its user may not do this.
     case lacksPermission

@@ -80,7 +80,7 @@ package enum NetBoxModel: String, Hashable, Sendable, CaseIterable {
     }
 }
 
-/// The version of the API, "4.7", as each answer tells it.
+/// The version of the API, "4.7", as each answer reports it.
 struct NetBoxVersion: Hashable, Comparable, Sendable, CustomStringConvertible {
     /// The oldest version that pipam writes to.
     static let oldest = NetBoxVersion(major: 4, minor: 2)
@@ -93,7 +93,7 @@ struct NetBoxVersion: Hashable, Comparable, Sendable, CustomStringConvertible {
         self.minor = minor
     }
 
-    /// `nil` for anything else than two numbers.
+    /// Parses a version such as "4.7"; `nil` unless it is two numbers.
     init?(_ text: String) {
         let parts = text.split(separator: ".").prefix(2).compactMap { Int($0) }
         guard parts.count == 2 else { return nil }
@@ -107,7 +107,7 @@ struct NetBoxVersion: Hashable, Comparable, Sendable, CustomStringConvertible {
     /// The server refuses a list with an object that is gone, or that the user may not write.
     /// Before, it skips the object and says nothing.
     var refusesMissing: Bool { self >= NetBoxVersion(major: 4, minor: 7) }
-    /// A machine may be paused (4.2.4).
+    /// A VM may be paused (4.2.4).
     var knowsPaused: Bool { self >= NetBoxVersion(major: 4, minor: 3) }
 
     var description: String { "\(major).\(minor)" }

@@ -1,7 +1,7 @@
 import HTTPClient
 import ProviderHTTP
 
-/// Why NetBox refused something.
+/// Turns NetBox's error responses into messages for the operator.
 enum NetBoxRefusal {
     /// What the server says, on one line: `detail`, or each field with what is wrong about it.
     static func text(of response: HTTPResponse) -> String {
@@ -53,7 +53,7 @@ extension NetBoxRefusal {
         return !generalExceptions.contains(exception)
     }
 
-    /// What to do about a failure that concerns every request; `nil` if the text does not tell.
+    /// What to do about a failure that concerns every request; `nil` if the text does not say.
     static func remedy(forFailure response: HTTPResponse) -> String? {
         let text = text(of: response)
         if text.contains("maintenance mode") {

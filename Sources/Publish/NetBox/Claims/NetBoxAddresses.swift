@@ -5,7 +5,7 @@ package import Planning
 
 /// Claims addresses at NetBox, and reads which ones others have there.
 package struct NetBoxAddresses: AddressServer {
-    /// The name in settings and messages.
+    /// The provider's name in settings and messages.
     package var name: String { NetBoxProvider.name }
 
     /// What the description of a claim's address begins with.
@@ -16,7 +16,7 @@ package struct NetBoxAddresses: AddressServer {
     private let cluster: ClusterID
     private let defaults: NetBoxDefaults
 
-    /// Sends nothing yet. Throws if the URL or the trust cannot be used.
+    /// Sets up the HTTP client without connecting. Throws if the URL or TLS trust is unusable.
     package init(_ settings: NetBoxSettings) throws(ProviderError) {
         client = try NetBoxClient(settings)
         inspector = NetBoxInspector(client: client, settings: settings)
@@ -26,8 +26,8 @@ package struct NetBoxAddresses: AddressServer {
 
     // MARK: Others' addresses
 
-    /// Addresses without our mark, ranges that are reserved or marked as populated, and ranges and
-    /// prefixes that are marked as utilized.
+    /// Lists what cannot be claimed: addresses without our mark, ranges that are reserved or marked
+    /// as populated, and ranges and prefixes that are marked as utilized.
     package func held(
         in place: AddressPlace
     ) async throws(ProviderError) -> [ClosedRange<IPAddress>] {
@@ -42,7 +42,8 @@ package struct NetBoxAddresses: AddressServer {
             + utilizedPrefixes(in: place, vrf: vrf)
     }
 
-    /// NetBox's own choice avoids only the ranges that are marked as populated.
+    /// Whether NetBox can be left to pick a free address. It skips only ranges marked as populated,
+    /// so any other blocked range or prefix rules that out.
     package func choosesFreeAddress(in place: AddressPlace) async throws(ProviderError) -> Bool {
         let vrf = try await table(of: place)
         guard try await ranges(in: place, vrf: vrf).allSatisfy(\.isPopulated) else { return false }
@@ -120,7 +121,7 @@ package struct NetBoxAddresses: AddressServer {
 
     // MARK: Claiming
 
-    /// Without an address, NetBox chooses one under its own lock. `nil` if none is free.
+    /// Allocates `address`, or else one that NetBox picks under its lock. `nil` if none is free.
     package func allocate(
         _ address: IPAddress?, in place: AddressPlace, as label: AddressLabel
     ) async throws(ProviderError) -> AllocatedAddress? {
@@ -221,12 +222,12 @@ package struct NetBoxAddresses: AddressServer {
 
     // MARK: Claimed addresses
 
-    /// Finds an address by its mark, which has the claim's number, also after an interrupted claim.
+    /// Finds a claim's address by the claim number in its mark, even after an interrupted claim.
     package func find(_ number: UInt64) async throws(ProviderError) -> AllocatedAddress? {
         try await rows(made: number).first.flatMap(Self.allocated)
     }
 
-    /// Deletes a claim's address. One that somebody put on an interface or added to is released.
+    /// Deletes a claim's address, or only unmarks it if somebody assigned it or added data to it.
     package func remove(_ number: UInt64) async throws(ProviderError) {
         let rows = try await rows(made: number)
         let inspection = try await inspector.inspect(

@@ -67,7 +67,7 @@ extension NetBoxComparison {
     }
 
     /// The name of a VRF in which people have an address that would be made in the global table: on
-    /// the guest's machine, or while the global table has no prefix for it.
+    /// the guest's VM, or while the global table has no prefix for it.
     func inOtherTable(_ key: NetBoxAddressKey, of guest: IPAMGuest) -> String? {
         guard key.vrf == nil, let rows = index.addressesInVRFs[key.address] else { return nil }
         let hasPrefix = view.context.prefixLength(around: key.address, vrf: nil) != nil
@@ -248,7 +248,7 @@ extension NetBoxComparison {
         return now.isEmpty || row.written[NetBoxField.interface.rawValue].map { $0 == now } ?? true
     }
 
-    /// Empties the primary address of the machine that an address leaves; NetBox would not let it.
+    /// Empties the primary address of the VM that an address leaves; NetBox would not let it.
     ///
     /// - `place`: the interface that it goes to; `nil` for none.
     func clearingPrimary(_ row: NetBoxRow, to place: NetBoxReference? = nil) -> NetBoxOperation? {

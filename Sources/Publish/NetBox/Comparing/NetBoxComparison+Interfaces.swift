@@ -34,8 +34,8 @@ extension NetBoxComparison {
             kind: NetBoxModel.interface.word, name: "\(guest.label) \(interface.key)")
     }
 
-    /// Somebody else's interface that has the name, or the hardware address, that ours would have,
-    /// or one of its addresses.
+    /// Somebody else's interface that has the name, or the MAC address, that ours would have, or
+    /// one of its addresses.
     private func foreignRow(
         for interface: IPAMGuest.Interface, of guest: IPAMGuest, among rows: [NetBoxRow]
     ) -> NetBoxRow? {
@@ -54,7 +54,7 @@ extension NetBoxComparison {
         }
     }
 
-    /// People, Ansible and Terraform name interfaces as the guest does and often give no hardware
+    /// People, Ansible and Terraform name interfaces as the guest does and often give no MAC
     /// addresses: if there are as many as the guest has, they are matched in order.
     private func foreignRowByOrder(
         for interface: IPAMGuest.Interface, of guest: IPAMGuest, among rows: [NetBoxRow]
@@ -128,7 +128,7 @@ extension NetBoxComparison {
                     fields: shown(merge.writes, from: [:])), operations))
     }
 
-    /// Creates an object for a hardware address, and has the interface refer to it.
+    /// Creates an object for a MAC address, and has the interface refer to it.
     private func newMAC(
         _ mac: String, for interface: NetBoxReference, _ mark: GuestMark, _ key: String
     ) -> [NetBoxOperation] {

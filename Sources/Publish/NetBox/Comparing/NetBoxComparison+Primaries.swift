@@ -1,13 +1,13 @@
 import Inventory
 import Planning
 
-// MARK: - Primary addresses of machines with several cards
+// MARK: - Primary addresses of VMs with several NICs
 
 extension NetBoxComparison {
     private static let families = [(NetBoxField.primary4, 32), (.primary6, 128)]
 
-    /// The guest with a primary address of each family for which it names none: the machine's
-    /// present one, or else the first one of the card that had it.
+    /// The guest with a primary address of each family for which it names none: the VM's present
+    /// one, or else the first one of the NIC that had it.
     func withPrimaries(_ guest: IPAMGuest, in vm: NetBoxRow) -> IPAMGuest {
         guard guest.interfaces.count > 1 else { return guest }
         var guest = guest
@@ -26,7 +26,7 @@ extension NetBoxComparison {
         return guest
     }
 
-    /// For `pipam_written`: the cards that have the primary addresses, if there are several.
+    /// For `pipam_written`: the NICs that have the primary addresses, if there are several.
     func primaryNICs(of guest: IPAMGuest) -> [String: String] {
         guard guest.interfaces.count > 1, settings.fields.contains(.primaryIP) else { return [:] }
         return Self.families.reduce(into: [:]) { nics, family in

@@ -53,13 +53,13 @@ extension NetBoxComparison {
         }
     }
 
-    /// Returns what is done to the machine; `nil` if nothing.
+    /// Returns what is done to the VM; `nil` if nothing.
     private mutating func endVM(_ row: NetBoxRow) -> IPAMStep.Action? {
         guard let end = request.end(of: guest(of: row)) else { return nil }
         let object = IPAMObjectName(
             kind: NetBoxModel.machine.word,
             name: "\(row.fields[.name] ?? "") (\(row.mark?.number ?? "?"))")
-        // NetBox deletes everything below a machine with it.
+        // NetBox deletes everything below a VM with it.
         let interfaces = index.interfacesByVM[row.id] ?? []
         let addresses = interfaces.flatMap { index.addressesByInterface[$0.id] ?? [] }
         for interface in interfaces { ask(about: interface, .interface, end) }
@@ -90,7 +90,7 @@ extension NetBoxComparison {
 
     /// Returns whether the address leaves its interface.
     ///
-    /// - `withVM`: its machine is released.
+    /// - `withVM`: its VM is released.
     private mutating func endAddress(_ row: NetBoxRow, withVM: Bool) -> Bool {
         let name = row.host.map { "\($0)" } ?? ""
         // The address of a claim stays until the claim ends.
@@ -201,7 +201,7 @@ extension NetBoxComparison {
         row.mark.flatMap { request.guest(named: $0, in: settings.cluster) }
     }
 
-    /// The same, if NetBox should show it.
+    /// The guest that an object's mark names, if NetBox should show that guest.
     func shownGuest(of row: NetBoxRow) -> IPAMGuest? {
         guest(of: row).flatMap { request.guests[$0] }
     }
@@ -234,8 +234,8 @@ extension NetBoxComparison {
         return operation
     }
 
-    /// Takes the mark off. Unless a person asked for that, the object remembers it, so that its
-    /// guest can have it back.
+    /// Removes the mark. Unless a person asked for that, the object remembers it, so that its guest
+    /// can have it back.
     private func release(
         _ row: NetBoxRow, _ model: NetBoxModel, at stage: NetBoxOperation.Stage, _ end: ObjectEnd,
         written: [String: String]

@@ -5,7 +5,7 @@ import Planning
 // MARK: - What people made already
 
 extension NetBoxComparison {
-    /// Reports others' machines that a guest seems to be, and what taking one over would do.
+    /// Reports others' VMs that a guest seems to be, and what taking one over would do.
     mutating func report(_ foreignRows: [NetBoxRow], insteadOf guest: IPAMGuest) {
         let current = foreignRows.map { "VM \($0.fields[.name] ?? "") (\($0.id))" }
         guard foreignRows.count == 1, let foreignRow = foreignRows.first else {
@@ -29,7 +29,7 @@ extension NetBoxComparison {
                 isAdoptable: true, current: current))
     }
 
-    /// What changes once a machine is taken over, and what stays.
+    /// What changes once a VM is taken over, and what stays.
     private func consequences(of guest: IPAMGuest, in row: NetBoxRow) -> String {
         let merge = FieldMerge(
             current: row.fields, wanted: fields(of: guest, in: row), written: row.written,
@@ -44,7 +44,7 @@ extension NetBoxComparison {
             + (kept.isEmpty ? "" : "; these stay: \(kept.joined(separator: ", "))")
     }
 
-    /// Notes machines that seem to be the guest, in another cluster or in none.
+    /// Notes VMs that seem to be the guest, in another cluster or in none.
     mutating func noteOtherCluster(of guest: IPAMGuest) {
         let keys = guest.interfaces.flatMap(\.addresses).compactMap {
             view.context.key(of: $0.scoped)

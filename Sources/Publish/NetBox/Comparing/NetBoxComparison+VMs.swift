@@ -3,7 +3,7 @@ import HTTPClient
 import Inventory
 import Planning
 
-// MARK: - Machines
+// MARK: - VMs
 
 extension NetBoxComparison {
     /// Compares one guest with everything below it.
@@ -32,8 +32,8 @@ extension NetBoxComparison {
         }
     }
 
-    /// Others' machines in our cluster that the guest seems to be: by its name, or else by its
-    /// hardware address or its name in DNS. Of several, the hardware address tells the right one.
+    /// Others' VMs in our cluster that the guest seems to be: by its name, or else by its MAC
+    /// address or its name in DNS. Of several, the MAC address identifies the right one.
     private func foreignRows(for guest: IPAMGuest) -> [NetBoxRow] {
         guard let cluster else { return [] }
         let named = index.foreignRows(named: wanted.name(of: guest), in: cluster.row.id)
@@ -97,7 +97,7 @@ extension NetBoxComparison {
             Plan.Step(IPAMStep(.create, object(guest), of: guest.id, fields: fields), operations))
     }
 
-    /// Sets the primary addresses, which have to be on the machine's interfaces by then.
+    /// Sets the primary addresses, which have to be on the VM's interfaces by then.
     private func primaryChange(
         _ vm: NetBoxReference, _ guest: IPAMGuest, _ merge: FieldMerge<NetBoxField>
     ) -> NetBoxOperation? {
@@ -114,7 +114,7 @@ extension NetBoxComparison {
         return operation
     }
 
-    /// `nil` if another guest or somebody else has the address.
+    /// Refers to a guest's primary address; `nil` if another guest or somebody else has it.
     func reference(toPrimary text: String, of guest: IPAMGuest) -> NetBoxReference? {
         guard let scoped = guest.primary.first(where: { $0.address.description == text }),
             let key = view.context.key(of: scoped), holders[key] == guest.id
@@ -126,7 +126,7 @@ extension NetBoxComparison {
             || view.details?.fullRange(around: key) != nil ? nil : .made(.address(key))
     }
 
-    /// The fields that a machine should have, without a primary address that somebody else has.
+    /// The fields that a VM should have, without a primary address that somebody else has.
     func fields(of guest: IPAMGuest, in row: NetBoxRow) -> FieldValues {
         var fields = wanted.vm(guest, hasDisks: row.attachments > 0)
         if let cluster { fields[.cluster] = "\(cluster.row.id)" }
@@ -147,13 +147,13 @@ extension NetBoxComparison {
         return wanted.chosen([.device: device ?? ""])
     }
 
-    /// Another machine in the cluster has the name, and pipam will not rename that one.
+    /// Another VM in the cluster has the name, and pipam will not rename that one.
     private func isNameHeld(_ name: String?, against row: NetBoxRow) -> Bool {
         guard let name, let holder = index.vm(named: name, beside: row) else { return false }
         return shownGuest(of: holder)?.isDestroyed ?? true
     }
 
-    /// Somebody cleared the machine's primary address, but left the address on its interface.
+    /// Somebody cleared the VM's primary address, but left the address on its interface.
     private func isCleared(_ field: NetBoxField, _ value: String, _ row: NetBoxRow) -> Bool {
         guard field.isPrimary, row.fields[field] == "",
             row.written[field.rawValue] == NetBoxField.digest(value)
@@ -214,8 +214,8 @@ extension NetBoxComparison {
         for field in merge.writes.keys where field.isPrimary && row.fields[field] == "" {
             written[field.rawValue] = nil
         }
-        // Guests may swap names, which are unique in a cluster of NetBox: meanwhile, the machine
-        // gets a name that no guest has.
+        // Guests may swap names, which are unique in a cluster of NetBox: meanwhile, the VM gets a
+        // name that no guest has.
         if merge.writes[.name] != nil, let name = row.fields[.name],
             wanted.isName(name, ofOtherThan: guest.id)
         {
@@ -250,7 +250,7 @@ extension NetBoxComparison {
         merge.takenOver(row.fields, wanted: fields, written: row.written).of(.adopted)
     }
 
-    /// The tag for the kind of guest, and those of Proxmox that NetBox has for machines.
+    /// The tag for the kind of guest, and those of Proxmox that NetBox has for VMs.
     private func tags(for guest: IPAMGuest) -> Set<String> {
         guard settings.fields.contains(.tags) else { return [] }
         let kind = guest.kind.rawValue
@@ -296,7 +296,7 @@ extension NetBoxField {
 }
 
 extension FieldValues {
-    /// The fields as the API takes them.
+    /// The fields as the API accepts them.
     var body: [String: JSONValue] {
         reduce(into: [:]) { $0[$1.key.rawValue] = $1.key.json($1.value) }
     }
@@ -310,7 +310,7 @@ extension [String: String] {
 }
 
 extension Set<String> {
-    /// Tags as the API takes them.
+    /// Tags as the API accepts them.
     fileprivate var json: JSONValue {
         .array(sorted().map { .object(["slug": .string($0)]) })
     }

@@ -6,7 +6,7 @@ import Planning
 /// Compares guests with what NetBox shows of them, and plans what to change there. Pure.
 /// Equal arguments give equal plans, and a plan made after a plan was carried out is empty.
 ///
-///     clusters ──> machines ──> interfaces ──> addresses ──> what is left of ours
+///     clusters ──> VMs ──> interfaces ──> addresses ──> what is left of ours
 struct NetBoxComparison {
     typealias Plan = IPAMPlan<[NetBoxOperation]>
 
@@ -15,25 +15,25 @@ struct NetBoxComparison {
     let settings: NetBoxSettings
     let wanted: WantedFields
     let index: NetBoxIndex
-    /// By address, the guest that has it; see `IPAMPlanRequest.holders`.
+    /// The guest that holds each address; see `IPAMPlanRequest.holders`.
     let holders: [NetBoxAddressKey: GuestID]
     /// Objects that the plan may delete, which depends on `view.inspection`.
     var ending: Set<NetBoxObject> = []
     /// Addresses of ours that stay.
     var keptAddresses: Set<Int> = []
     var keptInterfaces: Set<Int> = []
-    /// Others' machines that this plan takes over.
+    /// Others' VMs that this plan takes over.
     var takenVMs: Set<Int> = []
     /// Addresses that guests have and that belong to others at NetBox, by id.
     var othersAddresses: Set<Int> = []
-    /// Others' machines in clusters that are not ours, or in none, which guests seem to be: names
-    /// by cluster.
+    /// Others' VMs in clusters that are not ours, or in none, which guests seem to be: names by
+    /// cluster.
     var guestsElsewhere: [String: Set<String>] = [:]
     /// Fields that people set and pipam leaves alone: "comments of web (101)".
     var keptFields: [String] = []
     var plan: Plan
 
-    /// The cluster that machines go into.
+    /// The cluster that VMs go into.
     private(set) var cluster: NetBoxContext.Cluster?
 
     init(_ view: NetBoxView, _ request: IPAMPlanRequest, _ settings: NetBoxSettings) {
@@ -114,7 +114,7 @@ extension NetBoxComparison {
         if let cluster { plan.place = Plan.place(of: cluster.name) }
     }
 
-    /// Takes the cluster with our mark, else the one that the settings name, else creates it.
+    /// Uses the cluster with our mark, else the one that the settings name, else creates it.
     private mutating func compareCluster() throws(ProviderError) {
         findCluster()
         guard cluster == nil else { return }
@@ -184,7 +184,7 @@ extension NetBoxComparison {
                     fields: [.init(GuestMark.field, from: "ours")]), [operation]))
     }
 
-    /// Creates the tags for virtual machines and containers; all others are used if they exist.
+    /// Creates the tags for VMs and containers; all others are used if they exist.
     private mutating func compareTags() {
         guard request.purpose == .bringIntoStep, settings.fields.contains(.tags) else { return }
         for kind in [Guest.Kind.qemu, .lxc] where !view.context.hasTag(kind.rawValue) {

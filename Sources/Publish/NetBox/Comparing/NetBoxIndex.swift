@@ -4,31 +4,31 @@ import Planning
 
 /// The rows that were read, indexed for the comparison.
 struct NetBoxIndex {
-    /// A machine of ours, with its interfaces, whoever made them.
+    /// A VM of ours, with its interfaces, whoever made them.
     struct VM {
         let row: NetBoxRow
         var interfaces: [NetBoxRow] = []
     }
 
-    /// Machines with our cluster's mark, by mark.
+    /// VMs with our cluster's mark, by mark.
     private(set) var vms: [GuestMark: VM] = [:]
-    /// Further machines with a mark that one has already: copies that somebody made.
+    /// Further VMs with a mark that one has already: copies that somebody made.
     private(set) var copies: [NetBoxRow] = []
-    /// Machines without mark, by cluster and name in lower case: of several with one name, each has
+    /// VMs without mark, by cluster and name in lower case: of several with one name, each has
     /// another tenant.
     private var foreignRows: [String: [NetBoxRow]] = [:]
-    /// All machines, by cluster and name in lower case.
+    /// All VMs, by cluster and name in lower case.
     private var named: [String: [Int]] = [:]
     private(set) var vmsByNumber: [Int: NetBoxRow] = [:]
-    /// Machines without mark by id.
+    /// VMs without mark by id.
     private var foreignRowsByNumber: [Int: NetBoxRow] = [:]
-    /// The same by the hardware addresses of their interfaces.
+    /// VMs without a mark, keyed by the MAC addresses of their interfaces.
     private var foreignRowsByMAC: [String: [NetBoxRow]] = [:]
-    /// By id.
+    /// All interfaces, keyed by NetBox id.
     private(set) var interfaces: [Int: NetBoxRow] = [:]
     private(set) var interfacesByVM: [Int: [NetBoxRow]] = [:]
     private(set) var addresses: [NetBoxAddressKey: [NetBoxRow]] = [:]
-    /// Those outside the global table.
+    /// The address objects outside the global table, keyed by IP address.
     private(set) var addressesInVRFs: [IPAddress: [NetBoxRow]] = [:]
     private(set) var addressesByInterface: [Int: [NetBoxRow]] = [:]
 
@@ -72,18 +72,18 @@ struct NetBoxIndex {
         "\(cluster ?? "")/\((name ?? "").lowercased())"
     }
 
-    /// A machine of that name in the cluster of another one.
+    /// A VM of that name in the cluster of another one.
     func vm(named name: String, beside row: NetBoxRow) -> NetBoxRow? {
         guard name.lowercased() != row.fields[.name]?.lowercased() else { return nil }
         return named[Self.place(row.fields[.cluster], name)]?.first.flatMap { vmsByNumber[$0] }
     }
 
-    /// Others' machines of that name in a cluster.
+    /// Others' VMs of that name in a cluster.
     func foreignRows(named name: String, in cluster: Int) -> [NetBoxRow] {
         foreignRows[Self.place("\(cluster)", name)] ?? []
     }
 
-    /// Others' machines in a cluster that are named like the guest in DNS, or like the guest in any
+    /// Others' VMs in a cluster that are named like the guest in DNS, or like the guest in any
     /// domain if they have one of its addresses.
     ///
     /// - `keys`: the keys of the guest's addresses.
@@ -100,15 +100,15 @@ struct NetBoxIndex {
             .sorted { $0.id < $1.id }
     }
 
-    /// Others' machines that have one of these addresses.
+    /// Others' VMs that have one of these addresses.
     private func foreignRows(at keys: [NetBoxAddressKey]) -> [NetBoxRow] {
         keys.flatMap { addresses[$0] ?? [] }.compactMap { address in
             address.parent.flatMap { interfaces[$0]?.parent }.flatMap { foreignRowsByNumber[$0] }
         }
     }
 
-    /// Others' machines that the guest seems to be, in any cluster: with its hardware address, with
-    /// its name and one of its addresses, or with its name and in no cluster.
+    /// Others' VMs that the guest seems to be, in any cluster: with its MAC address, with its name
+    /// and one of its addresses, or with its name and in no cluster.
     func foreignRows(elsewhere guest: IPAMGuest, at keys: [NetBoxAddressKey]) -> [NetBoxRow] {
         let name = guest.name.lowercased()
         let named = foreignRows(at: keys).filter { row in
@@ -121,7 +121,7 @@ struct NetBoxIndex {
             .sorted { $0.id < $1.id }
     }
 
-    /// Others' machines with a hardware address of the guest's, in any cluster, by number.
+    /// Others' VMs with a MAC address of the guest's, in any cluster, by number.
     func foreignRows(like guest: IPAMGuest) -> [NetBoxRow] {
         let rows = guest.interfaces.compactMap(\.mac).flatMap {
             foreignRowsByMAC[$0.description] ?? []

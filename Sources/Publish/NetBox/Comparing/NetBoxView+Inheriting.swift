@@ -28,7 +28,7 @@ extension NetBoxView {
         return view
     }
 
-    /// By the present or last mark of a machine, that of the guest without one that gets it.
+    /// Maps a VM's current or last mark to that of the guest, still without a VM, that inherits it.
     private func heirs(
         among living: [GuestMark: IPAMGuest], _ request: IPAMPlanRequest, _ settings: NetBoxSettings
     ) -> [GuestMark: GuestMark] {
@@ -47,7 +47,7 @@ extension NetBoxView {
                 heirs[mark] == nil, let id = request.guest(named: mark, in: settings.cluster),
                 request.guests[id]?.isDestroyed ?? !request.leftOut.contains(id)
             else { continue }
-            // People often give a machine the name that its guest has in DNS.
+            // People often give a VM the name that its guest has in DNS.
             let name = (row.fields[.name] ?? "").lowercased()
             let names = [
                 request.guests[id]?.name.lowercased(), name, String(name.prefix { $0 != "." }),

@@ -1,4 +1,4 @@
-/// Decides which tags a machine gets and loses. Each tag belongs to pipam or to people.
+/// Decides which tags a VM gets and loses. Each tag belongs to pipam or to people.
 struct TagMerge: Sendable {
     /// The name under which `pipam_written` has our tags.
     static let name = NetBoxField.tags.rawValue

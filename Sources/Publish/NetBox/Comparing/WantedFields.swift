@@ -9,7 +9,7 @@ struct WantedFields: Sendable {
 
     let version: NetBoxVersion
     let choices: Set<NetBoxField.Choice>
-    /// The name of each machine: unique in the cluster without regard to case.
+    /// The name of each VM: unique in the cluster without regard to case.
     private let names: [GuestID: String]
     /// The guest of each name, in lower case.
     private let holders: [String: GuestID]
@@ -38,7 +38,7 @@ struct WantedFields: Sendable {
         holders = names.reduce(into: [:]) { $0[$1.value.lowercased()] = $1.key }
     }
 
-    /// Another guest's machine gets this name.
+    /// Another guest's VM gets this name.
     func isName(_ name: String, ofOtherThan guest: GuestID) -> Bool {
         holders[name.lowercased()].map { $0 != guest } ?? false
     }
@@ -48,7 +48,7 @@ struct WantedFields: Sendable {
         fields.filter { $0.key.choice.map(choices.contains) ?? true }
     }
 
-    /// The fields of a machine. Unknown values are left out, so that the fields stay as they are.
+    /// The fields of a VM. Unknown values are left out, so that the fields stay as they are.
     func vm(_ guest: IPAMGuest, hasDisks: Bool) -> FieldValues {
         var fields: FieldValues = [
             .name: name(of: guest),
@@ -59,7 +59,7 @@ struct WantedFields: Sendable {
         if guest.memoryBytes > 0 {
             fields[.memory] = "\(guest.memoryBytes / Self.octetsInMegabyte)"
         }
-        // If a machine has disk objects, NetBox sets its size to their sum.
+        // If a VM has disk objects, NetBox sets its size to their sum.
         if guest.diskBytes > 0, !hasDisks {
             fields[.disk] = "\(guest.diskBytes / Self.octetsInMegabyte)"
         }
@@ -107,7 +107,7 @@ struct WantedFields: Sendable {
         return chosen(fields)
     }
 
-    /// NetBox takes white space off both ends of a text.
+    /// NetBox trims white space from both ends of a text.
     private static func trimmed(_ text: String) -> String {
         let isSpace = { (character: Character) in character.isWhitespace }
         guard let first = text.firstIndex(where: { !isSpace($0) }),

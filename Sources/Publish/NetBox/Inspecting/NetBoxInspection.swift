@@ -1,7 +1,7 @@
 import ForeignInventory
 import Inventory
 
-/// A machine, interface, address or MAC object at NetBox.
+/// A VM, interface, address or MAC object at NetBox.
 struct NetBoxObject: Hashable, Sendable {
     let model: NetBoxModel
     let id: Int
@@ -12,7 +12,7 @@ struct NetBoxObject: Hashable, Sendable {
     }
 }
 
-/// What speaks against deleting some objects.
+/// The findings that decide whether objects at NetBox are safe to delete.
 struct NetBoxInspection: Sendable {
     /// What people added to an object, or that this cannot be checked.
     var additions: [NetBoxObject: String] = [:]
@@ -30,9 +30,9 @@ struct NetBoxInspection: Sendable {
         }
     }
 
-    /// What NetBox would delete with a machine, and is not pipam's alone; `nil` if nothing.
+    /// What NetBox would delete with a VM, and is not pipam's alone; `nil` if nothing.
     ///
-    /// - `addresses`: those on the machine's interfaces.
+    /// - `addresses`: those on the VM's interfaces.
     func addition(
         below interfaces: [NetBoxRow], _ addresses: [NetBoxRow], of cluster: ClusterID
     ) -> String? {

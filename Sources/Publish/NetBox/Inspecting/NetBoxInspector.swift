@@ -69,7 +69,7 @@ struct NetBoxInspector: Sendable {
             details.add(customField: value)
         }
         var found = try await read(objects, details)
-        // An interface takes the object of its hardware address with it.
+        // Deleting an interface also deletes its MAC address object.
         let holders = found.reduce(into: [NetBoxObject: NetBoxObject]()) { holders, entry in
             guard let mac = entry.value.row.macObject else { return }
             holders[NetBoxObject(.macAddress, mac)] = entry.key

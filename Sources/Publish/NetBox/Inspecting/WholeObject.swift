@@ -16,6 +16,8 @@ struct WholeObject: Sendable {
     /// What a person added; `nil` if nothing.
     let addition: String?
 
+    /// Parses an object of the API, and finds the fields that pipam did not fill.
+    ///
     /// - `given`: the custom fields that pipam gives new objects.
     init?(
         _ value: JSONValue, _ model: NetBoxModel, _ defaults: NetBoxDefaults,

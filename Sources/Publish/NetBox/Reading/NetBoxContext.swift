@@ -4,7 +4,7 @@ import Inventory
 
 /// Objects that guests at NetBox refer to. Only the cluster and two tags are written.
 struct NetBoxContext: Sendable {
-    /// A cluster.
+    /// A virtualization cluster at NetBox.
     struct Cluster: Sendable {
         var row: NetBoxRow
         let name: String
@@ -21,7 +21,7 @@ struct NetBoxContext: Sendable {
         let kind: Kind
         let id: Int
 
-        /// By NetBox's names, the nearest to a cluster first.
+        /// The types of scope by their NetBox names, narrowest first.
         enum Kind: String, CaseIterable, Sendable {
             case cluster = "virtualization.cluster"
             case clusterGroup = "virtualization.clustergroup"
@@ -30,11 +30,11 @@ struct NetBoxContext: Sendable {
             case siteGroup = "dcim.sitegroup"
             case region = "dcim.region"
 
-            /// It holds sites.
+            /// Whether a scope of this type contains sites.
             var isAroundSites: Bool { self == .siteGroup || self == .region }
         }
 
-        /// `nil` for none, or one that says nothing of a cluster, such as a rack.
+        /// Parses an object's scope; `nil` for none, or one unrelated to clusters, such as a rack.
         init?(_ value: JSONValue) {
             guard let kind = value["scope_type"]?.text.flatMap(Kind.init),
                 let id = value["scope_id"]?.integer

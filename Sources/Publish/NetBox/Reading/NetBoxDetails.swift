@@ -58,6 +58,8 @@ extension NetBoxReader {
     /// For how many addresses it is read who has them.
     private static let maximumHolders = 200
 
+    /// Reads the `NetBoxDetails` that a plan depends on.
+    ///
     /// - `makesObjects`: the plan creates objects.
     /// - `addresses`: the ids of addresses that others have.
     func details(

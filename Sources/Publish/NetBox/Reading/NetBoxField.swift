@@ -21,7 +21,7 @@ package enum NetBoxField: String, CaseIterable, InventoryField {
     case dnsName = "dns_name"
     case interface
 
-    /// What the operator may leave to people, as `ipam.netbox.fields` lists it.
+    /// The fields that the operator can switch on or off in `ipam.netbox.fields`.
     package enum Choice: String, Hashable, Sendable, CaseIterable {
         case name, status, device, vcpus, memory, disk, tags, comments
         case primaryIP = "primary_ip"
@@ -48,10 +48,10 @@ package enum NetBoxField: String, CaseIterable, InventoryField {
         }
     }
 
-    /// A primary address is emptied when its address is deleted; pipam then writes it again.
+    /// Whether pipam refills the field when empty: deleting an address clears it as primary.
     package var isFreeWhenEmpty: Bool { self == .primary4 || self == .primary6 }
 
-    /// Only Proxmox knows the value.
+    /// Whether the field holds a fact that only Proxmox knows, such as a MAC address.
     package var isFact: Bool {
         switch self {
         case .status, .vcpus, .memory, .disk, .isEnabled, .mac, .address, .interface, .cluster,
@@ -61,12 +61,12 @@ package enum NetBoxField: String, CaseIterable, InventoryField {
         }
     }
 
-    /// The text itself, or a hash if it has more than 80 octets.
+    /// The form in which a written value is remembered: itself, or a hash if over 80 bytes.
     package static func digest(_ text: String) -> String {
         text.utf8.count > 80 ? "#\(String(hash(text), radix: 16))" : text
     }
 
-    /// A value as the API takes it.
+    /// A value as the API accepts it.
     func json(_ text: String) -> JSONValue {
         switch self {
         case .cluster, .device, .vcpus, .memory, .disk, .vlan:
@@ -79,7 +79,7 @@ package enum NetBoxField: String, CaseIterable, InventoryField {
     }
 }
 
-/// The values of fields as texts. Equal values have equal texts.
+/// An object's field values as strings, normalised so that equal values compare equal.
 typealias FieldValues = [NetBoxField: String]
 
 extension GuestMark {

@@ -10,13 +10,13 @@ struct NetBoxView: Sendable {
     var vms: [NetBoxRow] = []
     var interfaces: [NetBoxRow] = []
     var addresses: [NetBoxRow] = []
-    /// `nil` if the plan does not depend on them.
+    /// Further data that is read on demand; `nil` if the plan does not depend on it.
     var details: NetBoxDetails?
     /// What speaks against deleting the objects that the plan ends; `nil` before it was read.
     var inspection: NetBoxInspection?
 }
 
-/// Reads lists page by page.
+/// Reads VMs, interfaces, addresses and what they refer to from NetBox, page by page.
 struct NetBoxReader: Sendable {
     let client: NetBoxClient
 
@@ -130,7 +130,7 @@ struct NetBoxReader: Sendable {
         return try NetBoxClient.document(response.body, call: path)["site"]?["id"]?.integer
     }
 
-    /// Every machine, interface and address.
+    /// Every VM, interface and address.
     func everything(_ context: NetBoxContext) async throws(ProviderError) -> NetBoxView {
         let vms = try await client.list(
             .machine, fields: NetBoxRow.vmFields, read: NetBoxRow.vm)
@@ -143,9 +143,9 @@ struct NetBoxReader: Sendable {
             addresses: addresses)
     }
 
-    /// The machines of some guests with what is below them, and all rows of the addresses that the
-    /// guests should have. For a guest without a machine, also other machines that it may be; for a
-    /// renamed one, the machine that has its new name.
+    /// The VMs of some guests with what is below them, and all rows of the addresses that the
+    /// guests should have. For a guest without a VM, also other VMs that it may be; for a renamed
+    /// one, the VM that has its new name.
     ///
     /// - `marks`: the marks of the guests, also of those that are gone.
     func part(
@@ -198,8 +198,8 @@ struct NetBoxReader: Sendable {
             addresses: addresses)
     }
 
-    /// Machines that have the name or a hardware address of one of the guests, and the
-    /// interfaces with such a hardware address.
+    /// VMs that have the name or a MAC address of one of the guests, and the interfaces with such a
+    /// MAC address.
     private func foreignRows(
         like guests: [IPAMGuest]
     ) async throws(ProviderError) -> (vms: [NetBoxRow], interfaces: [NetBoxRow]) {
@@ -236,7 +236,7 @@ struct NetBoxReader: Sendable {
         }
     }
 
-    /// The interfaces with these ids, and their machines that have no mark.
+    /// The interfaces with these ids, and their VMs that have no mark.
     private func holders(
         of numbers: Set<Int>, but known: [NetBoxRow]
     ) async throws(ProviderError) -> (vms: [NetBoxRow], interfaces: [NetBoxRow]) {
@@ -254,7 +254,7 @@ struct NetBoxReader: Sendable {
         return (vms, interfaces)
     }
 
-    /// Interfaces and addresses of machines.
+    /// Interfaces and addresses of VMs.
     func below(
         _ vms: [Int]
     ) async throws(ProviderError) -> (interfaces: [NetBoxRow], addresses: [NetBoxRow]) {

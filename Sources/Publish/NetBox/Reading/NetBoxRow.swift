@@ -20,11 +20,11 @@ struct NetBoxRow: Sendable {
     var fields: FieldValues = [:]
     /// Tags by slug.
     var tags: Set<String> = []
-    /// The id of an interface's machine, or of an address's interface.
+    /// The id of an interface's VM, or of an address's interface.
     var parent: Int?
     /// How many disks, or further MAC objects, NetBox would delete with the object.
     var attachments = 0
-    /// The object that holds an interface's hardware address.
+    /// The object that holds an interface's MAC address.
     var macObject: Int?
     /// All MAC objects of an interface, by their address.
     var macObjects: [String: Int] = [:]
@@ -35,7 +35,7 @@ struct NetBoxRow: Sendable {
     /// An address's role, such as "vip": with some of them it may exist twice.
     var role = ""
 
-    /// `nil` if it has no id.
+    /// Parses an object of the API; `nil` if it has no id.
     init?(_ value: JSONValue) {
         guard let id = value["id"]?.integer else { return nil }
         self.id = id
@@ -53,7 +53,7 @@ struct NetBoxRow: Sendable {
         case created, adopted
     }
 
-    /// `nil` for a mark of version 0.2.0, which does not say.
+    /// How the object got our mark; `nil` for a mark of version 0.2.0, which does not say.
     var origin: Origin? {
         mark?.isClaim == true ? .created : written[Self.originName].flatMap(Origin.init)
     }

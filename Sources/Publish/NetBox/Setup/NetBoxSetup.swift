@@ -2,14 +2,14 @@ import ForeignInventory
 import HTTPClient
 package import Planning
 
-/// What a NetBox needs before guests can be shown there: two custom fields, and a token with the
-/// permissions that pipam needs.
+/// Checks and prepares what NetBox needs before guests can be synced: two custom fields, and a
+/// token with the permissions that pipam needs.
 package struct NetBoxSetup: Sendable {
     /// A custom field that NetBox lacks, or that lacks some kinds of objects.
     package struct MissingField: Hashable, Sendable {
-        /// Its name.
+        /// The custom field's name at NetBox.
         package let name: String
-        /// What it is for.
+        /// A description of what the custom field holds.
         package let meaning: String
         fileprivate let type: String
         /// Its id, if it exists but lacks kinds of objects.
@@ -36,7 +36,7 @@ package struct NetBoxSetup: Sendable {
 
     private let client: NetBoxClient
 
-    /// Throws if the URL or the trust cannot be used.
+    /// Sets up the HTTP client. Throws if the URL or TLS trust is unusable.
     ///
     /// - `token`: the token to use; `nil` for that of the settings.
     package init(_ settings: NetBoxSettings, token: NetBoxToken? = nil) throws(ProviderError) {

@@ -2,7 +2,7 @@ import ForeignInventory
 import HTTPClient
 import Inventory
 
-/// An object that this plan creates, as later operations refer to it.
+/// A placeholder for an object that the plan creates, so that later operations can refer to it.
 enum NetBoxPlace: Hashable, Sendable {
     case clusterType
     case cluster
@@ -14,7 +14,7 @@ enum NetBoxPlace: Hashable, Sendable {
 
 /// An address in one of NetBox's routing tables.
 struct NetBoxAddressKey: Hashable, Sendable {
-    /// `nil` for the global one.
+    /// The id of the VRF; `nil` for the global table.
     let vrf: Int?
     let address: IPAddress
 }
@@ -25,15 +25,15 @@ enum NetBoxReference: Hashable, Sendable {
     case made(NetBoxPlace)
 }
 
-/// One object's part in a request that writes.
+/// A write to one NetBox object, sent as part of a bulk request.
 package struct NetBoxOperation: Sendable {
-    /// When it is done: whatever an object refers to is created before it, and removals come last.
+    /// The order of operations: an object's dependencies are created first, removals come last.
     enum Stage: Int, Comparable, Sendable, CaseIterable {
         case clusterType, cluster, tag
-        /// Frees names and primary addresses that other machines get.
+        /// Frees names and primary addresses that other VMs get.
         case release
         case vm, interface, macAddress, primaryMAC, address
-        /// Changes of machines, since they name their primary addresses.
+        /// Changes of VMs, since they name their primary addresses.
         case vmChange
         /// Removals and releases.
         case removeAddress, removeInterface, removeVM, removeCluster
@@ -62,7 +62,7 @@ package struct NetBoxOperation: Sendable {
 
     /// What is written to the object if it cannot be removed.
     var otherwise: [String: JSONValue]?
-    /// It is a removal that is left undone if somebody has added to the object by now.
+    /// Whether this removal is skipped if somebody has added data to the object since the plan.
     var isInspected = false
 
     init(_ stage: Stage, _ model: NetBoxModel, _ action: Action, lastUpdated: String? = nil) {

@@ -1,13 +1,13 @@
 import HTTPClient
 import Planning
 
-/// Sends one portion of changes. NetBox carries out a list as a whole or not at all. If it refuses
+/// Sends one batch of changes. NetBox carries out a list as a whole or not at all. If it refuses
 /// one, the objects that the answer names are left out and the others sent again. Before 4.7 it
 /// names none, and the list is halved until the refused object stands alone.
 struct NetBoxRequest: Sendable {
     typealias Item = NetBoxWriter.Item
 
-    /// The outcome of a portion. Items in neither list were not tried.
+    /// The outcome of a batch. Items in neither list were not tried.
     struct Answer: Sendable {
         /// With the ids of the objects.
         var done: [(Item, Int?)] = []
@@ -23,6 +23,8 @@ struct NetBoxRequest: Sendable {
     let client: NetBoxClient
     let mayWrite: NetBoxWriter.Licence
 
+    /// Sends a batch of operations, and returns which were carried out or refused.
+    ///
     /// - `tag`: for a single object, the ETag that it must still have.
     /// - `hasRight`: the token's user has the permission, at least for some objects.
     func send(_ items: [Item], tag: String? = nil, hasRight: Bool = false) async -> Answer {
@@ -93,7 +95,7 @@ struct NetBoxRequest: Sendable {
         _ response: HTTPResponse, _ first: Item
     ) async throws(ProviderError) -> NetBoxDenial? {
         let operation = first.operation
-        // From 4.7 on, an interface is created together with the object for its hardware address.
+        // From 4.7 on, an interface is created together with the object for its MAC address.
         let makesMAC =
             operation.model == .interface && operation.body[NetBoxField.mac.rawValue] != nil
         let models: [NetBoxModel] = makesMAC ? [.interface, .macAddress] : [operation.model]

@@ -129,7 +129,7 @@ struct NetBoxWriter {
         return Item(step: item.step, operation: operation, body: .object(body), id: id)
     }
 
-    /// Machines are removed one by one if the server can check that nobody changed them meanwhile.
+    /// VMs are removed one by one if the server can check that nobody changed them meanwhile.
     private func portion(for items: [Item]) -> Int {
         let isVM = items.first.map { $0.operation.model == .machine && $0.operation.isRemoval }
         return isVM == true && version.matchesVersions ? 1 : portion
@@ -141,7 +141,7 @@ struct NetBoxWriter {
         var body = operation.body
         for (name, reference) in operation.references {
             guard let id = number(of: reference) else {
-                // A machine is written without a primary address that could not be created.
+                // A VM is written without a primary address that could not be created.
                 guard let field = NetBoxField(rawValue: name), field.isPrimary else { return nil }
                 body.remember(operation.former[field], as: field)
                 continue
