@@ -3,7 +3,7 @@ import HTTPClient
 import Inventory
 package import Planning
 
-/// Shows guests' addresses at a phpIPAM, 1.3 or later.
+/// Syncs guests' addresses to phpIPAM 1.3 or later.
 ///
 ///     guests ──┐
 ///              ├─> PHPIPAMComparison ──plan──> PHPIPAMWriter ──> phpIPAM
@@ -12,9 +12,9 @@ package actor PHPIPAMProvider: IPAMProvider {
     /// For more guests, everything is read, which takes fewer requests.
     private static let fewGuests = 30
 
-    /// The name in settings and messages.
+    /// The provider's name in settings and messages.
     package nonisolated let name: String = PHPIPAMProvider.name
-    /// The name in settings and messages.
+    /// The provider's name in settings and messages.
     package static let name = "phpipam"
 
     private let settings: PHPIPAMSettings
@@ -24,7 +24,7 @@ package actor PHPIPAMProvider: IPAMProvider {
     private var networks: PHPIPAMNetworks?
     private var hasSeenMark = false
 
-    /// Sends nothing yet. Throws if the URL or the trust cannot be used.
+    /// Sets up the HTTP client without connecting. Throws if the URL or TLS trust is unusable.
     package init(_ settings: PHPIPAMSettings) throws(ProviderError) {
         self.settings = settings
         client = try PHPIPAMClient(settings)
@@ -51,7 +51,7 @@ package actor PHPIPAMProvider: IPAMProvider {
         return comparison.compare()
     }
 
-    /// Writes one address a request, removals last.
+    /// Applies a plan, one address a request, removals last.
     package func carryOut(
         _ steps: [IPAMPlan<[PHPIPAMOperation]>.Step],
         mayWrite: @escaping @Sendable () async throws(ProviderError) -> Void

@@ -1,7 +1,7 @@
 package import HTTPClient
 package import Inventory
 
-/// What `PHPIPAMProvider` needs to know of a server.
+/// The settings for syncing guests' addresses to one phpIPAM.
 package struct PHPIPAMSettings: Sendable {
     /// How pipam logs in.
     package enum Access: Sendable {
@@ -13,24 +13,24 @@ package struct PHPIPAMSettings: Sendable {
 
     /// Scheme, host, port and, where phpIPAM has one, path, without `/api`: `ipam.phpipam.url`.
     package var baseURL: String
-    /// The app of the API, by its id: letters, digits, "-" and "_".
+    /// The id of the API app at phpIPAM: letters, digits, "-" and "_".
     package var app: String
     /// How pipam logs in: with the app's code, or as a user.
     package var access: Access
-    /// Our cluster, whose marks are written.
+    /// Our cluster's id, as written in ownership marks.
     package var cluster: ClusterID
-    /// The cluster whose marks we wrote before a backup was restored; they stay ours.
+    /// The cluster id that we used before a backup was restored; its marks still count as ours.
     package var interim: ClusterID?
     /// The sections whose subnets are used, by name; `nil` for all.
     package var sections: Set<String>?
     /// The fields that are written; the others are left to people.
     package var fields = Set(PHPIPAMField.allCases)
-    /// Which certificates are trusted.
+    /// Which TLS certificates of the server are trusted.
     package var trust = HTTPTrust()
-    /// How long a request may take. A new leader waits so long before it writes.
+    /// The timeout of a request. A new leader waits this long before it writes.
     package var deadline: Duration = .seconds(60)
 
-    /// Uses the defaults for everything else.
+    /// Creates settings from the required values, with defaults for the rest.
     package init(baseURL: String, app: String, access: Access, cluster: ClusterID) {
         self.baseURL = baseURL
         self.app = app
@@ -39,11 +39,11 @@ package struct PHPIPAMSettings: Sendable {
     }
 }
 
-/// A token or password. It shows in no description.
+/// A phpIPAM token or password, redacted when printed.
 package struct PHPIPAMSecret: Hashable, Sendable {
     let exposed: String
 
-    /// `nil` if the text is empty or has control characters.
+    /// Wraps a secret; `nil` if it is empty or has control characters.
     package init?(_ text: String) {
         guard !text.isEmpty, text.utf8.allSatisfy({ $0 >= 0x20 && $0 != 0x7F }) else { return nil }
         exposed = text

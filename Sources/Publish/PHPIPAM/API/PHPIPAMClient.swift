@@ -17,7 +17,7 @@ package final class PHPIPAMClient: Sendable {
     private let code: PHPIPAMSecret?
     private let sent = Atomic(0)
 
-    /// Sends nothing yet. Throws if the URL or the trust cannot be used.
+    /// Sets up the HTTP client without connecting. Throws if the URL or TLS trust is unusable.
     package init(_ settings: PHPIPAMSettings) throws(ProviderError) {
         let server = try Self.server.connect(
             to: settings.baseURL, trust: settings.trust, connections: 2)
@@ -46,8 +46,8 @@ package final class PHPIPAMClient: Sendable {
     /// Requests sent so far, logins left out.
     package var requests: Int { sent.load(ordering: .relaxed) }
 
-    /// Sends a request. A refusal is returned, but for those that concern every request it throws:
-    /// the login is refused, or the API is off.
+    /// Sends a request and returns the answer, even a refusal. Throws for refusals that affect
+    /// every request: the login is rejected, or the API is off.
     ///
     /// - `path`: below the app, such as "addresses/13/"; a query holds nothing that needs escaping.
     /// - `body`: members as the API names them. A PATCH of an address has to have its `tag`, which

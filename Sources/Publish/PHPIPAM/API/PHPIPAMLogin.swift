@@ -27,6 +27,8 @@ actor PHPIPAMLogin {
     private var refusal: (error: ProviderError, until: ContinuousClock.Instant)?
     private var underWay: Task<Outcome, Never>?
 
+    /// Starts without a token.
+    ///
     /// - `pause`: how long a refusal counts.
     /// - `attempt`: logs in once.
     init(

@@ -5,21 +5,21 @@ package import Planning
 
 /// Claims addresses at phpIPAM, and reads which ones others have there.
 package struct PHPIPAMAddresses: AddressServer {
-    /// The name in settings and messages.
+    /// The provider's name in settings and messages.
     package var name: String { PHPIPAMProvider.name }
 
     private let reader: PHPIPAMReader
     private let settings: PHPIPAMSettings
     private var client: PHPIPAMClient { reader.client }
 
-    /// Sends nothing yet. Throws if the URL or the trust cannot be used.
+    /// Sets up the HTTP client without connecting. Throws if the URL or TLS trust is unusable.
     package init(_ settings: PHPIPAMSettings) throws(ProviderError) {
         self.settings = settings
         reader = PHPIPAMReader(client: try PHPIPAMClient(settings))
     }
 
-    /// All addresses but our own, reserved ones and gateways included, and the subnets that are
-    /// marked as full.
+    /// Lists what cannot be claimed: all addresses but our own, reserved ones and gateways
+    /// included, and the subnets that are marked as full.
     package func held(
         in place: AddressPlace
     ) async throws(ProviderError) -> [ClosedRange<IPAddress>] {
@@ -39,7 +39,7 @@ package struct PHPIPAMAddresses: AddressServer {
             }.map { $0.address...$0.address }
     }
 
-    /// Without an address, phpIPAM chooses one in one step (`first_free`). `nil` if none is free.
+    /// Allocates `address`, or else phpIPAM's `first_free` in one step. `nil` if none is free.
     package func allocate(
         _ address: IPAddress?, in place: AddressPlace, as label: AddressLabel
     ) async throws(ProviderError) -> AllocatedAddress? {
@@ -75,14 +75,14 @@ package struct PHPIPAMAddresses: AddressServer {
         return AllocatedAddress(object: "\(id)", address: made)
     }
 
-    /// Finds an address by its mark, which has the claim's number, also after an interrupted claim.
+    /// Finds a claim's address by the claim number in its mark, even after an interrupted claim.
     package func find(_ number: UInt64) async throws(ProviderError) -> AllocatedAddress? {
         try await rows(made: number).rows.first.map {
             AllocatedAddress(object: "\($0.id)", address: $0.address)
         }
     }
 
-    /// Deletes a claim's address. One that somebody added to is released.
+    /// Deletes a claim's address, or only unmarks it if somebody added data to it.
     package func remove(_ number: UInt64) async throws(ProviderError) {
         let (networks, rows) = try await rows(made: number)
         for row in rows {

@@ -45,7 +45,7 @@ extension PHPIPAMComparison {
         }
     }
 
-    /// Takes the mark off. An address that its guest no longer has gets the tag Offline, and loses
+    /// Removes the mark. An address that its guest no longer has gets the tag Offline, and loses
     /// the MAC address that we wrote, which would keep every other guest from having it.
     private mutating func release(
         _ row: PHPIPAMRow, of mark: GuestMark, _ end: ObjectEnd, since reason: String

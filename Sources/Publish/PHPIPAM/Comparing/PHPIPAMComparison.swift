@@ -281,7 +281,7 @@ extension PHPIPAMComparison {
 
 // MARK: - Fields
 
-/// The values of fields as texts. Equal values have equal texts.
+/// An object's field values as strings, normalised so that equal values compare equal.
 typealias FieldValues = [PHPIPAMField: String]
 
 extension PHPIPAMComparison {

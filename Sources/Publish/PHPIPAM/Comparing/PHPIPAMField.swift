@@ -7,13 +7,13 @@ package enum PHPIPAMField: String, CaseIterable, InventoryField {
     case owner
     case tag
 
-    /// A field that somebody emptied stays empty.
+    /// Always false: pipam does not refill a field that somebody emptied.
     package var isFreeWhenEmpty: Bool { false }
 
-    /// Only Proxmox knows the value.
+    /// Whether the field holds a fact that only Proxmox knows, such as a MAC address.
     package var isFact: Bool { self == .mac }
 
-    /// Six hexadecimal digits, since all of a mark has to fit into 128 characters.
+    /// Hashes a value to six hexadecimal digits, since a whole mark has to fit 128 characters.
     package static func digest(_ text: String) -> String {
         let digits = String(hash(text) & 0xFF_FFFF, radix: 16)
         return String(repeating: "0", count: 6 - digits.count) + digits

@@ -5,8 +5,8 @@ import Inventory
 /// `pipam/CLUSTER/NUMBER/INCARNATION#a1b2c3dh4e5f60m...`. It stands in a custom field, or else in
 /// `owner`.
 ///
-/// The address is part of it, so that a copy that somebody makes of an object is told from ours.
-/// A `c` at the end says that pipam created the object.
+/// The address is part of it, so that a copy that somebody makes of an object is distinguished from
+/// ours. A `c` at the end says that pipam created the object.
 package struct AddressMark: Hashable, Sendable {
     /// The names that the custom field may have: phpIPAM puts `custom_` before them since 1.4.
     static let fieldNames: Set<String> = ["pipam", "custom_pipam"]
@@ -17,9 +17,9 @@ package struct AddressMark: Hashable, Sendable {
 
     /// The guest or claim that has the address.
     package let guest: GuestMark
-    /// What was written, by field, as digests.
+    /// Digests of the values that pipam last wrote, keyed by field.
     package let written: [String: String]
-    /// pipam created the object. Marks of version 0.2.0 do not say so.
+    /// Whether pipam created the object. Marks of version 0.2.0 do not say so.
     package let isCreated: Bool
     /// The digest of the address that it was made for; `nil` if there was no room.
     private let address: String?
@@ -31,7 +31,7 @@ package struct AddressMark: Hashable, Sendable {
         self.address = PHPIPAMField.digest(address.description)
     }
 
-    /// `nil` if the text is no mark.
+    /// Parses a mark; `nil` if the text is not one.
     package init?(_ text: String) {
         guard text.hasPrefix(Self.start) else { return nil }
         let rest = text.dropFirst(Self.start.count)
@@ -65,7 +65,7 @@ package struct AddressMark: Hashable, Sendable {
         return isCreated && text.utf8.count < Self.maximumLength ? text + "c" : text
     }
 
-    /// It was made for this address.
+    /// Whether the mark was written for this address, and not copied from another.
     func isFor(_ address: IPAddress) -> Bool {
         self.address.map { $0 == PHPIPAMField.digest(address.description) } ?? true
     }

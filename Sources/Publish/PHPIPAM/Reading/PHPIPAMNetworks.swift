@@ -5,7 +5,7 @@ package import Inventory
 package struct PHPIPAMSubnet: Hashable, Sendable {
     /// phpIPAM's id of the subnet.
     package let id: Int
-    /// Its addresses.
+    /// The subnet's prefix.
     package let network: CIDR
     /// The id of its section.
     let section: Int
@@ -20,7 +20,7 @@ package struct PHPIPAMSubnet: Hashable, Sendable {
     /// phpIPAM writes PTR records for it by itself.
     let writesPTRs: Bool
 
-    /// `nil` for a folder.
+    /// Parses a subnet of the API; `nil` if it is a folder or malformed.
     init?(_ value: JSONValue) {
         guard let id = value["id"]?.integer, !(value["isFolder"]?.flag ?? false),
             let address = value["subnet"]?.text.flatMap({ IPAddress($0) }),
@@ -52,7 +52,7 @@ package struct PHPIPAMSubnet: Hashable, Sendable {
 package struct PHPIPAMNetworks: Sendable {
     /// Why there is no subnet for an address, with the remedy.
     package struct Obstacle: Error, Hashable, Sendable {
-        /// The text for messages.
+        /// Why no subnet fits and how to fix that, as a message for the operator.
         package let reason: String
     }
 
@@ -64,7 +64,7 @@ package struct PHPIPAMNetworks: Sendable {
     var sections: [Int: String] = [:]
     /// Ids of VRFs by name.
     var vrfs: [String: Int] = [:]
-    /// By id.
+    /// All subnets, keyed by phpIPAM's id.
     private(set) var subnets: [Int: PHPIPAMSubnet] = [:]
     private var byNetwork: [Place: [PHPIPAMSubnet]] = [:]
 

@@ -2,11 +2,11 @@ import HTTPClient
 import Inventory
 package import Planning
 
-/// Reads subnets and addresses.
+/// Reads subnets and addresses from phpIPAM.
 package struct PHPIPAMReader: Sendable {
     let client: PHPIPAMClient
 
-    /// `client` may be shared with others.
+    /// Creates a reader on `client`, which may be shared.
     package init(client: PHPIPAMClient) {
         self.client = client
     }

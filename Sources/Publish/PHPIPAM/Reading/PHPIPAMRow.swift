@@ -15,7 +15,7 @@ package struct PHPIPAMRow: Hashable, Sendable {
     let isMarkInOwner: Bool
     /// The values of its fields.
     let fields: [PHPIPAMField: String]
-    /// It is a gateway, or belongs to a device: somebody made it for something else than a guest.
+    /// Whether the address is a gateway or belongs to a device, and so is not meant for a guest.
     let isForOther: Bool
     /// The names of fields that pipam never writes and that have a value, sorted.
     private let othersFields: [String]
@@ -30,7 +30,7 @@ package struct PHPIPAMRow: Hashable, Sendable {
         ]
             + PHPIPAMField.allCases.map(\.rawValue))
 
-    /// `nil` if `value` is no address.
+    /// Parses an address of the API; `nil` if `value` is not one.
     ///
     /// - `markField`: the custom field that holds marks; `nil` if there is none.
     init?(_ value: JSONValue, markField: String?) {
