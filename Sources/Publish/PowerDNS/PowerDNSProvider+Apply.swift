@@ -9,8 +9,8 @@ extension PowerDNSProvider {
     /// If a connection breaks at a shorter body, the length was not the cause.
     private static let longBodyOctets = 256 << 10
 
-    /// Sends one PATCH, or several if the limits or a refusal require it. A group is written or
-    /// refused as a whole; the others are still written.
+    /// Writes a chunk as one PATCH, or several if the limits or a refusal require it. A group is
+    /// written or refused as a whole; the others are still written.
     package func apply(
         _ chunk: [Plan<RecordSetKey, RecordSet>.Group], to zone: String, stamp: FencingStamp
     ) async throws(ProviderError) -> ChunkOutcome<RecordSetKey> {

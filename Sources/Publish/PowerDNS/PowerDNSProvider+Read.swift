@@ -13,8 +13,8 @@ extension PowerDNSProvider {
     /// Zones of fewer record sets are read whole as quickly as they are searched.
     static let quickSets = 500
 
-    /// Reads only `places` if they are few, else the whole zone. The names between them and the
-    /// apex are read too, since the zone may be delegated there.
+    /// Reads a zone's record sets: only those at `places` if they are few, else the whole zone. The
+    /// names between them and the apex are read too, since the zone may be delegated there.
     package func read(
         _ zone: String, places: Set<DomainName>?
     ) async throws(ProviderError) -> Reading<RecordSetKey, RecordSet> {

@@ -5,8 +5,8 @@ package import Planning
 package import Records
 
 extension PowerDNSProvider {
-    /// Asks for the list of zones, since a new one may hide names of another. The server's version
-    /// and the details of zones in use are kept for a while.
+    /// Finds the zone of each record set. Lists the zones every time, since a new one may hide
+    /// names of another; the server's version and the details of zones in use are cached.
     package func survey(
         _ keys: some Sequence<RecordSetKey> & Sendable
     ) async throws(ProviderError) -> Survey<RecordSetKey> {

@@ -71,7 +71,7 @@ extension PowerDNSProvider {
         return await rectifiesByDefault()
     }
 
-    /// The server's `default-api-rectify`; false where it does not tell.
+    /// The server's `default-api-rectify`; false where it does not say.
     private func rectifiesByDefault() async -> Bool {
         if let known = server?.rectifiesByDefault { return known }
         // Rectifying once too often costs some time, and once too few hides names.
@@ -88,7 +88,7 @@ extension PowerDNSProvider {
 // MARK: - Serials
 
 extension PowerDNSProvider {
-    /// An SOA record with a higher serial.
+    /// A zone's SOA record with its serial increased, for writing back to the server.
     struct RaisedSerial {
         let serial: UInt32
         /// The record as an element of a PATCH, with a comma behind.
@@ -158,7 +158,7 @@ extension PowerDNSProvider {
     }
 }
 
-/// Serials of zones (RFC 1982).
+/// Arithmetic on SOA serials (RFC 1982).
 enum ZoneSerial {
     /// The data of an SOA record with the next serial; `nil` if `text` is none.
     static func raised(in text: String) -> (text: String, serial: UInt32)? {

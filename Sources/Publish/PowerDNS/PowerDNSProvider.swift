@@ -4,23 +4,22 @@ import Inventory
 package import Planning
 package import Records
 
-/// Record sets in zones of a PowerDNS Authoritative Server, through its HTTP API, 4.7 and later.
+/// Publishes record sets to a PowerDNS Authoritative Server, 4.7 or later, through its HTTP API.
 ///
 /// A record set is ours if it bears our mark, in a comment or beside it (`Mark`); everything else
 /// is read and left alone. One PATCH is one transaction of the server, so a chunk is one PATCH, or
-/// several where the server would not take it whole.
-/// PowerDNS cannot check a `FencingStamp`. Instead, no request of `apply` lasts longer than
-/// `PowerDNSSettings.writeDeadline` from the call, the wait for earlier writes included.
-/// longer than `PowerDNSSettings.writeDeadline` from the call, with the wait for earlier writes.
+/// several where the server would not accept it whole. PowerDNS cannot check a `FencingStamp`.
+/// Instead, no request of `apply` lasts longer than `PowerDNSSettings.writeDeadline` from the call,
+/// the wait for earlier writes included.
 package actor PowerDNSProvider: Provider {
     /// Entries are told apart by owner and type.
     package typealias Key = RecordSetKey
     /// Entries are whole record sets.
     package typealias Content = RecordSet
 
-    /// The name that settings and messages use.
+    /// The provider's name in settings and messages.
     package nonisolated let name = "powerdns"
-    /// What fits into one PATCH.
+    /// The size limit of a chunk: what fits into one PATCH.
     package nonisolated let chunkLimit = ChunkLimit(
         steps: PatchQueue.maximumSets, octets: PatchQueue.maximumOctets)
 
@@ -28,20 +27,20 @@ package actor PowerDNSProvider: Provider {
     let client: PowerDNSClient
     /// PowerDNS over SQLite answers two writers at once with "database is locked".
     let turn = Turn()
-    /// By name, as the survey returned it.
+    /// The cached state of each zone, keyed by the zone names of the survey.
     var zones: [String: ZoneState] = [:]
     /// The server's version and what follows from it; `nil` before the first survey.
     var server: ServerTraits?
-    /// The serials of all zones, to notice those that were added, removed or restored.
+    /// The serials of all zones, to detect those that were added, removed or restored.
     var changes = ZoneChanges()
 
-    /// Throws if URL or trust cannot be used. Sends nothing.
+    /// Sets up the HTTP client without connecting. Throws if the URL or TLS trust is unusable.
     package init(_ settings: PowerDNSSettings) throws(ProviderError) {
         self.settings = settings
         client = try PowerDNSClient(settings)
     }
 
-    /// An estimate. The mark takes about as much room as the record.
+    /// Estimates a step's size in a PATCH. The mark is about as large as the record.
     package nonisolated func octets(of step: Plan<RecordSetKey, RecordSet>.Step) -> Int {
         let name = step.key.owner.wire.count
         switch step {

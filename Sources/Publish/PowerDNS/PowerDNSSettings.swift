@@ -1,9 +1,9 @@
 package import HTTPClient
 package import Inventory
 
-/// What `PowerDNSProvider` needs to know of a server.
+/// The settings for publishing to one PowerDNS server through its API.
 package struct PowerDNSSettings: Sendable {
-    /// Where marks stand that tell our record sets from others'.
+    /// Where the ownership marks of our record sets are stored.
     package enum Marking: Hashable, Sendable {
         /// In comments; in the registry for zones whose backend keeps none.
         case automatic
@@ -13,35 +13,35 @@ package struct PowerDNSSettings: Sendable {
         case registry
     }
 
-    /// `http://host:8081`, without path: `dns.powerdns.url`.
+    /// The API's URL without a path, such as `http://host:8081`: `dns.powerdns.url`.
     package var baseURL: String
-    /// The key of the API.
+    /// The key that authenticates requests to the API.
     package var apiKey: APIKey
-    /// Our cluster, whose marks are written.
+    /// Our cluster's id, as written in ownership marks.
     package var cluster: ClusterID
-    /// The cluster whose marks we wrote before a backup was restored; they stay ours.
+    /// The cluster id that we used before a backup was restored; its marks still count as ours.
     package var interim: ClusterID?
     /// The zones that the operator listed, `dns.zones`: forward names go into these only.
     package var zones: [DomainName]
-    /// Which certificates are trusted.
+    /// Which TLS certificates of the server are trusted.
     package var trust = HTTPTrust()
     /// The id of the server behind the API. Default "localhost", which is the only one that an
     /// authoritative server has.
     package var server = "localhost"
-    /// Where marks stand. Default `.automatic`.
+    /// Where ownership marks are stored. Default `.automatic`.
     package var marking = Marking.automatic
-    /// Zones of `zones` that the server lacks are created, if no zone of it lies around or below
-    /// them. Default no.
+    /// Whether to create those of `zones` that the server lacks, unless it has a zone above or
+    /// below them. Default false.
     package var createsZones = false
     /// The name servers of created zones; without any, none is created.
     package var nameservers: [DomainName] = []
-    /// How long one call of `apply` may go on writing. A new leader waits so long before it writes,
-    /// so it must lie below the election time-out. Default 4 s.
+    /// How long one call of `apply` may go on writing. A new leader waits this long before it
+    /// writes, so it must lie below the election timeout. Default 4 s.
     package var writeDeadline: Duration = .seconds(4)
-    /// How long one answer may take when nothing is written. Default 30 s.
+    /// The timeout of a read request. Default 30 s.
     package var readDeadline: Duration = .seconds(30)
 
-    /// Uses the defaults for everything else.
+    /// Creates settings from the required values, with defaults for the rest.
     package init(baseURL: String, apiKey: APIKey, cluster: ClusterID, zones: [DomainName]) {
         self.baseURL = baseURL
         self.apiKey = apiKey
@@ -50,11 +50,11 @@ package struct PowerDNSSettings: Sendable {
     }
 }
 
-/// The key of PowerDNS's API, its setting `api-key`. It shows in no description.
+/// The key of PowerDNS's API, its setting `api-key`. Redacted when printed.
 package struct APIKey: Hashable, Sendable {
     let secret: String
 
-    /// `nil` if the text is empty or has white space or control characters.
+    /// Wraps a secret; `nil` if it is empty or has white space or control characters.
     package init?(_ secret: String) {
         guard !secret.isEmpty, secret.utf8.allSatisfy({ $0 > 0x20 && $0 < 0x7F }) else {
             return nil

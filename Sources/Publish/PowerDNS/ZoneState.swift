@@ -7,11 +7,11 @@ import Records
 /// What the provider remembers of a zone between its calls.
 struct ZoneState {
     let name: DomainName
-    /// `nil` until the zone is created.
+    /// The zone as the server lists it; `nil` until it is created.
     var zone: ServerZone?
     /// Why nothing may be written; `nil` if it may.
     var obstacle: ProviderError?
-    /// `nil` if they were not read yet.
+    /// The zone's settings at the server; `nil` until they are read.
     var details: ZoneDetails?
     /// When `details` were read.
     var detailsReadAt: ContinuousClock.Instant?

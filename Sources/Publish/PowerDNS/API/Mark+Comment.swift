@@ -11,7 +11,7 @@ extension Mark {
     private static let accountPrefix = "pipam/"
     private static let contentPrefix = "pipam "
 
-    /// `nil` if the comment's account is not that of a mark.
+    /// Parses the mark in a PowerDNS comment; `nil` if its account is not that of a mark.
     init?(_ comment: Comment) {
         guard comment.account.hasPrefix(Self.accountPrefix) else { return nil }
         let cluster = comment.account.dropFirst(Self.accountPrefix.count)

@@ -13,11 +13,11 @@ struct FoundSet {
     let content: RecordSet?
     /// At least one of its records is served.
     let isServed: Bool
-    /// It has comments, but no records.
+    /// Whether the set has comments, but no records.
     let isAbsent: Bool
     /// In the server's order.
     private(set) var comments: [Comment]
-    /// `nil` if the server shows a time to live that DNS does not have.
+    /// The set's TTL; `nil` if the server reports one outside the valid range.
     let ttlSeconds: UInt32?
     /// The name servers that an NS record set names.
     let hosts: [DomainName]
@@ -29,7 +29,7 @@ extension FoundSet {
     /// Sets of more records than that are not ours, and are not read record by record.
     private static let maximumRecords = 4_096
 
-    /// `nil` if the name is no `DomainName`; such a set cannot be ours.
+    /// Interprets a raw set; `nil` if its name is no `DomainName`, so that it cannot be ours.
     init?(_ raw: RawSet) {
         guard let owner = DomainName(raw.name) else { return nil }
         key = RecordSetKey(owner: owner, type: RecordTypeNames.type(raw.type))

@@ -14,7 +14,7 @@ struct NameSearch {
     private let zone: ServerZone
     private let cluster: ClusterID
 
-    /// `nil` for names with characters that have a meaning in a search.
+    /// Prepares the search for a name; `nil` if it has characters that are special in a search.
     init?(_ name: DomainName, in zone: ServerZone, cluster: ClusterID) {
         let isPlain = "\(name)".utf8.allSatisfy {
             (UInt8(ascii: "a")...UInt8(ascii: "z")).contains($0)

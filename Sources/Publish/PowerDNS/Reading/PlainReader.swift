@@ -24,7 +24,7 @@ struct PlainReader {
         static let all = allCases.map { ($0, $0.text.withUTF8Buffer { Array($0) }) }
     }
 
-    /// Enough for any time to live or date, and few enough for `Int`.
+    /// Enough for any TTL or date, and few enough for `Int`.
     private static let maximumDigits = 10
 
     private let octets: [UInt8]
@@ -100,7 +100,7 @@ struct PlainReader {
 // MARK: - Grammar (RFC 8259)
 
 extension PlainReader {
-    /// The members found in an object.
+    /// The members found so far in a JSON object.
     private struct Seen {
         private var bits = 0
 

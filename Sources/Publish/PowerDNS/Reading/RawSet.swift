@@ -3,9 +3,9 @@ import HTTPClient
 /// An element of `rrsets` before its name and records are interpreted.
 struct RawSet: Hashable {
     struct Record: Hashable {
-        /// `nil` if it is no text.
+        /// The record data in presentation form; `nil` if the JSON value is not a string.
         let content: String?
-        /// It is kept but not served.
+        /// Whether PowerDNS stores the record without serving it.
         let isDisabled: Bool
     }
 

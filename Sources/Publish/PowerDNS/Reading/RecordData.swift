@@ -3,7 +3,7 @@ import Records
 
 /// Record data as PowerDNS writes it, for the types that are written there.
 enum RecordData {
-    /// The contents of a set's records as PowerDNS takes them. It refuses the dotted tail of
+    /// The contents of a set's records as PowerDNS accepts them. It refuses the dotted tail of
     /// `::ffff:192.0.2.1`, which it shows itself.
     static func texts(of set: RecordSet) -> [String] {
         guard set.key.type == .aaaa else { return set.presentations }

@@ -2,7 +2,7 @@ import HTTPClient
 import Inventory
 import Planning
 
-/// A zone in the list of a server.
+/// One entry in a PowerDNS server's list of zones.
 struct ServerZone: Hashable {
     let name: DomainName
     /// What the API's paths call it, with "/" in the name as "=2F".

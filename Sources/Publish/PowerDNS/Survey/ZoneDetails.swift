@@ -37,7 +37,7 @@ struct ZoneDetails: Hashable {
     }
 }
 
-/// Settings of a zone that its details do not show, or do not tell from defaults.
+/// Settings of a zone that its details do not show, or do not distinguish from defaults.
 struct ZoneMetadata: Hashable {
     /// PATCH rectifies; `nil` where nothing is set and the server's default holds.
     let rectifies: Bool?

@@ -3,7 +3,7 @@ import Inventory
 import Planning
 import Records
 
-/// The PATCHes that carry out a chunk, and what to send next after each answer. Pure.
+/// Packs a chunk into PATCH requests, and decides what to send after each answer. Pure.
 ///
 ///     groups -> packed -> sent -> accepted: done
 ///                          |----> refused: the culprit apart, the rest again
@@ -40,7 +40,7 @@ struct PatchQueue {
 
     /// Record sets in one PATCH.
     static let maximumSets = 5_000
-    /// Octets of one body; PowerDNS takes 2 MB by default.
+    /// Octets of one body; PowerDNS accepts 2 MB by default.
     static let maximumOctets = 1_500_000
     /// After so many refused groups the rest of the chunk is not sent: the cause is more likely one
     /// for all.
