@@ -7,14 +7,16 @@ package struct ProviderServer: Sendable {
     let product: String
     private let section: String
 
+    /// Names the server for error messages.
+    ///
     /// - `section`: the section of the configuration that has its URL, such as "ipam.netbox".
     package init(_ product: String, section: String) {
         self.product = product
         self.section = section
     }
 
-    /// A client for the server, and the URL without a slash at its end. Sends nothing yet. Throws
-    /// if the URL or the trust cannot be used.
+    /// Creates an HTTP client without connecting, and returns it with the URL less its trailing
+    /// slash. Throws if the URL or TLS trust is unusable.
     package func connect(
         to url: String, trust: HTTPTrust, connections: Int
     ) throws(ProviderError) -> (client: HTTPClient, base: String) {
@@ -51,7 +53,7 @@ package struct ProviderServer: Sendable {
                 + "pass there without another login")
     }
 
-    /// The JSON document of an answer. `call` is method and path, for the error's text.
+    /// Parses a response body as JSON. `call` is method and path, for the error's text.
     package func document(
         _ octets: [UInt8], call: String
     ) throws(ProviderError) -> JSONValue {

@@ -3,13 +3,13 @@ package import HTTPClient
 /// An answer that redirects to another URL. Redirections are not followed, since a token must not
 /// go where a server points; but they often show what the URL in the settings should be.
 package struct Redirection {
-    /// Where it leads, without query; empty if the server does not say.
+    /// The URL redirected to, without query; empty if the server does not say.
     package let target: String
     /// The base URL with which the same request is not redirected; `nil` if another page is meant,
     /// such as one to log in at.
     package let base: String?
 
-    /// `nil` if the answer does not redirect.
+    /// Parses a redirect; `nil` if the response is not one.
     ///
     /// - `base`: the URL of the settings, without a slash at its end.
     /// - `path`: the path of the request below `base`, with a slash at its start.

@@ -7,7 +7,7 @@ package enum ServerText {
     /// How many octets of a body are read.
     private static let maximumOctets = 4_096
 
-    /// The text with control characters as spaces, and with single spaces.
+    /// Makes text fit on one line: control characters and runs of spaces become single spaces.
     package static func line(_ text: String) -> String {
         let line = text.unicodeScalars.map { $0.value < 0x20 || $0.value == 0x7F ? " " : $0 }
             .reduce(into: "") { $0.unicodeScalars.append($1) }

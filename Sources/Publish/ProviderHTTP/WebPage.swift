@@ -9,10 +9,10 @@ package struct WebPage {
     /// How many octets of the page are searched for a title.
     private static let maximumOctets = 4_096
 
-    /// `nil` if the answer is no web page.
+    /// Recognises an HTML page in a response; `nil` for any other content.
     package init?(_ response: HTTPResponse) { self.init(response.body) }
 
-    /// `nil` if the body is no web page.
+    /// Recognises an HTML page in a response body; `nil` for any other content.
     package init?(_ body: [UInt8]) {
         let text = String(decoding: body.prefix(Self.maximumOctets), as: UTF8.self)
         guard text.first(where: { !$0.isWhitespace }) == "<" else { return nil }
@@ -27,6 +27,6 @@ package struct WebPage {
 }
 
 extension WebPage: CustomStringConvertible {
-    /// `a web page, "502 Bad Gateway"`
+    /// The page as error messages name it: `a web page, "502 Bad Gateway"`.
     package var description: String { title.isEmpty ? "a web page" : "a web page, \"\(title)\"" }
 }
