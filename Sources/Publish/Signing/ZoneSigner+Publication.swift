@@ -2,7 +2,7 @@ import Inventory
 package import Records
 package import Zones
 
-/// A publication that is being put together.
+/// The signer's next batch of changes to a zone, while it is being assembled.
 struct Draft {
     /// About how many octets a publication takes; with one more set of the largest size it is still
     /// below what a command may have.
@@ -54,11 +54,12 @@ struct Draft {
 }
 
 extension ZoneSigner {
-    /// The most sets of a publication, unless one name has more.
+    /// The maximum number of record sets in one publication, unless a single name has more.
     package static let setLimit = 1_000
 
-    /// The next publication; `nil` if there is nothing to do now. After each publication was
-    /// applied, call this again as long as sets are open or `nextDueSeconds` is not later than now.
+    /// Signs the next batch of changes; `nil` if there is nothing to do now. After each publication
+    /// was applied, call this again as long as sets are open or `nextDueSeconds` is not later than
+    /// now.
     ///
     /// - `open`: the keys of the sets whose plain form differs from what was published.
     /// - `serial`: the new serial of the SOA record.

@@ -15,8 +15,10 @@ package struct ZoneSigner: Sendable {
         let plain: (RecordSetKey) -> RecordSet?
         let published: (RecordSetKey) -> RecordSet?
 
+        /// Wraps the two lookups of record sets.
+        ///
         /// - `plain`: a set as guests, hosts and the operator want it.
-        /// - `published`: the same with signatures, as it was published last.
+        /// - `published`: a set with its signatures, as it was published last.
         package init(
             plain: @escaping (RecordSetKey) -> RecordSet?,
             published: @escaping (RecordSetKey) -> RecordSet?
@@ -42,14 +44,14 @@ package struct ZoneSigner: Sendable {
     /// The caller's open sets that are still to be done, in descending order.
     var openQueue: [RecordSetKey] = []
     var tally = SignatureTally()
-    /// The time to live of the chain's sets, in seconds; follows the SOA (RFC 9077).
+    /// The TTL of the chain's sets, in seconds; follows the SOA (RFC 9077).
     var denialTTLSeconds: UInt32 = 0
     /// When the CDS and CDNSKEY sets change by themselves; `nil` if they do not.
     var announcementSeconds: UInt64?
     /// Since when the DNSKEY set has been published as it is now, at the latest.
     var keysSinceSeconds: UInt64?
 
-    /// Reads everything that was published of a zone, which takes a second for some 100,000 names.
+    /// Builds a signer from a zone's published sets, which takes a second for some 100,000 names.
     ///
     /// - `opened`: every key that signs. Those that wait for their turn or were replaced may be
     ///   missing, unless they sign keys.
@@ -84,8 +86,8 @@ package struct ZoneSigner: Sendable {
 
     var soaKey: RecordSetKey { RecordSetKey(owner: apex, type: .soa) }
 
-    /// When there is something to do next although nothing changes, in seconds since 1970: at once
-    /// if that is not later than now.
+    /// When the signer next has work even if the zone does not change, in seconds since 1970. A
+    /// time that is not in the future means at once.
     package var nextDueSeconds: UInt64 {
         guard isSettled else { return 0 }
         let times = [
@@ -100,13 +102,13 @@ package struct ZoneSigner: Sendable {
         pending.isEmpty && pendingQueue.isEmpty && transition.isEmpty
     }
 
-    /// How many notes of expiry times it has: about one for each set.
+    /// The number of entries in the index of signature expiry times: about one for each set.
     package var noteCount: Int { due.count }
 
     /// When the first signature expires, in seconds since 1970; `nil` as long as there is none.
     package var firstExpirySeconds: UInt64? { due.nextSeconds(refreshSeconds: 0) }
 
-    /// What key changes depend on.
+    /// The zone's signing state, by which key rollovers are timed.
     package var facts: ZoneFacts {
         ZoneFacts(
             longestTTLSeconds: max(tally.longestTTLSeconds, denialTTLSeconds),
@@ -232,16 +234,15 @@ extension ZoneSigner {
         }
     }
 
-    /// The smaller of the SOA's time to live and its last field (RFC 9077 section 3).
+    /// The smaller of the SOA's TTL and its last field (RFC 9077 section 3).
     static func denialTTLSeconds(_ soa: RecordSet) -> UInt32 {
         min(soa.ttlSeconds, UInt32(networkOctets: soa.data[0].suffix(4)))
     }
 }
 
 extension SigningPolicy {
-    /// How a zone denies names. Reverse zones of IPv6 have up to 32 names without content for each
-    /// address, which NSEC3 would all need a record for, and addresses are no secret: they have
-    /// NSEC.
+    /// Chooses NSEC or NSEC3 for a zone. IPv6 reverse zones always use NSEC: NSEC3 would need a
+    /// record for up to 32 empty non-terminals per address, and addresses are no secret.
     package func denial(of apex: DomainName) -> Denial {
         apex.isAtOrBelow(Self.reverseApex) ? .nsec : denial
     }

@@ -33,7 +33,7 @@ struct DenialChain: Sendable {
         .init(key: hasher.hash(name), value: name)
     }
 
-    /// Sets of the chain that changes affect.
+    /// The NSEC or NSEC3 sets that changes to the zone affect.
     struct Concerned: Sendable {
         /// Possibly new or different.
         var doubtful: [RecordSetKey] = []

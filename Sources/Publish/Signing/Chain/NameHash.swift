@@ -10,7 +10,7 @@ package struct NameHash: Hashable, Sendable {
     private let second: UInt64
     private let third: UInt32
 
-    /// The length in octets.
+    /// The length of a hash in octets.
     package static let count = 20
     /// The length of its base32 text as a label of a name, in octets.
     static let labelOctets = 33
@@ -50,7 +50,7 @@ package struct NameHash: Hashable, Sendable {
         third = UInt32(networkOctets: octets[16..<20])
     }
 
-    /// 20 octets.
+    /// The hash as its 20 bytes.
     package var octets: [UInt8] {
         [UInt8](unsafeUninitializedCapacity: Self.count) { buffer, count in
             for index in 0..<8 {
@@ -93,7 +93,7 @@ extension NameHash: Comparable {
     }
 }
 
-/// Hashes names of a zone, with a context that is made once.
+/// Computes the NSEC3 hashes of a zone's names, reusing one digest context.
 final class NameHasher: Sendable {
     private let hasher: Mutex<SHA1Hasher>
 

@@ -2,9 +2,9 @@ import Inventory
 import Records
 
 /// The names of a zone in canonical order, with the types of the zone's own sets, without those
-/// that signing makes. It also tells which names are authoritative.
+/// that signing makes. It also determines which names are authoritative.
 struct NameTree: Sendable {
-    /// What is known of a name.
+    /// The record types at a name, and whether the name is in the NSEC or NSEC3 chain.
     struct Node: Sendable {
         /// In ascending order; empty only until the name is removed.
         var types: [RecordType]

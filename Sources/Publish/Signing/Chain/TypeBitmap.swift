@@ -2,7 +2,7 @@ package import Records
 
 /// The type bitmap of NSEC and NSEC3 records (RFC 4034 section 4.1.2).
 package enum TypeBitmap {
-    /// The octets for types in ascending order without duplicates; none for no types.
+    /// Encodes `types`, which must be ascending and unique; empty if there are none.
     package static func octets(of types: [RecordType]) -> [UInt8] {
         var octets: [UInt8] = []
         octets.reserveCapacity(10)

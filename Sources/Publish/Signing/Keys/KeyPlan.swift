@@ -2,11 +2,11 @@ package import Zones
 
 /// The next steps for a zone's keys: what to do now, and what to wait for.
 package struct KeyPlan: Hashable, Sendable {
-    /// A change of the keys.
+    /// One change to a zone's DNSSEC keys.
     package enum Step: Hashable, Sendable {
         /// Makes a key that begins at this stage.
         case create(ZoneKey.Role, ZoneKey.Stage)
-        /// Takes a key to its next stage, now.
+        /// Advances a key to its next stage, now.
         case advance(tag: UInt16, to: ZoneKey.Stage)
         /// Forgets a key.
         case remove(tag: UInt16)
@@ -46,9 +46,9 @@ package struct KeyPlan: Hashable, Sendable {
         }
     }
 
-    /// To be done at once and together.
+    /// The key changes that are due now, to be applied together.
     package var steps: [Step] = []
-    /// In order of the keys' tags.
+    /// What the keys are waiting for, sorted by key tag.
     package var waits: [Wait] = []
 
     /// By default, there is nothing to do and nothing to wait for.
@@ -57,7 +57,7 @@ package struct KeyPlan: Hashable, Sendable {
         self.waits = waits
     }
 
-    /// When to look again if nothing else changes, in seconds since 1970; `nil` if no wait ends by
+    /// When to check again if nothing else changes, in seconds since 1970; `nil` if no wait ends by
     /// time alone.
     package var nextSeconds: UInt64? { waits.compactMap(\.untilSeconds).min() }
 }

@@ -3,7 +3,7 @@ import OpenSSL
 import Records
 package import Zones
 
-/// The records that publish a key (RFC 4034 sections 2 and 5).
+/// Builds the DNSKEY, DS, CDNSKEY and CDS records of a key (RFC 4034 sections 2 and 5).
 package enum KeyRecord {
     /// The digest types of DS records.
     package enum DigestType: UInt8, Hashable, Sendable, CaseIterable {
@@ -55,7 +55,7 @@ package enum KeyRecord {
 
     /// The data of a CDS record that asks the parent to remove all DS records (RFC 8078 section 4).
     package static let deletingDelegation: [UInt8] = [0, 0, 0, 0, 0]
-    /// The data of a CDNSKEY record that asks the same.
+    /// The data of a CDNSKEY record that asks the parent to remove all DS records.
     package static let deletingKey: [UInt8] = [0, 0, 3, 0, 0]
 }
 

@@ -1,7 +1,7 @@
 package import Records
 package import Zones
 
-/// Plans the stages of a zone's keys, from the keys and from what is known of the zone. Pure.
+/// Plans the DNSSEC key rollovers of a zone, from its keys and its signing state. Pure.
 ///
 ///      made ──> published ──> active ──> retired ──> forgotten
 ///                   │            ▲
@@ -75,7 +75,7 @@ package enum KeySchedule {
         return nil
     }
 
-    /// Why a key cannot be replaced now; `nil` if it can, by making one that is published.
+    /// Why a key rollover cannot start now; `nil` if it can, by publishing a new key.
     package static func objection(
         toReplacing role: ZoneKey.Role, _ policy: SigningPolicy, _ keys: [ZoneKey]
     ) -> KeyRefusal? {
@@ -88,8 +88,7 @@ package enum KeySchedule {
         return other.map { .underWay(tag: $0.tag) }
     }
 
-    /// Why the keys cannot be replaced by those of another algorithm now; `nil` if they can, by
-    /// changing the policy.
+    /// Why an algorithm rollover cannot start now; `nil` if it can, by changing the policy.
     package static func objection(
         to algorithm: SigningPolicy.Algorithm, _ policy: SigningPolicy, _ keys: [ZoneKey]
     ) -> KeyRefusal? {
@@ -110,7 +109,7 @@ package enum KeySchedule {
     }
 }
 
-/// All that the next step depends on.
+/// The inputs of one planning run: policy, keys, the zone's signing state and the time.
 private struct Moment {
     let policy: SigningPolicy
     let keys: [ZoneKey]

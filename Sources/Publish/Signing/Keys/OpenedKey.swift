@@ -1,13 +1,13 @@
 package import OpenSSL
 package import Zones
 
-/// A key of a zone with its private half.
+/// A zone's DNSSEC key with its private key decrypted, ready to sign.
 package struct OpenedKey: Sendable {
-    /// The key as the state has it.
+    /// The key as stored in the replicated state.
     package let key: ZoneKey
     package let pair: KeyPair
 
-    /// Opens a key with its private half, 32 octets. Throws if that is another key's.
+    /// Pairs a key with its decrypted private key, 32 bytes. Throws if they do not match.
     package init(_ key: ZoneKey, privateKey: [UInt8]) throws(SigningError) {
         do {
             pair = try KeyPair(key.algorithm.kind, privateKey: privateKey)
@@ -18,7 +18,7 @@ package struct OpenedKey: Sendable {
         self.key = key
     }
 
-    /// A key that was just made. Throws if the pair is not its own.
+    /// Wraps a newly generated key. Throws if `pair` does not match it.
     package init(_ key: ZoneKey, pair: KeyPair) throws(SigningError) {
         guard pair.publicKey == key.publicKey, pair.kind == key.algorithm.kind else {
             throw .wrongKey(tag: key.tag)
@@ -28,12 +28,12 @@ package struct OpenedKey: Sendable {
     }
 }
 
-/// A key before its private half is sealed.
+/// A newly generated DNSSEC key whose private key is not encrypted yet.
 package struct NewKey: Sendable {
     package let pair: KeyPair
     package let role: ZoneKey.Role
     package let algorithm: SigningPolicy.Algorithm
-    /// Its tag, which no other key of the zone has.
+    /// The key tag, which no other key of the zone has.
     package let tag: UInt16
 
     /// Makes a key whose tag is none of `tags`, those of the zone's other keys, since a signature
@@ -56,7 +56,7 @@ package struct NewKey: Sendable {
         }
     }
 
-    /// The key for the state.
+    /// Returns the key in the form that the replicated state stores.
     ///
     /// - `sealed`: the private half as only members of the cluster can open it.
     package func zoneKey(
@@ -69,7 +69,7 @@ package struct NewKey: Sendable {
 }
 
 extension SigningPolicy.Algorithm {
-    /// The kind of keys that it takes.
+    /// The kind of key pair that the algorithm uses.
     package var kind: KeyPair.Kind {
         switch self {
         case .ecdsaP256: .p256

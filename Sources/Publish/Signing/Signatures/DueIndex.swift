@@ -1,9 +1,9 @@
 import Inventory
 import Records
 
-/// The sets by the time when their signatures expire. A note stays when its set is signed again or
-/// deleted: the caller of `popDue` has to look at the set's present signature, and `prune` removes
-/// outdated notes.
+/// An index of record sets by the time when their signatures expire. A note stays when its set is
+/// signed again or deleted: the caller of `popDue` has to look at the set's present signature, and
+/// `prune` removes outdated notes.
 struct DueIndex: Sendable {
     /// Signatures that end within so many seconds of one another are noted, and made again,
     /// together: each publication has a new serial, which all secondaries fetch.

@@ -77,7 +77,7 @@ struct SetSigner: Sendable {
         return true
     }
 
-    /// The same, and no signature is from a clock that was far ahead.
+    /// Whether exactly the right keys signed the set, and not with a clock that was far ahead.
     func isSignedRight(_ set: RecordSet, atSeconds seconds: UInt64) -> Bool {
         let made = Self.madeSeconds(of: set, atSeconds: seconds) ?? 0
         return isSignedRight(set) && made <= seconds + Self.leadSeconds / 2

@@ -6,17 +6,17 @@ import Zones
 package struct SignatureRecord: Hashable, Sendable {
     /// The type of the set that is signed.
     package let type: RecordType
-    /// The algorithm's number.
+    /// The DNSSEC algorithm number.
     package let algorithm: UInt8
-    /// Labels of the owner, without the root's and without the asterisk of a wildcard.
+    /// The owner's label count, without the root's and without the asterisk of a wildcard.
     package let labels: UInt8
-    /// The set's time to live in the zone, in seconds.
+    /// The set's TTL in the zone, in seconds.
     package let originalTTLSeconds: UInt32
-    /// The end of its validity, in seconds since 1970, modulo 2^32.
+    /// When the signature expires, in seconds since 1970, modulo 2^32.
     package let expiration: UInt32
-    /// The start of its validity, in the same form.
+    /// When the signature becomes valid, in seconds since 1970, modulo 2^32.
     package let inception: UInt32
-    /// The tag of the key that made it.
+    /// The tag of the key that made the signature.
     package let tag: UInt16
     /// The zone that the key belongs to.
     package let signer: DomainName
@@ -74,10 +74,10 @@ package struct SignatureRecord: Hashable, Sendable {
         return octets
     }
 
-    /// The record's data.
+    /// The RRSIG record's data in wire form.
     package var data: [UInt8] { prefix + signature }
 
-    /// What is signed of a set (RFC 4034 section 3.1.8.1).
+    /// The bytes that the signature over `set` covers (RFC 4034 section 3.1.8.1).
     package func input(for set: RecordSet) -> [UInt8] {
         var head = set.key.owner.wire
         head.append(number: set.key.type.rawValue)
@@ -105,7 +105,7 @@ struct SignatureHead {
     /// The start of its validity, in the same form.
     let inception: UInt32
 
-    /// `nil` if the data are too short for an RRSIG record's.
+    /// Reads the leading fields of RRSIG data; `nil` if the data is too short.
     init?(_ data: [UInt8]) {
         guard data.count > 18 else { return nil }
         let number = { (place: Int) in

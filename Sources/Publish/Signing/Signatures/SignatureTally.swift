@@ -1,18 +1,18 @@
 import Records
 
-/// What `KeySchedule` has to know of a zone.
+/// The signing state of a zone, by which `KeySchedule` times key rollovers.
 package struct ZoneFacts: Hashable, Sendable {
-    /// The longest time to live of a set, in seconds.
+    /// The longest TTL of a set, in seconds.
     package var longestTTLSeconds: UInt32
     /// How many sets each key has signed, by tag; DNSKEY, CDS and CDNSKEY sets do not count.
     package var signatureCounts: [UInt16: Int]
-    /// When the last set with signatures of other keys than it should have was replaced, in seconds
-    /// since 1970: caches may have got such a set until then.
+    /// When the last set signed by an outdated choice of keys was replaced, in seconds since 1970:
+    /// resolvers may have cached such a set until then.
     package var latestSignatureSeconds: UInt64
-    /// Since when the keys have been published as they are now, at the latest, in seconds since
-    /// 1970; `nil` if they are not.
+    /// The time by which the current keys were published, in seconds since 1970; `nil` if they are
+    /// not published yet.
     package var keysSinceSeconds: UInt64?
-    /// Every set has the signatures of all keys that should sign it, and no others.
+    /// Whether every set has the signatures of all keys that should sign it, and no others.
     package var isSettled: Bool
 
     package init(
