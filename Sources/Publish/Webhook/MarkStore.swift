@@ -1,7 +1,7 @@
 package import Planning
 package import Records
 
-/// Keeps marks for DNS hosts that store no TXT records.
+/// Stores ownership marks for DNS hosting services that cannot store TXT records.
 package protocol MarkStore: Sendable {
     /// The texts of marks, as they would be in TXT records, by the set that they mark.
     func marks() async -> [RecordSetKey: String]

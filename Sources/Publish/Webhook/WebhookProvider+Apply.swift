@@ -8,8 +8,8 @@ extension WebhookProvider {
     /// How many suspects are remembered; if there are more, all are forgotten.
     private static let maximumSuspects = 20_000
 
-    /// Sends the groups of a chunk together, and apart if the provider fails. A change counts as
-    /// done once the provider lists it.
+    /// Writes the groups of a chunk together, or separately if the provider fails. A change counts
+    /// as done once the provider lists it.
     package func apply(
         _ chunk: [Plan<RecordSetKey, RecordSet>.Group], to zone: String, stamp: FencingStamp
     ) async throws(ProviderError) -> ChunkOutcome<RecordSetKey> {

@@ -10,7 +10,7 @@ extension WebhookProvider {
     /// How many adjusted sets are remembered; if there are more, only those asked for are kept.
     private static let maximumAdjusted = 20_000
 
-    /// Asks which names the provider takes.
+    /// Finds the zone of each record set, and checks it against the provider's domain filter.
     package func survey(
         _ keys: some Sequence<RecordSetKey> & Sendable
     ) async throws(ProviderError) -> Survey<RecordSetKey> {
@@ -83,7 +83,7 @@ extension WebhookProvider {
         }
     }
 
-    /// Everything is read each time: the protocol has no way to ask for less.
+    /// Reads the whole zone, whatever `places` says: the protocol has no way to ask for less.
     package func read(
         _ zone: String, places: Set<DomainName>?
     ) async throws(ProviderError) -> Reading<RecordSetKey, RecordSet> {
@@ -132,7 +132,7 @@ extension WebhookProvider {
 }
 
 extension WebhookClient {
-    /// The endpoints as the provider would store them, without those that it does not take.
+    /// The endpoints as the provider would store them, without those that it does not accept.
     func adjusted(
         _ endpoints: [Endpoint], deadline: Duration
     ) async throws(ProviderError) -> [Endpoint] {

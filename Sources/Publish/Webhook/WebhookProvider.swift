@@ -4,8 +4,8 @@ import Inventory
 package import Planning
 package import Records
 
-/// Record sets at any DNS host that has a provider for external-dns, through the provider's webhook
-/// protocol.
+/// Publishes record sets to any DNS host that has a provider for external-dns, through the
+/// provider's webhook protocol.
 ///
 /// The protocol has no marks, no transactions and no comparison. A set is ours if our mark is
 /// beside it (`WrittenMark`), in a TXT record set or, where the host stores none, in `MarkStore`.
@@ -22,7 +22,7 @@ package actor WebhookProvider: Provider {
 
     /// The name that settings and messages use, such as "webhook.cloudflare".
     package nonisolated let name: String
-    /// As many steps as hosts carry out one by one within the deadline.
+    /// The size limit of a chunk: what a DNS host can apply one by one within the deadline.
     package nonisolated let chunkLimit = ChunkLimit(steps: 50, octets: 256 << 10)
 
     let settings: WebhookSettings
@@ -45,11 +45,11 @@ package actor WebhookProvider: Provider {
     /// A set of ours, and how the provider would store it.
     struct Adjustment {
         let wanted: RecordSet
-        /// `nil` if the provider does not take it.
+        /// The set as the provider would store it; `nil` if the provider rejects it.
         let endpoint: Endpoint?
     }
 
-    /// Throws if the URL cannot be used. Sends nothing.
+    /// Sets up the HTTP client without connecting. Throws if the URL is unusable.
     package init(
         _ settings: WebhookSettings, store: any MarkStore
     ) throws(ProviderError) {
@@ -59,7 +59,7 @@ package actor WebhookProvider: Provider {
         client = try WebhookClient(settings)
     }
 
-    /// An estimate. The mark takes more room than the record.
+    /// Estimates a step's size in a request. The mark is larger than the record.
     package nonisolated func octets(of step: Plan<RecordSetKey, RecordSet>.Step) -> Int {
         let name = 2 * step.key.owner.wire.count
         return switch step {

@@ -1,25 +1,25 @@
 package import Inventory
 
-/// What `WebhookProvider` needs to know of a server.
+/// The settings for publishing through one external-dns webhook provider.
 package struct WebhookSettings: Sendable {
     /// The name in settings, the state and messages: "webhook.cloudflare".
     package var name: String
-    /// `http://127.0.0.1:8888`, with a path if the provider is below one.
+    /// The webhook's URL, such as `http://127.0.0.1:8888`; it may include a path.
     package var baseURL: String
-    /// Our cluster, whose marks are written.
+    /// Our cluster's id, as written in ownership marks.
     package var cluster: ClusterID
-    /// The cluster whose marks we wrote before a backup was restored; they stay ours.
+    /// The cluster id that we used before a backup was restored; its marks still count as ours.
     package var interim: ClusterID?
     package var zones: [DomainName]
-    /// How long one call of `apply` may go on writing. A new leader waits so long before it writes.
-    /// Default 10 s: behind a provider stands an API that takes changes one by one.
+    /// How long one call of `apply` may go on writing. A new leader waits this long before it
+    /// writes. Default 10 s: behind a provider stands an API that applies changes one by one.
     package var writeDeadline: Duration = .seconds(10)
-    /// How long one answer may take when nothing is written. Default 30 s.
+    /// The timeout of a read request. Default 30 s.
     package var readDeadline: Duration = .seconds(30)
     /// The pauses between reads after a write, since some hosts show changes late.
     package var retryDelays: [Duration] = [.milliseconds(250), .seconds(1), .seconds(2)]
 
-    /// Uses the defaults for everything else.
+    /// Creates settings from the required values, with defaults for the rest.
     package init(name: String, baseURL: String, cluster: ClusterID, zones: [DomainName]) {
         self.name = name
         self.baseURL = baseURL

@@ -3,7 +3,7 @@ import Inventory
 
 /// The names that a provider accepts, from the answer to `GET /`. An empty filter accepts all.
 struct DomainFilter: Hashable, Sendable {
-    /// A domain of a list.
+    /// One domain in the filter's include or exclude list.
     private struct Rule: Hashable {
         let domain: DomainName
         /// Only names below the domain match, since it was written with a dot in front.
@@ -21,7 +21,7 @@ struct DomainFilter: Hashable, Sendable {
     private static let maximumRules = 10_000
 
     /// Go's regular expressions and names that are not ASCII are left to the provider: what it does
-    /// not take is found out after it was written.
+    /// not accept is found out after it was written.
     init(_ document: JSONValue) {
         let lists = ["include", "exclude"].map { document[$0]?.elements ?? [] }
         guard lists.joined().count <= Self.maximumRules else { return }
@@ -44,7 +44,7 @@ struct DomainFilter: Hashable, Sendable {
             && !excluded.contains { $0.matches(name) }
     }
 
-    /// The provider takes at least one name at or below this one.
+    /// The provider accepts at least one name at or below this one.
     func acceptsAny(of zone: DomainName) -> Bool {
         accepts(zone) || included.contains { $0.domain.isAtOrBelow(zone) && accepts($0.domain) }
             || included.contains { $0.isBelowOnly && $0.domain == zone }

@@ -2,7 +2,7 @@ import HTTPClient
 import Inventory
 import Records
 
-/// A record set in the protocol: all targets of one name and type.
+/// A record set in external-dns' webhook protocol: all targets of one name and type.
 struct Endpoint: Hashable, Sendable {
     let key: RecordSetKey
     /// Wire form of the targets; `nil` if one cannot be read, or the type is not read here.
@@ -17,7 +17,7 @@ struct Endpoint: Hashable, Sendable {
     /// Sets with more targets are not ours, and are not read.
     private static let maximumTargets = 4_096
 
-    /// `nil` without a valid name and a type.
+    /// Parses an endpoint; `nil` without a valid name and a type.
     init?(_ json: JSONValue) {
         guard let owner = json["dnsName"]?.text.flatMap({ DomainName($0) }),
             let type = json["recordType"]?.text
@@ -47,7 +47,7 @@ struct Endpoint: Hashable, Sendable {
             providerSpecific: providerSpecific)
     }
 
-    /// A mark. The provider chooses its time to live.
+    /// Creates the TXT endpoint of an ownership mark. The provider chooses its TTL.
     init(mark text: String, at owner: DomainName) {
         self.init(
             RecordSetKey(owner: owner, type: .txt), targets: [text], data: nil, ttlSeconds: nil)

@@ -6,11 +6,11 @@ import Records
 ///
 ///     "heritage=pipam,cluster=<cluster>,seal=<seal>/<ttl>,was=<seal>/<ttl>"
 ///
-/// Hosts may change a time to live, so the mark has the one that was asked for. A set and its mark
-/// cannot be changed together: in between, the mark describes the former set too. If the host
-/// does not list a PTR record that it took, `sent=<target>` in place of `was` says what is there.
+/// Hosts may change a TTL, so the mark has the one that was asked for. A set and its mark cannot be
+/// changed together: in between, the mark describes the former set too. If the host does not list a
+/// PTR record that it accepted, `sent=<target>` in place of `was` says what is there.
 struct WrittenMark: Hashable {
-    /// The seal of a set, with the time to live that was asked for.
+    /// The seal of a set, with the TTL that was asked for.
     struct Version: Hashable {
         let seal: Seal
         let ttlSeconds: UInt32
@@ -41,7 +41,7 @@ struct WrittenMark: Hashable {
     let present: Version
     /// The version before it; `nil` if there was none.
     let former: Version?
-    /// The target of a PTR record that the host took and does not list.
+    /// The target of a PTR record that the host accepted and does not list.
     var sent: DomainName?
 
     init(_ present: Version, after former: Version?, cluster: String) {
@@ -50,7 +50,7 @@ struct WrittenMark: Hashable {
         self.former = former == present ? nil : former
     }
 
-    /// `nil` if the text is no mark.
+    /// Parses a mark; `nil` if the text is not one.
     init?(_ text: String) {
         let head = "\"heritage=pipam,"
         guard text.hasPrefix(head), text.hasSuffix("\"") else { return nil }
@@ -72,7 +72,7 @@ struct WrittenMark: Hashable {
         return "\"heritage=pipam,cluster=\(cluster),seal=\(present.text)\(rest)\""
     }
 
-    /// The set with the time to live that was asked for; `nil` if we did not write this data.
+    /// The set with the TTL that was asked for; `nil` if we did not write this data.
     func content(_ key: RecordSetKey, _ data: [[UInt8]], _ sealer: inout Sealer) -> RecordSet? {
         guard sealer.owns(cluster) else { return nil }
         for version in [present, former].compactMap(\.self) {

@@ -18,6 +18,8 @@ struct ZoneRecords: Sendable {
     /// The names at which the zone ends.
     private(set) var cuts: Cuts
 
+    /// Selects the records of the zone `apex` from a provider's list.
+    ///
     /// - `list`: everything that the provider has, of this zone and of others.
     /// - `inner`: zones within this one that are listed by themselves.
     init(
@@ -101,7 +103,7 @@ extension ZoneRecords {
     ///
     /// - `kept`: marks in the `MarkStore`, since the host stores none.
     /// - `wanted`: sets that are to be written; their marks may be there already.
-    /// - `ttls`: the times to live of sets for which the provider tells none.
+    /// - `ttls`: the TTLs of sets for which the provider reports none.
     func entries(
         cluster: ClusterID, interim: ClusterID? = nil, kept: [RecordSetKey: String],
         wanted: Set<RecordSetKey>,

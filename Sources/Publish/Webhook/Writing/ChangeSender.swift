@@ -3,8 +3,8 @@ import Inventory
 import Planning
 import Records
 
-/// Has a provider make changes, and reads back the result: some say that it is done and do nothing,
-/// some do one half and fail, and one set that the host refuses keeps others from being written.
+/// Sends changes to a provider and reads back the result: some report success and do nothing, some
+/// fail halfway, and one set that the host refuses keeps others from being written.
 ///
 ///     not there, though said to be done --> what is missing once more, as long as it gets less
 ///     the provider failed ----------------> what is missing in two halves, down to single groups
@@ -12,11 +12,11 @@ struct ChangeSender {
     /// Changes that belong together.
     typealias Group = [RecordChange]
 
-    /// What happened to groups, by index. Of a group in neither, nothing is known.
+    /// Which groups were written and which refused, by index. The fate of any other is unknown.
     struct Outcome {
         var done: Set<Int> = []
         var refused: [Int: String] = [:]
-        /// Those of `refused` that the provider said are done.
+        /// The groups in `refused` that the provider reported as written but does not list.
         var unlisted: Set<Int> = []
     }
 
@@ -113,7 +113,7 @@ struct ChangeSender {
         return failure
     }
 
-    /// The same without reading back.
+    /// Posts changes without reading them back. Returns the provider's refusal, if any.
     func postUnchecked(_ changes: [RecordChange]) async throws(ProviderError) -> ProviderError? {
         let response = try await client.send(
             .post, "/records", RecordChange.document(changes), deadline: end - .now)

@@ -6,7 +6,7 @@ struct RecordChange {
     let key: RecordSetKey
     /// The set as the provider listed it; empty for a creation.
     let old: [Endpoint]
-    /// `nil` for a removal.
+    /// The record set after the change; `nil` for a removal.
     let new: Endpoint?
 
     /// The provider lists the set as it should be.
