@@ -13,7 +13,7 @@ package struct DerivationRules: Hashable, Sendable {
 
     package let level: UInt32
 
-    /// - `level`: one of `knownLevels`.
+    /// The rules of one level, which must be in `knownLevels`.
     package init(level: UInt32) {
         self.level = level
     }
@@ -57,7 +57,7 @@ package struct DerivationRules: Hashable, Sendable {
     /// What an import, addition or removal of a zone changed is kept, so that it can be undone.
     package var keepsZoneChanges: Bool { level >= 2 }
 
-    /// The SOA record of a static zone may have a time to live of its own.
+    /// The SOA record of a static zone may have a TTL of its own.
     package var keepsAuthorityTTL: Bool { level >= 2 }
 
     /// Guests are written to IPAM servers.
@@ -82,22 +82,22 @@ package struct DerivationRules: Hashable, Sendable {
     /// The first configuration may remove hosts' names from the default zone without approval.
     package var letsFirstZoneGo: Bool { level >= 2 }
 
-    /// A static zone may have an end, when it is removed with its records.
+    /// A static zone may have an expiry time, when it is removed with its records.
     package var endsZones: Bool { level >= 2 }
 
     /// Addresses that can no longer be seen give way to those in the guest's configuration.
     package var yieldsSightings: Bool { level >= 3 }
 
-    /// A card with the hardware address of a netN counts whatever it is called, and a card that
-    /// Proxmox does not know may count too.
+    /// A NIC with the MAC address of a netN counts whatever it is called, and a NIC that Proxmox
+    /// does not know may count too.
     package var believesEvidence: Bool { level >= 3 }
 
     /// An IPv6 address that the guest generated counts as soon as it is the oldest of its prefix.
     package var detectsLastingAddresses: Bool { level >= 3 }
 
-    /// Names are made of dotted ones outside the zones, the name in Proxmox stands in for a host
-    /// name that is refused or taken, a full name prefers mapped addresses, and an alias may be a
-    /// wildcard.
+    /// Enables further naming rules: a name is derived from a dotted one outside the zones, the
+    /// name in Proxmox replaces a host name that is refused or in use, a full name prefers mapped
+    /// addresses, and an alias may be a wildcard.
     package var derivesNames: Bool { level >= 3 }
 
     /// The brake counts guests and not record sets, and lets renamed and destroyed guests pass.
@@ -112,7 +112,7 @@ package struct DerivationRules: Hashable, Sendable {
     /// The state's time goes back if the voters' clocks were ahead and are right again.
     package var turnsClockBack: Bool { level >= 3 }
 
-    /// A change of a zone that took back another one is known as such.
+    /// A zone change that undid another one is marked as an undo.
     package var marksUndoing: Bool { level >= 3 }
 
     /// An address that a guest lost stays at IPAM servers for the grace time.
@@ -120,10 +120,10 @@ package struct DerivationRules: Hashable, Sendable {
 
     /// Claims avoid every use in the address table but those of destroyed guests, and may follow a
     /// guest or belong to a user. Networks can be declared. A guest does not get the reverse name
-    /// of an address that is claimed for another hardware address.
+    /// of an address that is claimed for another MAC address.
     package var sharesAddressTable: Bool { level >= 3 }
 
-    /// Hosts report what they hear on the ports of virtual machines.
+    /// Hosts report the addresses that they find in the traffic on VMs' bridge ports.
     package var hearsGuests: Bool { level >= 3 }
 
     /// A guest that cannot have the name or the primary MAC address in its notes is published as
@@ -140,10 +140,11 @@ package struct DerivationRules: Hashable, Sendable {
     package var weighsEvidence: Bool { level >= 4 }
 
     /// A claim can say which guest it is for, have an id, and take over its guest's address. It
-    /// outlasts changes of its network's prefix, and keeps its place after its end.
+    /// outlasts changes of its network's prefix, and keeps its place after it expires.
     package var tiesClaimsToGuests: Bool { level >= 4 }
 
-    /// No claim gets the own or the broadcast address of a network that lies inside its own.
+    /// No claim gets the network address or the broadcast address of a network that lies inside its
+    /// own.
     package var sparesInnerEdges: Bool { level >= 4 }
 
     /// A claim for any address keeps out of declared networks that lie inside its own.
@@ -160,7 +161,7 @@ package struct DerivationRules: Hashable, Sendable {
     /// names of IPv4 ones, and have VMs named by their host names.
     package var hasNamingOptions: Bool { level >= 4 }
 
-    /// Devices that are no guests are recorded, and keep claims away.
+    /// Devices other than guests are recorded, and their addresses are not given to claims.
     package var keepsDevices: Bool { level >= 4 }
 
     /// The operator can set guests' names and addresses, keep entries for other addresses, and undo
@@ -170,7 +171,7 @@ package struct DerivationRules: Hashable, Sendable {
     /// Networks can be added by command, beside those of the settings file.
     package var addsNetworks: Bool { level >= 4 }
 
-    /// There can be keys, which write records by dynamic updates.
+    /// TSIG keys can be added, and can write records by dynamic updates (RFC 2136).
     package var acceptsUpdates: Bool { level >= 4 }
 
     /// NS records name only the hosts that have pipam, and a member can say that it is uninstalled.

@@ -1,4 +1,4 @@
-/// Times for people. Core has no C library to ask.
+/// Formats times in UTC for display, without the C library, which Core does not use.
 package enum UTCText {
     /// Seconds since 1970 as day and minute, such as `2026-05-01 12:00 UTC`.
     package static func minute(_ seconds: some BinaryInteger) -> String {

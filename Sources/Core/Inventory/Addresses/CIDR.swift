@@ -2,7 +2,7 @@
 package struct CIDR: Hashable, Sendable {
     /// The first address of the network.
     package let network: IPAddress
-    /// 0...32 or 0...128.
+    /// The prefix length in bits: 0...32 or 0...128.
     package let prefixLength: Int
 
     /// The network that an address lies in. `nil` if the length does not fit the family.
@@ -19,13 +19,13 @@ package struct CIDR: Hashable, Sendable {
         self = parsed.network
     }
 
-    /// The address lies in this network. Addresses of the other family never do; an IPv4-mapped
-    /// IPv6 address is IPv6.
+    /// Whether the address lies in this network. Addresses of the other family never do; an
+    /// IPv4-mapped IPv6 address is IPv6.
     package func contains(_ address: IPAddress) -> Bool {
         address.bitWidth == network.bitWidth && address.masked(to: prefixLength) == network
     }
 
-    /// Every address of `other` lies in this network.
+    /// Whether every address of `other` lies in this network.
     package func contains(_ other: CIDR) -> Bool {
         other.prefixLength >= prefixLength && contains(other.network)
     }
@@ -45,10 +45,10 @@ extension CIDR: Comparable {
 package struct InterfaceAddress: Hashable, Sendable {
     /// The address, host bits kept.
     package let address: IPAddress
-    /// 0...32 or 0...128.
+    /// The length of the on-link prefix in bits: 0...32 or 0...128.
     package let prefixLength: Int
 
-    /// `nil` if the length does not fit the family.
+    /// Pairs an address with a prefix length; `nil` if the length does not fit the family.
     package init?(_ address: IPAddress, prefixLength: Int) {
         guard (0...address.bitWidth).contains(prefixLength) else { return nil }
         self.address = address

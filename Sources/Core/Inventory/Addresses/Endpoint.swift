@@ -1,7 +1,7 @@
 /// An IP address and a port: where a server listens, or where it is asked.
 package struct Endpoint: Hashable, Sendable {
     package let address: IPAddress
-    /// To listen at 0 lets the kernel choose one.
+    /// The TCP or UDP port. For a listener, 0 lets the kernel choose one.
     package let port: UInt16
 
     package init(address: IPAddress, port: UInt16) {
@@ -22,7 +22,7 @@ package struct Endpoint: Hashable, Sendable {
         self.init(address: address, port: port ?? defaultPort)
     }
 
-    /// It stands for all of a host's addresses of one family.
+    /// Whether the address is 0.0.0.0 or ::, meaning all of a host's addresses of that family.
     package var isWildcard: Bool { address.octets.allSatisfy { $0 == 0 } }
 
     package var isIPv6: Bool { address.bitWidth == 128 }

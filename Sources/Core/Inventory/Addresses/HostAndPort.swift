@@ -1,4 +1,4 @@
-/// Texts of the form `host:port`.
+/// Parses and validates text of the form `host:port`.
 package enum HostAndPort {
     /// Separates a host name, an IPv4 address or an IPv6 address in brackets from the port. The
     /// brackets stay. `nil` if the port is invalid.
@@ -16,7 +16,7 @@ package enum HostAndPort {
         return (text[..<hostEnd], port)
     }
 
-    /// An address or a host name of letters, digits, '-' and '.'.
+    /// Whether the text is an address or a host name of letters, digits, '-' and '.'.
     package static func isHost(_ text: Substring) -> Bool {
         if text.hasPrefix("[") {
             return IPv6Address(text.dropFirst().dropLast()) != nil && text.hasSuffix("]")

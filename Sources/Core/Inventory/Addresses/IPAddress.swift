@@ -14,7 +14,7 @@ package enum IPAddress: Hashable, Sendable {
         }
     }
 
-    /// 4 or 16 octets in network order; `nil` for any other count.
+    /// Makes an address from 4 or 16 octets in network order; `nil` for any other count.
     package init?(octets: some Collection<UInt8>) {
         if octets.count == 4 {
             self = .v4(IPv4Address(bits: octets.reduce(0) { $0 << 8 | UInt32($1) }))
@@ -25,7 +25,7 @@ package enum IPAddress: Hashable, Sendable {
         }
     }
 
-    /// 32 or 128.
+    /// The address's length in bits: 32 or 128.
     package var bitWidth: Int {
         switch self {
         case .v4: 32
@@ -33,7 +33,7 @@ package enum IPAddress: Hashable, Sendable {
         }
     }
 
-    /// 4 or 16 octets in network order.
+    /// The address as 4 or 16 octets in network order.
     package var octets: [UInt8] {
         switch self {
         case .v4(let address): address.octets
@@ -41,8 +41,8 @@ package enum IPAddress: Hashable, Sendable {
         }
     }
 
-    /// The address is valid on one link only, and any interface may assign itself one (RFC 3927,
-    /// RFC 4291 section 2.5.6).
+    /// Whether the address is valid on one link only, and any interface may assign itself one
+    /// (RFC 3927, RFC 4291 section 2.5.6).
     package var isLinkLocal: Bool {
         switch self {
         case .v4(let address): address.bits >> 16 == 0xA9FE
@@ -50,7 +50,7 @@ package enum IPAddress: Hashable, Sendable {
         }
     }
 
-    /// The first `length` bits kept, the rest zero. `length` is 0...`bitWidth`.
+    /// The address with all but its first `length` bits cleared. `length` is 0...`bitWidth`.
     package func masked(to length: Int) -> IPAddress {
         precondition((0...bitWidth).contains(length), "prefix length \(length) of \(self)")
         switch self {

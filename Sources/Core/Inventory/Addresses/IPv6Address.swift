@@ -44,7 +44,8 @@ package struct IPv6Address: Hashable, Sendable {
         octets.flatMap { [$0 >> 4, $0 & 0xF] }
     }
 
-    /// The interface identifier was formed from this MAC (modified EUI-64, RFC 4291 appendix A).
+    /// Whether the interface identifier was formed from this MAC (modified EUI-64, RFC 4291
+    /// appendix A).
     package func isEUI64(of mac: MACAddress) -> Bool {
         low == mac.modifiedEUI64
     }

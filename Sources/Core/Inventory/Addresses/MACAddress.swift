@@ -1,9 +1,9 @@
-/// A 48-bit hardware address.
+/// A 48-bit MAC address.
 package struct MACAddress: Hashable, Sendable {
     /// The address as a number of 48 bits, first octet highest.
     package let bits: UInt64
 
-    /// `nil` if more than 48 bits are set.
+    /// Makes an address from a number; `nil` if the number does not fit in 48 bits.
     package init?(bits: UInt64) {
         guard bits >> 48 == 0 else { return nil }
         self.bits = bits
@@ -38,8 +38,8 @@ package struct MACAddress: Hashable, Sendable {
     /// The group bit is set: never the address of one interface.
     package var isMulticast: Bool { bits >> 40 & 1 == 1 }
 
-    /// The address is that of a VRRP virtual router: it begins with 00-00-5E-00-01 for IPv4 or
-    /// 00-00-5E-00-02 for IPv6 (RFC 9568 section 7.3).
+    /// Whether the address is that of a VRRP virtual router: it begins with 00-00-5E-00-01 for IPv4
+    /// or 00-00-5E-00-02 for IPv6 (RFC 9568 section 7.3).
     package var isVirtualRouter: Bool {
         let prefix = bits >> 8
         return prefix == 0x00_00_5E_00_01 || prefix == 0x00_00_5E_00_02

@@ -6,14 +6,14 @@ package struct MemberAddress: Hashable, Sendable {
     /// The most addresses of one member.
     package static let maximumCount = 8
 
-    /// With the port, and with brackets around an IPv6 address.
+    /// The `host:port` form, with brackets around an IPv6 address.
     package let text: String
     /// A name or an address, without brackets.
     package let host: String
-    /// 1...65535.
+    /// The member's TCP port, 1...65535.
     package let port: UInt16
 
-    /// Reads one; without a port it has the usual one. `nil` for any other text.
+    /// Parses `host` or `host:port`; the port defaults to `usualPort`. `nil` for any other text.
     package init?(_ text: String) {
         guard text.utf8.count <= 261 else { return nil }
         if let address = IPv6Address(text[...]) {
@@ -36,7 +36,7 @@ package struct MemberAddress: Hashable, Sendable {
         self.port = port
     }
 
-    /// For addresses that are already known to be valid.
+    /// Joins an IP address and a port that are already known to be valid.
     package init(_ address: IPAddress, port: UInt16) {
         self.init(
             text: Endpoint(address: address, port: port).description,

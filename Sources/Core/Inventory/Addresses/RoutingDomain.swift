@@ -1,13 +1,13 @@
 /// The name of a space in which each address belongs to one interface. Two SDN zones or VRFs may
 /// use the same prefix. Addresses that are assigned to no other space are in `global`.
 package struct RoutingDomain: Hashable, Sendable {
-    /// 1...64 letters, digits, '-', '_' and '.'.
+    /// The routing domain's name: 1...64 letters, digits, '-', '_' and '.'.
     package let name: String
 
     /// The domain of every address that was not assigned to another.
     package static let global = RoutingDomain(known: "global")
 
-    /// `nil` for a name that is empty, too long, or has other characters.
+    /// Validates a name; `nil` if it is empty, too long, or has a character that `name` forbids.
     package init?(_ name: some StringProtocol) {
         let isAllowed = name.utf8.allSatisfy { byte in
             byte.isLetterOrDigit || byte == UInt8(ascii: "-") || byte == UInt8(ascii: "_")

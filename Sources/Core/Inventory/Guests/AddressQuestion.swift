@@ -1,14 +1,14 @@
-/// The host asked a VM by ARP which of two addresses it has. A guest can forge the answer, so it
-/// proves no right to either.
+/// An ARP probe by which the host asked a VM which of two addresses it has. A guest can forge the
+/// answer, so it proves no right to either.
 package struct AddressQuestion: Hashable, Sendable {
     /// Which of the addresses answered. The numbers are stored.
     package enum Answer: UInt8, Hashable, Sendable, CaseIterable {
-        /// The new one every time, and the old one never.
+        /// The new address answered every time, and the old one never.
         case new = 1
         case old, both
-        /// Neither did, or only at times.
+        /// Neither address answered, or only at times.
         case unclear
-        /// So did addresses that nobody has: the VM is an ARP proxy.
+        /// Addresses that nobody has answered too: the VM is an ARP proxy.
         case any
     }
 
@@ -27,12 +27,12 @@ package struct AddressQuestion: Hashable, Sendable {
     }
 }
 
-/// For a minute or longer, a VM has been heard with another address than the one that it is known
-/// by, and not with that one.
+/// A suspected address change: for a minute or longer, a VM's traffic has shown a new address and
+/// not the one that the VM is known by.
 package struct AddressDoubt: Hashable, Sendable {
     package let old: IPAddress
     package let new: IPAddress
-    /// When the new one was heard, in seconds since 1970.
+    /// When the new address was heard, in seconds since 1970.
     package let sinceSeconds: UInt64
 
     package init(old: IPAddress, new: IPAddress, sinceSeconds: UInt64) {

@@ -17,18 +17,18 @@ package struct Guest: Hashable, Sendable {
     package var id: GuestID
     /// Virtual machine or container.
     package var kind: Kind
-    /// The Proxmox node that owns it.
+    /// The Proxmox node that owns the guest.
     package var node: String
-    /// The name in its configuration, as typed there; `nil` when it has none. It may equal
+    /// The name in the guest's configuration, as typed there; `nil` when it has none. It may equal
     /// `syntheticName`.
     package var name: String?
-    /// The host name that its operating system reports; `nil` if it never reported one. The tenant
-    /// chooses it.
+    /// The host name that the guest's operating system reports; `nil` if it never reported one. The
+    /// tenant chooses it.
     package var hostName: String?
     package var runState: RunState
     /// A template never runs and is never published.
     package var isTemplate: Bool
-    /// Why Proxmox has locked it ("backup", "clone"); `nil` when it is not locked.
+    /// Why Proxmox has locked the guest ("backup", "clone"); `nil` when it is not locked.
     package var lock: String?
     /// Virtual processors; 0 when not known.
     package var virtualCPUs: Int
@@ -38,22 +38,22 @@ package struct Guest: Hashable, Sendable {
     package var diskBytes: UInt64
     /// The resource pool, `nil` when in none.
     package var pool: String?
-    /// Sorted, no duplicates.
+    /// The guest's tags in Proxmox; sorted, no duplicates.
     package var tags: [String]
     /// The notes, as Proxmox's API returns them, without white space at the end; at most 64 KiB.
     package var comment: String
-    /// Sorted by `key`, no key twice.
+    /// The guest's NICs, sorted by `key`, no key twice.
     package var interfaces: [GuestInterface]
-    /// The addresses in use were read, and the configuration has not taken their place since.
-    /// Meanwhile an address that is only configured does not count.
+    /// Whether the addresses in use were read, and the configuration has not replaced them since.
+    /// While true, an address that is only configured does not count.
     package var hasBeenObserved: Bool
-    /// It was read at least once while Proxmox was neither creating nor destroying it.
+    /// The guest was read at least once while Proxmox was neither creating nor destroying it.
     package var isSettled: Bool
-    /// Why its addresses are unknown; `nil` when they are known.
+    /// Why the guest's addresses are unknown; `nil` when they are known.
     package var addressProblem: AddressSilence?
-    /// What the block in the notes asks for.
+    /// The settings requested in the `pipam` block of the guest's notes.
     package var settings: GuestSettings
-    /// What is wrong with the block in the notes; `nil` when nothing is.
+    /// What is wrong with the `pipam` block in the notes; `nil` when nothing is.
     package var settingsProblem: String?
     /// What the operator has set. Empty in reports, and before level 4.
     package internal(set) var overrides = GuestOverrides()
@@ -93,8 +93,8 @@ package struct Guest: Hashable, Sendable {
         }
     }
 
-    /// The guest runs and uses an address found on one of its interfaces: the address was seen
-    /// there, or Proxmox itself sets it in the container.
+    /// Whether the guest runs and uses an address found on one of its interfaces: the address was
+    /// seen there, or Proxmox itself sets it in the container.
     package func hasInUse(_ found: GuestAddress) -> Bool {
         runState == .running
             && (found.origin.isObserved || kind == .lxc && found.origin == .configured)
@@ -102,35 +102,35 @@ package struct Guest: Hashable, Sendable {
 }
 
 /// One network interface of a guest, with the addresses found on it: as Proxmox configures it
-/// (netN), or one of the guest's other cards.
+/// (netN), or one of the guest's other NICs.
 package struct GuestInterface: Hashable, Sendable {
-    /// `net0`...`net31`, or `other:enp1s0`.
+    /// Identifies the NIC within its guest: `net0`...`net31`, or `other:enp1s0`.
     package var key: String
-    /// The hardware address, by which seen addresses are matched; `nil` when none is configured.
+    /// The MAC address, by which seen addresses are matched; `nil` when none is configured.
     package var mac: MACAddress?
     /// The interface's name inside the guest; `nil` when not known.
     package var guestName: String?
     /// The bridge or SDN vnet it is attached to; `nil` for user-mode NAT.
     package var bridge: String?
-    /// The VLAN it is in; `nil` when untagged. What the host does counts, not what the
-    /// configuration says.
+    /// The NIC's VLAN; `nil` when untagged. What the host does counts, not what the configuration
+    /// says.
     package var vlan: VLANID?
-    /// The space that its addresses are unique in.
+    /// The routing domain in which the NIC's addresses are unique.
     package var routingDomain: RoutingDomain
-    /// Its virtual cable is unplugged (`link_down` in Proxmox).
+    /// The NIC's virtual cable is unplugged (`link_down` in Proxmox).
     package var isLinkDown: Bool
-    /// How it was last connected in its host's network; `nil` if no host has reported it.
+    /// How the NIC was last connected in its host's network; `nil` if no host has reported it.
     package var attachment: Attachment?
-    /// Sorted, no duplicates.
+    /// The addresses found on the NIC; sorted, no duplicates.
     package var addresses: [GuestAddress]
     /// The gateways in its configuration, sorted. Empty before level 3.
     package var gateways: [IPAddress] = []
-    /// What was heard on its port, sorted by address, whether it counts or not. Empty before level
-    /// 3, and while the guest reports its addresses itself.
+    /// The addresses found in traffic on the NIC's bridge port, sorted, whether they count or not.
+    /// Empty before level 3, and while the guest reports its addresses itself.
     package var heard: [HeardAddress] = []
-    /// The last question that was asked on its port. `nil` before level 4.
+    /// The last ARP probe sent on the NIC's bridge port, with its result. `nil` before level 4.
     package var question: AddressQuestion?
-    /// Evidence against one of its addresses that has decided nothing yet. `nil` before level 4.
+    /// A suspected address change on this NIC that is not decided yet. `nil` before level 4.
     package var doubt: AddressDoubt?
 
     /// An interface of which nothing but its key is known.
@@ -141,14 +141,14 @@ package struct GuestInterface: Hashable, Sendable {
         addresses = []
     }
 
-    /// The guest's configuration gives the interface this address.
+    /// Whether the guest's configuration gives the interface this address.
     package func isConfigured(_ address: IPAddress) -> Bool {
         addresses.contains {
             ($0.origin.isConfigured || $0.isAlsoConfigured) && $0.address.address == address
         }
     }
 
-    /// The interface has the address because a DHCP server was heard to grant it.
+    /// Whether the interface has the address because a DHCP server was heard to grant it.
     package func isLeased(_ address: IPAddress) -> Bool {
         heard.contains { $0.address == address && $0.evidence == .grant }
             && addresses.contains { $0.origin == .heard && $0.address.address == address }
@@ -164,7 +164,7 @@ package struct GuestInterface: Hashable, Sendable {
         }
     }
 
-    /// With another hardware address it is another interface.
+    /// Whether both have the same key and MAC address; a new MAC address makes it another NIC.
     package func isSameNIC(as other: GuestInterface) -> Bool {
         key == other.key && mac == other.mac
     }
@@ -189,10 +189,10 @@ package struct GuestInterface: Hashable, Sendable {
 package struct GuestAddress: Hashable, Sendable {
     /// How an address came to be known, the least trustworthy way first.
     package enum Origin: UInt8, Hashable, Sendable, Comparable {
-        /// The host heard it on the interface's port.
+        /// The host found the address in traffic on the NIC's bridge port.
         case heard
-        /// The host's neighbour table had it with the interface's hardware address: a hint about
-        /// guests that do not report their addresses.
+        /// The host's neighbour table had the address with the interface's MAC address: a hint
+        /// about guests that do not report their addresses.
         case neighbour
         /// Configured for cloud-init: in use only once the guest has applied it.
         case cloudInit
@@ -207,27 +207,26 @@ package struct GuestAddress: Hashable, Sendable {
 
         package static func < (left: Self, right: Self) -> Bool { left.rawValue < right.rawValue }
 
-        /// The guest agent or the host saw it in use, or the operator says so.
+        /// The guest agent or the host saw the address in use, or the operator says so.
         package var isObserved: Bool { self >= .agent }
 
-        /// It is in the guest's configuration in Proxmox.
+        /// The address is in the guest's configuration in Proxmox.
         package var isConfigured: Bool { self == .cloudInit || self == .configured }
     }
 
     /// The address and its on-link prefix.
     package var address: InterfaceAddress
-    /// How it was found.
+    /// How the address was found.
     package var origin: Origin
     /// The operating system's interface that carries it ("ens18.30"); empty when not known.
     package var device: String
-    /// The hardware address of that interface when it differs from the configured one, as with
-    /// a virtual router; `nil` otherwise.
+    /// The MAC address of `device` when it differs from the configured one, as with a virtual
+    /// router; `nil` otherwise.
     package var deviceMAC: MACAddress?
-    /// It was seen in use, and stands for the same address in the configuration. `false` before
-    /// level 4.
+    /// The address was seen in use and is in the guest's configuration too. `false` before level 4.
     package var isAlsoConfigured = false
-    /// It is in the configuration, and the guest was heard to use another one in its place.
-    /// `false` before level 4.
+    /// The address is in the configuration, and the guest was heard to use another one in its
+    /// place. `false` before level 4.
     package var isGivenUp = false
 
     package init(

@@ -1,5 +1,5 @@
-/// What the operator has set for a guest. It needs no trust, and goes before the guest's notes and
-/// every source.
+/// The name, aliases and addresses that the operator has set for a guest. They need no trust, and
+/// override the guest's notes and every source.
 package struct GuestOverrides: Hashable, Sendable {
     /// An address that the guest is published with.
     package struct Address: Hashable, Sendable {
@@ -13,21 +13,22 @@ package struct GuestOverrides: Hashable, Sendable {
         }
     }
 
-    /// With or without domain.
+    /// The name to publish the guest under, with or without domain.
     package var name: String?
     /// Further names, beside those in the notes; each may begin with "*.".
     package var aliases: [String] = []
-    /// They take the place of the others of their family, on their interface and in their domain.
+    /// Addresses that replace the guest's others of the same family, on their interface and in
+    /// their domain.
     package var addresses: [Address] = []
 
-    /// The most aliases, and the most addresses.
+    /// The maximum number of aliases, and of addresses, that can be set for one guest.
     package static let limit = 64
 
     package init() {}
 
     package var isEmpty: Bool { self == Self() }
 
-    /// For people: "name series", "alias *.apps", "address 10.0.5.7".
+    /// The overrides for display: "name series", "alias *.apps", "address 10.0.5.7".
     package var phrases: [String] {
         (name.map { ["name \($0)"] } ?? []) + aliases.map { "alias \($0)" }
             + addresses.map { "address \($0.address.address)" }
@@ -35,7 +36,7 @@ package struct GuestOverrides: Hashable, Sendable {
 }
 
 extension Guest {
-    /// The guest as the operator says that it is.
+    /// A copy of the guest with the operator's overrides applied.
     package func applying(_ overrides: GuestOverrides) -> Guest {
         var guest = self
         guest.overrides = overrides
@@ -53,7 +54,7 @@ extension Guest {
         return guest
     }
 
-    /// Where the interface of a set address is. If it was removed, the first one stands in.
+    /// The index of the NIC with this key, or of the first netN if that NIC was removed.
     package func place(ofInterface key: String) -> Int? {
         interfaces.firstIndex { $0.key == key } ?? interfaces.firstIndex { !$0.isOtherNIC }
     }

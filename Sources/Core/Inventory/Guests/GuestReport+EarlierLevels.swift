@@ -69,7 +69,7 @@ extension GuestInterface {
         }
     }
 
-    /// Drops the seen addresses that the configuration has taken back, and those of a family in
+    /// Drops the seen addresses that the configuration no longer has, and those of a family in
     /// which it has new ones.
     fileprivate mutating func yieldSightings(to present: GuestInterface, _ new: [IPAddress]) {
         let staying = Set(present.addresses.map(\.address.address))

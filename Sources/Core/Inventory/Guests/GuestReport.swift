@@ -1,10 +1,10 @@
-/// What was read of one guest. It tells unknown addresses from a guest without addresses.
+/// What was read of one guest. Distinguishes unknown addresses from having no addresses.
 package struct GuestReport: Hashable, Sendable {
     /// Whether the addresses in use could be read.
     package enum AddressKnowledge: Hashable, Sendable {
         /// The interfaces have all addresses in use.
         case observed
-        /// They could not be read, so what was known before still holds.
+        /// The addresses could not be read, so what was known before still holds.
         case unknown(reason: AddressSilence)
     }
 
@@ -12,8 +12,8 @@ package struct GuestReport: Hashable, Sendable {
     package var guest: Guest
     /// Whether the addresses seen are all there are.
     package var addresses: AddressKnowledge
-    /// The host has weighed what was known before: the guest has these addresses and no others, and
-    /// `Guest.hasBeenObserved` as it is here. `false` before level 4.
+    /// The host has already merged in earlier evidence: the guest has these addresses and no
+    /// others, and `Guest.hasBeenObserved` as it is here. `false` before level 4.
     package var isChosen = false
 
     package init(guest: Guest, addresses: AddressKnowledge) {
@@ -73,9 +73,9 @@ extension GuestInterface {
 package struct Host: Hashable, Sendable {
     /// The node's name in Proxmox.
     package var name: String
-    /// Its addresses on the cluster's network, sorted.
+    /// The host's addresses on the cluster's network, sorted.
     package var addresses: [IPAddress]
-    /// Whether NS records may name it. The replicated state decides that, and no report.
+    /// Whether NS records may name the host. Set by the replicated state, never by a report.
     package var isNameServer = true
 
     package init(name: String, addresses: [IPAddress]) {

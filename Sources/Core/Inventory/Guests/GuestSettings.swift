@@ -23,7 +23,7 @@ package struct GuestSettings: Hashable, Sendable {
     package var aliases: [String] = []
     /// A shared name that the guest answers for together with others; with or without domain.
     package var service: String?
-    /// Only the interface with this hardware address is published under the guest's name.
+    /// Only the interface with this MAC address is published under the guest's name.
     package var primaryMAC: MACAddress?
     /// Further tags, beside those of Proxmox. They grant no permission.
     package var tags: [String] = []

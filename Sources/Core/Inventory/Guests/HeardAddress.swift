@@ -1,20 +1,20 @@
 /// An address in the frames that a virtual machine sent through its port on the host. The guest can
 /// forge all of it.
 package struct HeardAddress: Hashable, Sendable {
-    /// What was heard, the weakest first.
+    /// The kind of frame in which an address was found, the weakest evidence first.
     package enum Evidence: UInt8, Hashable, Sendable, Comparable, CaseIterable {
-        /// An ARP reply, which a machine also sends for addresses of others.
+        /// An ARP reply, which a VM also sends for addresses of others.
         case reply = 1
         /// A gratuitous ARP, as keepalived sends for a shared address.
         case announcement
-        /// The source of packets that the machine made itself, in two samples.
+        /// The source of packets that the VM made itself, in two samples.
         case traffic
         /// The sender of an ARP request for another address, or of IPv6's neighbour discovery.
         case request
-        /// The machine asked a DHCP server for it and used it, or renewed its lease.
+        /// The VM asked a DHCP server for the address and used it, or renewed its lease.
         case lease
-        /// A DHCP server's answer to that was heard too. Unlike all others, that frame is not the
-        /// guest's own. `lease` before level 4.
+        /// A DHCP server's reply that grants the lease was heard too. Unlike all others, that frame
+        /// is not the guest's own. `lease` before level 4.
         case grant
 
         package static func < (left: Self, right: Self) -> Bool { left.rawValue < right.rawValue }
@@ -23,16 +23,16 @@ package struct HeardAddress: Hashable, Sendable {
     package let address: IPAddress
     /// The best evidence so far.
     package var evidence: Evidence
-    /// From the lease; `nil` without one, since nothing else tells it.
+    /// The prefix length from the DHCP lease; `nil` without one, since nothing else reveals it.
     package var prefixLength: Int?
-    /// When it was first heard, or last leased anew, in seconds since 1970.
+    /// When the address was first heard, or last leased anew, in seconds since 1970.
     package var sinceSeconds: UInt64
     /// The VLAN tag that the guest itself put on the frames. `nil` before level 4.
     package var tag: VLANID?
     /// The sender, if that is not the interface's own MAC address. `nil` before level 4.
     package var otherMAC: MACAddress?
 
-    /// The most that are kept of one interface.
+    /// The maximum number of heard addresses kept for one NIC.
     package static let limit = 8
 
     package init(
@@ -47,7 +47,8 @@ package struct HeardAddress: Hashable, Sendable {
         self.otherMAC = otherMAC
     }
 
-    /// Greater for better evidence. Whatever another MAC address sends is just above an ARP reply.
+    /// Ranks the evidence, greater is better. Frames from another MAC address rank just above an
+    /// ARP reply.
     package var weight: Int { otherMAC == nil ? 2 * Int(evidence.rawValue) : 3 }
 
     /// The interface itself sent from the address, and did more than announce it.

@@ -1,5 +1,4 @@
-/// What the name of an interface inside a guest suggests. A matching hardware address goes before
-/// that.
+/// Classifies an interface inside a guest by its name. A matching MAC address overrides the result.
 package enum NICName {
     /// Made by container engines, hypervisors and tunnels inside the guest.
     private static let innerPrefixes = [
@@ -8,7 +7,7 @@ package enum NICName {
         "tap", "tun", "vboxnet", "veth", "virbr", "vmnet", "vnet", "vxlan", "weave", "wg", "zt",
     ]
 
-    /// The guest made it for itself: the loopback, an inner network or a tunnel.
+    /// Whether the name is that of a guest-internal interface: loopback, inner network or tunnel.
     package static func isInner(_ name: String) -> Bool {
         let name = name.asciiLowercased
         return isLoopback(name) || isDockersBridge(name)
@@ -22,12 +21,12 @@ package enum NICName {
         return number.utf8.count >= 6 && number.allSatisfy(\.isHexDigit)
     }
 
-    /// A bridge or bond: `br0`, `br-lan`, `bridge0`, `bond0`, `team0`.
+    /// Whether the name is that of a bridge or bond: `br0`, `br-lan`, `bridge0`, `bond0`, `team0`.
     package static func isBridge(_ name: String) -> Bool {
         ["br", "bond", "team"].contains { name.asciiLowercased.hasPrefix($0) }
     }
 
-    /// A VLAN, an alias or a macvlan on top of another interface.
+    /// Whether the name is that of a VLAN, an alias or a macvlan on top of another interface.
     package static func isSubInterface(_ name: String) -> Bool {
         name.utf8.contains { octet in
             octet == UInt8(ascii: ".") || octet == UInt8(ascii: ":") || octet == UInt8(ascii: "@")

@@ -1,7 +1,7 @@
 extension GuestInterface {
     private static let otherPrefix = "other:"
 
-    /// A card that the guest reports and Proxmox's configuration does not have as a netN, such as
+    /// A NIC that the guest reports and Proxmox's configuration does not have as a netN, such as
     /// one that is passed through.
     package init(otherNIC name: String, mac: MACAddress) {
         let short = String(decoding: name.asciiLowercased.utf8.prefix(48), as: UTF8.self)
@@ -10,13 +10,13 @@ extension GuestInterface {
         guestName = name
     }
 
-    /// It is no netN.
+    /// Whether the NIC is not a netN of the Proxmox configuration, such as a passed-through one.
     package var isOtherNIC: Bool { key.utf8.starts(with: Self.otherPrefix.utf8) }
 }
 
 extension Guest {
-    /// The guest as it is reported before `DerivationRules.believesEvidence`: without other cards,
-    /// and without the addresses of cards whose names are those of inner networks.
+    /// The guest as it is reported before `DerivationRules.believesEvidence`: without other NICs,
+    /// and without the addresses of NICs whose names are those of inner networks.
     package var judgedByNames: Guest {
         var guest = self
         guest.interfaces.removeAll(where: \.isOtherNIC)

@@ -1,7 +1,7 @@
 /// Tests for ASCII letters and digits. They do not use Unicode's tables, whose version may differ
 /// between nodes: each node must derive the same octets.
 extension UInt8 {
-    /// A letter a-z or A-Z, or a digit.
+    /// Whether the byte is a letter a-z or A-Z, or a digit.
     package var isLetterOrDigit: Bool {
         switch self {
         case UInt8(ascii: "0")...UInt8(ascii: "9"), UInt8(ascii: "a")...UInt8(ascii: "z"),
@@ -12,7 +12,7 @@ extension UInt8 {
         }
     }
 
-    /// A digit 0-9.
+    /// Whether the byte is a digit 0-9.
     package var isDigit: Bool { self >= UInt8(ascii: "0") && self <= UInt8(ascii: "9") }
 
     /// The value of a digit 0-9 or a letter a-f in either case; `nil` for any other octet.

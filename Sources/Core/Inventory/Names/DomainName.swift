@@ -19,8 +19,8 @@ package struct DomainName: Hashable, Sendable {
         self.init(wire: Array(wire))
     }
 
-    /// The same for an array, which is copied only if it holds capital letters: a server reads
-    /// hundreds of thousands of names when it starts.
+    /// Reads and checks wire form; `nil` if it is invalid. The array is copied only if it holds
+    /// capital letters: a server reads hundreds of thousands of names when it starts.
     package init?(wire: [UInt8]) {
         guard (1...255).contains(wire.count) else { return nil }
         var offset = 0
@@ -97,7 +97,7 @@ package struct DomainName: Hashable, Sendable {
         sequence(first: self) { $0.parent }
     }
 
-    /// This name is `ancestor` or lies below it.
+    /// Whether this name is `ancestor` or lies below it.
     package func isAtOrBelow(_ ancestor: DomainName) -> Bool {
         let excess = wire.count - ancestor.wire.count
         guard excess >= 0, wire[excess...].elementsEqual(ancestor.wire) else { return false }

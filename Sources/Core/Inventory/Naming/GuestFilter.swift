@@ -3,19 +3,19 @@
 package struct GuestFilter: Hashable, Sendable {
     /// Why a guest is left out.
     package enum Reason: Hashable, Sendable {
-        /// It has one of `skippedTags`.
+        /// The guest has one of `skippedTags`.
         case skippedTag(String)
-        /// It is in one of `skippedPools`.
+        /// The guest is in one of `skippedPools`.
         case skippedPool(String)
-        /// It has none of `onlyTags`.
+        /// The guest has none of `onlyTags`.
         case noWantedTag
-        /// It is in none of `onlyPools`.
+        /// The guest is in none of `onlyPools`.
         case noWantedPool
     }
 
-    /// Guests without any of these tags are left out; empty: none is. In lower case.
+    /// If not empty, only guests with one of these tags are published. In lower case.
     package private(set) var onlyTags: Set<String>
-    /// Guests outside these pools are left out; empty: none is.
+    /// If not empty, only guests in one of these pools are published.
     package private(set) var onlyPools: Set<String>
     /// Guests with one of these tags are left out. In lower case.
     package private(set) var skippedTags: Set<String>
@@ -54,7 +54,7 @@ package struct GuestFilter: Hashable, Sendable {
 }
 
 extension GuestFilter.Reason: CustomStringConvertible {
-    /// Names the key of the configuration.
+    /// The reason in words, naming the setting that causes it.
     package var description: String {
         switch self {
         case .skippedTag(let tag): "its tag \(tag) is among skip_tags"

@@ -3,7 +3,7 @@
 package struct HostLabel: Hashable, Sendable {
     package let text: String
 
-    /// `nil` for anything that is not a legal label; nothing is rewritten but A-Z.
+    /// Validates a label and lowercases A-Z, rewriting nothing else; `nil` if it is not legal.
     package init?(_ text: some StringProtocol) {
         let hyphen = UInt8(ascii: "-")
         let octets = Array(text.utf8)
@@ -58,9 +58,9 @@ package struct HostLabel: Hashable, Sendable {
 
 /// A name as a person or a guest gives it: one label, or a whole host name with dots.
 package enum GivenName: Hashable, Sendable {
-    /// To be completed with the domain of an address.
+    /// A single label, to be completed with the domain of an address.
     case label(HostLabel)
-    /// Used as it is.
+    /// A fully qualified name, used as it is.
     case full(DomainName)
 
     /// Reads a name; a dot anywhere but at the end makes it a full one, whose labels must all be

@@ -3,11 +3,11 @@
 package struct NamingPolicy: Hashable, Sendable {
     /// A domain and the networks whose addresses get their names in it.
     package struct Mapping: Hashable, Sendable {
-        /// A guest without a full name is named directly below it.
+        /// The domain directly below which a guest without a full name is named.
         package var domain: DomainName
         /// The addresses in these networks are named in the domain.
         package var networks: [CIDR]
-        /// Only addresses of this routing domain are meant.
+        /// The routing domain to whose addresses the mapping applies.
         package var routingDomain = RoutingDomain.global
         /// Every guest may choose its name here.
         package var trustsAll = false
@@ -17,7 +17,8 @@ package struct NamingPolicy: Hashable, Sendable {
         package var trustedTags: Set<String> = []
         /// Service names that any guest may answer for; each is a label in `domain`.
         package var services: Set<HostLabel> = []
-        /// By network, the name that has the addresses of all its guests. Empty before level 4.
+        /// The name that resolves to all guests of a network, keyed by network. Empty before level
+        /// 4.
         package var serviceRecords: [CIDR: DomainName] = [:]
         /// No RFC 1918 or unique local address is published here.
         package var isPublic = false
@@ -26,15 +27,15 @@ package struct NamingPolicy: Hashable, Sendable {
         /// Which guests get names here.
         package var filter = GuestFilter()
 
-        /// Nobody may choose names in the domain.
+        /// A mapping that trusts no guest to choose its name.
         package init(domain: DomainName, networks: [CIDR]) {
             self.domain = domain
             self.networks = networks
         }
 
-        /// A guest may choose names in this domain.
+        /// Whether a guest may choose names in this domain.
         ///
-        /// Pools are compared to the letter: Proxmox tells "Infra" from "infra".
+        /// Pool names are case-sensitive, as in Proxmox.
         package func trusts(_ guest: Guest, by rules: DerivationRules = .latest) -> Bool {
             if trustsAll || guest.pool.map(trustedPools.contains) ?? false { return true }
             guard rules.foldsTags, !trustedTags.isEmpty else {
@@ -60,9 +61,10 @@ package struct NamingPolicy: Hashable, Sendable {
 
     /// The forward zones, sorted, no duplicates.
     package var zones: [DomainName] = []
-    /// In the order of the file; the longest prefix counts, then the first.
+    /// The network-to-domain mappings in file order; the longest prefix wins, then the first.
     package var mappings: [Mapping] = []
-    /// Like mappings, the longest prefix counts. Empty before level 4.
+    /// Networks whose addresses get no names; as with mappings, the longest prefix wins. Empty
+    /// before level 4.
     package var unnamed: [UnnamedNetwork] = []
     /// Names that no guest gets, beside those of zones and hosts.
     package var reservedNames: Set<DomainName> = []
@@ -75,7 +77,7 @@ package struct NamingPolicy: Hashable, Sendable {
     package var usesHostNames = false
     /// Which guests are published at all.
     package var filter = GuestFilter()
-    /// Which addresses count.
+    /// The rules that skip or translate guests' addresses.
     package var selection = SelectionRules()
 
     /// No zones, hence no names.
@@ -114,13 +116,13 @@ package struct NamingPolicy: Hashable, Sendable {
             .max { $0.domain.wire.count < $1.domain.wire.count }
     }
 
-    /// The operator declared the name to be a service's.
+    /// Whether the operator declared the name to be a service's.
     package func isDeclaredService(_ name: DomainName) -> Bool {
         guard let mapping = mapping(holding: name) else { return false }
         return mapping.services.contains { $0.name(in: mapping.domain) == name }
     }
 
-    /// The name has the addresses of a network's guests.
+    /// Whether the name is configured to resolve to all guests of a network.
     package func isServiceRecord(_ name: DomainName) -> Bool {
         mappings.contains { $0.serviceRecords.values.contains(name) }
     }

@@ -3,15 +3,15 @@
 package struct Publication: Hashable, Sendable {
     /// How a guest came by a name. Always `given` before level 3.
     package enum NameOrigin: Hashable, Sendable {
-        /// It stands in Proxmox, or before level 4 in the notes.
+        /// The name is set in Proxmox, or before level 4 in the notes.
         case given
-        /// It stands in the notes, or the operator has set it.
+        /// The name is set in the notes, or by the operator.
         case notes
-        /// It is the host name inside the guest, and differs from the name in Proxmox.
+        /// The host name inside the guest, which differs from the name in Proxmox.
         case inside
-        /// The same where the operator has all VMs named so. It displaces no holder.
+        /// The guest's host name, where the operator has all VMs named so. Displaces no holder.
         case reported
-        /// pipam made it of a name outside the zones, or fell back on it. It displaces no holder.
+        /// Derived from a name outside the zones, or used as a fallback. Displaces no holder.
         case derived
 
         /// The guest gets its name in Proxmox if somebody else has this one.
@@ -23,23 +23,24 @@ package struct Publication: Hashable, Sendable {
 
     /// What supports a guest's claim on a name and address, when another guest claims one too.
     package struct Evidence: Hashable, Sendable {
-        /// The hardware address of the interface that has the address.
+        /// The MAC address of the interface that has the address.
         package let mac: MACAddress?
         package let isRunning: Bool
-        /// The operator gave it this address in Proxmox.
+        /// The operator gave the guest this address in Proxmox.
         package let isConfigured: Bool
         /// The interface's virtual cable is plugged in. Always `true` at level 1.
         package let isPluggedIn: Bool
         /// The guest uses the address now, see `Guest.hasInUse`; from level 4 on also if it runs
         /// and was heard with it.
         package let isSeen: Bool
-        /// The address is on a card that Proxmox does not know, or was only heard on the guest's
+        /// The address is on a NIC that Proxmox does not know, or was only heard on the guest's
         /// port. It displaces no holder, unless it is leased.
         package let isWeak: Bool
-        /// A DHCP server was heard to grant it to the guest. Always `false` before level 4.
+        /// A DHCP server was heard to grant the address to the guest. Always `false` before level
+        /// 4.
         package let isLeased: Bool
         package let nameOrigin: NameOrigin
-        /// The operator has set the address for the guest, which goes before all the rest.
+        /// The operator has set the address for the guest, which overrides all other evidence.
         package let isAssigned: Bool
 
         package init(
@@ -76,7 +77,7 @@ package struct Publication: Hashable, Sendable {
             }
         }
 
-        /// It is the guest's own name.
+        /// Whether the claim is for the guest's own name, not an alias or service.
         package var isHost: Bool {
             if case .host = self { true } else { false }
         }
@@ -100,7 +101,7 @@ package struct Publication: Hashable, Sendable {
 
     /// Something of the guest that is not published, and why.
     package struct Finding: Hashable, Sendable {
-        /// An address, a name, or the guest itself ("guest").
+        /// What is withheld: an address, a name, or the guest itself ("guest").
         package let subject: String
         package let reason: Withholding
 
@@ -110,7 +111,7 @@ package struct Publication: Hashable, Sendable {
         }
     }
 
-    /// In the order of interfaces and addresses; no duplicates.
+    /// The records that the guest claims, in the order of NICs and addresses; no duplicates.
     package var claims: [Claim] = []
     /// The claimed names that the operator has set.
     package var assignedNames: Set<DomainName> = []

@@ -2,10 +2,10 @@
 package struct AccessList: Hashable, Sendable {
     package let allowed: [AddressRange]
     package let denied: [AddressRange]
-    /// Decides about a client that is in both lists, or in neither.
+    /// Whether a client that is in both lists, or in neither, may connect.
     package let allowsByPolicy: Bool
 
-    /// Without arguments, everybody may.
+    /// Makes an access list; the defaults admit every client.
     package init(
         allowed: [AddressRange] = [], denied: [AddressRange] = [], allowsByPolicy: Bool = true
     ) {
@@ -14,7 +14,7 @@ package struct AccessList: Hashable, Sendable {
         self.allowsByPolicy = allowsByPolicy
     }
 
-    /// Whether it may bar anybody.
+    /// Whether the list can refuse any client.
     package var isRestrictive: Bool { !denied.isEmpty || !allowsByPolicy }
 
     /// Whether a client with this address may connect.

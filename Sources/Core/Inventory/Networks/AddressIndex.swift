@@ -1,4 +1,4 @@
-/// Who uses which address: found by address, and in the order of the addresses.
+/// Maps IP addresses to their users, for look-up by address and scans in address order.
 package struct AddressIndex<User: Comparable & Sendable>: Sendable {
     private var users: [ScopedAddress: [User]] = [:]
     private var numbers: [AddressSpace: NumberRuns] = [:]

@@ -1,7 +1,7 @@
 /// The IPv4 or the IPv6 addresses of one routing domain. Only numbers of one space are compared.
 package struct AddressSpace: Hashable, Sendable {
     package let routingDomain: RoutingDomain
-    /// 32 or 128.
+    /// The length of an address in bits: 32 or 128.
     package let bitWidth: Int
 
     package init(_ routingDomain: RoutingDomain, bitWidth: Int) {
@@ -36,7 +36,7 @@ extension IPAddress {
 }
 
 extension CIDR {
-    /// Every number of the network.
+    /// All addresses of the network, as a range of integers.
     package var numbers: ClosedRange<UInt128> {
         let bits = network.bitWidth - prefixLength
         let size = bits == 128 ? UInt128.max : (UInt128(1) << UInt128(bits)) - 1

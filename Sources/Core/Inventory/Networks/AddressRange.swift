@@ -3,7 +3,7 @@ package struct AddressRange: Hashable, Sendable {
     package let first: IPAddress
     package let last: IPAddress
 
-    /// `nil` if the last one comes before the first, or they are of two families.
+    /// Makes an inclusive range; `nil` if `last` is below `first` or of another family.
     package init?(first: IPAddress, last: IPAddress) {
         guard first.bitWidth == last.bitWidth, first <= last else { return nil }
         self.first = first
@@ -15,7 +15,7 @@ package struct AddressRange: Hashable, Sendable {
         last = address
     }
 
-    /// `false` for an address of the other family.
+    /// Whether the address is in the range; `false` for one of the other family.
     package func contains(_ address: IPAddress) -> Bool {
         first.bitWidth == address.bitWidth && first <= address && address <= last
     }

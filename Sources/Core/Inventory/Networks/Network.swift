@@ -3,29 +3,29 @@
 package struct Network: Hashable, Sendable {
     package var prefix: CIDR
     package var routingDomain: RoutingDomain
-    /// What claims may call it; `nil` if nobody gave it a name.
+    /// The name by which address claims can refer to the network; `nil` if it has none.
     package var name: String?
-    /// For people; may be empty.
+    /// A free-text description of the network; may be empty.
     package var summary = ""
-    /// The bridges or vnets that guests are attached to it by.
+    /// The bridges or vnets that attach guests to the network.
     package var bridges: [String] = []
-    /// The zone in Proxmox's SDN that these vnets are in; `nil` if it was not declared.
+    /// The zone in Proxmox's SDN that the network's vnets are in; `nil` if it was not declared.
     package var zone: String?
-    /// The tag that guests need on these bridges; `nil` for none.
+    /// The VLAN tag that guests need on the network's bridges; `nil` for none.
     package var vlan: VLANID?
-    /// The first one is given to new guests.
+    /// The network's gateways; the first one is given to new guests.
     package var gateways: [IPAddress] = []
     /// The resolvers that new guests should ask.
     package var nameServers: [IPAddress] = []
-    /// The domain in which its guests look up short names.
+    /// The DNS search domain for the network's guests.
     package var domain: String?
-    /// Its group in Foreman's External IPAM.
+    /// The network's group in Foreman's External IPAM.
     package var group: String?
-    /// Addresses are chosen from these, in this order; from the whole network if there are none.
+    /// The ranges to allocate addresses from, in order; if empty, the whole network.
     package var ranges: [AddressRange] = []
-    /// A DHCP server gives these out, so no claim gets one.
+    /// The ranges that a DHCP server hands out, and that are never allocated to claims.
     package var dhcpRanges: [AddressRange] = []
-    /// No claim gets one of these, for any other reason.
+    /// Ranges that are never allocated to claims, for a reason other than DHCP.
     package var reservedRanges: [AddressRange] = []
 
     /// The most networks that can be declared.
@@ -39,12 +39,12 @@ package struct Network: Hashable, Sendable {
         self.routingDomain = routingDomain
     }
 
-    /// The address is in the prefix, and in the same routing domain.
+    /// Whether the address is in the prefix, and in the same routing domain.
     package func contains(_ address: ScopedAddress) -> Bool {
         address.routingDomain == routingDomain && prefix.contains(address.address)
     }
 
-    /// What no claim gets: gateways, name servers, and the ranges to keep away from.
+    /// The addresses that no claim gets: gateways, name servers, DHCP and reserved ranges.
     package var excluded: [AddressRange] {
         (gateways + nameServers).filter(prefix.contains).map { AddressRange($0) } + dhcpRanges
             + reservedRanges

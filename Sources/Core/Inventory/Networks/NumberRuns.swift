@@ -18,7 +18,7 @@ package struct NumberRuns: Sendable {
         return (block, blocks[block].firstIndex(after: { $0.lowerBound <= number }) - 1)
     }
 
-    /// Takes two binary searches.
+    /// Whether the number is in the set; costs two binary searches.
     package func contains(_ number: UInt128) -> Bool {
         guard let place = place(of: number) else { return false }
         return blocks[place.block][place.run].contains(number)
@@ -45,7 +45,7 @@ package struct NumberRuns: Sendable {
         return found
     }
 
-    /// Puts a number in, if it is not there.
+    /// Adds a number, unless the set has it already.
     package mutating func insert(_ number: UInt128) {
         guard !contains(number) else { return }
         let left = number > 0 ? run(containing: number - 1) : nil
@@ -60,7 +60,7 @@ package struct NumberRuns: Sendable {
         }
     }
 
-    /// Takes a number out, if it is there.
+    /// Removes a number, if the set has it.
     package mutating func remove(_ number: UInt128) {
         guard let run = run(containing: number) else { return }
         removeRun(run.lowerBound)

@@ -1,6 +1,6 @@
 /// An address in the IPAM of Proxmox's SDN.
 package struct SDNEntry: Hashable, Sendable {
-    /// An address is in a zone once.
+    /// Identifies an entry by SDN zone and address; an address is unique within its zone.
     package struct Key: Hashable, Sendable, Comparable {
         package let zone: String
         package let address: IPAddress
@@ -12,7 +12,7 @@ package struct SDNEntry: Hashable, Sendable {
 
     package let key: Key
     package let mac: MACAddress?
-    /// The guest that Proxmox gave it to; `nil` if a person entered it, or for a gateway.
+    /// The guest that Proxmox gave the address to; `nil` if a person entered it, or for a gateway.
     package let vmid: UInt32?
     /// A legal host name of at most 63 bytes.
     package let hostName: String?
@@ -20,7 +20,7 @@ package struct SDNEntry: Hashable, Sendable {
     /// The most entries that are kept.
     package static let limit = 32_768
 
-    /// `nil` if the zone has no legal name.
+    /// Makes an entry, dropping an invalid host name; `nil` if the zone's name is not legal.
     package init?(
         _ address: IPAddress, zone: String, mac: MACAddress? = nil, vmid: UInt32? = nil,
         hostName: String? = nil
@@ -34,15 +34,15 @@ package struct SDNEntry: Hashable, Sendable {
         }
     }
 
-    /// Whom it is for, in words; `nil` if it does not say.
+    /// The address's owner for display: guest, MAC address or host name; `nil` if there is none.
     package var owner: String? { vmid.map { "guest \($0)" } ?? mac?.description ?? hostName }
 
-    /// It names neither another guest nor another MAC address.
+    /// Whether the entry can be this guest's: the VMID or MAC address matches, or it has neither.
     package func fits(_ guest: GuestID, mac other: MACAddress?) -> Bool {
         vmid == nil && mac == nil || vmid == guest.vmid || mac != nil && mac == other
     }
 
-    /// At most `limit` entries, by key. Those of guests are left out first, since the guests
+    /// Indexes at most `limit` entries by key. Guests' entries are dropped first, since the guests
     /// themselves show their addresses.
     package static func keyed(_ entries: [SDNEntry]) -> [Key: SDNEntry] {
         let order = { (entry: SDNEntry) in (entry.vmid == nil ? 0 : 1, entry.key) }
@@ -53,13 +53,13 @@ package struct SDNEntry: Hashable, Sendable {
 
 /// What a source could read of Proxmox's SDN. What it could not read stays as it was known.
 package struct SDNReport: Hashable, Sendable {
-    /// `nil` if it could not be read.
+    /// The vnets and subnets; `nil` if they could not be read.
     package var layout: SDNLayout?
-    /// There may be further vnets and subnets.
+    /// Whether `layout` may lack some vnets and subnets.
     package var isLayoutPartial = false
-    /// `nil` if they could not be read.
+    /// The entries of SDN's IPAM; `nil` if they could not be read.
     package var entries: [SDNEntry.Key: SDNEntry]?
-    /// The zones that have no further entries; `nil` for all zones.
+    /// The SDN zones for which `entries` is complete; `nil` for all zones.
     package var listedZones: Set<String>?
 
     package init(layout: SDNLayout? = nil, entries: [SDNEntry.Key: SDNEntry]? = nil) {

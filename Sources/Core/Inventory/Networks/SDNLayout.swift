@@ -18,10 +18,10 @@ package struct SDNLayout: Hashable, Sendable {
         package let vnet: String
         package let prefix: CIDR
         package let gateway: IPAddress?
-        /// Proxmox gives these to new guests.
+        /// The DHCP ranges from which Proxmox gives addresses to new guests.
         package let dhcpRanges: [AddressRange]
 
-        /// Leaves out what does not fit the prefix.
+        /// Makes a subnet, dropping a gateway or DHCP range that does not fit the prefix.
         package init(vnet: String, prefix: CIDR, gateway: IPAddress?, dhcpRanges: [AddressRange]) {
             self.vnet = vnet
             self.prefix = prefix
@@ -31,11 +31,11 @@ package struct SDNLayout: Hashable, Sendable {
         }
     }
 
-    /// By name.
+    /// The vnets, keyed by name.
     package let vnets: [String: VNet]
-    /// Sorted by vnet and prefix; each has a vnet.
+    /// The subnets, sorted by vnet and prefix; each has a vnet.
     package let subnets: [Subnet]
-    /// By the name of a bridge, VLAN ("vmbr0.20"), vnet or zone.
+    /// Routing domains, keyed by the name of a bridge, VLAN ("vmbr0.20"), vnet or zone.
     package var routingDomains: [String: RoutingDomain] = [:]
 
     /// Keeps the first `Network.limit` vnets and subnets. Of two subnets with the same vnet and
@@ -69,7 +69,7 @@ package struct SDNLayout: Hashable, Sendable {
             zone: vnets[bridge]?.zone ?? network.zone)
     }
 
-    /// A subnet as a network.
+    /// Converts an SDN subnet to a `Network`, with its vnet, zone and routing domain.
     package func network(_ subnet: Subnet) -> Network {
         var network = Network(subnet.prefix)
         network.bridges = [subnet.vnet]

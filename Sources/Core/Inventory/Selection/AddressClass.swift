@@ -34,7 +34,7 @@ package enum AddressClass {
         }
     }
 
-    /// fc00::/7 (RFC 4193).
+    /// Whether the address is an IPv6 unique local address, in fc00::/7 (RFC 4193).
     package static func isUniqueLocal(_ address: IPAddress) -> Bool {
         guard case .v6(let address) = address else { return false }
         return address.high >> 57 == 0xFC >> 1

@@ -1,7 +1,7 @@
 /// Limits the addresses for which one guest gets names. Each costs time and memory on every node,
 /// and a guest with thousands is misconfigured or wants to take others' addresses.
 package enum AddressLimit {
-    /// Enough for two /24 networks.
+    /// The maximum number of named addresses per guest: enough for two /24 networks.
     package static let count = 512
 
     /// Drops the addresses above the limit. Those inside a mapping are kept before others, and

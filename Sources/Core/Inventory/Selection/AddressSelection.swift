@@ -1,5 +1,5 @@
-/// Decides which addresses of one guest count. `ZoneSet` decides later what depends on other
-/// guests.
+/// Decides which addresses of one guest may be published. `ZoneSet` decides later what depends on
+/// other guests.
 package struct AddressSelection {
     /// Before level 3, an IPv6 address that may be a temporary one (RFC 8981: preferred for a day)
     /// counts once the guest has had it for this long.
@@ -41,8 +41,8 @@ package struct AddressSelection {
         return own + others.flatMap { verdicts(onOtherNIC: $0, besides: served) }
     }
 
-    /// An address of a card that Proxmox does not know counts in a mapped network in which no netN
-    /// has one. The card's global IPv6 addresses follow such an address.
+    /// An address of a NIC that Proxmox does not know counts in a mapped network in which no netN
+    /// has one. The NIC's global IPv6 addresses follow such an address.
     private func verdicts(
         onOtherNIC nic: GuestInterface, besides served: Set<CIDR>
     ) -> [AddressVerdict] {
@@ -259,7 +259,7 @@ package struct AddressSelection {
 }
 
 extension GuestAddress {
-    /// It was seen as a /32 or /128, without the prefix of a network.
+    /// The address was seen as a /32 or /128, without the prefix of a network.
     package var isSingle: Bool {
         origin.isObserved && address.prefixLength == address.address.bitWidth
     }

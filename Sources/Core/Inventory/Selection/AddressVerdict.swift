@@ -1,19 +1,19 @@
-/// What the rules say of one address of a guest.
+/// The decision whether one address of a guest may be published.
 package struct AddressVerdict: Hashable, Sendable {
     /// Whether the address counts, and if not, why.
     package enum Outcome: Hashable, Sendable {
-        /// It may be published under the guest's own name.
+        /// The address may be published under the guest's own name.
         case accepted
-        /// It moves between guests: only a service name may have it.
+        /// The address moves between guests: only a service name may have it.
         case floating(Withholding)
-        /// It does not count.
+        /// The address is not published, for the given reason.
         case withheld(Withholding)
     }
 
-    /// The interface it was found on, by its key.
+    /// The key of the NIC on which the address was found, such as `net0`.
     package let interface: String
     package let found: GuestAddress
-    /// As it would be published: translated, in its routing domain.
+    /// The address as it would be published: translated, in its routing domain.
     package let address: ScopedAddress
     package let outcome: Outcome
 
@@ -26,7 +26,7 @@ package struct AddressVerdict: Hashable, Sendable {
         self.outcome = outcome
     }
 
-    /// It may be published under the guest's own name.
+    /// The address may be published under the guest's own name.
     package var isAccepted: Bool { outcome == .accepted }
 
     var isIPv4: Bool { address.address.bitWidth == 32 }

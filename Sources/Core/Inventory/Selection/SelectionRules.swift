@@ -1,4 +1,4 @@
-/// The operator's rules on which addresses count.
+/// The operator's rules for skipping and translating guests' addresses.
 package struct SelectionRules: Hashable, Sendable {
     /// One network that is published as another of the same size, host part kept: a network behind
     /// one-to-one address translation.
@@ -8,7 +8,7 @@ package struct SelectionRules: Hashable, Sendable {
         /// The addresses that everybody else sees.
         package let published: CIDR
 
-        /// `nil` unless both are of one family and one prefix length.
+        /// Maps `seen` to `published`; `nil` unless both have the same family and prefix length.
         package init?(seen: CIDR, published: CIDR) {
             guard seen.prefixLength == published.prefixLength,
                 seen.network.bitWidth == published.network.bitWidth
@@ -28,7 +28,7 @@ package struct SelectionRules: Hashable, Sendable {
     /// Addresses in these networks are not published. The address that was seen counts, not its
     /// translation.
     package var skipped: [CIDR] = []
-    /// The longest matching `seen` prefix counts.
+    /// The one-to-one NAT rules; the longest matching `seen` prefix wins.
     package var translations: [Translation] = []
 
     package init() {}

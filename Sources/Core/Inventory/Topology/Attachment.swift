@@ -1,13 +1,13 @@
 /// Where a guest's interface is in the network, as its host's kernel forwards its frames: "in VLAN
 /// 50 on vmbr1 over eno2".
 package struct Attachment: Hashable, Sendable {
-    /// The bridge or SDN vnet that Proxmox put it on; `nil` where it is on none.
+    /// The bridge or SDN vnet that Proxmox put the NIC on; `nil` where it is on none.
     package var bridge: String?
     /// The VLAN of frames that the guest sends without a tag; `nil` if they leave without one.
     package var vlan: VLANID?
     /// VLANs that the guest may use with tags of its own, in ascending order.
     package var trunks: [ClosedRange<UInt16>]
-    /// The cards, bonds and tunnels by which its frames leave the host, sorted; empty if they stay
+    /// The NICs, bonds and tunnels by which its frames leave the host, sorted; empty if they stay
     /// on the host.
     package var uplinks: [String]
     /// The links that frames pass from the guest's interface to the first uplink, in order.

@@ -1,9 +1,9 @@
 /// The links of one host that guests' frames can pass through, as its kernel has them: bridges,
-/// their ports, bonds, VLANs and cards, but not what belongs to single guests.
+/// their ports, bonds, VLANs and NICs, but not what belongs to single guests.
 package struct HostLinks: Hashable, Sendable {
     /// The host's name in Proxmox.
     package let node: String
-    /// Sorted by name, no name twice.
+    /// The host's links, sorted by name, no name twice.
     package let links: [HostLink]
     /// Proxmox holds changes of the host's network that nobody has applied
     /// (`/etc/network/interfaces.new`).
@@ -11,7 +11,7 @@ package struct HostLinks: Hashable, Sendable {
     /// The routers that the host uses in the networks of these links, sorted. Empty before level 3.
     package var routers: [IPAddress] = []
 
-    /// Further links are left out, the last ones by name: a host may have one for each SDN vnet.
+    /// The maximum number of links kept, the first by name: a host may have one for each SDN vnet.
     package static let maximumLinks = 2048
 
     /// Sorts the links, and keeps no more than `maximumLinks`.
@@ -25,35 +25,35 @@ package struct HostLinks: Hashable, Sendable {
     package subscript(_ name: String) -> HostLink? { links.first { $0.name == name } }
 }
 
-/// One of a host's links.
+/// A network interface of a Proxmox host, such as a NIC, bridge, bond or VLAN.
 package struct HostLink: Hashable, Sendable {
     /// What kind of link the kernel has.
     package enum Kind: Hashable, Sendable {
-        /// A network card, or anything else that leads out of the host.
+        /// A NIC, or anything else that leads out of the host.
         case nic
-        /// `hasVLANs`: each port has VLANs of its own (Proxmox's "VLAN aware").
+        /// A bridge; with `hasVLANs`, each port has VLANs of its own (Proxmox's "VLAN aware").
         case bridge(hasVLANs: Bool)
-        /// Several cards as one.
+        /// Several NICs as one.
         case bond
         /// A VLAN of the link below.
         case vlan(VLANID)
-        /// `network`: its number (VNI, RFC 7348).
+        /// A VXLAN tunnel; `network` is its VNI (RFC 7348).
         case vxlan(network: UInt32)
         /// Anything else, such as a veth pair, Open vSwitch or a tunnel.
         case other
     }
 
-    /// `vmbr0`, `eno1`.
+    /// The interface name, such as `vmbr0` or `eno1`.
     package let name: String
     package let kind: Kind
-    /// The bridge or bond that it is a port of; `nil` for none.
+    /// The bridge or bond that this link is a port of; `nil` for none.
     package let master: String?
     /// The link that carries a VLAN or an internal port, or the other end of a veth pair.
     package let below: String?
-    /// The host's own addresses on it, sorted. Empty before level 3.
+    /// The host's own addresses on this link, sorted. Empty before level 3.
     package var addresses: [InterfaceAddress] = []
 
-    /// Further addresses of a link are left out.
+    /// The maximum number of addresses kept for one link.
     package static let maximumAddresses = 16
 
     package init(name: String, kind: Kind, master: String? = nil, below: String? = nil) {
@@ -63,7 +63,7 @@ package struct HostLink: Hashable, Sendable {
         self.below = below
     }
 
-    /// It is a bridge, of whichever kind.
+    /// Whether the link is a bridge, VLAN aware or not.
     package var isBridge: Bool {
         if case .bridge = kind { true } else { false }
     }
