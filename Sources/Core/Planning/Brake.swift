@@ -6,9 +6,9 @@ package struct Brake: Hashable, Sendable {
     /// The length of the window, in seconds.
     package static let windowSeconds: UInt64 = 3_600
 
-    /// More removals and changes than this in the window do not pass, however large the zone.
+    /// The maximum number of removals and changes in the window, however large the zone.
     package var count = 100
-    /// A larger share of the zone's entries does not pass either, in percent.
+    /// The maximum share of a zone's entries removed or changed in the window, in percent.
     package var percent = 10
 
     package init() {}

@@ -2,9 +2,9 @@ extension Brake {
     /// The removals and changes of the last hour, which the brake counts together with those that
     /// are due now.
     package struct Window: Hashable, Sendable {
-        /// What was done at one time.
+        /// The removals and changes made within one second.
         package struct Event: Hashable, Sendable {
-            /// When, in seconds since 1970.
+            /// When the changes were made, in seconds since 1970.
             package let atSeconds: UInt64
             /// How many removals and changes; at least one.
             package internal(set) var count: Int
@@ -20,7 +20,7 @@ extension Brake {
             }
         }
 
-        /// In order of time, one for each second in which something was done.
+        /// The counted changes in order of time, one event for each second that had any.
         package private(set) var events: [Event] = []
 
         package init() {}
@@ -37,7 +37,7 @@ extension Brake {
             events.reduce(0) { $1.isRecent(atSeconds: now) ? $0 + $1.count : $0 }
         }
 
-        /// Records what is done now, and forgets what does not count any more.
+        /// Records `count` changes at `now`, and drops events that have left the window.
         ///
         /// - `now`: never less than the last time.
         package mutating func add(_ count: Int, atSeconds now: UInt64) {
@@ -50,14 +50,14 @@ extension Brake {
             }
         }
 
-        /// Forgets what does not count any more.
+        /// Drops the events that are older than the window.
         package mutating func prune(atSeconds now: UInt64) {
             if let first = events.first, !first.isRecent(atSeconds: now) {
                 events.removeAll { !$0.isRecent(atSeconds: now) }
             }
         }
 
-        /// What was done later than `now` counts as done now.
+        /// Moves events dated later than `now` to `now`, after the clock was set back.
         package mutating func turnClockBack(to now: UInt64) {
             let later = events.filter { $0.atSeconds > now }
             events.removeLast(later.count)

@@ -1,4 +1,4 @@
-/// Identifies an entry at a provider, such as a record set, an address or a machine.
+/// Identifies an entry at a provider, such as a record set, an address or a VM.
 package protocol EntryKey: Hashable, Comparable, Sendable, CustomStringConvertible {
     /// What entries have in common that may exclude each other: for record sets, the owner's name.
     associatedtype Place: Hashable, Comparable, Sendable
@@ -19,20 +19,20 @@ extension EntryKey {
 
 /// Who owns an entry, as its mark at the provider says. Nothing else decides that.
 package enum Ownership: Hashable, Sendable {
-    /// It has no mark: a person or another program made it.
+    /// The entry has no mark: a person or another program made it.
     case unmarked
-    /// It has our mark; `isIntact` if its content is still what we wrote with the mark.
+    /// The entry has our mark; `isIntact` if its content is still what we wrote with the mark.
     case ours(isIntact: Bool)
-    /// It has the mark of another cluster, with the name in that mark.
+    /// The entry has the mark of another cluster, with the name in that mark.
     case another(String)
 }
 
 /// An entry as it is at a provider.
 package struct FoundEntry<Content: Hashable & Sendable>: Hashable, Sendable {
-    /// Its content; `nil` if it is something that pipam never writes.
+    /// The entry's content; `nil` if it is something that pipam never writes.
     package let content: Content?
     package let ownership: Ownership
-    /// What people know it as at the provider; `nil` if the key's description says that.
+    /// The entry's display name at the provider; `nil` if the key's description serves.
     package let label: String?
 
     package init(_ content: Content?, _ ownership: Ownership, label: String? = nil) {
@@ -41,6 +41,6 @@ package struct FoundEntry<Content: Hashable & Sendable>: Hashable, Sendable {
         self.label = label
     }
 
-    /// We wrote it and nobody else touched it: it may be changed and removed.
+    /// We wrote the entry and nobody else touched it: it may be changed and removed.
     package var isOursToChange: Bool { ownership == .ours(isIntact: true) }
 }

@@ -4,7 +4,7 @@
 package struct Plan<Key: EntryKey, Content: Hashable & Sendable>: Hashable, Sendable {
     /// The change of one entry.
     package enum Step: Hashable, Sendable {
-        /// There is no entry, or one that the same group removes.
+        /// Creates an entry where there is none, or where the same group removes one.
         case create(Key, Content)
         /// The entry is ours and gets other content.
         case change(Key, from: Content, to: Content)
@@ -33,7 +33,7 @@ package struct Plan<Key: EntryKey, Content: Hashable & Sendable>: Hashable, Send
             if case .remove = self { true } else { false }
         }
 
-        /// The brake counts it, unless it is a sighting.
+        /// Whether the step is a change or removal, which the brake counts unless it is a sighting.
         package var isCounted: Bool {
             switch self {
             case .create, .adopt: false
@@ -45,13 +45,13 @@ package struct Plan<Key: EntryKey, Content: Hashable & Sendable>: Hashable, Send
     /// Steps that belong together: they reach the provider in one transaction, removals first.
     /// Sorted by key.
     package struct Group: Hashable, Sendable {
-        /// At least one.
+        /// The steps of the transaction; at least one.
         package let steps: [Step]
 
-        /// It changes and removes nothing.
+        /// Whether the group only creates or adopts entries.
         package var isCreation: Bool { steps.allSatisfy { $0.former == nil } }
 
-        /// It has nothing but removals, which come last.
+        /// Whether the group only removes entries; such groups come last.
         package var isRemoval: Bool {
             steps.allSatisfy { $0.isRemoval }
         }
@@ -67,9 +67,9 @@ package struct Plan<Key: EntryKey, Content: Hashable & Sendable>: Hashable, Send
         package let key: Key
         /// What is in the way.
         package let reason: ConflictReason
-        /// What is there under the same key; `nil` if nothing is.
+        /// The entry that the provider has under this key; `nil` if it has none.
         package let found: FoundEntry<Content>?
-        /// What should be there; `nil` if nothing should.
+        /// The content that the entry should have; `nil` if it should not exist.
         package let wanted: Content?
 
         package init(
@@ -87,11 +87,11 @@ package struct Plan<Key: EntryKey, Content: Hashable & Sendable>: Hashable, Send
     package let zone: String
     /// What to do, in order: creations, then changes, then removals.
     package let groups: [Group]
-    /// What the brake holds back, in the same order.
+    /// The groups that the brake holds back, ordered like `groups`.
     package let held: [Group]
-    /// Why the brake holds them; `nil` if it holds nothing.
+    /// Why the brake holds groups back; `nil` if it holds nothing.
     package let brake: Brake.Reason?
-    /// Sorted by key.
+    /// The entries that cannot be brought up to date, sorted by key.
     package let conflicts: [Conflict]
     /// Entries of ours at the provider that are as they should be already.
     package let settled: [Key]
@@ -132,7 +132,7 @@ package enum ConflictReason: Hashable, Sendable {
     case another(String)
     /// An entry that is not ours to remove cannot exist beside it, such as a CNAME.
     case excluded(by: String)
-    /// The provider cannot take it; the text names the reason and the remedy.
+    /// The provider cannot store the entry; the text names the reason and the remedy.
     case impossible(String)
 }
 

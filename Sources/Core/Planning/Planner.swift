@@ -1,6 +1,6 @@
-/// Computes plans. It is pure: equal arguments give equal plans.
+/// Computes a zone's plan from its desired and found entries. Pure: equal inputs give equal plans.
 package struct Planner<Key: EntryKey, Content: Hashable & Sendable>: Sendable {
-    /// The plans that it makes.
+    /// The plan for one zone, with this planner's key and content types.
     package typealias ZonePlan = Plan<Key, Content>
 
     /// What a plan depends on besides the entries: what the brake has to know, and what a person
@@ -28,9 +28,9 @@ package struct Planner<Key: EntryKey, Content: Hashable & Sendable>: Sendable {
 
     /// The zone, as the provider names it.
     package let zone: String
-    /// What should be there, at the places that are planned.
+    /// The entries that the provider should have, at the places that are planned.
     package let desired: [Key: Content]
-    /// What is there at the same places, whoever owns it.
+    /// The entries that the provider has at the planned places, whoever owns them.
     package let found: [Key: FoundEntry<Content>]
     /// Entries that the provider cannot have, with the reason.
     package let impossible: [Key: String]
@@ -103,7 +103,7 @@ extension Planner {
     }
 
     /// The places where something is not as it should be. Usually these are few, and the entries at
-    /// all other places need no second look.
+    /// all other places need no second check.
     private func openPlaces(adopts: Bool, _ settled: inout [Key]) -> Set<Key.Place> {
         var open = Set(desired.keys.filter { found[$0] == nil }.map(\.place))
         var quiet: [Key] = []

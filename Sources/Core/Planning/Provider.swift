@@ -13,7 +13,7 @@ package protocol Provider: Sendable {
     func survey(_ keys: some Sequence<Key> & Sendable) async throws(ProviderError) -> Survey<Key>
 
     /// The entries as the server would store them, if it does not store them as given. The result
-    /// is compared and written. Called before `read`, which tells what cannot be there.
+    /// is compared and written. Called before `read`, which reports the entries that cannot exist.
     func adjusted(
         _ wanted: [Key: Content], in zone: String
     ) async throws(ProviderError) -> [Key: Content]
@@ -37,7 +37,7 @@ package protocol Provider: Sendable {
     /// Called after a plan was carried out, so that the server can notify its secondaries.
     func finish(_ zone: String) async throws(ProviderError)
 
-    /// The most that one chunk holds.
+    /// The maximum size of a chunk passed to `apply`.
     var chunkLimit: ChunkLimit { get }
 
     /// About how many octets a step takes in a request.
@@ -55,9 +55,9 @@ extension Provider {
 package struct Survey<Key: EntryKey>: Sendable {
     /// What was found out about one zone.
     package struct Zone: Hashable, Sendable {
-        /// Why nothing can be written there.
+        /// Why the zone cannot be written to; `nil` if it can.
         package var obstacle: ProviderError?
-        /// What a person should know about it though it can be written to.
+        /// Problems of the zone that do not prevent writing.
         package var warnings: [ProviderError]
 
         package init(obstacle: ProviderError? = nil, warnings: [ProviderError] = []) {
@@ -69,11 +69,11 @@ package struct Survey<Key: EntryKey>: Sendable {
     /// The zones at the server that entries go to, and those that the settings name, by name.
     package var zones: [String: Zone] = [:]
     /// The zone that each entry belongs to. An entry that is neither here nor in `withoutZone`
-    /// waits: the server could not tell its zone.
+    /// waits: the server could not determine its zone.
     package var destinations: [Key: String] = [:]
     /// Entries that belong to no zone of the server, with the reason and the remedy.
     package var withoutZone: [Key: String] = [:]
-    /// Zones that may hold entries whose zone the server did not tell, with the reason. Unless
+    /// Zones that may hold entries whose zone the server did not report, with the reason. Unless
     /// `zones` has such a zone, it must not be compared: records of these entries would be removed.
     package var doubtful: [String: ProviderError] = [:]
     /// The server's product and version, such as "PowerDNS 4.7.3".
@@ -88,8 +88,8 @@ package struct Reading<Key: EntryKey, Content: Hashable & Sendable>: Sendable {
     package let entries: [Key: FoundEntry<Content>]
     private let objection: @Sendable (Key) -> String?
 
-    /// - `objection`: tells why the zone cannot have an entry that belongs to it, with the remedy,
-    ///   such as for a name that the zone delegates; `nil` if it can.
+    /// Wraps the entries that were read. `objection` returns why the zone cannot have an entry that
+    /// belongs to it, such as a delegated name, with the remedy; `nil` if it can.
     package init(
         _ entries: [Key: FoundEntry<Content>],
         objection: @escaping @Sendable (Key) -> String? = { _ in nil }
@@ -98,8 +98,8 @@ package struct Reading<Key: EntryKey, Content: Hashable & Sendable>: Sendable {
         self.objection = objection
     }
 
-    /// Those of `keys` that the zone cannot have, with the reason, as `Planner` takes them. Only
-    /// for keys at the places that were read.
+    /// The keys that the zone cannot have, each with the reason, as input for `Planner`. Only for
+    /// keys at the places that were read.
     package func impossible(among keys: some Sequence<Key>) -> [Key: String] {
         var reasons: [Key: String] = [:]
         for key in keys {
@@ -109,11 +109,11 @@ package struct Reading<Key: EntryKey, Content: Hashable & Sendable>: Sendable {
     }
 }
 
-/// The leader that made a plan, and the state that it knew: one that was replaced must not write.
+/// The Raft term and log index at which a plan was made, to keep a deposed leader from writing.
 package struct FencingStamp: Hashable, Sendable {
     /// The leader's term.
     package let term: UInt64
-    /// The last command that the plan knows of.
+    /// The log index of the last command that the plan knows of.
     package let index: UInt64
 
     package init(term: UInt64, index: UInt64) {
@@ -141,14 +141,14 @@ package struct ProviderError: Error, Hashable, Sendable, CustomStringConvertible
     package enum Kind: Hashable, Sendable {
         /// There was no answer, or a temporary failure: the same request may succeed later.
         case transient
-        /// It will not succeed before a person does something.
+        /// The request will not succeed before a person does something.
         case permanent
         /// The task was cancelled.
         case cancelled
     }
 
     package let kind: Kind
-    /// What was asked of whom, and the outcome of it. Holds no secrets.
+    /// The request, the server and what went wrong. Holds no secrets.
     package let reason: String
     /// What a person can do; empty when nothing needs to be done.
     package let remedy: String
@@ -159,21 +159,21 @@ package struct ProviderError: Error, Hashable, Sendable, CustomStringConvertible
         self.remedy = remedy
     }
 
-    /// Something that stays until a person does something.
+    /// Makes a permanent error, which lasts until the operator acts.
     package init(_ reason: String, remedy: String) {
         self.init(.permanent, reason: reason, remedy: remedy)
     }
 
-    /// The same request may succeed later without a person's help.
+    /// Whether the same request may succeed later without a person's help.
     package var isTransient: Bool { kind == .transient }
 
     package var description: String { remedy.isEmpty ? reason : "\(reason); \(remedy)" }
 }
 
-/// The most that one chunk holds.
+/// The maximum number of steps and bytes that a provider writes in one call.
 package struct ChunkLimit: Hashable, Sendable {
     package let steps: Int
-    /// Octets on the wire.
+    /// The maximum size of a chunk on the wire, in bytes.
     package let octets: Int
 
     package init(steps: Int, octets: Int) {
@@ -184,7 +184,7 @@ package struct ChunkLimit: Hashable, Sendable {
 
 extension Plan {
     /// The groups to be done, in chunks that a provider accepts: creations, changes and removals,
-    /// each in chunks of their own, since a provider may refuse one kind and take the others.
+    /// each in chunks of their own, since a provider may refuse one kind and accept the others.
     package func chunks(
         _ limit: ChunkLimit, octets: (Step) -> Int
     ) -> [[Group]] {

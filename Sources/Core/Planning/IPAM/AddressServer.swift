@@ -1,6 +1,6 @@
 package import Inventory
 
-/// An IPAM server that also gives out free addresses. What it makes for us has a number in its
+/// An IPAM server that also allocates free addresses. Each allocation has a number in its ownership
 /// mark, by which it is found again.
 package protocol AddressServer: Sendable {
     /// The name that settings, the state and messages use: "netbox".
@@ -28,7 +28,7 @@ package protocol AddressServer: Sendable {
 }
 
 extension AddressServer {
-    /// Most servers hold single addresses alone, which they never choose.
+    /// Defaults to `true`: most servers hold only single addresses, and never choose one in use.
     package func choosesFreeAddress(in pool: AddressPlace) async throws(ProviderError) -> Bool {
         true
     }
@@ -59,7 +59,7 @@ package struct AddressLabel: Hashable, Sendable {
     }
 }
 
-/// An address that a server made.
+/// An address that an IPAM server allocated.
 package struct AllocatedAddress: Hashable, Sendable {
     /// The server's own id of the object, at most 64 octets.
     package let object: String

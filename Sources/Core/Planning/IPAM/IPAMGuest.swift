@@ -6,13 +6,13 @@ package struct IPAMGuest: Hashable, Sendable {
     package struct Interface: Hashable, Sendable {
         /// `net0`...`net31`.
         package let key: String
-        /// Its hardware address; `nil` when it has none.
+        /// The NIC's MAC address; `nil` when it has none.
         package let mac: MACAddress?
-        /// The VLAN it is in; `nil` when untagged.
+        /// The NIC's VLAN; `nil` when untagged.
         package let vlan: VLANID?
-        /// Its cable is plugged in.
+        /// The NIC's virtual cable is plugged in.
         package let isEnabled: Bool
-        /// Sorted by address, none twice.
+        /// The NIC's addresses; sorted, no duplicates.
         package let addresses: [Address]
 
         package init(
@@ -28,13 +28,14 @@ package struct IPAMGuest: Hashable, Sendable {
 
     /// An address on an interface.
     package struct Address: Hashable, Sendable {
-        /// As the guest has it, in its routing domain.
+        /// The address as the guest has it, in its routing domain.
         package let scoped: ScopedAddress
         /// The length of its on-link prefix, as the guest has it.
         package let prefixLength: Int
-        /// The name that DNS has for it; `nil` if it has none.
+        /// The name that DNS has for the address; `nil` if it has none.
         package let name: DomainName?
-        /// Who holds it instead of this guest, such as "guest 101"; `nil` if this guest does.
+        /// Who holds the address instead of this guest, such as "guest 101"; `nil` if this guest
+        /// does.
         package let rival: String?
 
         package init(
@@ -50,27 +51,27 @@ package struct IPAMGuest: Hashable, Sendable {
     package let id: GuestID
     /// Virtual machine or container.
     package var kind: Guest.Kind
-    /// As Proxmox shows it; never empty.
+    /// The guest's name as Proxmox shows it; never empty.
     package var name: String
     package var runState: Guest.RunState
-    /// 0 when not known.
+    /// The number of vCPUs; 0 when not known.
     package var virtualCPUs = 0
-    /// 0 when not known.
+    /// Memory in bytes; 0 when not known.
     package var memoryBytes: UInt64 = 0
-    /// 0 when not known.
+    /// Disk size in bytes; 0 when not known.
     package var diskBytes: UInt64 = 0
-    /// Sorted, no duplicates.
+    /// The guest's tags; sorted, no duplicates.
     package var tags: [String] = []
     package var comment = ""
-    /// Sorted by key.
+    /// The guest's NICs, sorted by key.
     package var interfaces: [Interface] = []
-    /// The addresses that it is reached at: at most one of each family.
+    /// The guest's primary addresses: at most one of each family.
     package var primary: [ScopedAddress] = []
-    /// Addresses that it lost a short while ago. Their objects stay as they are.
+    /// Addresses that the guest lost a short while ago. Their objects stay as they are.
     package var missingAddresses: Set<IPAddress> = []
-    /// The Proxmox host that it is on; empty when not known.
+    /// The Proxmox host that the guest is on; empty when not known.
     package var node = ""
-    /// It was destroyed, and its objects wait for the end of the grace time.
+    /// The guest was destroyed, and its objects wait for the end of the grace time.
     package var isDestroyed = false
 
     /// A guest of which no more is known.

@@ -4,7 +4,7 @@ package import Inventory
 package struct IPAMObjectName: Hashable, Comparable, Sendable, CustomStringConvertible {
     /// What kind of object: "VM", "interface", "address".
     package let kind: String
-    /// Which one: "web (101)", "web (101) net0", "192.0.2.5".
+    /// The object's name: "web (101)", "web (101) net0", "192.0.2.5".
     package let name: String
 
     package init(kind: String, name: String) {
@@ -21,28 +21,28 @@ package struct IPAMObjectName: Hashable, Comparable, Sendable, CustomStringConve
 
 /// The change of one object at an IPAM server.
 package struct IPAMStep: Hashable, Sendable {
-    /// What is done.
+    /// What a step does to its object at the IPAM server.
     package enum Action: Hashable, Sendable {
-        /// There is no such object yet.
+        /// Creates an object that does not exist yet.
         case create
-        /// Some of its fields get other values.
+        /// Updates some of the object's fields.
         case change
-        /// It is removed, with the objects of ours below it.
+        /// Removes the object, with the objects of ours below it.
         case remove
-        /// Somebody else made it, and it says what ours would: it gets our mark.
+        /// Adds our mark to somebody else's object that matches what we would write.
         case adopt
-        /// It stays without our mark: somebody else made it or added to it, or its guest is left
-        /// out.
+        /// Removes our mark and keeps the object: somebody else made it or added to it, or its
+        /// guest is left out.
         case release
     }
 
     /// A field that is written.
     package struct Field: Hashable, Sendable {
-        /// The server's name for it.
+        /// The field's name at the IPAM server.
         package let name: String
-        /// Its present value; empty for none.
+        /// The field's present value; empty for none.
         package let from: String
-        /// Its new value; empty for none.
+        /// The field's new value; empty for none.
         package let to: String
 
         package init(_ name: String, from: String = "", to: String = "") {
@@ -54,11 +54,11 @@ package struct IPAMStep: Hashable, Sendable {
 
     package let action: Action
     package let object: IPAMObjectName
-    /// The guest that it belongs to; `nil` for what all guests share.
+    /// The guest that the object belongs to; `nil` for what all guests share.
     package let guest: GuestID?
-    /// In the order in which people read them.
+    /// The fields that the step writes, in display order.
     package let fields: [Field]
-    /// The brake counts it.
+    /// Whether the step counts towards the brake's limit on removals and changes.
     package let isCounted: Bool
 
     package init(
@@ -79,13 +79,13 @@ package struct IPAMStep: Hashable, Sendable {
 /// An object that cannot be made what it should be, or that is somebody else's.
 package struct IPAMConflict: Hashable, Sendable {
     package let object: IPAMObjectName
-    /// The guest that it belongs to; `nil` for what all guests share.
+    /// The guest that the object belongs to; `nil` for what all guests share.
     package let guest: GuestID?
     /// What is in the way, with the remedy.
     package let reason: String
-    /// Somebody else made it, and it can be adopted.
+    /// Somebody else made the object, and it can be adopted.
     package let isAdoptable: Bool
-    /// What is there, as people read it; empty if nothing is.
+    /// The object's present content at the server, for display; empty if there is none.
     package let current: [String]
 
     package init(
@@ -105,9 +105,9 @@ package struct IPAMConflict: Hashable, Sendable {
 package struct IPAMPlan<Work: Sendable>: Sendable {
     /// A step, with what the provider needs to carry it out.
     package struct Step: Sendable {
-        /// For people and for the brake.
+        /// The step as it is shown to the operator and counted by the brake.
         package let shown: IPAMStep
-        /// For the provider.
+        /// The provider's own data for carrying out the step.
         package let work: Work
 
         package init(_ shown: IPAMStep, _ work: Work) {
@@ -120,11 +120,11 @@ package struct IPAMPlan<Work: Sendable>: Sendable {
     package var place: String
     /// The server's product and version.
     package var server = ""
-    /// In the order in which they are carried out.
+    /// The steps, in the order in which they are carried out.
     package var steps: [Step] = []
-    /// Sorted by object.
+    /// The objects that cannot be brought up to date, sorted by object.
     package var conflicts: [IPAMConflict] = []
-    /// Objects of ours that are as they should be.
+    /// The number of our objects that are already up to date.
     package var settled = 0
     /// What people who read the plan should know.
     package var notes: [String] = []

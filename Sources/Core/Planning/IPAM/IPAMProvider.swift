@@ -21,7 +21,7 @@ package protocol IPAMProvider: Sendable {
     ) async -> IPAMOutcome
 }
 
-/// What a plan is to be made for.
+/// The input to an IPAM plan: its purpose and the guests to compare.
 package struct IPAMPlanRequest: Sendable {
     /// The purpose of a plan.
     package enum Purpose: Hashable, Sendable {
@@ -36,7 +36,7 @@ package struct IPAMPlanRequest: Sendable {
         /// Remove whatever has our mark.
         case purge
 
-        /// Nothing keeps our mark.
+        /// Whether the plan leaves no object with our mark: `clean` or `purge`.
         package var isCleaning: Bool { self == .clean || self == .purge }
     }
 
@@ -66,7 +66,7 @@ package struct IPAMOutcome: Sendable {
     package var done: Set<Int> = []
     /// The indexes of the steps that the server refused, each with its reason.
     package var refused: [Int: String] = [:]
-    /// Why it ended early; `nil` if it did not.
+    /// Why the run ended early; `nil` if it did not.
     package var failure: ProviderError?
 
     package init() {}
