@@ -1,9 +1,9 @@
 extension Problem {
-    /// The change that mends a problem. The page makes a button of it.
+    /// The operation that fixes a problem. The web page shows it as a button.
     package enum Action: Hashable, Sendable {
         /// Give a network a domain, or no names on purpose.
         case nameNetwork(ProposedNetwork)
-        /// Tell pipam a guest's address.
+        /// Set a guest's address by hand.
         case setAddress
         /// Give a guest another name in DNS.
         case rename

@@ -22,19 +22,19 @@ package struct Problem: Hashable, Sendable {
 
     package let code: ProblemCode
     package let subject: Subject
-    /// What was seen.
+    /// What is wrong, in words for the operator.
     package let message: String
     /// What a person can do.
     package let remedy: String
-    /// `nil` if no operation of the control API mends it.
+    /// The control API operation that fixes the problem; `nil` if there is none.
     package let action: Action?
     /// How many further guests have the same problem.
     package var others = 0
-    /// Since when it has been known, in seconds since 1970; `nil` outside a `ProblemRegistry`.
+    /// When the problem was raised, in seconds since 1970; `nil` outside a `ProblemRegistry`.
     package var sinceSeconds: UInt64?
 
-    /// - `remedy`: empty for the one that the code declares.
-    /// - `action`: `nil` for the one that the code declares.
+    /// Makes a problem. An empty `remedy` and a `nil` `action` default to those that the code
+    /// declares.
     package init(
         _ code: ProblemCode, _ subject: Subject = .agent, _ message: String, remedy: String = "",
         action: Action? = nil
@@ -46,7 +46,7 @@ package struct Problem: Hashable, Sendable {
         self.action = action ?? code.action
     }
 
-    /// It fails `pipam health` and `pipamctl status --exit-code`.
+    /// Whether the problem fails `pipam health` and `pipamctl status --exit-code`.
     package var isError: Bool { code.severity == .error }
 }
 
@@ -62,7 +62,7 @@ extension Problem: CustomStringConvertible {
 }
 
 extension Problem.Subject: CustomStringConvertible {
-    /// "node pve2", "guest 101", "powerdns example.com.".
+    /// The subject for display: "node pve2", "guest 101", "powerdns example.com.".
     package var description: String {
         switch self {
         case .agent: "agent"
@@ -79,7 +79,7 @@ extension Problem.Subject: CustomStringConvertible {
 }
 
 extension [Problem] {
-    /// With problems that several guests have alike as one, so that others are not lost among them.
+    /// The list with identical problems of several guests merged, so that others stay visible.
     package var joiningGuests: [Problem] {
         var joined: [Problem] = []
         var places: [Problem: Int] = [:]

@@ -1,7 +1,8 @@
 // Every code. A new one needs a line in `all`; `make reference` then adds it to the documents.
 
 extension ProblemCode {
-    /// The most urgent first: what keeps DNS from answering, then what keeps it from changing.
+    /// Every problem code, the most urgent first: what keeps DNS from answering, then what keeps it
+    /// from changing.
     package static let all: [ProblemCode] = [
         agentStopped, nameServerDown, firewallBlocks, clockOff, memberCertificateEnded,
         zonesNotServed, noCluster,

@@ -5,7 +5,7 @@ package struct ProblemCode: Sendable {
     package enum Severity: String, Hashable, Sendable {
         /// `pipam health` and `pipamctl status --exit-code` fail.
         case error
-        /// It is shown, and fails nothing.
+        /// The problem is shown, and fails nothing.
         case notice
     }
 
@@ -22,13 +22,13 @@ package struct ProblemCode: Sendable {
         case secondaries, zones, signing, brake, guests, network, publishing, provider, clock
     }
 
-    /// What programs know it by, such as `no_quorum`. A released name never changes.
+    /// The identifier for programs, such as `no_quorum`. A released name never changes.
     package let name: String
     package let severity: Severity
     package let part: Part
-    /// What it means, in one sentence.
+    /// What the code means, in one sentence.
     package let meaning: String
-    /// What to do, unless a problem knows better.
+    /// The default remedy, for problems that give none of their own.
     package let remedy: String
     /// The heading in docs/TROUBLESHOOTING.md that says more; `nil` if none does.
     package let section: String?
@@ -45,13 +45,13 @@ package struct ProblemCode: Sendable {
         self.section = section
     }
 
-    /// `nil` for a name that this version does not know.
+    /// Looks up a code by name; `nil` for a name that this version does not know.
     package init?(named name: String) {
         guard let rank = Self.ranks[name] else { return nil }
         self = Self.all[rank]
     }
 
-    /// Only the leader can know of it, and the other hosts ask the leader.
+    /// Whether only the leader can detect the problem, so that other hosts ask the leader.
     package var isKnownToLeader: Bool {
         part == .provider && self != .providerAbandoned || self == .proxmoxHostOffline
             || [.voterDead, .memberSilent, .zoneNotSigned, .providersDiffer, .removedHostBack]

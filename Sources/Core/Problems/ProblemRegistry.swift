@@ -1,26 +1,27 @@
 /// The problems that an agent has now. Each part sets its own, and whatever shows problems reads
 /// them here.
 package struct ProblemRegistry: Sendable {
-    /// Who raises problems. It replaces all of its own at once, and so clears those that are over.
+    /// A component that raises problems. It replaces all of its own at once, which clears those
+    /// that are over.
     package enum Owner: Hashable, Comparable, Sendable {
         case nameServer, certificateFiles, controlSocket, webSocket, metrics
         case smartProxy, smartProxyCertificates, dhcpFiles
         case configuration, api, observer, listening, guestReports
-        /// Looks at the cluster, the zones and the clock.
+        /// Checks the cluster, the zones and the clock.
         case state
-        /// Looks at all guests.
+        /// Checks all guests.
         case guests
-        /// Looks at the devices that are no guests.
+        /// Checks the devices that are not guests.
         case devices
-        /// On the leader: looks at the providers, the members and the signer.
+        /// On the leader: checks the providers, the members and the signer.
         case leader
-        /// On other hosts: asks the leader for those.
+        /// On hosts other than the leader: fetches the problems that only the leader detects.
         case relayed
         /// Compares the members' states for `pipamctl cluster status`.
         case digests
         /// On the leader: compares the members' settings of providers.
         case providerSettings
-        /// Looks at what is left of the cluster that this host had before.
+        /// Checks what is left of the cluster that this host had before.
         case formerCluster
         /// Asks systemd about the other units.
         case units
@@ -34,7 +35,7 @@ package struct ProblemRegistry: Sendable {
         package let cleared: [Problem]
     }
 
-    /// A problem stays the same one while numbers and names in its message change.
+    /// Identifies a problem across checks, even if numbers and names in its message change.
     private struct Identity: Hashable {
         let code: ProblemCode
         let subject: Problem.Subject
@@ -46,7 +47,7 @@ package struct ProblemRegistry: Sendable {
     }
 
     private var owned: [Owner: [Problem]] = [:]
-    /// The most urgent first. What several owners raise is in it once.
+    /// All current problems, most urgent first. One that several owners raise appears once.
     package private(set) var all: [Problem] = []
 
     package init() {}
