@@ -53,7 +53,7 @@ package struct RecordType: RawRepresentable, Hashable, Sendable {
     /// The types of guests' records, which are written to other servers too.
     package static let published: [RecordType] = [.a, .aaaa, .cname, .ptr]
 
-    /// The zone ends at the owner of such a set: names below are answered elsewhere.
+    /// Whether the type is NS or DNAME, so that names below its owner are answered elsewhere.
     package var isDivision: Bool { self == .ns || self == .dname }
 
     /// SOA or NS: records that name a zone's servers, which each server has of its own.
@@ -85,13 +85,13 @@ extension RecordSetKey: Comparable {
 /// All records of one name and type (RFC 2181 section 5). Class is always IN.
 package struct RecordSet: Hashable, Sendable {
     package let key: RecordSetKey
-    /// One time to live for the whole set, in seconds.
+    /// One TTL for the whole set, in seconds.
     package let ttlSeconds: UInt32
     /// Record data in wire form, names in them uncompressed and in lower case; at least one, none
     /// longer than 65,535 octets, in canonical order (RFC 4034 section 6.3), no duplicates.
     package let data: [[UInt8]]
     /// The data of the RRSIG records over the set, in canonical order; empty where nothing is
-    /// signed. They have the set's time to live (RFC 4034 section 3).
+    /// signed. They have the set's TTL (RFC 4034 section 3).
     package let signatures: [[UInt8]]
 
     /// The most octets of one record's data: its length has 16 bits (RFC 1035 section 3.2.1).
@@ -121,18 +121,18 @@ package struct RecordSet: Hashable, Sendable {
         self.signatures = signatures.sorted { $0.lexicographicallyPrecedes($1) }
     }
 
-    /// The same records with these signatures and no others.
+    /// A copy of the set with its signatures replaced by these.
     package func signed(with signatures: [[UInt8]]) -> RecordSet {
         RecordSet(self, signatures: signatures)
     }
 
-    /// The same records without signatures.
+    /// A copy of the set without signatures.
     package var unsigned: RecordSet { signatures.isEmpty ? self : RecordSet(self, signatures: []) }
 }
 
 extension RecordSet {
-    /// The hash of everything in it: owner in wire form, type, time to live, each record's length
-    /// and data, and the same of each signature.
+    /// The hash of the whole set: owner in wire form, type, TTL, each record's length and data, and
+    /// the same of each signature.
     package var digest: Digest128 {
         let owner = key.owner.wire
         var octets: [UInt8] = []

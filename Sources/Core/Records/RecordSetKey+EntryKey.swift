@@ -7,10 +7,10 @@ import Planning
 extension RecordSetKey: EntryKey {
     package var place: DomainName { owner }
 
-    /// A DHCID record (RFC 4701).
+    /// Whether the key is that of a DHCID record (RFC 4701), which marks a DHCP server's name.
     package var marksLease: Bool { type.rawValue == 49 }
 
-    /// The two cannot both be at one name: one is a CNAME, or an ALIAS or LUA beside addresses.
+    /// Whether two sets clash at one name: one is a CNAME, or an ALIAS or LUA beside addresses.
     package func excludes(_ other: RecordSetKey) -> Bool {
         guard owner == other.owner, type != other.type else { return false }
         return type == .cname || other.type == .cname || type.standsFor(other.type)
@@ -29,6 +29,6 @@ extension RecordType {
 }
 
 extension RecordSetKey: CustomStringConvertible {
-    /// "vm1.example.com. A"
+    /// Owner and type, such as "vm1.example.com. A".
     package var description: String { "\(owner) \(type)" }
 }

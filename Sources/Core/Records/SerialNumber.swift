@@ -4,7 +4,7 @@ package struct SerialNumber: Hashable, Sendable {
     /// The number in the SOA record; never 0, which some secondaries take for "no serial".
     package let number: UInt32
 
-    /// Takes a number as it is; 0 becomes 1.
+    /// Wraps an SOA serial; 0 becomes 1.
     package init(_ number: UInt32) {
         self.number = max(number, 1)
     }
@@ -17,7 +17,7 @@ package struct SerialNumber: Hashable, Sendable {
         return time.isLater(than: following) ? time : following
     }
 
-    /// This serial comes after another one (RFC 1982 section 3.2).
+    /// Whether this serial comes after another one (RFC 1982 section 3.2).
     package func isLater(than other: SerialNumber) -> Bool {
         number != other.number && number &- other.number < 1 << 31
     }

@@ -4,9 +4,9 @@ package import Inventory
 /// a pointer to octet 12, where the zone's own name is in the question (RFC 1035 section 4.1.4).
 /// They can be copied into any such message as they are.
 package enum TransferForm {
-    /// A pointer to the name in the question.
+    /// A compression pointer to the zone's name in the question section.
     static let apexPointer: [UInt8] = [0xC0, 12]
-    /// Type, class, time to live and length of the data.
+    /// The size of a record's fixed fields: type, class, TTL and RDLENGTH.
     package static let fixedOctets = 10
 
     /// How many octets a set takes at most, its signatures included.
@@ -115,7 +115,7 @@ extension TransferForm {
         return end <= octets.count ? end : nil
     }
 
-    /// The octets between two offsets are whole records, one after the other.
+    /// Whether the octets between two offsets are whole records, one after the other.
     package static func isWhole(_ octets: [UInt8], from start: Int, to end: Int) -> Bool {
         var offset = start
         while offset < end {

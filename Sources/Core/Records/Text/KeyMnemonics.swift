@@ -18,7 +18,7 @@ enum KeyMnemonics {
     static let schemes: [String: UInt8] = ["NOTIFY": 1]
 }
 
-/// The record types of a name as bits (RFC 4034 section 4.1.2).
+/// Encodes and decodes the type bitmap of NSEC and similar records (RFC 4034 section 4.1.2).
 enum TypeBitmap {
     private static let windowTypes: UInt16 = 256
 

@@ -1,6 +1,6 @@
 import Inventory
 
-/// A place on the earth (RFC 1876): `52 22 23.000 N 4 53 32.000 E -2.00m 0.00m 10000m 10m`.
+/// The text form of LOC records (RFC 1876): `52 22 23.000 N 4 53 32.000 E -2.00m 0.00m 10000m 10m`.
 /// Minutes, seconds and everything after the altitude may be missing.
 enum LocationText {
     /// The value of the equator and the prime meridian, in thousandths of a second.

@@ -23,8 +23,8 @@ enum PrefixText {
         return family.bigEndianOctets + [length, count] + octets
     }
 
-    /// Takes one network from the octets; `nil` if they do not begin with one, or with one that has
-    /// zeros at its end, which are left out (RFC 3123 section 4): the text would not keep them.
+    /// Consumes one network from the octets; `nil` if they do not begin with one, or with one that
+    /// has zeros at its end, which are left out (RFC 3123 section 4): the text would not keep them.
     static func text(of rest: inout ArraySlice<UInt8>) -> String? {
         guard rest.count >= 4 else { return nil }
         let head = Array(rest.prefix(4))

@@ -1,5 +1,5 @@
 extension RecordSet {
-    /// The records of two versions of a set, with the time to live only if it differs.
+    /// Formats two versions of a set for a diff, with the TTL only if it differs.
     package static func lines(
         _ first: RecordSet?, _ second: RecordSet?
     ) -> ([String], [String]) {

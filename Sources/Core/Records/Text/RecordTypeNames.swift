@@ -5,7 +5,7 @@ extension RecordType {
     private static let types = Dictionary(
         uniqueKeysWithValues: RecordForm.byType.values.map { ($0.mnemonic, $0.type) })
 
-    /// The authorities that may issue certificates, RFC 8659.
+    /// The CAs that may issue certificates, RFC 8659.
     package static let caa = RecordType(rawValue: 257)
 
     /// Reads a type as `description` writes it: `A`, or `TYPE65280` (RFC 3597 section 5).
@@ -20,10 +20,10 @@ extension RecordType {
         }
     }
 
-    /// The text names a type.
+    /// Whether the text names a type.
     package static func isMnemonic(_ text: String) -> Bool { RecordType(mnemonic: text) != nil }
 
-    /// No zone holds such a type: it is for questions or messages only (RFC 6895 section 3.1).
+    /// Whether this is a query or meta type, which no zone holds (RFC 6895 section 3.1).
     package var isForMessages: Bool { rawValue == 0 || rawValue == 41 || 128...255 ~= rawValue }
 
     /// Record sets of this type are written to providers.

@@ -5,9 +5,9 @@ package struct RecordWord: Hashable, Sendable {
     /// Printable ASCII without its quotes. Escapes are as they were written: a backslash before one
     /// character, or before three digits (RFC 1035 section 5.1).
     package let text: String
-    /// It stood between quotes.
+    /// Whether the word was written in quotes.
     package let isQuoted: Bool
-    /// No space is between it and the word before: `alpn="h2"` is two such words.
+    /// Whether no space separates the word from the one before: `alpn="h2"` is two such words.
     package let isAttached: Bool
 
     package init(_ text: String, isQuoted: Bool = false, isAttached: Bool = false) {
@@ -21,7 +21,7 @@ package struct RecordWord: Hashable, Sendable {
 package struct ZoneTextError: Error, Hashable, Sendable {
     package let reason: String
 
-    /// - `reason`: a phrase without a full stop, which callers may continue.
+    /// Makes an error from a phrase without a full stop, which callers may continue.
     package init(_ reason: String) {
         self.reason = reason
     }
@@ -88,24 +88,24 @@ extension DomainName {
         return name.isEmpty || isAbsolute(name) ? nil : name
     }
 
-    /// The text ends with a dot that is not escaped.
+    /// Whether the text ends with a dot that is not escaped.
     package static func isAbsolute(_ text: String) -> Bool {
         guard text.last == "." else { return false }
         return text.dropLast().reversed().prefix { $0 == "\\" }.count % 2 == 0
     }
 }
 
-/// Numbers and times as in zone files.
+/// Parses numbers and times as in zone files.
 package enum WrittenNumber {
-    /// Decimal digits and nothing else: no sign, no more than the type holds.
+    /// Parses unsigned decimal digits; `nil` for any other text, and on overflow.
     package static func decimal<Number: FixedWidthInteger & UnsignedInteger>(
         _ text: some StringProtocol
     ) -> Number? {
         text.utf8.allSatisfy(\.isDigit) ? Number(text) : nil
     }
 
-    /// Seconds: "300", "5m", "1h30m" with weeks, days, hours, minutes and seconds; `nil` for
-    /// anything else, and for more than the limit.
+    /// Parses a duration into seconds: "300", "5m", "1h30m" with weeks, days, hours, minutes and
+    /// seconds; `nil` for anything else, and for more than the limit.
     package static func seconds(_ text: some StringProtocol, limit: UInt32) -> UInt32? {
         if let plain: UInt32 = decimal(text) { return plain <= limit ? plain : nil }
         var sum: UInt64 = 0

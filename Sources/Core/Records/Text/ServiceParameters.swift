@@ -1,6 +1,6 @@
 import Inventory
 
-/// The parameters of a service (RFC 9460 section 2.1): `alpn=h2,h3 port=8443`.
+/// The parameters of an SVCB or HTTPS record (RFC 9460 section 2.1): `alpn=h2,h3 port=8443`.
 struct ServiceParameters {
     /// By key; empty for a key without a value.
     private var values: [UInt16: [UInt8]] = [:]
