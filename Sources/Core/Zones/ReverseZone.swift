@@ -70,7 +70,7 @@ package struct ReverseZone: Hashable, Sendable {
     /// The addresses whose PTR records are in the zone.
     package let network: CIDR
 
-    /// More zones than this for IPv4, or for IPv6, are taken for a mistake.
+    /// The maximum number of reverse zones per address family; more are treated as a mistake.
     package static let countLimit = 256
     /// The most zones that are compared with each other to find the outer ones.
     private static let comparedLimit = 16 * countLimit
@@ -102,8 +102,8 @@ package struct ReverseZone: Hashable, Sendable {
         return outermost.sorted { $0.apex < $1.apex }
     }
 
-    /// Its reverse zones would replace other people's: no organisation has more than an IPv4 /8 or
-    /// an IPv6 /16. Unique local addresses (RFC 4193) may be served as a whole.
+    /// Whether a network's reverse zones would replace other people's: no organisation has more
+    /// than an IPv4 /8 or an IPv6 /16. Unique local addresses (RFC 4193) may be served as a whole.
     package static func isTooWide(_ network: CIDR, by rules: DerivationRules = .latest) -> Bool {
         if network.network.bitWidth == 32 { return network.prefixLength < 8 }
         let isOwn = rules.servesUniqueLocal && AddressClass.isUniqueLocal(network.network)

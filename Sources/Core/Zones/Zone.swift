@@ -11,12 +11,12 @@ package struct Zone: Hashable, Sendable {
 
     /// The fixed part of the SOA record (RFC 1035 section 3.3.13).
     package struct Authority: Hashable, Sendable {
-        /// The first name server.
+        /// The primary name server (SOA MNAME).
         package var primary: DomainName
-        /// The mail address of whoever is responsible, as a name.
+        /// The mail address of whoever is responsible, as a name (SOA RNAME).
         package var contact: DomainName
         package var times: ZoneSettings.Times
-        /// The SOA record's own time to live; `nil` for `times.negative`.
+        /// The SOA record's own TTL; `nil` for `times.negative`.
         package var ttlSeconds: UInt32?
 
         package init(primary: DomainName, contact: DomainName, times: ZoneSettings.Times) {
@@ -91,7 +91,7 @@ package struct Zone: Hashable, Sendable {
 
     package var hasNames: Bool { sets.keys.contains { !$0.type.isAuthority } }
 
-    /// About what a transfer of the whole zone takes, in octets.
+    /// The approximate size of a full zone transfer, in octets.
     var transferOctets: Int { content.octets + 2 * TransferForm.sizeOctets(of: soa, in: apex) }
 
     /// How many sets there are beside the SOA.

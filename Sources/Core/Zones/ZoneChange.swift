@@ -10,7 +10,7 @@ package enum ZoneChange: Hashable, Sendable {
     /// Some sets changed in a zone that is served signed. Name servers wait until `signed` reports
     /// it; providers, which sign for themselves or not at all, get it at once.
     case drafted(ZoneDifference)
-    /// Such changes were signed, or signatures renewed: name servers answer with this now.
+    /// Drafted changes were signed, or signatures renewed: name servers serve the result.
     case signed(ZoneDifference)
     /// The zone is gone.
     case removed(apex: DomainName)

@@ -7,7 +7,7 @@ struct ZoneContent: Hashable, Sendable {
     private(set) var sets: [RecordSetKey: RecordSet] = [:]
     /// The sum of their hashes.
     private(set) var digest = Digest128()
-    /// What they take in a transfer, in octets.
+    /// The size of all sets in a zone transfer, in octets.
     private(set) var octets = 0
 
     /// Adds or replaces a set; `nil` removes it. Returns the former one.

@@ -2,11 +2,11 @@ package import Inventory
 package import Records
 
 /// A hash of what a node gives to secondaries of a zone at one serial. If two nodes differ at one
-/// serial, one of them is wrong: a secondary that takes the zone from one and its changes from the
-/// other would have a zone that neither has.
+/// serial, one of them is wrong: a secondary that transfers the zone from one and its changes from
+/// the other would have a zone that neither has.
 package struct ZoneDigest: Hashable, Sendable {
     package let serial: SerialNumber
-    /// Covers what is served at that serial, and the journal that leads there.
+    /// The hash of what is served at that serial, and the journal that leads there.
     package let sum: Digest128
 
     package init(serial: SerialNumber, sum: Digest128) {

@@ -84,7 +84,7 @@ package struct ZoneJournal: Hashable, Sendable {
 }
 
 extension ZoneJournal {
-    /// The same start and steps, whatever pieces they are in.
+    /// Compares start and steps, ignoring how the steps are split up in memory.
     package static func == (left: Self, right: Self) -> Bool {
         left.start == right.start && left.stepsDigest == right.stepsDigest
             && left.steps == right.steps
@@ -128,7 +128,7 @@ extension ZoneJournal {
     }
 
     /// Adds the records and the signatures of a set that another version of it does not have. If
-    /// the time to live differs, these are all of them.
+    /// the TTL differs, these are all of them.
     private static func append(
         _ set: RecordSet, without other: RecordSet?, in apex: DomainName, to octets: inout [UInt8]
     ) {

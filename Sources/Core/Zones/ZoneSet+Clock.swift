@@ -2,7 +2,7 @@ import Inventory
 import Planning
 
 extension ZoneSet {
-    /// Whatever began later than `now` begins now. The leader checks all signatures again.
+    /// Clamps the times of brakes and keys to `now`. The leader checks all signatures again.
     package mutating func turnClockBack(to now: UInt64) {
         for (apex, brake) in brakes {
             brakes[apex]?.window.turnClockBack(to: now)

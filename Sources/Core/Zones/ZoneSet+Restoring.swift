@@ -1,14 +1,14 @@
 package import Inventory
 import Records
 
-// Zones out of a backup take the place of those that a new cluster has served so far.
+// Zones out of a backup replace those that a new cluster has served so far.
 
 extension ZoneSet {
     /// Added to the serials in a backup, since secondaries may have later ones from changes after
     /// it. It is enough for ten changes a second during a day.
     private static let serialsOfADay: UInt32 = 864_000
 
-    /// Forgets all signatures, which may have ended, and uses the same keys in another seal.
+    /// Drops all signatures, which may have expired, and installs the same keys re-encrypted.
     package mutating func signAnew(by keys: [DomainName: [ZoneKey]]) {
         for (apex, zone) in signed {
             signed[apex] = SignedZone(policy: zone.policy, keys: keys[apex] ?? zone.keys)
@@ -34,7 +34,7 @@ extension ZoneSet {
                 openAll(of: apex)
                 return draft(apex, since: former.zones[apex])
             }
-            // The leader tells by these two whether its signer is out of date.
+            // The leader detects by these two whether its signer is out of date.
             if let begun = former.signed[apex] {
                 signed[apex]?.version = begun.version + 1
                 signed[apex]?.round = begun.round + 1

@@ -5,7 +5,7 @@ package import Records
 // records of some guests only.
 
 extension ZoneSet {
-    /// A set follows from the settings, as the address of a name server does.
+    /// Whether a set follows from the settings, as the address of a name server does.
     package func isFixed(_ key: RecordSetKey) -> Bool {
         fixed.sets[key] != nil && statics.sets[key] == nil
     }
@@ -17,7 +17,7 @@ extension ZoneSet {
         guard let own = fixed.sets[set.key], own.data != [unknown], !isStaticZone(set.key.owner)
         else { return set }
         let rest = set.data.filter { !own.data.contains($0) }
-        // Other addresses take the place of a host's; name servers are added.
+        // Other addresses replace a host's; name servers are added.
         guard set.key.type == .ns || rest.isEmpty else { return set }
         return rest.isEmpty
             ? nil

@@ -37,7 +37,7 @@ extension ZoneSet {
         touched.outerZones.insert(outer)
     }
 
-    /// The same for a set in the innermost zone that holds its name.
+    /// Adds or replaces a static set in the innermost zone that holds its name; `nil` removes it.
     package mutating func setStatic(_ set: RecordSet?, at key: RecordSetKey) {
         guard statics.sets[key] != set else { return }
         let name = key.owner
@@ -80,7 +80,7 @@ extension ZoneSet {
         if zone != nil, let serial, serials[apex] == nil { serials[apex] = serial }
     }
 
-    /// The zone holds static records only: the settings do not name it.
+    /// Whether the zone holds static records only: the settings do not name it.
     package func isStaticZone(_ apex: DomainName) -> Bool {
         statics.zones[apex] != nil && !configuredApexes.contains(apex)
     }
@@ -163,7 +163,7 @@ extension ZoneSet {
         fixed.hostSets.filter { statics.sets[$0] == nil }
     }
 
-    /// The record set is written to providers.
+    /// Whether the record set is written to providers.
     package func isForProviders(_ key: RecordSetKey) -> Bool {
         key.type.isForProviders && (!fixed.hostSets.contains(key) || statics.sets[key] != nil)
     }
@@ -215,7 +215,8 @@ extension ZoneSet {
         return holder.isService ? index.guests(claiming: name) : [holder.guest]
     }
 
-    /// The same for a new static zone: its own name and all below, except those in zones inside it.
+    /// The guests that would lose records to a new static zone: at its apex and below, except in
+    /// zones inside it.
     package func occupants(ofZone apex: DomainName) -> Set<GuestID> {
         let names = [apex] + claimedNames(below: [apex])
         return names.reduce(into: []) { guests, name in

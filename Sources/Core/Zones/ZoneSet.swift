@@ -22,7 +22,7 @@ package struct ZoneSet: Sendable {
     package var rules: DerivationRules { settings.rules }
     /// The zones that the settings name.
     private(set) var configuredApexes: Set<DomainName> = []
-    /// The zone that lists the others, if there is one.
+    /// The catalog zone (RFC 9432), if there is one.
     package private(set) var catalog: DomainName?
     private(set) var fixed = FixedRecords()
     /// Static records and zones.
@@ -37,7 +37,7 @@ package struct ZoneSet: Sendable {
     var zoneCuts: [DomainName: ZoneCuts] = [:]
     private var reverseZones = ReverseIndex([])
     var index = ClaimIndex()
-    /// Addresses whose PTR record no guest gets without one of these hardware addresses.
+    /// Addresses whose PTR record no guest gets without one of these MAC addresses.
     package internal(set) var keptPointers: [ScopedAddress: [MACAddress]] = [:]
     var touched = TouchedNames()
     /// What changed since the last commit because guests were seen with other addresses.
@@ -121,7 +121,7 @@ package struct ZoneSet: Sendable {
         fixedCounts[apex, default: 0] += after - before
     }
 
-    /// The next commit follows a person's decision about a guest, which the brake lets pass.
+    /// Marks the next commit as the operator's decision about a guest, so the brake lets it pass.
     package mutating func followOperator() { touched.isAboutGuest = true }
 
     /// Gives every zone a serial that is later than its own and than the one that others know.
@@ -232,7 +232,7 @@ extension ZoneSet {
         return contents
     }
 
-    /// A name lies in one of the zones.
+    /// Whether a name lies in one of the zones.
     package func holds(_ name: DomainName) -> Bool { apex(of: name) != nil }
 
     /// The zone that a name lies in; the catalog counts as none, since nobody puts anything there.
@@ -267,7 +267,7 @@ extension ZoneSet {
         return changes(since: before, atSeconds: seconds)
     }
 
-    /// The same without new serials: for claims that were already published under the present ones.
+    /// Rebuilds the zones without new serials, for claims already published under the present ones.
     ///
     /// - `brakes`: their state at these serials.
     /// - `journals`: how the zones came to their serials.
@@ -393,7 +393,7 @@ extension ZoneSet {
 }
 
 extension IPAddress {
-    /// A or AAAA.
+    /// The record type for the address: A or AAAA.
     package var recordType: RecordType {
         switch self {
         case .v4: .a

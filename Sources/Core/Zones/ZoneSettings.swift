@@ -1,15 +1,15 @@
 package import Inventory
 package import Planning
 
-/// What the zones follow from beside the guests: their names, name servers and times.
+/// The settings from which zones are built: their names, name servers, TTLs and SOA timers.
 package struct ZoneSettings: Hashable, Sendable {
     /// A name server, or a host that may serve as one.
     package struct NameServer: Hashable, Sendable {
-        /// Its host name.
+        /// The server's host name.
         package var name: DomainName
-        /// Its addresses; published when the name lies in one of our zones.
+        /// The server's addresses; published when the name lies in one of our zones.
         package var addresses: [IPAddress]
-        /// `false` for a host that has its name and addresses, but answers no queries.
+        /// Whether the host answers DNS queries; if not, it only has its name and addresses.
         package var isAnswering: Bool
 
         package init(name: DomainName, addresses: [IPAddress], isAnswering: Bool = true) {
@@ -44,11 +44,11 @@ package struct ZoneSettings: Hashable, Sendable {
         package var fixed: UInt32 = 300
         /// TTL of NS records and name servers' addresses.
         package var nameServer: UInt32 = 3600
-        /// SOA: how often secondaries ask.
+        /// SOA: how often secondaries check the serial.
         package var refresh: UInt32 = 300
-        /// SOA: how soon they ask again after a failure.
+        /// SOA: how soon secondaries retry after a failed refresh.
         package var retry: UInt32 = 60
-        /// SOA: how long they answer without having been able to ask.
+        /// SOA: how long secondaries keep answering without a successful refresh.
         package var expire: UInt32 = 1_209_600
         /// SOA: how long a negative answer may be kept (RFC 2308 section 4); also the SOA's TTL.
         package var negative: UInt32 = 10

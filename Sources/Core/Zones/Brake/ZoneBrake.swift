@@ -39,8 +39,8 @@ package struct HeldSet: Hashable, Sendable {
     /// The same change as a sighting, which the brake lets through.
     var asSighting: HeldSet { HeldSet(sighting: self) }
 
-    /// The brake counts it: a removal or change that is not a sighting. A change of the time to
-    /// live alone does not count, since only the operator can make it.
+    /// Whether the brake counts the change: a removal or change that is not a sighting. A change of
+    /// the TTL alone does not count, since only the operator can make it.
     var isCounted: Bool {
         guard let current, !isSighting else { return false }
         return current.data != wanted?.data
@@ -53,18 +53,18 @@ package struct HeldSet: Hashable, Sendable {
 /// What the brake holds in one zone, for people.
 package struct HeldZone: Hashable, Sendable {
     package let apex: DomainName
-    /// Sorted by key; at least one.
+    /// The held changes, sorted by key; at least one.
     package let sets: [HeldSet]
     package let reason: Brake.Reason
     /// Since when something has been held there, in seconds since 1970.
     package let sinceSeconds: UInt64
 }
 
-/// What the brake knows of one zone.
+/// The brake's state for one zone: recent removals and changes, and those it holds back.
 package struct ZoneBrake: Hashable, Sendable {
     /// Removals and changes that were let through within the hour.
     package internal(set) var window = Brake.Window()
-    /// What is held, by owner and type.
+    /// The changes that are held back, keyed by owner and type.
     package private(set) var held: [RecordSetKey: HeldSet] = [:]
     /// Why sets are held; `nil` when none is.
     package internal(set) var reason: Brake.Reason?
@@ -139,7 +139,7 @@ package struct ZoneBrake: Hashable, Sendable {
 
 extension RecordSet {
     /// The name of the guest that the set is about: its owner, or what it points at. The brake
-    /// tells guests apart by it.
+    /// distinguishes guests by it.
     package var hostName: DomainName {
         guard key.type == .ptr || key.type == .cname else { return key.owner }
         return data.first.flatMap { DomainName(wire: $0) } ?? key.owner

@@ -21,7 +21,7 @@ extension ZoneSet {
         }
     }
 
-    /// When the passing of time alone may let something through, in seconds since 1970.
+    /// When the brake may next release held changes by itself, in seconds since 1970.
     package var nextDueSeconds: UInt64? {
         brakes.values.lazy.filter { !$0.held.isEmpty }.compactMap(\.window.nextChangeSeconds).min()
     }
@@ -184,8 +184,8 @@ extension ZoneSet {
 extension ZoneSet {
     /// After zones were rebuilt, puts back their former records if too much would go or change.
     ///
-    /// The brake ignores what the operator does: a zone that left the settings, other times to
-    /// live, and a name that now belongs to a host, a name server, a zone or a static record.
+    /// The brake ignores what the operator does: a zone that left the settings, other TTLs, and a
+    /// name that now belongs to a host, a name server, a zone or a static record.
     ///
     /// - `isFirstCheck`: the rules are new, so that what is held is judged as if for the first
     ///   time.

@@ -168,7 +168,7 @@ package struct ChangeOrigins: Sendable {
     /// Sets that did not exist before.
     var additions: Set<RecordSetKey> = []
 
-    /// A set changed because of a sighting. `nil` for a set that did not exist before: if a
+    /// Whether a set changed because of a sighting. `nil` for a set that did not exist before: if a
     /// provider still has it, the change that removed it here decides.
     package func isSighting(_ key: RecordSetKey) -> Bool? {
         if sightings.contains(key) { return true }

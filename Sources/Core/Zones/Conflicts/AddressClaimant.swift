@@ -35,7 +35,7 @@ package struct AddressClaimant {
     /// A lease ends the right of guests that do not run. Running guests come before stopped ones,
     /// which must have lost the address, and then plugged-in interfaces before unplugged ones.
     /// Among the rest the first holder keeps it, so that no tenant can take another's record by
-    /// using its address. If several guests appeared with it at once, those with the same hardware
+    /// using its address. If several guests appeared with it at once, those with the same MAC
     /// address are clones, and the lowest VMID gets it; else the only one that has it in its
     /// configuration. If there is none, it is a floating address.
     package static func owner(among rivals: [AddressClaimant]) -> GuestID? {

@@ -3,11 +3,11 @@ package import Inventory
 /// Whether the guest runs, as far as it decides who gets a disputed name or address; the best
 /// first. At level 1 all count as running.
 package enum Presence: UInt8, Hashable, Sendable, Comparable {
-    /// It runs, or was stopped less than `GuestPast.restartSeconds` ago.
+    /// The guest runs, or was stopped less than `GuestPast.restartSeconds` ago.
     case running
-    /// It is stopped, or its state is unknown.
+    /// The guest is stopped, or its state is unknown.
     case stopped
-    /// It was proven to be destroyed.
+    /// The guest was proven to be destroyed.
     case gone
 
     package static func < (left: Self, right: Self) -> Bool { left.rawValue < right.rawValue }

@@ -77,15 +77,15 @@ extension ZoneSet {
         return nil
     }
 
-    /// Keeps the PTR record of an address for these hardware addresses; for any if there are none.
-    /// Takes effect at `commit`.
+    /// Reserves an address's PTR record for guests with these MAC addresses; an empty list lifts
+    /// the reservation. Takes effect at `commit`.
     package mutating func keepPointer(of address: ScopedAddress, for macs: [MACAddress]) {
         guard keptPointers[address] ?? [] != macs else { return }
         keptPointers[address] = macs.isEmpty ? nil : macs
         touched.addresses.insert(address.address)
     }
 
-    /// The other hardware address that the PTR record of a claim is kept for; `nil` if none.
+    /// The other MAC address that the PTR record of a claim is kept for; `nil` if none.
     package func keeper(ofPointerFor claim: Publication.Claim) -> MACAddress? {
         guard !keptPointers.isEmpty, case .host(_, let address, true, let evidence) = claim,
             let macs = keptPointers[address], !(evidence.mac.map(macs.contains) ?? false)
@@ -93,7 +93,7 @@ extension ZoneSet {
         return macs.first
     }
 
-    /// Who claims a name, whether they have it or not.
+    /// The guests that claim a name, whether they got it or not.
     package func guests(claiming name: DomainName) -> Set<GuestID> { index.guests(claiming: name) }
 
     /// Whether at least one claim of a guest holds.

@@ -5,7 +5,7 @@ package import Records
 package struct KeyedSet: Hashable, Sendable {
     package let keyName: String
     package let records: RecordSet
-    /// When it was made, in seconds since 1970.
+    /// When the set was made, in seconds since 1970.
     package let sinceSeconds: UInt64
 
     package init(keyName: String, records: RecordSet, sinceSeconds: UInt64) {
@@ -15,16 +15,16 @@ package struct KeyedSet: Hashable, Sendable {
     }
 }
 
-/// The provisioned sets that belong to keys. Several keys may have a set of one name and type.
+/// The record sets made by dynamic updates. Several TSIG keys may have a set of one name and type.
 package struct KeyedRecords: Sendable {
-    /// How much one key has.
+    /// The number of record sets and bytes of record data that one TSIG key owns.
     package struct Usage: Hashable, Sendable {
         package var sets = 0
         package var octets = 0
 
         package init() {}
 
-        /// Counts a set in, or with a negative sign out.
+        /// Adds a set to the totals if `sign` is 1, or subtracts it if `sign` is -1.
         package mutating func count(_ set: RecordSet?, sign: Int) {
             guard let set else { return }
             sets += sign
@@ -32,8 +32,8 @@ package struct KeyedRecords: Sendable {
         }
     }
 
-    /// The types that they may have: A, CNAME, PTR, MX, TXT, AAAA, SRV, SSHFP, DHCID, TLSA, SVCB,
-    /// HTTPS and CAA.
+    /// The record types that dynamic updates may write: A, CNAME, PTR, MX, TXT, AAAA, SRV, SSHFP,
+    /// DHCID, TLSA, SVCB, HTTPS and CAA.
     package static let types = [1, 5, 12, 15, 16, 28, 33, 44, 49, 52, 64, 65, 257].map {
         RecordType(rawValue: $0)
     }

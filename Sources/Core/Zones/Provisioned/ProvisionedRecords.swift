@@ -8,9 +8,9 @@ package struct ProvisionedRecords: Sendable {
     package private(set) var data: [RecordSetKey: [[UInt8]]] = [:]
     /// The types at each name, sorted.
     private var types: [DomainName: [RecordType]] = [:]
-    /// The sets that name each address.
+    /// The record sets that refer to each IP address.
     package private(set) var addresses = AddressIndex<RecordSetKey>()
-    /// The sets that belong to keys, below those of Foreman.
+    /// The sets made by dynamic updates; Foreman's sets take precedence over them.
     package var keyed = KeyedRecords()
 
     /// The types that provisioned sets may have.

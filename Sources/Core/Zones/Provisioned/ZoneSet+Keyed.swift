@@ -4,7 +4,7 @@ package import Records
 // The sets of keys lie below all others. One that has no room is kept, and is published when what
 // covers it has gone.
 
-/// Whose records keep a key's set from being published.
+/// The owner of the records that keep a dynamic update's set from being published.
 package enum Cover: Hashable, Sendable, CustomStringConvertible {
     case own, host, foreman
     case guest(GuestID)
@@ -31,7 +31,7 @@ extension ZoneSet {
         if let address = address(ofPointer: key.owner) { touched.addresses.insert(address) }
     }
 
-    /// The sets of keys at a name, each with what covers it; `nil` for one that is published.
+    /// The dynamic updates' sets at a name, each with what overrides it; `nil` if it is published.
     package func keyedSets(at name: DomainName) -> [(set: KeyedSet, cover: Cover?)] {
         var found: [(set: KeyedSet, cover: Cover?)] = []
         for set in provisioned.keyed.byName[name] ?? [] {
@@ -44,12 +44,12 @@ extension ZoneSet {
         return found
     }
 
-    /// The key's set that is published with this name and type.
+    /// The dynamic update's set that is published with this name and type.
     package func uncoveredSet(_ key: RecordSetKey) -> KeyedSet? {
         keyedSets(at: key.owner).first { $0.cover == nil && $0.set.records.key == key }?.set
     }
 
-    /// A record set is published at this very name.
+    /// Whether a record set is published at this very name.
     package func hasRecords(at name: DomainName) -> Bool {
         let keyed = (provisioned.keyed.byName[name] ?? []).map(\.records.key.type)
         return (ProvisionedRecords.types + [.soa] + statics.types(at: name) + keyed).contains {
@@ -102,7 +102,7 @@ extension ZoneSet {
 extension RecordType {
     fileprivate var isAddress: Bool { self == .a || self == .aaaa }
 
-    /// Sets of the two types cannot both be at a name.
+    /// Whether sets of the two types cannot both be at a name.
     package func clashes(with other: RecordType) -> Bool {
         self == other || self == .cname || other == .cname
     }

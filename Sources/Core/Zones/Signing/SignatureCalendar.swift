@@ -1,7 +1,7 @@
 import Records
 
 /// Counts the signatures of a zone by the hour in which they expire, so that the first expiry is
-/// found without a look at all of them.
+/// found without scanning all of them.
 struct SignatureCalendar: Hashable, Sendable {
     private static let widthSeconds: UInt32 = 3_600
 

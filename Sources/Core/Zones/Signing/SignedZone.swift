@@ -6,11 +6,11 @@ package import Records
 /// it is signed.
 package struct SignedZone: Hashable, Sendable {
     package internal(set) var policy: SigningPolicy
-    /// In order of their tags.
+    /// The zone's DNSSEC keys, sorted by key tag.
     package internal(set) var keys: [ZoneKey]
     /// Counts changes of `policy` and `keys`.
     package internal(set) var version: UInt64 = 1
-    /// Counts the publications.
+    /// The number of `ZonePublication`s applied so far.
     package internal(set) var round: UInt64 = 0
     /// Name servers answer with this version.
     package internal(set) var isServed = false
@@ -42,7 +42,7 @@ package struct SignedZone: Hashable, Sendable {
     /// Every set in canonical order.
     package var allSets: [RecordSet] { sets.values.sorted { $0.key < $1.key } }
 
-    /// What all sets take in a transfer, in octets.
+    /// The size of all sets in a zone transfer, in octets.
     var setsOctets: Int { content.octets }
 
     /// The sum of the hashes of all sets.

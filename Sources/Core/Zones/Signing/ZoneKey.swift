@@ -1,30 +1,30 @@
 /// A key that a zone is signed with. Its private half is encrypted: only members of the cluster can
 /// read it.
 package struct ZoneKey: Hashable, Sendable {
-    /// What it signs.
+    /// Which record sets a DNSSEC key signs.
     package enum Role: UInt8, Hashable, Sendable, CaseIterable {
-        /// The zone's keys and everything else.
+        /// CSK: signs the zone's keys and everything else.
         case combined = 1
-        /// The zone's keys alone; the parent knows it.
+        /// KSK: signs only the zone's keys; the parent's DS record refers to it.
         case keySigning = 2
-        /// Everything but the keys.
+        /// ZSK: signs everything but the keys.
         case zoneSigning = 3
 
-        /// The parent refers to it, and it signs the zone's keys.
+        /// Whether the key signs the DNSKEY set, and the parent's DS record refers to it.
         package var signsKeys: Bool { self != .zoneSigning }
-        /// It signs the records of the zone.
+        /// Whether the key signs the records of the zone.
         package var signsZone: Bool { self != .keySigning }
     }
 
     /// How far the key is in its life, from publication to removal (RFC 7583).
     package enum Stage: UInt8, Hashable, Sendable, CaseIterable {
-        /// It is in the DNSKEY set, so that resolvers know it before it is needed. If it signs
+        /// The key is in the DNSKEY set, so that resolvers know it before it is needed. If it signs
         /// keys, it does so already.
         case published = 1
-        /// It signs all that its role says.
+        /// The key signs everything that its role covers.
         case active = 2
-        /// It stays in the DNSKEY set for resolvers that have cached its signatures. If it signs
-        /// keys, it continues to do so.
+        /// The key stays in the DNSKEY set for resolvers that have cached its signatures. If it
+        /// signs keys, it continues to do so.
         case retired = 3
         /// A key of a new algorithm, which is not in the DNSKEY set yet. It signs all that its role
         /// says but the keys: a resolver that sees an algorithm in the DNSKEY set may expect
@@ -46,10 +46,10 @@ package struct ZoneKey: Hashable, Sendable {
     package let publicKey: [UInt8]
     /// The private half, encrypted with the cluster's secret.
     package let sealedPrivateKey: [UInt8]
-    /// When it was made, in seconds since 1970.
+    /// When the key was made, in seconds since 1970.
     package let createdSeconds: UInt64
     package var stage: Stage
-    /// When it entered its stage, in seconds since 1970.
+    /// When the key entered its stage, in seconds since 1970.
     package var stageSinceSeconds: UInt64
     /// When its DS record was seen at the parent, in seconds since 1970; 0 until then.
     package var parentSinceSeconds: UInt64 = 0
@@ -69,7 +69,7 @@ package struct ZoneKey: Hashable, Sendable {
         stageSinceSeconds = createdSeconds
     }
 
-    /// The same key with its private half encrypted in another way.
+    /// A copy of the key with `sealedPrivateKey` replaced, after re-encryption.
     package func sealed(as octets: [UInt8]) -> ZoneKey {
         var key = ZoneKey(
             tag: tag, role: role, algorithm: algorithm, publicKey: publicKey,

@@ -7,13 +7,13 @@ package struct ZonePublication: Hashable, Sendable {
     package let apex: DomainName
     /// How many publications came before; with any other number this one is refused as stale.
     package let round: UInt64
-    /// The zone's serial after it, which the SOA set among `changed` has.
+    /// The zone's serial after this change, which the SOA set among `changed` has.
     package let serial: SerialNumber
     /// Sets that are new or changed, or have other signatures: complete.
     package let changed: [RecordSet]
     /// Sets that no longer exist.
     package let removed: [RecordSetKey]
-    /// Everything is signed after it, so that the zone may be served signed.
+    /// Whether this change leaves everything signed, so that the zone may be served signed.
     package let isComplete: Bool
 
     package init(

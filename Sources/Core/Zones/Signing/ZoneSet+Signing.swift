@@ -5,7 +5,7 @@ package import Records
 // publishes the outcome; until then name servers answer with the last signed version.
 
 extension ZoneSet {
-    /// Name servers answer with the signed version of the zone.
+    /// Whether name servers answer with the signed version of the zone.
     package func isServedSigned(_ apex: DomainName) -> Bool { signed[apex]?.isServed ?? false }
 
     /// The signed version of a zone; `nil` if the zone does not exist or is not to be signed.
@@ -13,7 +13,7 @@ extension ZoneSet {
         zones[apex] == nil ? nil : signed[apex]
     }
 
-    /// Has a zone signed from now on, or changes its policy or keys. Takes effect with the next
+    /// Enables signing for a zone, or changes its policy or keys. Takes effect with the next
     /// publication.
     package mutating func sign(_ apex: DomainName, _ policy: SigningPolicy, by keys: [ZoneKey]) {
         let keys = keys.sorted { $0.tag < $1.tag }
@@ -45,13 +45,13 @@ extension ZoneSet {
 // MARK: - Publications
 
 extension ZoneSet {
-    /// Why a publication cannot be taken.
+    /// Why a publication cannot be applied.
     package enum PublicationError: Error, Hashable, Sendable {
         /// The zone is not there, or not to be signed.
         case notSigned
-        /// It was made for another state of the zone: `round` is how many publications there were.
+        /// The publication is for another state of the zone, which has had `round` publications.
         case stale(round: UInt64)
-        /// It contradicts itself.
+        /// The publication contradicts itself.
         case unusable(reason: String)
     }
 

@@ -42,7 +42,7 @@ package struct RecordFinding: Hashable, Sendable {
         self.kind = kind
     }
 
-    /// The records are refused; with a warning they are accepted.
+    /// Whether the finding refuses the records; with a warning they are accepted.
     package var isError: Bool {
         switch kind {
         case .targetMissing, .targetWithoutAddress, .targetIsAlias, .targetElsewhere, .glueMissing,

@@ -4,7 +4,7 @@ import Records
 /// A static record set that belongs to another zone once zones are added or removed.
 package struct StaticMove: Hashable, Sendable {
     package let source: StaticKey
-    /// Where it belongs; `nil` for a delegation that is no longer needed.
+    /// The set's new key; `nil` for a delegation that is no longer needed.
     package let target: StaticKey?
     /// The set stays at its source, too.
     package let isCopy: Bool

@@ -18,7 +18,7 @@ package struct StaticRecords: Sendable {
     private(set) var divisions: Set<DomainName> = []
     /// The PTR records that follow from static service records.
     private(set) var services = ServiceNames()
-    /// The sets that name each address.
+    /// The static record sets that refer to each IP address.
     package private(set) var addresses = AddressIndex<RecordSetKey>()
 
     package init() {}
@@ -26,7 +26,7 @@ package struct StaticRecords: Sendable {
     /// The owners of the sets.
     package var owners: some Collection<DomainName> { types.keys }
 
-    /// There are static records at this name.
+    /// Whether there are static records at this name.
     package func holds(_ name: DomainName) -> Bool { types[name] != nil }
 
     /// The sets at one name, sorted by type.
@@ -53,7 +53,7 @@ package struct StaticRecords: Sendable {
         if cuts[outer]?.isEmpty ?? false { cuts[outer] = nil }
     }
 
-    /// The same for a set in the innermost zone that holds its name.
+    /// Adds or replaces a set in the innermost zone that holds its name; `nil` removes it.
     package mutating func replace(_ key: RecordSetKey, with set: RecordSet?) {
         precondition(key.type != .soa, "an SOA set among static records at \(key.owner)")
         addresses.replace(key, sets[key]?.data, with: set?.data)

@@ -1,30 +1,30 @@
 package import Inventory
 
-/// A zone that holds static records only: what its SOA record says, and when it ends. Missing
+/// A zone that holds static records only: what its SOA record says, and when it expires. Missing
 /// values are as in the zones of the settings.
 package struct StaticZone: Hashable, Sendable {
-    /// The first name server.
+    /// The primary name server (SOA MNAME).
     package var primary: DomainName?
-    /// The mail address of whoever is responsible, as a name.
+    /// The mail address of whoever is responsible, as a name (SOA RNAME).
     package var contact: DomainName?
     /// The times of an SOA record.
     package var times: Times?
-    /// When it is removed with all its records, in seconds since 1970; `nil` for never. From level
-    /// 2 on.
+    /// When the zone is removed with all its records, in seconds since 1970; `nil` for never. From
+    /// level 2 on.
     package var endsAtSeconds: UInt64?
 
-    /// The four times in an SOA record (RFC 1035 section 3.3.13) and its own, in seconds.
+    /// The four timers of an SOA record (RFC 1035 section 3.3.13) and its TTL, in seconds.
     package struct Times: Hashable, Sendable {
-        /// How often secondaries ask.
+        /// How often secondaries check the serial.
         package var refresh: UInt32
-        /// How soon they ask again after a failure.
+        /// How soon secondaries retry after a failed refresh.
         package var retry: UInt32
-        /// How long they answer without having been able to ask.
+        /// How long secondaries keep answering without a successful refresh.
         package var expire: UInt32
         /// How long a negative answer may be kept (RFC 2308 section 4).
         package var negative: UInt32
-        /// The SOA record's own time to live, which also limits negative answers (RFC 2308 section
-        /// 3); `nil` for the value of `negative`. From level 2 on.
+        /// The SOA record's own TTL, which also limits negative answers (RFC 2308 section 3); `nil`
+        /// for the value of `negative`. From level 2 on.
         package var ttl: UInt32?
 
         package init(
@@ -48,7 +48,7 @@ package struct StaticZone: Hashable, Sendable {
         self.endsAtSeconds = endsAtSeconds
     }
 
-    /// The same zone, as far as a cluster with these rules can store it.
+    /// The zone as a cluster with these rules can store it: at level 1, without its own SOA TTL.
     package func kept(by rules: DerivationRules) -> StaticZone {
         guard !rules.keepsAuthorityTTL, let times, let ttl = times.ttl else { return self }
         var kept = self

@@ -1,7 +1,7 @@
 import Inventory
 import Records
 
-/// What may have changed since the last commit.
+/// The names and addresses whose records may have changed since the last commit.
 struct TouchedNames: Sendable {
     var names: Set<DomainName> = []
     /// Addresses, for their PTR records.

@@ -36,8 +36,7 @@ package struct ZoneAudit: Sendable {
         }
     }
 
-    /// - `zones`: as they are.
-    /// - `changes`: what would change.
+    /// Prepares to check `changes` against the present `zones`.
     package init(_ changes: Changes, in zones: ZoneSet, scope: Scope = Scope()) {
         self.zones = zones
         self.changes = changes
