@@ -175,8 +175,9 @@ package struct ClientAddress: Equatable, Sendable, BitwiseCopyable {
         isIPv4 ? first & 0xFF_FFFF | 1 << 63 : first & 0xFF_FFFF_FFFF_FFFF
     }
 
-    /// Loopback, link-local, private and unspecified space (RFC 1918, RFC 6598, RFC 3927, RFC
-    /// 4193): nobody on the Internet can be flooded through such an address.
+    /// Whether the address is in loopback, link-local, private and unspecified space (RFC 1918,
+    /// RFC 6598, RFC 3927, RFC 4193): nobody on the Internet can be flooded through such an
+    /// address.
     package var isPrivate: Bool {
         let high = UInt32(bigEndian: UInt32(truncatingIfNeeded: first))
         if isIPv4 {

@@ -15,7 +15,7 @@ package struct EDNS: Equatable, Sendable, BitwiseCopyable {
     /// The options that the sender added.
     package var options = EDNSOptions()
 
-    /// A payload below 512 octets becomes 512.
+    /// Makes the content of an OPT record; a payload size below 512 octets becomes 512.
     package init(payloadOctets: UInt16, version: UInt8 = 0, wantsSignatures: Bool) {
         self.payloadOctets = max(payloadOctets, Self.leastPayloadOctets)
         self.version = version

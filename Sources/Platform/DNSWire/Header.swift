@@ -3,17 +3,17 @@ package struct Header: Equatable, Sendable, BitwiseCopyable {
     /// The length of a header in octets.
     @inlinable package static var sizeOctets: Int { 12 }
 
-    /// Chosen by the client, repeated in the answer.
+    /// The message ID: chosen by the client, repeated in the answer.
     package var id: UInt16
     /// QR, opcode, AA, TC, RD, RA, Z, AD, CD and rcode, as they are on the wire.
     package var flags: Flags
-    /// Entries of the question section.
+    /// QDCOUNT: the number of entries of the question section.
     package var questionCount: UInt16 = 0
-    /// Records of the answer section.
+    /// ANCOUNT: the number of records of the answer section.
     package var answerCount: UInt16 = 0
-    /// Records of the authority section.
+    /// NSCOUNT: the number of records of the authority section.
     package var authorityCount: UInt16 = 0
-    /// Records of the additional section, OPT and TSIG included.
+    /// ARCOUNT: the number of records of the additional section, OPT and TSIG included.
     package var additionalCount: UInt16 = 0
 
     /// A header with empty sections.
@@ -44,7 +44,7 @@ package struct Header: Equatable, Sendable, BitwiseCopyable {
     }
 }
 
-/// The second pair of octets of a header.
+/// The 16 bits of a DNS header that hold the flags, opcode and response code.
 package struct Flags: OptionSet, Sendable, BitwiseCopyable {
     package let rawValue: UInt16
 
@@ -72,7 +72,7 @@ package struct Flags: OptionSet, Sendable, BitwiseCopyable {
         Flags(rawValue: Flags.response.rawValue | rawValue & 0x7900)
     }
 
-    /// The same flags with the low four bits of a response code.
+    /// A copy of the flags with the low four bits of a response code.
     @inlinable
     package func with(_ code: ResponseCode) -> Flags {
         Flags(rawValue: rawValue & 0xFFF0 | code.rawValue & 0xF)

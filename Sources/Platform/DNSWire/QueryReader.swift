@@ -1,4 +1,4 @@
-/// A request, as far as it was understood.
+/// A DNS request, as far as it could be parsed.
 package struct Query: Equatable, Sendable, BitwiseCopyable {
     /// The header as sent.
     package let header: Header
@@ -27,7 +27,7 @@ package enum InboundMessage: Equatable, Sendable, BitwiseCopyable {
     case reject(Query, ResponseCode)
     /// No question, but the client wants a cookie (RFC 7873 section 5.4).
     case cookieRequest(Query)
-    /// A question to be answered.
+    /// A valid query, to be answered.
     case query(Query)
 }
 
@@ -87,7 +87,7 @@ package enum QueryReader {
         }
         if let edns = records.edns, edns.version > 0 { return .badVersion }
         if isQuery { return nil }
-        // Whoever takes updates looks at their signatures before this answer is sent.
+        // The handler of updates checks their signatures before this answer is sent.
         return header.flags.opcode == UpdateMessage.opcode ? .refused : .notImplemented
     }
 

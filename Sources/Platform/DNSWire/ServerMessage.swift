@@ -6,7 +6,7 @@ package struct WireRecord: Hashable, Sendable {
     package let type: UInt16
     /// The class by number, 1 for IN.
     package let recordClass: UInt16
-    /// The time to live in seconds.
+    /// The TTL in seconds.
     package let ttlSeconds: UInt32
     /// The data, at most 65,535 octets. Names in it that may be compressed are here uncompressed
     /// and with A-Z as a-z (RFC 3597 section 4).

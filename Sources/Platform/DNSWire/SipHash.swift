@@ -1,7 +1,7 @@
 /// SipHash, the keyed hash of Aumasson and Bernstein ("SipHash: a fast short-input PRF", 2012).
 ///
-/// Names in a query are chosen by strangers and names in a zone by tenants: with an unkeyed hash
-/// either could make a table slow on purpose. The numbers of rounds are parameters, since
+/// Names in a query are chosen by untrusted clients and names in a zone by tenants: with an unkeyed
+/// hash either could make a table slow on purpose. The numbers of rounds are parameters, since
 /// SipHash-1-3 is enough for tables and server cookies need SipHash-2-4 (RFC 9018 section 4.4).
 ///
 /// The message is read in words, so that the hashes of all prefixes of a message cost one pass:
@@ -100,7 +100,7 @@ package struct SipHash<let compressionRounds: Int, let finalizationRounds: Int>:
 package struct SipHashKey: Equatable, Sendable, BitwiseCopyable {
     /// Octets 0...7 of the key as a little-endian number.
     package let low: UInt64
-    /// Octets 8...15.
+    /// Octets 8...15 of the key as a little-endian number.
     package let high: UInt64
 
     @inlinable
@@ -110,7 +110,7 @@ package struct SipHashKey: Equatable, Sendable, BitwiseCopyable {
     }
 }
 
-/// The variant for tables in memory.
+/// SipHash-1-3, for hash tables in memory.
 package typealias TableHash = SipHash<1, 3>
-/// The variant of the paper, which cookies use (RFC 9018).
+/// SipHash-2-4, for DNS server cookies (RFC 9018).
 package typealias CookieHash = SipHash<2, 4>

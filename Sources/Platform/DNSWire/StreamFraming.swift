@@ -14,7 +14,7 @@ package enum StreamFraming {
     /// The octets of the length before each message.
     package static let lengthOctets = 2
 
-    /// Looks at the octets that were received and not yet consumed.
+    /// Finds the first message in the octets that were received and not yet consumed.
     ///
     /// - `limit`: the longest message that is accepted, in octets.
     package static func head(of octets: Span<UInt8>, limit: Int) -> Head {

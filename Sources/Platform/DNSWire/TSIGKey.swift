@@ -27,7 +27,7 @@ package struct TSIGKey: Hashable, Sendable {
     package let algorithm: TSIGAlgorithm
     let secret: [UInt8]
 
-    /// The secret must have at least one octet.
+    /// Makes a TSIG key. The secret must have at least one octet.
     package init(name: [UInt8], algorithm: TSIGAlgorithm, secret: [UInt8]) {
         precondition(!secret.isEmpty, "a key without a secret")
         self.name = name
@@ -41,12 +41,12 @@ package struct TSIGKey: Hashable, Sendable {
             + TSIGRecord.timeOctets
     }
 
-    /// The most octets that such a record takes in an answer other than BADTIME.
+    /// The maximum size of this key's TSIG record in an answer other than BADTIME, in octets.
     package var answerRecordOctets: Int { recordOctets - TSIGRecord.timeOctets }
 }
 
 extension TSIGKey: CustomStringConvertible, CustomDebugStringConvertible, CustomReflectable {
-    /// Leaves the secret out, so that no log shows it.
+    /// Describes the key but leaves the secret out, so that no log shows it.
     package var description: String { "(key, \(algorithm.rawValue))" }
     package var debugDescription: String { description }
     package var customMirror: Mirror { Mirror(self, children: [:]) }

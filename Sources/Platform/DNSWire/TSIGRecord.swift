@@ -30,7 +30,7 @@ package struct TSIGRecord: Equatable, Sendable {
             let ttlLow = reader.number16(message), let length = reader.number16(message)
         else { return nil }
         let end = reader.offset + Int(length)
-        // Class ANY and no time to live (RFC 8945 section 4.2).
+        // Class ANY and TTL 0 (RFC 8945 section 4.2).
         guard type == RecordTypeNumber.tsig, recordClass == 255, ttlHigh == 0, ttlLow == 0,
             end == message.count
         else { return nil }

@@ -4,11 +4,11 @@ import Glibc
 package struct ChildProgram: Sendable {
     /// How the program ended.
     package struct Result: Sendable {
-        /// 0 for success; more than 128 if a signal ended it.
+        /// The exit status: 0 for success; more than 128 if a signal ended it.
         package let status: Int32
-        /// Never show it to anybody: `pveum` prints secrets there.
+        /// The program's standard output. Never show it to anybody: `pveum` prints secrets there.
         package let output: [UInt8]
-        /// Its standard error, without a line end at the end.
+        /// The program's standard error, without the trailing newline.
         package let errors: String
     }
 
@@ -26,7 +26,7 @@ package struct ChildProgram: Sendable {
     /// Where root's programs are; the PATH of a user who became root may lack these.
     private static let systemPath = "/usr/local/sbin:/usr/sbin:/sbin:/usr/local/bin:/usr/bin:/bin"
 
-    /// Runs nothing yet.
+    /// Refers to the program at `path`, without running it.
     package init(path: String) {
         self.path = path
     }
@@ -44,8 +44,8 @@ package struct ChildProgram: Sendable {
     /// Its name for messages.
     var name: String { path.split(separator: "/").last.map(String.init) ?? path }
 
-    /// Runs it until it ends, with English messages and without input. Throws if it cannot be
-    /// started or takes longer than `deadline`.
+    /// Runs the program until it ends, with English messages and without input. Throws if it cannot
+    /// be started or takes longer than `deadline`.
     ///
     /// - `inheritsEnvironment`: false keeps this program's variables from it.
     package func execute(
@@ -79,7 +79,7 @@ package struct ChildProgram: Sendable {
             errors: complaint.split(whereSeparator: \.isNewline).joined(separator: "\n"))
     }
 
-    /// Runs it with this program's input and output. Returns its exit status.
+    /// Runs the program with this process's input and output. Returns its exit status.
     package func executeInPlace(_ arguments: [String]) throws(Failure) -> Int32 {
         let process = try start(arguments, environment: Self.environment, output: nil, errors: nil)
         var status: Int32 = 0

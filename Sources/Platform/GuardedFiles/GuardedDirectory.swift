@@ -8,7 +8,7 @@ import Glibc
 /// root writes here into directories of the user that the agent runs as, and must not be led
 /// elsewhere by that user.
 package final class GuardedDirectory: Sendable {
-    /// Called with a few words before each change; if it throws, the change is not made.
+    /// A hook called with a description of each change; if it throws, the change is not made.
     package typealias Step = @Sendable (String) throws(OperationError) -> Void
 
     /// How files are written.
@@ -25,15 +25,15 @@ package final class GuardedDirectory: Sendable {
         /// crash would.
         package var step: Step = { _ in }
 
-        /// Files belong to the user who writes them, in a file system of the usual kind.
+        /// The defaults: files belong to the user who writes them, in an ordinary file system.
         package init() {}
     }
 
     /// A user and a group.
     package struct Owner: Equatable, Sendable {
-        /// The user's number.
+        /// The UID.
         package let user: UInt32
-        /// The group's number.
+        /// The GID.
         package let group: UInt32
 
         package init(user: UInt32, group: UInt32) {
@@ -270,7 +270,7 @@ extension GuardedDirectory {
     }
 
     /// Writes the directory's entries to the disk. Proxmox's file system answers this with an
-    /// error, but has told all hosts before a rename returns.
+    /// error, but has notified all hosts before a rename returns.
     private func synchronise() throws(OperationError) {
         guard fsync(descriptor) == 0 || manner.isReplicated else {
             throw OperationError("sync", path)

@@ -6,7 +6,8 @@ package enum ListeningProgram {
     /// The largest table that is read; a working host has far fewer entries.
     private static let maximumOctets = 4 << 20
 
-    /// Such as `nginx (process 1234)`; `nil` if nobody listens there or the kernel does not tell.
+    /// The program that listens on a TCP port, such as `nginx (process 1234)`; `nil` if there is
+    /// none or the kernel does not reveal it.
     package static func name(atTCPPort port: UInt16, processes: String = "/proc") -> String? {
         name(
             of: ["tcp", "tcp6"].flatMap { table in
@@ -14,8 +15,8 @@ package enum ListeningProgram {
             }, processes)
     }
 
-    /// The same for one address: the program that listens on it, or on all addresses. Others may
-    /// have the same port on other addresses, such as systemd-resolved with 127.0.0.53 port 53.
+    /// The program that listens on a port at this address, or at all addresses. Others may have the
+    /// same port on other addresses, such as systemd-resolved with 127.0.0.53 port 53.
     ///
     /// - `address`: its 4 or 16 octets.
     package static func name(
@@ -34,7 +35,7 @@ package enum ListeningProgram {
         return name(of: others, processes)
     }
 
-    /// An address as in the kernel's tables: hexadecimal 32-bit words in this machine's order.
+    /// An address as in the kernel's tables: hexadecimal 32-bit words in this host's byte order.
     private static func digits(of address: [UInt8]) -> String {
         stride(from: 0, to: address.count, by: 4).map { start in
             let word = address[start..<start + 4].withUnsafeBytes {

@@ -26,7 +26,7 @@ package enum OperationError: Error, Equatable, Sendable {
             : .failed(operation: operation, path: path, reason: reason)
     }
 
-    /// The same operation may succeed later without anybody's help.
+    /// Whether the same operation may succeed later without anybody's help.
     package var isTransient: Bool {
         switch self {
         case .unwritable, .locked: true

@@ -89,7 +89,7 @@ final class CurlLoop: Sendable {
         }
     }
 
-    /// Wakes the thread up for the first order only, since it takes all orders at once.
+    /// Wakes the thread up for the first order only, since it collects all orders at once.
     private func add(_ order: Order, to inbox: inout Inbox) {
         inbox.orders.append(order)
         if inbox.orders.count == 1 { multi.wakeUp() }

@@ -8,11 +8,12 @@ import OpenSSL
 package final class HTTPClient: Sendable {
     /// Trust and limits. The defaults suit one API with a handful of hosts.
     package struct Settings: Sendable {
-        /// Which servers to trust. Read once; a changed file of authorities needs a new client.
+        /// Which servers to trust. Read once; a changed CA file needs a new client.
         package var trust = HTTPTrust()
-        /// Connections open at one time; further requests wait for one. Default 16.
+        /// The maximum number of connections open at one time; further requests wait for one.
+        /// Default 16.
         package var maximumConnections = 16
-        /// Requests under way or waiting; one more is refused. Default 4,096.
+        /// The maximum number of requests under way or waiting; one more is refused. Default 4,096.
         package var maximumRequests = 4096
         /// Whether http_proxy and similar variables of the environment apply. Default no.
         package var usesProxyFromEnvironment = false
@@ -24,8 +25,7 @@ package final class HTTPClient: Sendable {
 
     private let loop: CurlLoop
 
-    /// Starts the client's thread. Throws if the file of authorities or a fingerprint cannot be
-    /// read.
+    /// Starts the client's thread. Throws if the CA file or a fingerprint cannot be read.
     package init(_ settings: Settings = Settings()) throws(HTTPError) {
         loop = try CurlLoop(settings: settings, verifier: settings.trust.verifier())
         try loop.start()
@@ -40,8 +40,9 @@ package final class HTTPClient: Sendable {
     }
 
     /// Sends a request and passes the body of a successful answer to `consume` in parts, no faster
-    /// than it takes them. The request's deadline holds for all of it. Its `maximumResponseOctets`
-    /// limits only the body of an unsuccessful answer, which is returned with the answer.
+    /// than it accepts them. The request's deadline holds for all of it. Its
+    /// `maximumResponseOctets` limits only the body of an unsuccessful answer, which is returned
+    /// with the answer.
     ///
     /// - `consume`: returns `false` to end the exchange; then `cancelled` is thrown.
     package func receive(

@@ -19,7 +19,7 @@ package enum HTTPError: Error, Hashable, Sendable {
     /// The task was cancelled, or the client was closed.
     case cancelled(String)
 
-    /// The same request may succeed when it is sent again.
+    /// Whether the same request may succeed when it is sent again.
     package var isTransient: Bool {
         switch self {
         case .unreachable, .timedOut, .broken, .busy: true
@@ -74,7 +74,7 @@ package enum CertificateProblem: Hashable, Sendable {
     case notYetValid
     /// The certificate is for another host name.
     case otherName
-    /// No trusted authority issued the certificate.
+    /// No trusted CA issued the certificate.
     case notTrusted
 
     /// Derives the problem from the words of OpenSSL's X509_verify_cert_error_string.

@@ -16,21 +16,21 @@ package struct HTTPRequest: Sendable {
     package var method: Method
     /// An absolute `http` or `https` URL without user and password.
     package var url: String
-    /// In the order in which they are sent.
+    /// The request headers, in the order in which they are sent.
     package var headers: [Header]
     /// The octets to send; `nil` for a request without a body.
     package var body: [UInt8]?
     /// The longest time from the call to the last octet of the answer, the wait for a free
     /// connection included.
     package var deadline: Duration
-    /// The longest body that is accepted.
+    /// The longest response body that is accepted.
     package var maximumResponseOctets: Int
     /// The path of a unix socket to connect to instead of the URL's host.
     package var unixSocket: String?
 
-    /// 30 seconds.
+    /// The default timeout of a request: 30 seconds.
     package static let defaultDeadline: Duration = .seconds(30)
-    /// 32 MiB.
+    /// The default limit on a response body: 32 MiB.
     package static let defaultMaximumResponseOctets = 32 << 20
 
     /// A request with the defaults for everything that is not given.

@@ -2,14 +2,15 @@ import CCurl
 
 /// A server's answer, whatever its status.
 package struct HTTPResponse: Sendable {
-    /// 100...999, as the server sent it: Proxmox answers 595 for a node that it cannot reach.
+    /// The status code, 100...999, as the server sent it: Proxmox answers 595 for a node that it
+    /// cannot reach.
     package let status: Int
     /// The text after the status code, without white space at its ends; empty when there is none.
     /// Proxmox VE 8 puts the text of an error here and nowhere else.
     package let reason: String
-    /// In the order in which they were received. Names compare without regard to case.
+    /// The response headers in the order received. Names compare without regard to case.
     package let headers: [HTTPRequest.Header]
-    /// At most the request's `maximumResponseOctets`.
+    /// The response body: at most the request's `maximumResponseOctets`.
     package let body: [UInt8]
 
     package init(status: Int, reason: String, headers: [HTTPRequest.Header], body: [UInt8]) {
@@ -19,7 +20,7 @@ package struct HTTPResponse: Sendable {
         self.body = body
     }
 
-    /// The status is 200...299.
+    /// Whether the status is 200...299.
     package var isSuccess: Bool { (200...299).contains(status) }
 
     /// The value of the first header of this name; `nil` when there is none.

@@ -1,11 +1,11 @@
 import OpenSSL
 
 /// Which servers are trusted. A server is accepted if its certificate is one of the pinned ones, or
-/// if its chain leads to a trusted authority and its names include the host of the URL.
+/// if its chain leads to a trusted CA and its names include the host of the URL.
 package struct HTTPTrust: Hashable, Sendable {
-    /// The path of a file with authorities in PEM form.
+    /// The path of a file with CAs in PEM form.
     package var caFile: String?
-    /// Whether the authorities that the operating system trusts are trusted too.
+    /// Whether the CAs that the operating system trusts are trusted too.
     package var includesSystemRoots: Bool
     /// SHA-256 fingerprints of certificates that are accepted whatever their names, dates and
     /// issuer say: `AA:BB:...` or 64 hexadecimal digits.
@@ -14,7 +14,7 @@ package struct HTTPTrust: Hashable, Sendable {
     /// then read the token.
     package var acceptsAnyServer: Bool
 
-    /// By default the system's authorities and nothing else.
+    /// Makes a trust policy: by default the system's CAs and nothing else.
     package init(
         caFile: String? = nil, includesSystemRoots: Bool = true,
         fingerprints: [String] = [], acceptsAnyServer: Bool = false
@@ -25,7 +25,7 @@ package struct HTTPTrust: Hashable, Sendable {
         self.acceptsAnyServer = acceptsAnyServer
     }
 
-    /// Reads the file of authorities and the fingerprints.
+    /// Reads the CA file and the fingerprints.
     func verifier() throws(HTTPError) -> PeerVerifier {
         var pinned: Set<CertificateFingerprint> = []
         for text in fingerprints {

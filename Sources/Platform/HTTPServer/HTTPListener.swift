@@ -12,9 +12,9 @@ import Synchronization
 package struct HTTPListener: Sendable {
     /// Limits on clients.
     package struct Limits: Hashable, Sendable {
-        /// Connections served at a time; further ones wait.
+        /// The maximum number of connections served at a time; further ones wait.
         package let connections: Int
-        /// All headers of a request together; a request with more gets 400 without a body.
+        /// The maximum total size of a request's headers; one with more gets 400 without a body.
         package let headerOctets: Int
         /// How long a connection may be silent before and between requests.
         package let idleTimeout: Duration
@@ -46,7 +46,7 @@ package struct HTTPListener: Sendable {
     /// request, and the connection is closed if not.
     package var admits: @Sendable (String) -> Bool = { _ in true }
 
-    /// `run` starts to listen.
+    /// Configures the listener; `run` starts to listen.
     ///
     /// - `identify`: finds the process at the other end of a unix socket, by the descriptor of
     /// ours.

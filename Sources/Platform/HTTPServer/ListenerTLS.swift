@@ -13,6 +13,8 @@ package struct ListenerTLS: Sendable {
     private let redirectsPlainHTTP: Bool
     private let failures = HandshakeFailures()
 
+    /// Configures TLS for a listener's connections.
+    ///
     /// - `context`: the context for a new connection; `nil` closes the connection.
     /// - `handshakeTimeout`: how long a handshake may take before the connection is closed.
     /// - `redirectsPlainHTTP`: requests without TLS are sent on to HTTPS at the same port.
@@ -25,7 +27,7 @@ package struct ListenerTLS: Sendable {
         self.handshakeTimeout = handshakeTimeout
     }
 
-    /// There is no certificate yet.
+    /// Thrown when a client connects before the listener has a certificate.
     struct Missing: Error {}
 
     /// Adds TLS to a new connection, in front of all other handlers.
@@ -106,7 +108,7 @@ private final class TLSClientHandler: ChannelInboundHandler {
         context.fireUserInboundEventTriggered(event)
     }
 
-    /// The client was already told by a TLS alert, so the connection is only logged and closed.
+    /// The client was already notified by a TLS alert, so the connection is only logged and closed.
     func errorCaught(context: ChannelHandlerContext, error: any Error) {
         guard let error = error as? TLSError else { return context.fireErrorCaught(error) }
         whenFailed(error)

@@ -4,13 +4,13 @@ package struct PathTemplate: Hashable, Sendable {
     package let text: String
     private let segments: [Substring]
 
-    /// - `text`: begins with a slash; each part between slashes is a word or a name in braces.
+    /// Parses a template: a leading slash, then words or names in braces between slashes.
     package init(_ text: String) {
         self.text = text
         segments = text.split(separator: "/", omittingEmptySubsequences: false)
     }
 
-    /// The decoded values of the names; `nil` if the path does not match or cannot be decoded.
+    /// Extracts a path's decoded variables; `nil` if the path does not match or cannot be decoded.
     ///
     /// - `isForm`: whether a plus sign stands for a blank, as some clients write it.
     package func match(_ path: Substring, isForm: Bool = false) -> [String: String]? {

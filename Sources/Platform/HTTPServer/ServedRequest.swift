@@ -13,7 +13,7 @@ package struct ServedRequest: Sendable {
         package var address: String?
         /// The request came over TLS.
         package var isOverTLS = false
-        /// The client showed a certificate of one of the listener's authorities.
+        /// The client showed a certificate of one of the listener's CAs.
         package var hasCertificate = false
         /// The first common name in its certificate; `nil` if there is none.
         package var commonName: String?
@@ -41,8 +41,8 @@ package struct ServedRequest: Sendable {
         HTTPField.Name(name).flatMap { request.headers[$0] }
     }
 
-    /// Reads the whole body. If it is longer, this throws, and the connection ends after the
-    /// answer.
+    /// Reads the whole body. Throws if it exceeds the limit; the connection then closes after the
+    /// response.
     package func body(upTo limitOctets: Int) async throws(HTTPServerError) -> [UInt8] {
         do {
             return Array(buffer: try await request.body.collect(upTo: limitOctets))

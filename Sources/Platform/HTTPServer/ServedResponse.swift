@@ -2,7 +2,7 @@ import HTTPTypes
 import HummingbirdCore
 import NIOCore
 
-/// An answer, whole or as a stream.
+/// An HTTP response, whole or as a stream.
 package struct ServedResponse: Sendable {
     /// Writes the body of a stream in parts.
     package typealias Writing = @concurrent @Sendable (inout BodyWriter) async throws -> Void
@@ -42,7 +42,8 @@ package struct ServedResponse: Sendable {
     package struct BodyWriter {
         fileprivate var writer: any ResponseBodyWriter
 
-        /// Returns when there is room for more. Throws if the client left.
+        /// Sends a part of the body and waits until there is room for more. Throws if the client
+        /// left.
         @concurrent package mutating func write(_ octets: [UInt8]) async throws {
             try await writer.write(ByteBuffer(bytes: octets))
         }

@@ -9,11 +9,11 @@ package struct SocketPeer: Hashable, Sendable {
     private static let usualGroups = 64
 
     package let process: Int32
-    /// The number of the process's user.
+    /// The UID of the process.
     package let user: UInt32
-    /// The numbers of its primary and supplementary groups.
+    /// The GIDs of the process's primary and supplementary groups.
     package let groups: Set<UInt32>
-    /// The number of the user who had logged in when the process was started; `nil` if unknown.
+    /// The UID of the user who had logged in when the process was started; `nil` if unknown.
     package var login: UInt32?
 
     /// A peer whose data is known already.
@@ -24,7 +24,7 @@ package struct SocketPeer: Hashable, Sendable {
         self.login = login
     }
 
-    /// `nil` if the kernel does not say who it is.
+    /// Reads the peer's credentials from a unix socket; `nil` if the kernel does not report them.
     package init?(socket: Int32) {
         var peer = pipam_unix_peer()
         guard pipam_unix_peer(socket, &peer) == 0,

@@ -18,7 +18,7 @@ package enum URLText {
         return String(validating: octets, as: UTF8.self)
     }
 
-    /// The same, with a blank for each plus sign, as in forms.
+    /// Percent-decodes form text, where a plus sign is a space; `nil` if it is malformed.
     package static func formDecoded(_ text: some StringProtocol) -> String? {
         decoded(String(text.map { $0 == "+" ? " " : $0 }))
     }

@@ -5,7 +5,7 @@ import CIDN2
 package enum InternationalName {
     /// Why a text is not a valid domain name.
     package struct Refusal: Error {
-        /// In libidn2's words.
+        /// Why the name is invalid, in libidn2's words.
         package let reason: String
     }
 

@@ -1,11 +1,11 @@
 /// The SHA-256 of a certificate in DER form, which Proxmox shows as a node's fingerprint.
 package struct CertificateFingerprint: Hashable, Sendable {
-    /// 32 octets.
+    /// The SHA-256 digest, 32 octets.
     package let octets: [UInt8]
 
     private static let octetCount = 32
 
-    /// `nil` unless there are 32 octets.
+    /// Wraps a SHA-256 digest; `nil` unless there are 32 octets.
     package init?(octets: some Collection<UInt8>) {
         guard octets.count == Self.octetCount else { return nil }
         self.octets = Array(octets)

@@ -1,15 +1,14 @@
 import COpenSSL
 
-/// The authorities that certificate chains are checked against.
+/// The CAs that certificate chains are checked against.
 struct CertificateStore: ~Copyable, Sendable {
     private let store: SharedObject
 
-    /// Reads the authorities that `trust` names. Throws if the file of authorities holds none.
+    /// Reads the CAs that `trust` names. Throws if the CA file holds none.
     init(_ trust: PeerTrust) throws(OpenSSLError) {
         let store = try OwnedObject(X509_STORE_new(), "certificate store") { X509_STORE_free($0) }
         if trust.includesSystemRoots {
-            // If ca-certificates is not installed, the directory is empty and no authority is
-            // trusted.
+            // If ca-certificates is not installed, the directory is empty and no CA is trusted.
             X509_STORE_set_default_paths(store.pointer)
         }
         if let file = trust.caFile { try Self.load(file, into: store) }
@@ -54,8 +53,7 @@ struct CertificateStore: ~Copyable, Sendable {
     }
 
     private static func expect(_ host: String, in parameters: OpaquePointer) -> Bool {
-        // A server's or intermediate authority's certificate in the file is trusted without its
-        // issuer.
+        // A server's or intermediate CA's certificate in the file is trusted without its issuer.
         let flags = UInt(X509_V_FLAG_PARTIAL_CHAIN) | UInt(X509_V_FLAG_TRUSTED_FIRST)
         guard X509_VERIFY_PARAM_set_flags(parameters, flags) == 1 else { return false }
         X509_VERIFY_PARAM_set_hostflags(

@@ -26,7 +26,7 @@ package enum MessageCode {
         }
     }
 
-    /// The code of a message, as long as the hash: 32 octets for SHA-256.
+    /// The HMAC of a message, as long as the hash: 32 octets for SHA-256.
     package static func make(
         over message: [UInt8], secret: [UInt8], hash: Hash = .sha256
     ) -> [UInt8] {
@@ -39,13 +39,13 @@ package enum MessageCode {
         return Array(code.prefix(hash.octets))
     }
 
-    /// Whether `code` is that of `message`. The comparison takes the same time wherever they
+    /// Whether `code` is the HMAC of `message`. The comparison takes the same time wherever they
     /// differ, so that nobody can guess the code octet by octet.
     package static func isValid(_ code: [UInt8], over message: [UInt8], secret: [UInt8]) -> Bool {
         areEqual(code, make(over: message, secret: secret))
     }
 
-    /// Compares two codes, in the same time wherever they differ.
+    /// Compares two HMACs in constant time.
     package static func areEqual(_ code: [UInt8], _ other: [UInt8]) -> Bool {
         code.count == other.count && CRYPTO_memcmp(code, other, other.count) == 0
     }

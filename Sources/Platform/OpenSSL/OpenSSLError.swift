@@ -2,7 +2,7 @@ import COpenSSL
 
 /// Why an operation with OpenSSL failed.
 package enum OpenSSLError: Error, Hashable, Sendable {
-    /// The file of authorities could not be read or holds no certificate in PEM form.
+    /// The CA file could not be read or holds no certificate in PEM form.
     case unreadableAuthorities(file: String, reason: String)
     /// The input is damaged, of another kind than expected, or not trusted.
     case unusable(what: String, reason: String)

@@ -1,9 +1,9 @@
 /// Which servers are trusted. A server is accepted if its certificate is one of the pinned ones, or
-/// if its chain leads to a trusted authority and its names include the host that we connect to.
+/// if its chain leads to a trusted CA and its names include the host that we connect to.
 package struct PeerTrust: Hashable, Sendable {
-    /// A file with authorities in PEM form, such as a copy of Proxmox's pve-root-ca.pem.
+    /// A file with CAs in PEM form, such as a copy of Proxmox's pve-root-ca.pem.
     package var caFile: String?
-    /// Whether the authorities that the operating system trusts are trusted too.
+    /// Whether the CAs that the operating system trusts are trusted too.
     package var includesSystemRoots: Bool
     /// Certificates accepted whatever their names, dates and issuer say.
     package var pinned: Set<CertificateFingerprint>
@@ -11,7 +11,7 @@ package struct PeerTrust: Hashable, Sendable {
     /// then read the token.
     package var acceptsAnyPeer: Bool
 
-    /// The system's authorities and nothing else.
+    /// The system's CAs and nothing else.
     package static let system = PeerTrust()
 
     package init(

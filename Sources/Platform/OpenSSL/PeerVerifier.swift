@@ -1,12 +1,12 @@
 import COpenSSL
 import Synchronization
 
-/// Checks servers' certificates by one `PeerTrust`, whose file of authorities is read only once.
+/// Checks servers' certificates by one `PeerTrust`, whose CA file is read only once.
 package final class PeerVerifier: Sendable {
     private let trust: PeerTrust
     private let caCertificates: CertificateStore
 
-    /// Throws if the file of authorities cannot be used.
+    /// Loads the CAs that `trust` names. Throws if the CA file cannot be used.
     package init(_ trust: PeerTrust) throws(OpenSSLError) {
         self.trust = trust
         caCertificates = try CertificateStore(trust)
@@ -38,7 +38,7 @@ package final class PeerVerification: Sendable {
     private let host: String
     private let judged = Mutex<PeerRefusal?>(nil)
 
-    /// A handshake with `host`, a name or a literal address without brackets.
+    /// Prepares to verify a handshake with `host`, a name or a literal address without brackets.
     package init(verifier: PeerVerifier, host: String) {
         self.verifier = verifier
         self.host = host

@@ -11,7 +11,7 @@ package enum RandomOctets {
         return octets
     }
 
-    /// The same as hexadecimal digits, two for each octet.
+    /// `count` unpredictable octets as hexadecimal digits, two for each octet.
     package static func text(_ count: Int) -> String {
         make(count).map { String($0 >> 4, radix: 16) + String($0 & 15, radix: 16) }.joined()
     }

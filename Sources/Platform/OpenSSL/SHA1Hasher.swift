@@ -6,7 +6,7 @@ package struct SHA1Hasher: ~Copyable {
     /// The length of a digest in octets.
     package static let octets = 20
 
-    /// One hasher serves any number of messages.
+    /// Makes a hasher, which can be reused for any number of messages.
     package init() {}
 
     /// Writes the digest of `octets` to a buffer of at least 20 octets.

@@ -5,7 +5,7 @@ import COpenSSL
 package struct SHA256Hasher: ~Copyable {
     private let context: OpaquePointer
 
-    /// One hasher serves any number of messages.
+    /// Makes a hasher, which can be reused for any number of messages.
     package init() {
         guard let context = EVP_MD_CTX_new() else {
             preconditionFailure("libcrypto has no memory for a digest")

@@ -1,6 +1,6 @@
 /// Writes comma-separated values (RFC 4180) that are safe to open in a spreadsheet.
 package enum CSVText {
-    /// A spreadsheet takes a field that begins with one of these for a formula.
+    /// A spreadsheet treats a field that begins with one of these as a formula.
     private static let formulaStarts: Set<Unicode.Scalar> = ["=", "+", "-", "@", "\t", "\r"]
     /// Spreadsheets of some countries also separate at semicolons and tabs.
     private static let needsQuotes: Set<Unicode.Scalar> = [",", ";", "\t", "\"", "\r", "\n"]

@@ -1,15 +1,15 @@
-/// Moves options that every command of a program accepts. People write them before the command too,
-/// as in `git -C path status`.
+/// Moves a program's global options behind the subcommand. People write them before it too, as in
+/// `git -C path status`.
 package struct EarlyOptions: Sendable {
     /// The options as they are written, and whether a value follows.
     private let options: [String: Bool]
 
-    /// - `options`: such as `["--json": false, "--socket": true]`.
+    /// Declares the options and whether each has a value: `["--json": false, "--socket": true]`.
     package init(_ options: [String: Bool]) {
         self.options = options
     }
 
-    /// The arguments, with such options moved from before the command to after it.
+    /// The arguments, with the global options moved from before the command to after it.
     package func behindCommand(_ arguments: [String]) -> [String] {
         var rest = arguments[...]
         while let word = rest.first, let hasValue = options[String(word.prefix { $0 != "=" })] {

@@ -1,11 +1,11 @@
 import Glibc
 
-/// A text as people sort it: IPv4 before IPv6 addresses, each by number; "web2" before "web10";
+/// A sort key for natural order: IPv4 before IPv6 addresses, each by number; "web2" before "web10";
 /// without regard to case; empty texts last.
 package struct NaturalOrder: Comparable, Sendable {
     private let key: [UInt32]
 
-    /// Of a list of addresses, the first one counts.
+    /// Makes the sort key of a text. A list of addresses sorts by its first one.
     package init(_ text: String) {
         let first = String(text.prefix { $0 != " " && $0 != "/" })
         var octets = [UInt8](repeating: 0, count: 16)

@@ -10,8 +10,8 @@ extension String {
 }
 
 extension Unicode.Scalar {
-    /// False for control characters, for line separators, and for characters that only change how
-    /// others look, such as those that reverse the direction of writing.
+    /// Whether the character is safe to print: not a control character, a line separator, or one
+    /// that only changes how others look, such as by reversing the direction of writing.
     package var isPrintable: Bool {
         switch properties.generalCategory {
         case .control, .format, .lineSeparator, .paragraphSeparator: false

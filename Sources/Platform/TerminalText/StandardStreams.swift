@@ -29,7 +29,7 @@ package enum StandardStreams {
         }
     }
 
-    /// The same for a text.
+    /// Writes a text to standard output as UTF-8. Throws unless all of it was written.
     package static func emit(_ text: String) throws {
         try emit(Array(text.utf8))
     }

@@ -2,7 +2,7 @@ import Glibc
 
 /// How wide tables for people may be, and which of their columns are shown.
 package struct TableLayout: Hashable, Sendable {
-    /// Characters in a line; `nil` for no limit.
+    /// The maximum number of characters in a line; `nil` for no limit.
     package let width: Int?
     /// Names of columns in the order in which they are shown; `nil` for all that fit.
     package let columns: [String]?
@@ -11,7 +11,7 @@ package struct TableLayout: Hashable, Sendable {
     /// some of several tables, and need not pass the layout on.
     @TaskLocal package static var current = TableLayout()
 
-    /// Without limits by default.
+    /// Makes a layout; by default all columns are shown, at any width.
     package init(width: Int? = nil, columns: [String]? = nil) {
         self.width = width
         self.columns = columns

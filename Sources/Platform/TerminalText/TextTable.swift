@@ -8,6 +8,8 @@ package struct TextTable: Sendable {
     private let message: (column: String, about: String)?
     private var rows: [[String]] = []
 
+    /// Makes an empty table.
+    ///
     /// - `head`: the columns' names.
     /// - `minor`: the columns that are narrowed and left out first if there is no room for all, the
     /// least important one first. The others follow from right to left.
@@ -22,7 +24,7 @@ package struct TextTable: Sendable {
         self.init(head, minor: minor, whole: whole, message: message)
     }
 
-    /// The same with an array of names.
+    /// Makes an empty table from an array of column names; the variadic form explains the options.
     package init(
         _ head: [String], minor: [String] = [], whole: [String] = [],
         message: (column: String, about: String)? = nil
@@ -38,7 +40,7 @@ package struct TextTable: Sendable {
         append(cells)
     }
 
-    /// The same with an array of cells.
+    /// Adds a row from an array with one cell for each column.
     package mutating func append(_ cells: [String]) {
         precondition(cells.count == head.count, "\(cells.count) cells below \(head.count) columns")
         rows.append(cells.map(\.printable))
@@ -46,13 +48,13 @@ package struct TextTable: Sendable {
 
     package var isEmpty: Bool { rows.isEmpty }
 
-    /// The lines, each with its end.
+    /// The rendered table, each line ending in a newline.
     package var text: String { text(indentation: 0) }
 
     /// The text with every cell in full, however long the lines get: for what people approve.
     package var wholeText: String { TableLayout.$current.withValue(TableLayout()) { text } }
 
-    /// The lines, each after this many spaces.
+    /// Renders the table with each line indented by this many spaces.
     package func text(indentation: Int) -> String {
         let layout = TableLayout.current
         let shown = places(layout.columns)

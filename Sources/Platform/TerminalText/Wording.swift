@@ -5,7 +5,7 @@ package enum Wording {
     /// The text of a cell without a value.
     package static let nothing = "-"
 
-    /// "45 s", "12 min", "3 h 5 min", "4 d 2 h".
+    /// Formats a duration: "45 s", "12 min", "3 h 5 min", "4 d 2 h".
     package static func span(seconds: UInt64) -> String {
         let (minutes, hours, days) = (seconds / 60, seconds / 3600, seconds / 86_400)
         if days > 0 { return "\(days) d" + part(hours % 24, "h") }
@@ -13,13 +13,13 @@ package enum Wording {
         return minutes > 0 ? "\(minutes) min" : "\(seconds) s"
     }
 
-    /// "3 min ago"; "never" for `nil`. Times are in seconds since 1970.
+    /// Formats a past time: "3 min ago"; "never" for `nil`. Times are in seconds since 1970.
     package static func past(_ time: UInt64?, now: UInt64) -> String {
         guard let time else { return "never" }
         return time < now ? span(seconds: now - time) + " ago" : "now"
     }
 
-    /// "in 3 min"; "-" for `nil`. Times are in seconds since 1970.
+    /// Formats a future time: "in 3 min"; "-" for `nil`. Times are in seconds since 1970.
     package static func future(_ time: UInt64?, now: UInt64) -> String {
         guard let time else { return nothing }
         return time > now ? "in " + span(seconds: time - now) : "now"
@@ -30,15 +30,15 @@ package enum Wording {
         Date(timeIntervalSince1970: Double(seconds)).formatted(.iso8601)
     }
 
-    /// "1 zone", "2 zones". `many` is the plural if it is not `one` with an "s".
+    /// A count with its noun: "1 zone", "2 zones". `many` is the plural if not `one` plus "s".
     package static func count(_ number: Int, _ one: String, _ many: String? = nil) -> String {
         "\(number) \(number == 1 ? one : many ?? one + "s")"
     }
 
-    /// "yes" or "no".
+    /// Formats a flag as "yes" or "no".
     package static func yesOrNo(_ flag: Bool) -> String { flag ? "yes" : "no" }
 
-    /// "4 GiB", "1.5 GiB", "512 MiB".
+    /// Formats a size in binary units: "4 GiB", "1.5 GiB", "512 MiB".
     package static func size(_ bytes: UInt64) -> String {
         let units = ["B", "KiB", "MiB", "GiB", "TiB", "PiB"]
         var value = bytes

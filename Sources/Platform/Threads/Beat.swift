@@ -1,9 +1,9 @@
 import Synchronization
 
-/// The moments at which everything runs that has to look again and again. Each timer of its own
-/// would wake several threads, and keep a small host's processor from sleeping.
+/// A shared tick for all periodic polls and checks. Separate timers would each wake several
+/// threads, and keep a small host's processor from sleeping.
 package enum Beat {
-    /// Longer intervals should be multiples of this one.
+    /// The base interval of the tick; longer intervals should be multiples of it.
     package static let interval = Duration.seconds(5)
 
     private typealias Moment = (timer: Task<Void, Never>, sleepers: [Signal])

@@ -8,7 +8,7 @@ package enum JSONValue: Hashable, Sendable {
     case real(Double)
     case string(String)
     case array([JSONValue])
-    /// If a name occurs twice, its last value is kept.
+    /// A JSON object. If a name occurs twice, its last value is kept.
     case object([String: JSONValue])
 
     /// A member of an object; `nil` for anything else, and where the member is null.
@@ -63,7 +63,7 @@ package enum JSONValue: Hashable, Sendable {
         return members
     }
 
-    /// "1", "on", "yes" and "true", "0", "off", "no" and "false", in either case; else `nil`.
+    /// Parses "1", "on", "yes", "true" and "0", "off", "no", "false", in either case; else `nil`.
     package static func flag(_ text: some StringProtocol) -> Bool? {
         switch text.lowercased() {
         case "1", "on", "yes", "true": true

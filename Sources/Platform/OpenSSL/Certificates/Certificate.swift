@@ -7,9 +7,9 @@ package struct Certificate: Hashable, Sendable {
     package static let maximumChain = 16
 
     package let der: [UInt8]
-    /// The beginning of its validity, in seconds since 1970.
+    /// When the certificate becomes valid, in seconds since 1970.
     package let notBeforeSeconds: Int64
-    /// The end of its validity, in seconds since 1970.
+    /// When the certificate expires, in seconds since 1970.
     package let notAfterSeconds: Int64
     /// The subject alternative names of kind URI, in the certificate's order.
     package let uris: [String]
@@ -51,7 +51,7 @@ package struct Certificate: Hashable, Sendable {
         try chain(in: Array(pem.utf8))
     }
 
-    /// The same for the content of a file; it may also be one certificate in DER form.
+    /// Reads up to `maximumChain` certificates from a file's content: PEM, or one in DER form.
     package static func chain(in octets: [UInt8]) throws(OpenSSLError) -> [Certificate] {
         let memory = try PEMText.reading(octets, as: "certificate")
         var chain: [Certificate] = []

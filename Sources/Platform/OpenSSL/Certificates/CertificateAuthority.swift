@@ -10,7 +10,7 @@ package struct CertificateAuthority: Sendable {
     package let certificate: Certificate
     private let key: PrivateKey
 
-    /// The authority's secret key in PEM form.
+    /// The CA's secret key in PEM form.
     package var keyPEM: String { key.pem }
 
     private init(certificate: Certificate, key: PrivateKey) {
@@ -18,8 +18,8 @@ package struct CertificateAuthority: Sendable {
         self.key = key
     }
 
-    /// An authority from a key and its certificate. Throws unless they belong together and the
-    /// certificate may issue others.
+    /// A CA from a key and its certificate. Throws unless they belong together and the certificate
+    /// may issue others.
     package init(keyPEM: String, certificatePEM: String) throws(OpenSSLError) {
         let key = try PrivateKey(pem: keyPEM)
         let certificate = try Certificate(pem: certificatePEM)
@@ -32,8 +32,8 @@ package struct CertificateAuthority: Sendable {
         self.init(certificate: certificate, key: key)
     }
 
-    /// Makes an authority with a new key. `name` is for people to read. It is valid for `validDays`
-    /// from `nowSeconds`, seconds since 1970.
+    /// Makes a CA with a new key. `name` is for people to read. It is valid for `validDays` from
+    /// `nowSeconds`, seconds since 1970.
     package static func create(
         name: String, validDays: Int, nowSeconds: Int64
     ) throws(OpenSSLError) -> CertificateAuthority {
@@ -66,8 +66,7 @@ package struct CertificateAuthority: Sendable {
 
     /// Issues a certificate for the holder of `publicKey`, as server and as client: `uri` is its
     /// name for other nodes, `name` that for people. It is valid from an hour before `nowSeconds`
-    /// until `notAfterSeconds`, but no longer than the authority itself; both in seconds since
-    /// 1970.
+    /// until `notAfterSeconds`, but no longer than the CA itself; both in seconds since 1970.
     package func issue(
         _ publicKey: PublicKey, uri: String, name: String, nowSeconds: Int64,
         notAfterSeconds: Int64
@@ -88,7 +87,7 @@ package struct CertificateAuthority: Sendable {
     }
 
     /// Issues a certificate for a web server with these host names and addresses, the first of them
-    /// for people. It has no URI, so no node takes it for a member's.
+    /// for people. It has no URI, so no node mistakes it for a member's.
     package func issue(
         _ publicKey: PublicKey, forServer names: [String], nowSeconds: Int64, notAfterSeconds: Int64
     ) throws(OpenSSLError) -> Certificate {
@@ -117,7 +116,7 @@ package struct CertificateAuthority: Sendable {
 }
 
 extension CertificateAuthority: CustomStringConvertible {
-    /// Leaves the secret key out.
+    /// Names the CA by its fingerprint, leaving the secret key out.
     package var description: String { "CA \(certificate.fingerprint)" }
 }
 

@@ -26,7 +26,7 @@ package enum CertificateFileForm: Hashable, Sendable {
     /// Version 3 of PKCS #12 (RFC 7292 section 4), and the sequence that follows it.
     private static let bundleVersion: [UInt8] = [0x02, 0x01, 0x03, 0x30]
 
-    /// `nil` if the content is of no such kind.
+    /// Detects the kind of file from its content; `nil` if it is not recognised.
     package init?(of octets: [UInt8]) {
         if octets.first == 0x30, octets.count > 16 {
             let content = octets.dropFirst(4)

@@ -5,7 +5,7 @@ import Glibc
 enum PEMText {
     /// The largest text that is read, in octets: some dozens of certificates.
     static let maximumOctets = 64 * 1024
-    /// The largest file of authorities, in octets; that of an operating system has some 200,000.
+    /// The largest CA file, in octets; that of an operating system has some 200,000.
     private static let maximumFileOctets = 8 << 20
 
     /// The text that `write` puts into a `BIO`.
@@ -32,7 +32,7 @@ enum PEMText {
         return try reading(octets)
     }
 
-    /// The same for a file of authorities, which may be larger.
+    /// Loads a CA file, of at most `maximumFileOctets`, into OpenSSL's memory for reading.
     static func reading(file: String) throws(OpenSSLError) -> OwnedObject {
         guard let opened = BIO_new_file(file, "r") else {
             let reason = strerror(errno).map { String(cString: $0) }

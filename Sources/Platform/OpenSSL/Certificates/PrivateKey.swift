@@ -45,7 +45,7 @@ package struct PrivateKey: Hashable, Sendable {
         try self.init(anyKindIn: Array(pem.utf8))
     }
 
-    /// The same for the content of a file, which may also be in DER form.
+    /// Reads an operator's key, of any kind, from a file's content in PEM or DER form.
     package init(anyKindIn octets: [UInt8]) throws(OpenSSLError) {
         let key = try Self.decoded(octets)
         text = try PEMText.written("key") {
@@ -80,7 +80,7 @@ package struct PrivateKey: Hashable, Sendable {
 }
 
 extension PrivateKey: CustomStringConvertible {
-    /// Leaves the secret out.
+    /// A placeholder that leaves the secret out.
     package var description: String { "private key" }
 }
 

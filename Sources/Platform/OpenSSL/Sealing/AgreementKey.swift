@@ -58,7 +58,7 @@ package struct AgreementKey: Hashable, Sendable {
 }
 
 extension AgreementKey: CustomStringConvertible {
-    /// Leaves the secret out.
+    /// A placeholder that leaves the secret out.
     package var description: String { "agreement key" }
 }
 

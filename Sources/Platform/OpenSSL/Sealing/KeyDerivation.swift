@@ -3,7 +3,7 @@ package enum KeyDerivation {
     /// The most octets that can be derived from one secret for one `info` (RFC 5869 section 2.3).
     package static let maximumOctets = 255 * 32
 
-    /// Octets that nobody can predict without the secret.
+    /// Derives octets that nobody can predict without the secret.
     ///
     /// - `salt`: need not be secret; a different one gives a different result.
     /// - `info`: the purpose; the result for one purpose reveals nothing about that for another.

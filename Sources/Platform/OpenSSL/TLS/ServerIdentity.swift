@@ -1,7 +1,7 @@
 import COpenSSL
 
 /// The certificate and key of a server as an operator provides them, with the certificates between
-/// its own and an authority.
+/// its own and a CA.
 package struct ServerIdentity: Hashable, Sendable {
     /// The server's own certificate.
     package let leaf: Certificate
@@ -51,7 +51,7 @@ package struct ServerIdentity: Hashable, Sendable {
     }
 
     /// The TLS context of a server that asks clients for a certificate and does not require one; if
-    /// they show one, it must be issued by these authorities. TLS 1.2 and 1.3.
+    /// they show one, it must be issued by these CAs. TLS 1.2 and 1.3.
     package func context(
         protocols: [TLSProtocol], caCertificates: [Certificate]
     ) throws(OpenSSLError) -> TLSContext {

@@ -4,9 +4,9 @@ import COpenSSL
 package struct TLSProtocol: Hashable, Sendable {
     /// The name as sent: 1...64 octets of ASCII.
     package let name: String
-    /// Whether a client must show a certificate of one of our authorities. What a client without
-    /// one may do is decided by a protocol of its own, so that it cannot reach the state of another
-    /// protocol by mistake.
+    /// Whether a client must show a certificate of one of our CAs. What a client without one may do
+    /// is decided by a protocol of its own, so that it cannot reach the state of another protocol
+    /// by mistake.
     package let asksForCertificate: Bool
 
     package init(_ name: String, asksForCertificate: Bool = true) {
@@ -18,9 +18,9 @@ package struct TLSProtocol: Hashable, Sendable {
     }
 }
 
-/// What many connections share: our certificate, whom we trust, and the protocols. TLS 1.3 unless
-/// `oldest` says otherwise, without tickets, early data and renegotiation. Any change needs a new
-/// context.
+/// The TLS configuration that many connections share: our certificate, whom we trust, and the
+/// protocols. TLS 1.3 unless `oldest` says otherwise, without tickets, early data and
+/// renegotiation. Any change needs a new context.
 package final class TLSContext: Sendable {
     /// Which end of the connection this is.
     package enum Role: Sendable {
@@ -30,13 +30,13 @@ package final class TLSContext: Sendable {
 
     /// Which peers a client or server accepts.
     package enum Trust: Sendable {
-        /// Peers with a certificate of one of these authorities.
+        /// Peers with a certificate of one of these CAs.
         case caCertificates([Certificate])
-        /// For a server: clients without a certificate, and those with one of these authorities.
-        /// The protocol above TLS decides what a client without one may do.
+        /// For a server: clients without a certificate, and those with one from these CAs. The
+        /// protocol above TLS decides what a client without one may do.
         case optionalClientCertificate(trusting: [Certificate])
-        /// For a client that has only a token: servers with a certificate of the authority with
-        /// this fingerprint, which must also send the authority's certificate.
+        /// For a client that has only a token: servers with a certificate of the CA with this
+        /// fingerprint, which must also send the CA's certificate.
         case pinnedCA(CertificateFingerprint)
         /// For a server: every client. With `asking`, clients are asked for a certificate, and one
         /// that shows any proves only that it has the key: names, dates and issuers are not
@@ -58,8 +58,8 @@ package final class TLSContext: Sendable {
     private let context: SharedObject
     private let offer: ProtocolOffer
 
-    /// `chain` begins with our own certificate, which belongs to `key`; a client may have neither.
-    /// `protocols` begins with the preferred one.
+    /// Makes a context. `chain` begins with our own certificate, which belongs to `key`; a client
+    /// may have neither. `protocols` begins with the preferred one.
     package init(
         role: Role, chain: [Certificate], key: PrivateKey?, trust: Trust,
         protocols: [TLSProtocol], oldest: OldestVersion = .tls13
@@ -141,8 +141,7 @@ package final class TLSContext: Sendable {
             SSL_CTX_set_verify(context, SSL_VERIFY_PEER, nil)
             SSL_CTX_set_cert_verify_callback(
                 context, judgeShown, Unmanaged.passUnretained(offer).toOpaque())
-            // A certificate named here is trusted even if it is not an authority at the top of its
-            // chain.
+            // A certificate named here is trusted even if it is not a CA at the top of its chain.
             X509_VERIFY_PARAM_set_flags(
                 SSL_CTX_get0_param(context), UInt(X509_V_FLAG_PARTIAL_CHAIN))
             try setTrust(caCertificates, in: context)
@@ -250,15 +249,15 @@ private func acceptShown(context: OpaquePointer?, reference: UnsafeMutableRawPoi
     return 1
 }
 
-/// OpenSSL's callback for a server whose clients may show a certificate of its authorities.
+/// OpenSSL's callback for a server whose clients may show a certificate of its CAs.
 private func judgeShown(context: OpaquePointer?, reference: UnsafeMutableRawPointer?) -> Int32 {
     guard let context, let reference else { return 0 }
     let offer = Unmanaged<ProtocolOffer>.fromOpaque(reference).takeUnretainedValue()
     return offer.verified.accepts(context) ? 1 : 0
 }
 
-/// OpenSSL's callback for a client that knows only its authority's fingerprint: it finds the
-/// authority among the certificates that the server sent, and checks everything else as usual.
+/// OpenSSL's callback for a client that knows only its CA's fingerprint: it finds the CA among the
+/// certificates that the server sent, and checks everything else as usual.
 private func judgePinned(context: OpaquePointer?, reference: UnsafeMutableRawPointer?) -> Int32 {
     guard let context, let reference else { return 0 }
     let offer = Unmanaged<ProtocolOffer>.fromOpaque(reference).takeUnretainedValue()

@@ -61,7 +61,7 @@ package final class TLSHandler: ChannelDuplexHandler {
         if context.channel.isActive { start(context) }
     }
 
-    /// Ends TLS without telling the peer.
+    /// Ends TLS without notifying the peer.
     package func handlerRemoved(context: ChannelHandlerContext) {
         finish()
     }
@@ -134,7 +134,7 @@ package final class TLSHandler: ChannelDuplexHandler {
         context.flush()
     }
 
-    /// Tells the peer that TLS ends and closes the socket.
+    /// Sends the peer a close_notify alert and closes the socket.
     package func close(
         context: ChannelHandlerContext, mode: CloseMode, promise: EventLoopPromise<Void>?
     ) {
