@@ -1,6 +1,6 @@
 import Inventory
 
-/// Accepts `key = word`, as people write it who do not know TOML.
+/// Adds the quotes that `key = word` lacks, so that it parses as TOML.
 enum BareWords {
     /// The characters in names, networks, URLs and tokens. Quotes and "#" are missing, since a text
     /// with them may mean something else.

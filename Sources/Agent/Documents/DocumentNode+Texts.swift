@@ -1,7 +1,7 @@
 import Inventory
 
 extension DocumentNode {
-    /// The text; `nil` for any other kind of value.
+    /// The string value; `nil` for any other kind of value.
     package var text: String? {
         if case .string(let text) = value { text } else { nil }
     }
@@ -10,12 +10,12 @@ extension DocumentNode {
         if case .table = value { true } else { false }
     }
 
-    /// The text of a network in a list: the item itself, or its `cidr`.
+    /// The CIDR string of an item in a list of networks: the item itself, or its `cidr` key.
     package var networkText: String? {
         text ?? (texts(ofKeys: ["cidr"]) ?? texts(ofKeys: ["cidr", "service_record"]))?.first
     }
 
-    /// The texts of these keys, in this order; `nil` unless the table has exactly these keys.
+    /// The values of these keys, in this order; `nil` unless the table has exactly these keys.
     package func texts(ofKeys keys: [String]) -> [String]? {
         guard case .table(let entries) = value, entries.count == keys.count else { return nil }
         let texts = keys.compactMap { key in

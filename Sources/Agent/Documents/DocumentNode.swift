@@ -86,7 +86,7 @@ package struct DocumentError: Error, Equatable {
 package enum DocumentFormat: String, CaseIterable, Sendable {
     case toml, yaml, json
 
-    /// Decides by the file's extension; without a known one, it is TOML.
+    /// Chooses the format by the file's extension; TOML if the extension is unknown.
     package init(path: String) {
         let ending = path.split(separator: ".").last?.lowercased() ?? ""
         switch ending {

@@ -1,4 +1,4 @@
-/// Finds the word that a person may have meant.
+/// Finds the closest match for a misspelt word, for "did you mean" hints.
 package enum EditDistance {
     /// The candidate with the smallest edit distance, if that is small for the word's length;
     /// otherwise `nil`. Of equally near candidates, the first in alphabetical order.

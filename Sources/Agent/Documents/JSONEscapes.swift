@@ -1,4 +1,4 @@
-/// Converts the only escape of JSON that YAML does not have.
+/// Joins JSON's escaped surrogate pairs, the only escape that YAML does not have.
 enum JSONEscapes {
     /// The octets of `\uD83D`.
     private static let escapeOctets = 6

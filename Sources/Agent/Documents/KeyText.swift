@@ -1,6 +1,6 @@
 import Inventory
 
-/// The path of a key as messages show it.
+/// Formats the path of a key for messages, such as `proxmox.timeout`.
 package enum KeyText {
     /// Joins the parts with dots. Parts that are no bare key of TOML get quotes.
     package static func text(of parts: [String]) -> String {

@@ -51,8 +51,8 @@ package enum SavedText {
         }
     }
 
-    /// The same for text that is UTF-8 without a byte order mark: converts line ends and no-break
-    /// spaces.
+    /// Converts line ends to line feeds and no-break spaces to spaces, in text that is UTF-8
+    /// without a byte order mark.
     package static func plain(_ octets: [UInt8]) -> [UInt8] {
         let carriageReturn = UInt8(ascii: "\r")
         let marks = [carriageReturn, 0xC2, 0xE2]

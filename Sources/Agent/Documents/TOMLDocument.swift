@@ -3,7 +3,7 @@ import TOMLKit
 /// Reads TOML. TOMLKit gives the values but no positions. `TOMLScanner` finds the lines first, and
 /// refuses what TOMLKit's C++ parser cannot handle.
 package enum TOMLDocument {
-    /// The document as a tree, with the entries in the order of their lines.
+    /// Parses TOML into a tree, with the entries in the order of their lines.
     package static func read(_ bytes: [UInt8]) throws(DocumentError) -> DocumentNode {
         let text = try DocumentText.text(of: bytes)
         var scanner = TOMLScanner(bytes)
@@ -19,8 +19,8 @@ package enum TOMLDocument {
         return node(of: table, at: [], line: 1, lines: lines)
     }
 
-    /// The same, but accepts words without quotes, such as `insecure = yes`. If that does not help,
-    /// the error is the one for the original text.
+    /// Parses TOML leniently: accepts words without quotes, such as `insecure = yes`. If quoting
+    /// them does not help, throws the error for the original text.
     package static func readAsWritten(_ bytes: [UInt8]) throws(DocumentError) -> DocumentNode {
         do {
             return try read(bytes)

@@ -31,12 +31,12 @@ struct TOMLScanner {
     /// How many elements each `[[list]]` has so far.
     private var listCounts: [[Step]: Int] = [:]
 
-    /// Takes any octets, valid or not.
+    /// Accepts any octets, valid or not.
     init(_ bytes: [UInt8]) {
         self.bytes = bytes
     }
 
-    /// The line of each key and list element; the first is 1.
+    /// Scans the document and returns the line of each key and list element, counted from 1.
     package mutating func scan() throws(DocumentError) -> [[Step]: Int] {
         var table: [Step] = []
         skipByteOrderMark()

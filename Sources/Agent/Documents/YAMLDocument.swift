@@ -12,15 +12,15 @@ package enum YAMLDocument {
     /// How deep lists and tables may be nested.
     package static let maximumDepth = 32
 
-    /// The document as a tree; an empty document is an empty table.
+    /// Parses YAML into a tree; an empty document is an empty table.
     package static func read(_ bytes: [UInt8]) throws(DocumentError) -> DocumentNode {
         _ = try DocumentText.text(of: bytes)
         var builder = try TreeBuilder(bytes, maximumNodes: maximumNodes)
         return try builder.documents(isSingle: true).first ?? DocumentNode(.table([]), line: 1)
     }
 
-    /// All documents of a file with data, whose numbers and booleans stay texts as they are
-    /// written. The file may be JSON with all of its escapes.
+    /// Parses all YAML documents of a data file, keeping numbers and booleans as the strings that
+    /// were written. The file may be JSON with all of its escapes.
     ///
     /// - `maximumNodes`: how many values the documents may have together.
     package static func readTexts(
@@ -32,8 +32,8 @@ package enum YAMLDocument {
         return try builder.documents(isSingle: false)
     }
 
-    /// The same for JSON. Lines that begin with // or # are ignored: JSON has no comments, but
-    /// people write them.
+    /// Parses JSON into a tree. Lines that begin with // or # are ignored: JSON has no comments,
+    /// but people write them.
     static func readJSON(_ bytes: [UInt8]) throws(DocumentError) -> DocumentNode {
         let isBlank = { (octet: UInt8) in " \t\r".utf8.contains(octet) }
         let lines = bytes.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
