@@ -6,7 +6,7 @@ package struct ConfigurationKey: Equatable, Sendable {
         case text
         /// A text that may be empty, which means none.
         case optionalText
-        /// As `text`, but no message ever quotes it.
+        /// A string that no message ever quotes.
         case secret
         case boolean
         case integer(ClosedRange<Int>)
@@ -32,19 +32,19 @@ package struct ConfigurationKey: Equatable, Sendable {
 
     /// The names from the root to the key; `<domain>` and the like stand for any text.
     package let path: [String]
-    /// The kind of value that it has.
+    /// The type and range of the key's value.
     package let kind: Kind
     /// The default, as TOML, or in words in parentheses.
     package let defaultText: String
-    /// What it is for, in one line.
+    /// What the key is for, in one line of the manual.
     package let meaning: String
-    /// Whether it has an effect.
+    /// Whether the key has an effect, or is accepted for compatibility.
     package let support: Support
 
     /// The path as documents write it: `mapping.<domain>.networks`.
     package var name: String { path.joined(separator: ".") }
 
-    /// The values that the key may have, for messages such as "wanted ...".
+    /// Describes the valid values, for error messages such as "wanted ...".
     package var wanted: String {
         switch kind {
         case .text, .secret: "a string"
@@ -60,7 +60,7 @@ package struct ConfigurationKey: Equatable, Sendable {
         }
     }
 
-    /// The keys that may be below a path, in the order of the list.
+    /// The names of the keys and tables directly below `path`, in the order of `all`.
     package static func names(below path: [String]) -> [String] {
         var names: [String] = []
         for key in all where key.path.count > path.count && key.path.starts(with: path) {
@@ -96,7 +96,7 @@ extension ConfigurationKey {
     /// All keys, in the order of the documentation.
     package static let all = groups.flatMap(\.self)
 
-    /// The keys of each table in the documentation.
+    /// All keys, grouped as in the tables of the documentation.
     package static let groups: [[ConfigurationKey]] = [
         general, proxmox, listening, mapping, network, dns,
         powerDNS + view(of: "dns.powerdns", zones: "(all)", hasPrivateAddresses: true),

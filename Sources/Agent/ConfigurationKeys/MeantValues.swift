@@ -1,11 +1,10 @@
 package import Documents
 import Inventory
 
-/// Corrects values that have another form than their keys require, if they can mean one thing only.
+/// Coerces values to the types that their keys require, where that is unambiguous.
 extension DocumentNode {
-    /// The document with these values corrected: "60" becomes 60, `yes` and `no` become true and
-    /// false, a text with commas becomes a list. Everything else stays, and `SchemaCheck` judges
-    /// it.
+    /// The document with values coerced to their keys' types: "60" becomes 60, `yes` and `no`
+    /// become booleans, a string with commas becomes a list. The rest is left to `SchemaCheck`.
     package func asMeant() -> DocumentNode { asMeant(at: []) }
 
     private func asMeant(at pattern: [String]) -> DocumentNode {
@@ -93,7 +92,7 @@ extension DocumentNode {
         return text.isEmpty ? nil : sum
     }
 
-    /// "10.0.0.0/255.0.0.0" as "10.0.0.0/8"; any other text stays.
+    /// Converts a netmask, as in "10.0.0.0/255.0.0.0", to a prefix length; other text is unchanged.
     package static func network(_ text: String) -> String {
         let parts = text.split(separator: "/", omittingEmptySubsequences: false)
         guard parts.count == 2, parts[1].contains("."), let mask = IPv4Address(parts[1]) else {

@@ -16,7 +16,7 @@ package struct SchemaCheck {
         package var meant: [String]?
     }
 
-    /// In the document's order.
+    /// The problems found so far, in the document's order.
     package private(set) var findings: [Finding] = []
 
     package init() {}
