@@ -12,12 +12,12 @@ package import OpenSSL
 package struct ClusterAccess: Equatable {
     /// The file with `user@realm!name=secret`, in the cluster's and in the data directory.
     package static let tokenName = "proxmox-token"
-    /// The file with the authorities of the cluster's hosts.
+    /// The name of the file with the CA certificates of the Proxmox hosts.
     package static let caName = "proxmox-ca.crt"
-    /// The file with the certificate of this host's API; its authority and name may be others.
+    /// The file with this host's API certificate, which may have another CA and host name.
     package static let certificateName = "proxmox.crt"
 
-    /// The longest size of each of the three files.
+    /// The size limit of the token, CA and certificate files, in bytes.
     package static let maximumOctets = 1 << 20
     /// The certificates in `/etc/pve/local`, in the order in which pveproxy prefers them.
     package static let hostCertificateNames = ["pveproxy-ssl.pem", "pve-ssl.pem"]
@@ -26,10 +26,10 @@ package struct ClusterAccess: Equatable {
 
     /// The absolute path of the token.
     package let tokenFile: String
-    /// An absolute path; `nil`: the system's authorities are trusted.
+    /// The absolute path of the CA file; `nil`: the system's CAs are trusted.
     package let caFile: String?
-    /// Those of the certificates that this host's API may show, the latest first: pveproxy keeps
-    /// the former one until it is restarted.
+    /// Fingerprints of the certificates that this host's API may present, the latest first:
+    /// pveproxy keeps the previous one until it is restarted.
     package let fingerprints: [CertificateFingerprint]
 
     /// Reads what root put into the data directory; `nil` if there is no token.
@@ -52,14 +52,14 @@ package struct ClusterAccess: Equatable {
             + ["\(dataDirectory)/\(certificateName)"]
     }
 
-    /// The latest token that can be read.
+    /// The path of the freshest readable copy of the API token; `nil` if there is none.
     package static func tokenFile(_ dataDirectory: String) -> String? {
         [FileCopies.directory, dataDirectory].map { "\($0)/\(tokenName)" }.first {
             access($0, R_OK) == 0
         }
     }
 
-    /// The same settings as keys of `[proxmox]`.
+    /// The URLs, token file, CA file and fingerprint as keys of `[proxmox]`.
     package var entries: [DocumentEntry] {
         let texts = [
             ("token_uuid_file", tokenFile), ("ca_file", caFile),

@@ -8,7 +8,7 @@ import GuardedFiles
 package enum ClusterSecrets {
     /// Where operators put them.
     static let folder = "\(Configuration.Cluster.proxmoxRoot)/priv/pipam"
-    /// The folder of their copies in the data directory.
+    /// The folder in the data directory that holds copies of the secrets.
     package static let keptFolder = "secrets"
 
     /// Whether a file of this name is handed to the agents as a provider's secret. The script

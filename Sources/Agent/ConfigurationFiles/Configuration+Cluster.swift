@@ -15,7 +15,7 @@ extension Configuration {
         package enum Directory: Equatable, Sendable {
             /// On a Proxmox host Proxmox's own replicated directory, elsewhere none.
             case automatic
-            /// None: this host founds a cluster or joins one by token.
+            /// No shared directory: this host founds a cluster or joins one by token.
             case none
             /// An absolute path.
             case path(String)
@@ -26,15 +26,15 @@ extension Configuration {
         /// Proxmox's replicated directory.
         package static let proxmoxRoot = "/etc/pve"
 
-        /// The directory with the cluster's identity and authority.
+        /// The directory with the cluster's identity and CA.
         package var directory = Directory.automatic
-        /// The settings that hosts share; `nil`: Proxmox's file, if there is one; empty: none.
+        /// The path of the shared settings; `nil`: Proxmox's file, if there is one; empty: none.
         package var settingsFile: String?
         /// Where this host listens for other members; `nil`: at its management address.
         package var listen: [Endpoint]?
-        /// `host:port` or `[address]:port`, told to the others; empty: the addresses of `listen`.
+        /// The `host:port` or `[address]:port` that peers dial; empty: the addresses of `listen`.
         package var advertise: [String] = []
-        /// Whether it reads guests and answers DNS, or only votes.
+        /// Whether this host reads guests and answers DNS, or only votes.
         package var role = Role.full
         /// The name of this host as a Proxmox node; `nil`: the host name.
         package var node: String?

@@ -1,13 +1,13 @@
 package import Inventory
 
 extension Configuration {
-    /// A phpIPAM in which guests' addresses are entered.
+    /// The settings for a phpIPAM server that guests' addresses are written to.
     package struct PHPIPAM: Equatable, Sendable {
         /// How pipam logs in.
         package enum Access: Equatable, Sendable {
-            /// The code of the API's app.
+            /// The app code from phpIPAM's API settings.
             case appCode(Secret)
-            /// A user with his password.
+            /// A user name and password.
             case user(String, password: Secret)
         }
 
@@ -18,19 +18,19 @@ extension Configuration {
         package var url: String
         /// The id of the app in phpIPAM's API settings.
         package var app = "pipam"
-        /// Has to fit the app's security setting in phpIPAM.
+        /// The credentials, which have to match the app's security setting in phpIPAM.
         package var access: Access
         /// The sections whose subnets are used; `nil` for all.
         package var sections: [String]?
         /// The fields that are written; `nil` for all.
         package var fields: [String]?
-        /// PEM file of the certificate authorities to trust; `nil`: the system's.
+        /// PEM file of the CAs to trust; `nil`: the system's.
         package var caFile: String?
         /// SHA-256 of the server's certificate, 32 octets: the only one that is accepted.
         package var fingerprint: [UInt8]?
-        /// The server's certificate is not checked at all.
+        /// Whether verification of the server's TLS certificate is skipped.
         package var isInsecure = false
-        /// pipam writes to it without an operator's approval.
+        /// Whether pipam writes to the server without an operator's approval.
         package var isAutomaticallyApproved = false
         /// The time limit for one request.
         package var timeout = Duration.seconds(60)
@@ -39,7 +39,7 @@ extension Configuration {
         /// Networks in which phpIPAM chooses the addresses for claims.
         package var claimNetworks: [CIDR] = []
 
-        /// Everything else has its default.
+        /// Creates the settings from the required values, with defaults for the rest.
         package init(url: String, access: Access) {
             self.url = url
             self.access = access

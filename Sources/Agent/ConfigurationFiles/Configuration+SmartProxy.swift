@@ -1,33 +1,33 @@
 package import Inventory
 
 extension Configuration {
-    /// Foreman's Smart Proxy on this host.
+    /// The settings of this host's Smart Proxy API for Foreman.
     package struct SmartProxy: Equatable, Sendable {
         /// The files for TLS.
         package struct Files: Equatable, Sendable {
             /// PEM file of the server's certificate, an absolute path.
             package var certificate: String
-            /// PEM file of its key, an absolute path.
+            /// PEM file of the server's private key, an absolute path.
             package var key: String
-            /// PEM file of the authorities that clients' certificates have to be from.
+            /// PEM file of the CAs that clients' certificates have to be from.
             package var caCertificates: String
         }
 
-        /// Where it listens with TLS; `nil`: at the node's management address.
+        /// The HTTPS listen addresses; `nil`: the node's management address.
         package var listen: [Endpoint]?
-        /// Where it listens without TLS.
+        /// The listen addresses for plain HTTP.
         package var httpListen: [Endpoint] = []
-        /// `nil` if it listens without TLS only.
+        /// The TLS certificate, key and client CAs; `nil` if only plain HTTP is served.
         package var files: Files?
-        /// Names of clients, in lower case; `nil` for all that have a certificate.
+        /// Names of the allowed clients, in lower case; `nil` for all that have a certificate.
         package var trustedHosts: Set<String>?
         /// The names of the modules that run.
         package var modules: Set<String> = Self.moduleNames
-        /// The version of the Smart Proxy that Foreman is told.
+        /// The Smart Proxy version that is reported to Foreman.
         package var version = "3.13.0"
-        /// The form of its answers about IPAM: "plugin", or "core" for newer Foremans.
+        /// The format of IPAM responses: "plugin", or "core" for newer versions of Foreman.
         package var dialect = "plugin"
-        /// Whether addresses are checked for a host that uses them before they are offered.
+        /// Whether an address is probed, to see if it is in use, before it is offered.
         package var probes = true
         /// The directory that dnsmasq reads hosts from, an absolute path.
         package var hostsDirectory: String?

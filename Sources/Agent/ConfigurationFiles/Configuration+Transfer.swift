@@ -3,18 +3,18 @@ package import Inventory
 import Records
 
 extension Configuration {
-    /// Who may transfer whole zones from this host, and whom it notifies of changes.
+    /// Who may transfer zones from this host, and which secondaries get NOTIFY.
     package struct Transfer: Equatable, Sendable {
-        /// A key that messages are signed with.
+        /// A TSIG key.
         package struct Key: Equatable, Sendable {
-            /// As it is sent in messages.
+            /// The key's name, as sent in TSIG records.
             package var name: DomainName
-            /// The only algorithm it is used with.
+            /// The only algorithm that the key is used with.
             package var algorithm = TSIGAlgorithm.sha256
             /// The key in base64.
             package var secret: Secret
 
-            /// The key itself; `nil` if `secret` is no base64, or empty.
+            /// The decoded key; `nil` if `secret` is empty or not base64.
             package var octets: [UInt8]? {
                 DigitText.octets(base64: secret.exposed).flatMap { $0.isEmpty ? nil : $0 }
             }
@@ -22,31 +22,31 @@ extension Configuration {
 
         /// A secondary name server.
         package struct Secondary: Equatable, Sendable {
-            /// Where notifications are sent to.
+            /// The address that NOTIFY is sent to.
             package var address: Endpoint
-            /// The name of the key that both sign with.
+            /// The name of the TSIG key shared with this server.
             package var key: DomainName?
-            /// It may transfer zones over TLS only.
+            /// Whether this secondary may transfer zones over TLS only.
             package var isOverTLSOnly = false
-            /// SHA-256 of public keys, 32 octets each: its certificate must have one of them.
+            /// Pinned public keys (SHA-256, 32 bytes each); its certificate must have one of them.
             package var publicKeys: Set<[UInt8]> = []
-            /// The zones whose changes it is notified of; empty: all.
+            /// The zones for which this secondary gets NOTIFY; empty: all.
             package var zones: Set<DomainName> = []
         }
 
         /// Networks from which zones may be transferred.
         package var networks: [CIDR] = []
-        /// Keys with which zones may be transferred.
+        /// The names of the TSIG keys that authorise zone transfers.
         package var allowedKeys: [DomainName] = []
-        /// All keys, sorted by name.
+        /// All TSIG keys, sorted by name.
         package var keys: [Key] = []
         /// Servers that are notified of changes.
         package var secondaries: [Secondary] = []
         /// Zones are transferred over TLS only.
         package var isOverTLSOnly = false
-        /// The most transfers at one time.
+        /// The maximum number of concurrent zone transfers.
         package var limit = 16
-        /// The time after which a transfer is ended.
+        /// The time limit for one zone transfer.
         package var timeout = Duration.seconds(600)
         /// How long changes are collected before secondaries are notified.
         package var notifyDelay = Duration.seconds(2)

@@ -1,19 +1,19 @@
 package import Inventory
 
 extension Configuration {
-    /// The page of this host.
+    /// The settings of this host's web interface.
     package struct Web: Equatable, Sendable {
-        /// `nil` for all addresses.
+        /// The listen address; `nil` for all addresses.
         package var address: IPAddress?
         package var port: UInt16 = 8053
         /// Further names and addresses of this host.
         package var names: [String] = []
-        /// PEM files of the operator's, as absolute paths: both or none.
+        /// The operator's own PEM certificate, an absolute path; set together with `keyFile`.
         package var certificateFile: String?
         package var keyFile: String?
-        /// The page shows the certificate that Proxmox's own page shows.
+        /// Whether the web interface presents the same TLS certificate as Proxmox's.
         package var showsProxmoxCertificate = false
-        /// The page bars the addresses that Proxmox's own page bars; `nil` if nobody has decided.
+        /// Whether pveproxy's access list applies to the web interface too; `nil` if not set.
         package var followsAccessList: Bool?
         /// The agent's socket for `pipam web serve`.
         package var socket = "/run/pipam-web/agent.sock"

@@ -5,16 +5,16 @@ extension Configuration {
     package struct ZoneView: Equatable, Sendable {
         /// The provider's zones, sorted. Empty: all zones that it has.
         package var zones: [DomainName]
-        /// Domains of mappings whose names it gets; empty: all.
+        /// The domains of the mappings whose names the provider gets; empty: all.
         package var mappings: [DomainName] = []
-        /// The guests whose names it gets.
+        /// Selects the guests whose names the provider gets.
         package var guestFilter = GuestFilter()
-        /// The addresses that it gets in place of ours. No two entries have the same `seen`.
+        /// Address rewrites for this provider. No two entries have the same `seen`.
         package var addressTranslations: [AddressTranslation] = []
-        /// It gets private addresses too (RFC 1918 and unique local ones).
+        /// Whether the provider gets private addresses too (RFC 1918 and unique local ones).
         package var hasPrivateAddresses: Bool
 
-        /// All names in these zones.
+        /// Creates an unfiltered view of these zones.
         package init(zones: [DomainName], hasPrivateAddresses: Bool) {
             self.zones = zones
             self.hasPrivateAddresses = hasPrivateAddresses

@@ -12,11 +12,11 @@ extension Configuration {
         package var usesRFC2317 = false
         /// The zone that lists the others for secondaries (RFC 9432).
         package var catalog: DomainName?
-        /// Times to live, and the timers of the SOA.
+        /// TTLs, and the timers of the SOA.
         package var times = ZoneSettings.Times()
         /// The mailbox that the SOA names, as a domain name.
         package var contact = ZoneName.inEachZone("hostmaster")
-        /// Sorted by name. Empty: the Proxmox hosts.
+        /// The name servers for the NS records, sorted by name; empty: the Proxmox hosts.
         package var nameServers: [NameServer] = []
         /// Names that no guest gets; sorted.
         package var reservedNames: [ZoneName] = []
@@ -28,7 +28,7 @@ extension Configuration {
     package struct NameServer: Equatable, Sendable {
         /// The target of the NS records.
         package var name: ZoneName
-        /// Sorted. Empty only for a name outside our zones.
+        /// The name server's addresses, sorted. Empty only for a name outside our zones.
         package var addresses: [IPAddress]
 
         package init(name: ZoneName, addresses: [IPAddress]) {
@@ -44,7 +44,7 @@ extension Configuration {
         /// The whole name.
         case absolute(DomainName)
 
-        /// The name as it stands in a zone; `nil` if the two together are too long.
+        /// The fully qualified name in `zone`; `nil` if it would be too long.
         package func name(in zone: DomainName) -> DomainName? {
             switch self {
             case .inEachZone(let label): DomainName(label: Array(label.utf8), in: zone)

@@ -5,9 +5,9 @@ package import Inventory
 package struct Configuration: Equatable, Sendable {
     /// What happens to the records of a guest that is stopped.
     package enum StoppedGuests: String, CaseIterable, Equatable, Sendable {
-        /// They stay.
+        /// The records stay published.
         case keep
-        /// They are withdrawn until it runs again.
+        /// The records are withdrawn until the guest runs again.
         case withdraw
     }
 
@@ -30,9 +30,9 @@ package struct Configuration: Equatable, Sendable {
         case trace, debug, info, notice, warning, error, critical
     }
 
-    /// The time between two full collections.
+    /// The time between two full reads of all guests from Proxmox.
     package var collectInterval = Duration.seconds(30)
-    /// The time between two readings of the list of guests, which shows start, stop and creation.
+    /// The time between two polls of the list of guests, which shows start, stop and creation.
     package var quickInterval = Duration.seconds(2)
     /// The time between two requests to one guest's agent when nothing else happens.
     package var agentInterval = Duration.seconds(300)
@@ -53,26 +53,26 @@ package struct Configuration: Equatable, Sendable {
     package var observerSocket: String?
     /// Addresses from hosts' neighbour tables are used for guests without a guest agent.
     package var usesNeighbours = false
-    /// Hosts listen on the ports of virtual machines; `nil` if nobody has decided, which means no.
+    /// Whether hosts learn addresses from the traffic on VMs' ports; `nil` (not set) means no.
     package var listensToGuests: Bool?
-    /// A host that listens may ask a VM which of two addresses it has; `nil` if nobody has decided.
+    /// Whether a host may check by ARP which of two addresses a VM has; `nil` if not set.
     package var asksGuests: Bool?
-    /// Hosts hear the devices on their bridges.
+    /// Whether hosts listen on their bridges for devices that are neither guests nor hosts.
     package var hearsDevices = false
     /// The declared networks, sorted.
     package var networks: [Network] = []
-    /// Those of them in which claims are not probed.
+    /// The declared networks in which claimed addresses are not probed.
     package var unprobedNetworks: [Network] = []
     /// Addresses in these networks are never published.
     package var skippedNetworks: [CIDR] = []
     /// Which guests are published at all.
     package var guestFilter = GuestFilter()
-    /// The longest prefix counts. No two entries have the same `seen`.
+    /// Address rewrites for publishing; the longest prefix wins. No two have the same `seen`.
     package var addressTranslations: [AddressTranslation] = []
     /// What happens to the records of stopped guests; by default they stay.
     package var stoppedGuests = StoppedGuests.keep
-    /// Whether IPv6 addresses outside the mappings get the names of IPv4 addresses; `nil` if global
-    /// ones do.
+    /// Whether IPv6 addresses outside the mappings get the name of their NIC's IPv4 address; `nil`:
+    /// only global ones do.
     package var inheritsIPv4Names: Bool?
     /// VMs are named by the host names that their guest agents report.
     package var usesHostNames = false
@@ -104,7 +104,7 @@ package struct Configuration: Equatable, Sendable {
     package var netBox: NetBox?
     /// The phpIPAM in which guests' addresses are entered; `nil` if there is none.
     package var phpIPAM: PHPIPAM?
-    /// The page; `nil` if it is off.
+    /// The settings of the web interface; `nil` if it is off.
     package var web: Web?
     /// The Smart Proxy for Foreman; `nil` if it is off.
     package var smartProxy: SmartProxy?
@@ -119,21 +119,21 @@ extension Configuration {
         /// Scheme, host and port of each API server, without a path; tried in this order. At least
         /// one in a configuration that was read from a file.
         package var urls: [String] = []
-        /// `user@realm!name`.
+        /// The API token's ID: `user@realm!name`.
         package var tokenID = ""
         /// The token's secret.
         package var tokenSecret: Secret?
-        /// PEM file of the certificate authorities to trust; `nil`: the agent chooses them.
+        /// PEM file of the CAs to trust; `nil`: the agent chooses them.
         package var caFile: String?
         /// SHA-256 of the server's certificate, 32 octets: the only one that is accepted.
         package var fingerprint: [UInt8]?
-        /// The same of all certificates that this host's API may show, where pipam follows them.
+        /// SHA-256 of each certificate that this host's API may present, where pipam tracks them.
         package var hostFingerprints: [[UInt8]] = []
-        /// The server's certificate is not checked at all.
+        /// Whether verification of the server's TLS certificate is skipped.
         package var isInsecure = false
         /// The time limit for one request.
         package var timeout = Duration.seconds(10)
-        /// The most requests at one time.
+        /// The maximum number of concurrent API requests.
         package var concurrency = 8
         /// Routing domain by name of a bridge, vnet or SDN zone; all others are `global`.
         package var routingDomains: [String: RoutingDomain] = [:]
@@ -152,11 +152,12 @@ extension Configuration {
 
         /// The domain, in one of the zones.
         package var domain: DomainName
-        /// Sorted, no duplicates; none if the domain only has names that trusted guests ask for.
+        /// The networks whose addresses get names, sorted, no duplicates; empty if the domain only
+        /// has names that trusted guests request.
         package var networks: [CIDR]
-        /// By network, the name that has the addresses of all its guests.
+        /// The name that resolves to all guests of a network, keyed by network.
         package var serviceRecords: [CIDR: DomainName] = [:]
-        /// `none`: only guests of the trusted pools and tags below.
+        /// Which guests may choose names; with `none`, only `trustedPools` and `trustedTags`.
         package var trust = Trust.none
         /// Pools whose guests may choose names; sorted.
         package var trustedPools: [String] = []
@@ -173,7 +174,7 @@ extension Configuration {
         /// Which guests get names in the domain.
         package var guestFilter = GuestFilter()
 
-        /// Everything else has its default.
+        /// Creates the settings from the required values, with defaults for the rest.
         package init(domain: DomainName, networks: [CIDR]) {
             self.domain = domain
             self.networks = networks
@@ -182,9 +183,9 @@ extension Configuration {
 
     /// pipam's name server on this host.
     package struct Nameserver: Equatable, Sendable {
-        /// Whether it runs.
+        /// Whether the name server runs.
         package var isEnabled = true
-        /// Where it listens, UDP and TCP; `nil`: at the node's management address.
+        /// The listen addresses for UDP and TCP; `nil`: the node's management address.
         package var listen: [Endpoint]?
         /// The number of threads that answer UDP at each address.
         package var workers = 1
@@ -198,24 +199,24 @@ extension Configuration {
         package var tcpIdleTimeout = Duration.seconds(10)
         /// DNS cookies are supported (RFC 7873).
         package var usesCookies = true
-        /// How many equal answers a second one network gets, 0: no limit.
+        /// Response rate limit (RRL): identical responses per second to one network; 0: no limit.
         package var responseRate = 200
-        /// One in so many answers above the limit is sent without records, 0: none.
+        /// RRL slip: every nth response above the limit is sent without records; 0: none.
         package var responseSlip = 2
-        /// Clients with private addresses are limited too.
+        /// Whether the response rate limit applies to clients with private addresses too.
         package var limitsPrivateClients = false
         /// Reverse zones of private networks are answered even if none of our zones covers them.
         package var holdsPrivateZones = true
         /// The answer to queries for the server's identity.
         package var identity = ""
-        /// The answer to queries for its version.
+        /// The answer to queries for the server's version.
         package var version = ""
-        /// One query in so many is logged, 0: none.
+        /// Every nth query is logged; 0: none.
         package var querySampleInterval = 0
 
-        /// The reader of queries and answers; `nil`: none.
+        /// Where queries and responses are logged by dnstap; `nil` if that is off.
         package var dnstap: Dnstap?
-        /// DNS over TLS; `nil`: none.
+        /// The settings of DNS over TLS; `nil` if it is off.
         package var tls: TLS?
 
         /// The longest identity or version.
@@ -231,14 +232,14 @@ extension Configuration {
         /// The kinds of messages.
         package enum Message: String, CaseIterable, Sendable { case query, response }
 
-        /// Its unix socket, an absolute path.
+        /// The collector's unix socket, an absolute path.
         package var socket: String
-        /// One query in so many is sent.
+        /// Every nth query is sent to the collector.
         package var sampleInterval = 1
-        /// The kinds that are sent; at least one.
+        /// The kinds of messages that are sent to the collector; at least one.
         package var messages = Set(Message.allCases)
 
-        /// Everything else has its default.
+        /// Creates the settings from the required values, with defaults for the rest.
         package init(socket: String) {
             self.socket = socket
         }
@@ -247,20 +248,20 @@ extension Configuration {
         static let maximumPathOctets = 107
     }
 
-    /// DNS over TLS.
+    /// The settings of DNS over TLS.
     package struct TLS: Equatable, Sendable {
         /// PEM file of the server's certificate, an absolute path.
         package var certificateFile: String
-        /// PEM file of its key, an absolute path.
+        /// PEM file of the server's private key, an absolute path.
         package var keyFile: String
-        /// Where it listens; `nil`: at the addresses of the name server.
+        /// The listen addresses for DNS over TLS; `nil`: those of the name server.
         package var listen: [Endpoint]?
         /// The most connections at one time.
         package var connections = 256
-        /// The time after which a handshake is ended.
+        /// The time limit for a TLS handshake.
         package var handshakeTimeout = Duration.seconds(5)
 
-        /// Everything else has its default.
+        /// Creates the settings from the required values, with defaults for the rest.
         package init(certificateFile: String, keyFile: String) {
             self.certificateFile = certificateFile
             self.keyFile = keyFile
@@ -270,11 +271,11 @@ extension Configuration {
     /// Where metrics are served unless the configuration says otherwise.
     static let usualMetrics = Endpoint(address: .v4(IPv4Address(bits: 0x7F00_0001)), port: 9_553)
 
-    /// When removals and changes of records are held back.
+    /// The limits above which mass removals and changes of records are held back.
     package struct Brake: Equatable, Sendable {
         /// The most removals and changes in one zone within an hour.
         package var count = 100
-        /// The largest share of a zone within an hour, in percent.
+        /// The largest share of a zone that may be removed or changed within an hour, in percent.
         package var percent = 10
 
         package init() {}
@@ -282,30 +283,30 @@ extension Configuration {
 
     /// A PowerDNS server that records are written to.
     package struct PowerDNS: Equatable, Sendable {
-        /// Scheme, host and port of its API.
+        /// Scheme, host and port of the PowerDNS API.
         package var url: String
-        /// The key of its API.
+        /// The API key.
         package var key: Secret?
         /// The server's name in its own API.
         package var serverID = "localhost"
-        /// PEM file of the certificate authorities to trust; `nil`: the system's.
+        /// PEM file of the CAs to trust; `nil`: the system's.
         package var caFile: String?
         /// SHA-256 of the server's certificate, 32 octets: the only one that is accepted.
         package var fingerprint: [UInt8]?
-        /// The server's certificate is not checked at all.
+        /// Whether verification of the server's TLS certificate is skipped.
         package var isInsecure = false
-        /// pipam writes to its zones without an operator's approval.
+        /// Whether pipam writes to the provider's zones without an operator's approval.
         package var isAutomaticallyApproved = false
         /// Zones that the server does not have are created.
         package var createsZones = false
-        /// The part of our zones that it gets; `nil`: everything.
+        /// The part of our zones that the server gets; `nil`: everything.
         package var view: ZoneView?
         /// The time limit for one request that writes.
         package var timeout = Duration.seconds(4)
         /// How long changes are collected before they are written together.
         package var delay = Duration.seconds(5)
 
-        /// Everything else has its default.
+        /// Creates the settings from the required values, with defaults for the rest.
         package init(url: String, key: Secret?) {
             self.url = url
             self.key = key
@@ -314,22 +315,22 @@ extension Configuration {
 
     /// A server that records are written to by dynamic updates (RFC 2136).
     package struct DynamicUpdate: Equatable, Sendable {
-        /// Its address or host name.
+        /// The server's address or host name.
         package var host: String
-        /// Its TCP port.
+        /// The server's TCP port.
         package var port: UInt16 = 53
-        /// The name of the key that both sign with.
+        /// The name of the TSIG key shared with this server.
         package var key: DomainName?
-        /// pipam writes to its zones without an operator's approval.
+        /// Whether pipam writes to the provider's zones without an operator's approval.
         package var isAutomaticallyApproved = false
-        /// The part of our zones that it gets; `nil`: everything.
+        /// The part of our zones that the server gets; `nil`: everything.
         package var view: ZoneView?
         /// The time limit for the updates of one portion of a plan.
         package var timeout = Duration.seconds(4)
         /// How long changes are collected before they are written together.
         package var delay = Duration.seconds(5)
 
-        /// Everything else has its default.
+        /// Creates the settings from the required values, with defaults for the rest.
         package init(host: String) {
             self.host = host
         }
@@ -337,16 +338,16 @@ extension Configuration {
 
     /// The unix socket through which `pipamctl` talks to the agent.
     package struct Control: Equatable, Sendable {
-        /// Its path, absolute.
+        /// The socket's absolute path.
         package var socket = "/run/pipam/control.sock"
-        /// The group whose members may use it; `nil`: the one that the package creates, if it
+        /// The group that may use the socket; `nil`: the one that the package creates, if it
         /// exists.
         package var group: String?
 
         package init() {}
     }
 
-    /// A NetBox in which guests are entered.
+    /// The settings for a NetBox server that guests are written to.
     package struct NetBox: Equatable, Sendable {
         /// The values that `fields` may have.
         package static let allFields = [
@@ -356,21 +357,21 @@ extension Configuration {
 
         /// Scheme, host, port and path, without `/api`.
         package var url: String
-        /// The token of its API.
+        /// The API token.
         package var token: Secret
-        /// The NetBox cluster that machines are put into.
+        /// The NetBox cluster that VMs are put into.
         package var cluster = "Proxmox VE"
         /// The fields that are written; `nil` for all.
         package var fields: [String]?
         /// Values for other fields of new objects, by field.
         package var defaults: [String: String] = [:]
-        /// PEM file of the certificate authorities to trust; `nil`: the system's.
+        /// PEM file of the CAs to trust; `nil`: the system's.
         package var caFile: String?
         /// SHA-256 of the server's certificate, 32 octets: the only one that is accepted.
         package var fingerprint: [UInt8]?
-        /// The server's certificate is not checked at all.
+        /// Whether verification of the server's TLS certificate is skipped.
         package var isInsecure = false
-        /// pipam writes to it without an operator's approval.
+        /// Whether pipam writes to the server without an operator's approval.
         package var isAutomaticallyApproved = false
         /// The time limit for one request.
         package var timeout = Duration.seconds(60)
@@ -379,7 +380,7 @@ extension Configuration {
         /// Networks in which NetBox chooses the addresses for claims.
         package var claimNetworks: [CIDR] = []
 
-        /// Everything else has its default.
+        /// Creates the settings from the required values, with defaults for the rest.
         package init(url: String, token: Secret) {
             self.url = url
             self.token = token

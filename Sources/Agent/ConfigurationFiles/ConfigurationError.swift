@@ -13,7 +13,7 @@ package enum ConfigurationError: Error, Equatable {
 }
 
 extension ConfigurationError {
-    /// Reading it again may succeed later, although nobody changes a file.
+    /// Whether a later attempt to load may succeed without any change to the files.
     package var isTransient: Bool {
         switch self {
         case .unavailable: true

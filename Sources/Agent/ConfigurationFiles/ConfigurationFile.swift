@@ -8,7 +8,7 @@ package enum ConfigurationFile {
     /// The longest file that is read, in octets.
     package static let maximumOctets = 1 << 20
 
-    /// What a configuration is read for.
+    /// Why the configuration is loaded, which decides how strictly it is checked.
     package enum Purpose: Sendable {
         /// The agent starts. If the shared file cannot be used, its last good version is.
         case start
@@ -18,17 +18,17 @@ package enum ConfigurationFile {
         case enrolment
     }
 
-    /// A configuration that can be used.
+    /// A validated configuration, with the files that it came from and its warnings.
     package struct Loaded: Sendable {
-        /// Where it was read from.
+        /// The path of this host's own configuration file.
         package let path: String
         /// The file that all hosts share, if there is one; its values are in `configuration`.
         package let sharedPath: String?
-        /// How that file was read; `nil` on a host that shares none.
+        /// The result of reading the shared settings file; `nil` on a host that shares none.
         package internal(set) var shared: SharedSettingsReading?
-        /// The checked values of both files.
+        /// The validated values of the host's own file and the shared one.
         package let configuration: Configuration
-        /// What both files say of providers.
+        /// Digests of the provider settings, for comparison with other hosts.
         package let providers: ProviderDigests
         /// Things that work but should be known; log each.
         package internal(set) var warnings: [ConfigurationWarning]
@@ -179,7 +179,7 @@ package enum ConfigurationFile {
             surroundings: .init(path: path, mode: nil, environment: environment))
     }
 
-    /// The one configuration in `$XDG_CONFIG_HOME/pipam`, else the one in `systemDirectory`.
+    /// Finds the configuration file in `$XDG_CONFIG_HOME/pipam`, else in `systemDirectory`.
     package static func find(
         environment: [String: String], systemDirectory: String = "/etc/pipam"
     ) throws(ConfigurationError) -> String {

@@ -7,8 +7,8 @@ package enum DataDirectory {
     /// The user that the package creates for the agent.
     private static let userName = "pipam"
 
-    /// Opens it for writing, and creates it if it is missing; if root does so, for the agent's user
-    /// if that exists. What root writes there belongs to the owner of the directory.
+    /// Opens the directory for writing, and creates it if it is missing; if root does so, for the
+    /// agent's user if that exists. What root writes there belongs to the owner of the directory.
     package static func open(
         _ path: String,
         step: @escaping GuardedDirectory.Step = { _ throws(OperationError) in }
@@ -45,8 +45,9 @@ package enum DataDirectory {
         return nil
     }
 
-    /// Makes a process of root's the directory's owner, for good and with that user's groups. Root
-    /// would follow links that the owner left there, and leave files that the owner cannot open.
+    /// Drops root's privileges for good, switching to the directory's owner and that user's groups.
+    /// Root would follow links that the owner left there, and leave files that the owner cannot
+    /// open.
     package static func becomeOwner(of path: String) throws(OperationError) {
         guard let owner = otherOwner(of: path) else { return }
         let account = getpwuid(owner.user)?.pointee

@@ -63,7 +63,7 @@ package enum FileCopies {
             && original != Stamp("\(directory)/\(name)")
     }
 
-    /// Why such a file cannot be read, with the remedy.
+    /// The error message, with remedy, for an unreadable file that has no up-to-date copy.
     package static let absence =
         "this user may not read it, and there is no up-to-date copy of it; check systemctl status "
         + "pipam-files"

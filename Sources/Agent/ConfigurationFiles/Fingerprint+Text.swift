@@ -1,5 +1,5 @@
 extension [UInt8] {
-    /// Two lower-case digits for each octet, as fingerprints are compared.
+    /// The bytes as lower-case hexadecimal, the form in which fingerprints are compared.
     package var hexadecimal: String {
         map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
     }

@@ -7,8 +7,8 @@ import Inventory
 enum InitialZone {
     private static let maximumOctets = 1 << 20
 
-    /// - `dataDirectory`: has the cluster's name after `pipam enroll`. Without that, the zone has
-    ///   the host's name.
+    /// Returns `<cluster>.internal`, with the cluster's name that `pipam enroll` left in
+    /// `dataDirectory`. Without that, the host's name is used.
     package static func name(dataDirectory: String) -> DomainName? {
         struct Cluster: Decodable {
             let name: String

@@ -2,7 +2,7 @@ import CSystemCalls
 import Glibc
 package import Inventory
 
-/// The host has no address that its name stands for.
+/// The host's name resolves to no usable address.
 package struct ManagementAddressError: Error, CustomStringConvertible {
     /// The host's name.
     package let hostName: String
@@ -13,9 +13,9 @@ package struct ManagementAddressError: Error, CustomStringConvertible {
     }
 }
 
-/// The name and addresses of this machine.
+/// The name and addresses of this host.
 package enum LocalHost {
-    /// The name without domain.
+    /// The host name without its domain.
     package static func name() -> String {
         var buffer = [CChar](repeating: 0, count: 256)
         guard gethostname(&buffer, buffer.count - 1) == 0 else { return "localhost" }
@@ -24,7 +24,7 @@ package enum LocalHost {
         return name.split(separator: ".").first.map(String.init) ?? name
     }
 
-    /// The addresses that the host's own name stands for. On a Proxmox host, /etc/hosts has its
+    /// The addresses that the host's own name resolves to. On a Proxmox host, /etc/hosts has its
     /// management address, which Proxmox's cluster relies on too.
     package static func managementAddresses() throws(ManagementAddressError) -> [IPAddress] {
         let name = name()

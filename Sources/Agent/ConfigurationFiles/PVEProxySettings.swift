@@ -6,9 +6,9 @@ import Synchronization
 package struct PVEProxySettings: Equatable, Sendable {
     package static let path = "/etc/default/pveproxy"
 
-    /// `ALLOW_FROM`, `DENY_FROM` and `POLICY`.
+    /// The clients that pveproxy admits, from `ALLOW_FROM`, `DENY_FROM` and `POLICY`.
     package private(set) var access = AccessList()
-    /// `LISTEN_IP`; `nil` for all addresses.
+    /// pveproxy's listen address (`LISTEN_IP`); `nil` for all addresses.
     package private(set) var listen: IPAddress?
     /// `TLS_KEY_FILE`: the key of `pveproxy-ssl.pem`.
     package private(set) var keyFile: String?
@@ -110,8 +110,8 @@ package struct PVEProxySettings: Equatable, Sendable {
 extension PVEProxySettings {
     private static let loopback = ["127.0.0.1", "::1"].compactMap { IPAddress($0) }
 
-    /// Where this host asks its own API, in this order. The usual URLs stay, since pveproxy follows
-    /// the file only after a restart.
+    /// The URLs of this host's own API, in the order to try. The usual URLs stay, since pveproxy
+    /// follows the file only after a restart.
     package var urls: [String] {
         // "localhost" may be either address, and pveproxy closes a connection after it is made.
         let admitted = access.isRestrictive ? Self.loopback.filter(access.admits) : []
@@ -121,7 +121,7 @@ extension PVEProxySettings {
             + ["https://localhost:8006", "https://\(LocalHost.name()):8006"]
     }
 
-    /// What to do if the list keeps this host from its own API at all of these URLs; else `nil`.
+    /// The remedy if the access list bars this host from its own API at all `urls`; else `nil`.
     package func remedy(forBarred urls: [String]) -> String? {
         guard access.isRestrictive else { return nil }
         let addresses = urls.flatMap { url -> [IPAddress] in

@@ -1,8 +1,8 @@
 import Documents
 import OpenSSL
 
-/// What a configuration says of providers, in a form in which hosts can compare it: any of them
-/// may become the leader, which writes to providers by its own configuration.
+/// Digests of a configuration's provider settings, for hosts to compare: any of them may become the
+/// leader, which writes to providers by its own configuration.
 package struct ProviderDigests: Codable, Equatable, Sendable {
     /// A digest of each value, by the path of its key.
     private var digests: [String: String] = [:]
@@ -13,7 +13,7 @@ package struct ProviderDigests: Codable, Equatable, Sendable {
     /// Secrets, and how a host reaches them or the server, may be each host's own.
     private static let ownKeys: Set = ["api_key", "token", "password", "timeout", "fingerprint"]
 
-    /// Those of a configuration without providers.
+    /// Creates the digests of a configuration without providers.
     package init() {}
 
     init(_ document: DocumentNode) {
@@ -45,7 +45,7 @@ package struct ProviderDigests: Codable, Equatable, Sendable {
         return Array(SHA256Digest.of(Array(text.utf8)).prefix(8)).hexadecimal
     }
 
-    /// The keys that only one of the two has, or that have other values; sorted.
+    /// The provider keys that are missing from one configuration or differ in value; sorted.
     package func differences(from other: ProviderDigests) -> [String] {
         Set(digests.keys).union(other.digests.keys).filter { digests[$0] != other.digests[$0] }
             .sorted()

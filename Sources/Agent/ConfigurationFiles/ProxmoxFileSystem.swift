@@ -4,7 +4,7 @@ package import GuardedFiles
 
 /// Proxmox's replicated file system (pmxcfs(8)): what has to be known before writing to it.
 package struct ProxmoxFileSystem {
-    /// Where it is mounted.
+    /// The mount point, usually `/etc/pve`.
     package let root: String
 
     /// This host's place in the Proxmox cluster.
@@ -17,14 +17,14 @@ package struct ProxmoxFileSystem {
         package let isQuorate: Bool
     }
 
-    /// The longest file that it can hold.
+    /// The largest file that pmxcfs can hold, in bytes.
     package static let maximumOctets = 1 << 20
 
-    /// Reads nothing yet.
+    /// Refers to the file system mounted at `root`, without reading it.
     package init(root: String) { self.root = root }
 
-    /// Whether it is mounted. While it is not, as for some seconds at every upgrade of Proxmox, the
-    /// mount point is an empty directory, or gives errors.
+    /// Whether pmxcfs is mounted. While it is not, as for some seconds at every upgrade of Proxmox,
+    /// the mount point is an empty directory, or gives errors.
     package var isMounted: Bool { FileContent.presence(of: "\(root)/.members") == .there }
 
     /// The hosts of the Proxmox cluster, each with whether it is online; `nil` if that cannot be

@@ -1,7 +1,7 @@
 /// A password or token. It prints as `(secret)` in log lines, errors and dumps; only `exposed` has
 /// the text.
 package struct Secret: Hashable, Sendable {
-    /// The text itself. Never log it, never put it on a command line.
+    /// The secret in clear text. Never log it, never put it on a command line.
     package let exposed: String
 
     /// The longest secret that is accepted, in octets.
@@ -21,10 +21,10 @@ package struct Secret: Hashable, Sendable {
 }
 
 extension Secret: CustomStringConvertible, CustomDebugStringConvertible, CustomReflectable {
-    /// Always the same, whatever the secret is.
+    /// A fixed placeholder that does not reveal the secret.
     package var description: String { "(secret)" }
 
-    /// Always the same, whatever the secret is.
+    /// A fixed placeholder that does not reveal the secret.
     package var debugDescription: String { description }
 
     /// No children, so that `dump` shows nothing either.

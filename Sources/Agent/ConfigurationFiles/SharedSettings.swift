@@ -2,9 +2,9 @@ import ConfigurationKeys
 import Documents
 import Inventory
 
-/// The file with the settings for names, zones and providers. On Proxmox it is in a
-/// folder that is the same on all of them, so that a change applies everywhere. Its settings go
-/// before those in the host's own file.
+/// The file with the settings for names, zones and providers. On Proxmox it is in a folder that is
+/// the same on all hosts, so that a change applies everywhere. Its settings go before those in the
+/// host's own file.
 enum SharedSettings {
     /// Where it is in Proxmox's file system unless the configuration says otherwise.
     static let proxmoxName = "pipam/cluster.toml"

@@ -7,17 +7,17 @@ package import GuardedFiles
 /// restarts, as at every upgrade. Then the directory is empty or gives errors, and the file's
 /// content is unknown, not absent: the last known content still counts.
 package struct SharedSettingsFile: Equatable, Sendable {
-    /// The result of one attempt to read it.
+    /// The result of one attempt to read the shared file.
     package enum Sight: Equatable, Sendable {
-        /// It is there, with this content.
+        /// The file exists and has this content.
         case content([UInt8])
         /// The file does not exist, and its file system is mounted.
         case absent
-        /// It cannot be read; with the reason and the remedy.
+        /// The file cannot be read; with the reason and the remedy.
         case hidden(reason: String)
     }
 
-    /// An absolute path.
+    /// The shared file's absolute path.
     package let path: String
     /// The operator named it, so its absence is an error.
     let isNamed: Bool
@@ -39,7 +39,7 @@ package struct SharedSettingsFile: Equatable, Sendable {
         self.proxmoxRoot = path.hasPrefix("\(proxmoxRoot)/") ? proxmoxRoot : nil
     }
 
-    /// Reads it, or its copy.
+    /// Reads the shared file, or its copy if this user may not read the original.
     package func read() -> Sight {
         // Checked before and after, since the file system may be mounted or unmounted in between.
         let wasMounted = isMounted
@@ -66,7 +66,7 @@ package struct SharedSettingsFile: Equatable, Sendable {
         return .content(file.octets)
     }
 
-    /// Whether the file system that it belongs to is mounted.
+    /// Whether the file system that holds the shared file is mounted.
     package var isMounted: Bool {
         proxmoxRoot.map { ProxmoxFileSystem(root: $0).isMounted } ?? true
     }
@@ -74,9 +74,9 @@ package struct SharedSettingsFile: Equatable, Sendable {
 
 /// How the shared file was read for a configuration.
 package struct SharedSettingsReading: Equatable, Sendable {
-    /// The file in question.
+    /// The shared settings file that was read.
     package let file: SharedSettingsFile
-    /// The result of reading it.
+    /// The file's present content, or why there is none.
     package let sight: SharedSettingsFile.Sight
     /// The content that is used, which may be an earlier one; `nil`: none.
     package let content: [UInt8]?
@@ -93,7 +93,7 @@ package struct KeptSharedSettings: Equatable {
     package let version: Int
     /// The path of the shared file.
     package let path: String
-    /// Its content; `nil`: there was no file.
+    /// The shared file's last good content; `nil`: there was no file.
     package let content: String?
 
     /// The kept content of the file at `path`; `nil` if there is none, or it cannot be read.
@@ -104,7 +104,7 @@ package struct KeptSharedSettings: Equatable {
         return kept
     }
 
-    /// Keeps the shared content of a configuration, if it is current and has changed.
+    /// Saves the shared file's content in the data directory, if it is current and has changed.
     package static func keep(
         _ reading: SharedSettingsReading?, in dataDirectory: String
     ) throws(OperationError) {
@@ -119,7 +119,7 @@ package struct KeptSharedSettings: Equatable {
 
 extension KeptSharedSettings: VersionedDocument {
     package static let version = 1
-    /// The longest configuration, with what JSON's escapes add to it.
+    /// The size limit in bytes: the largest configuration, plus room for JSON's escapes.
     package static let maximumOctets = 4 << 20
     static let fileName = "shared-settings.json"
 

@@ -159,7 +159,7 @@ struct ConfigurationDecoder {
     }
 }
 
-/// Used for all sections.
+/// Helpers shared by the decoders of all sections.
 extension ConfigurationDecoder {
     /// The document's root.
     package var document: ConfigurationSection { root }
@@ -172,7 +172,7 @@ extension ConfigurationDecoder {
         problems.append(note(section, key, line, message))
     }
 
-    /// The same for a missing key, unless it or its section is only misspelt, which was reported.
+    /// Reports a missing key, unless it or its section was already reported as misspelt.
     ///
     /// - `others`: keys that can be given in its place.
     package mutating func reportMissing(

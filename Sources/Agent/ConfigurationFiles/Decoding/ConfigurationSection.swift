@@ -9,7 +9,7 @@ struct ConfigurationSection {
     package let path: [String]
     /// The line where the table begins; `nil` if it is not in the document.
     package let line: Int?
-    /// In the order of the document.
+    /// The table's keys and values, in the order of the document.
     package let entries: [DocumentEntry]
 
     /// A table, or an empty section for any other value.
@@ -53,7 +53,7 @@ struct ConfigurationSection {
     /// The value of a key in seconds, if it is in the key's range.
     package func seconds(_ key: String) -> Duration? { integer(key).map { .seconds($0) } }
 
-    /// The same as a time to live of DNS.
+    /// The value of a key as a TTL in seconds, if it is in the key's range.
     package func ttlSeconds(_ key: String) -> UInt32? {
         integer(key).flatMap { UInt32(exactly: $0) }
     }

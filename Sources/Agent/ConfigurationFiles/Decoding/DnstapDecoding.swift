@@ -1,7 +1,7 @@
 import Documents
 import Inventory
 
-/// `[nameserver.dnstap]`.
+/// Decodes `[nameserver.dnstap]`.
 extension ConfigurationDecoder {
     /// `nil` if there is none, or if it has a problem, which was reported.
     mutating func decodeDnstap(_ section: ConfigurationSection) -> Configuration.Dnstap? {

@@ -1,7 +1,7 @@
 import Documents
 import Inventory
 
-/// Tags and resource pools of Proxmox, by which guests are chosen and trusted.
+/// Decodes the Proxmox tags and resource pools by which guests are selected and trusted.
 extension ConfigurationDecoder {
     /// The filter by tags and pools that a section has.
     mutating func guestFilter(_ section: ConfigurationSection) -> GuestFilter {

@@ -1,7 +1,7 @@
 import Documents
 import Inventory
 
-/// IPAM servers. If settings are missing that the earlier Go program did not need, that is a
+/// Decodes `[ipam]`. If settings are missing that the earlier Go program did not need, that is a
 /// warning and no error, so that its configurations still work.
 extension ConfigurationDecoder {
     /// `[ipam.netbox]`, or `ipam.provider` alone, without settings.

@@ -159,14 +159,14 @@ extension ConfigurationDecoder {
 
 /// Networks whose addresses are not unique on the Internet.
 enum PrivateNetworks {
-    /// RFC 1918 section 3 and RFC 4193 section 3.1.
+    /// The private ranges of RFC 1918 section 3 and RFC 4193 section 3.1.
     package static let all = ["10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "fc00::/7"]
         .compactMap { CIDR($0) }
 }
 
 /// Names of hosts, which allow fewer characters than domain names.
 package enum HostNameText {
-    /// "xn--mller-kva.example" for "müller.example"; a text that is no name is unchanged.
+    /// Converts "müller.example" to "xn--mller-kva.example"; an invalid name is unchanged.
     package static func ascii(_ text: String) -> String {
         (try? InternationalName.ascii(text)) ?? text
     }

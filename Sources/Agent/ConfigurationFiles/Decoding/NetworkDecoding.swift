@@ -2,7 +2,7 @@ import ConfigurationKeys
 import Documents
 import Inventory
 
-/// `[network.NAME]`.
+/// Decodes `[network.NAME]`.
 extension ConfigurationDecoder {
     /// The longest name, description, domain, group or bridge.
     private static let networkTextOctets = 255

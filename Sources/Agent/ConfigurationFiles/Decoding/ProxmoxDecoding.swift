@@ -131,7 +131,7 @@ extension ConfigurationDecoder {
         }
     }
 
-    /// The SHA-256 of the only certificate that is accepted; `nil` without the key.
+    /// Decodes `fingerprint`, the SHA-256 of the pinned certificate; `nil` without the key.
     package mutating func fingerprint(
         _ section: ConfigurationSection, shownBy command: String
     ) -> [UInt8]? {
@@ -186,11 +186,11 @@ extension ConfigurationDecoder {
 
 /// The base URL of an HTTP API: scheme, host and port.
 struct BaseURL {
-    /// Without a path.
+    /// The URL without a path.
     package let text: String
     /// Whether the scheme is https.
     let isEncrypted: Bool
-    /// Whether the host is this one.
+    /// Whether the URL points to this host's loopback interface.
     package let isLoopback: Bool
 
     /// Reads `scheme://host[:port]`. A slash at the end and known paths such as `/api2/json` are

@@ -1,6 +1,6 @@
 import Inventory
 
-/// DNS providers, the brake, the control socket and metrics.
+/// Decodes the settings of DNS providers, the brake, the control socket and metrics.
 extension ConfigurationDecoder {
     /// `[dns.powerdns]`, or `dns.provider` alone, without settings.
     mutating func decodePowerDNS(_ dns: ConfigurationSection) -> Configuration.PowerDNS? {

@@ -30,12 +30,12 @@ struct SecretKey {
 }
 
 extension ConfigurationDecoder {
-    /// A secret, and what was written with it.
+    /// A secret, with the key name and algorithm that were pasted along with it.
     struct FoundSecret {
         var secret: Secret
-        /// The name of the token or key that was written with it.
+        /// The name of the token or key that was written with the secret.
         package var owner: String?
-        /// The algorithm that was written with it, unchanged.
+        /// The TSIG algorithm that was written with the secret, unchanged.
         package var algorithm: String?
     }
 
@@ -48,7 +48,7 @@ extension ConfigurationDecoder {
         foundSecret(key, in: section)?.secret
     }
 
-    /// The same, with what was written beside it. `owner`: the key's name, if it is known.
+    /// Finds a secret with any name and algorithm beside it. `owner`: the key's name, if known.
     mutating func foundSecret(
         _ key: SecretKey, in section: ConfigurationSection, of owner: String? = nil
     ) -> FoundSecret? {

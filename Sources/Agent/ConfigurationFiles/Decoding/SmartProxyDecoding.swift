@@ -1,9 +1,9 @@
 import Documents
 import Inventory
 
-/// `[smart_proxy]`.
+/// Decodes `[smart_proxy]`.
 extension ConfigurationDecoder {
-    /// `nil` if it is off; its settings are checked all the same.
+    /// Decodes the Smart Proxy's settings; `nil` if it is off, though they are still checked.
     mutating func decodeSmartProxy(
         _ section: ConfigurationSection
     ) -> Configuration.SmartProxy? {

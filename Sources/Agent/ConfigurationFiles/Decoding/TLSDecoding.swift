@@ -3,7 +3,7 @@ import Inventory
 import OpenSSL
 import Records
 
-/// `[nameserver.tls]`, and the rules for zone transfers over TLS.
+/// Decodes `[nameserver.tls]`, and the rules for zone transfers over TLS.
 extension ConfigurationDecoder {
     /// `nil` if there is none, or if it has a problem, which was reported.
     mutating func decodeTLS(

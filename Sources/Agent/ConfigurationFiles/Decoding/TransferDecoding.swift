@@ -2,7 +2,7 @@ import DNSWire
 import Documents
 import Inventory
 
-/// `[nameserver.transfer]`, `[nameserver.secondaries]` and `[nameserver.keys]`.
+/// Decodes `[nameserver.transfer]`, `[nameserver.secondaries]` and `[nameserver.keys]`.
 extension ConfigurationDecoder {
     /// More secondaries are not useful, and each is notified of every change.
     private static let maximumSecondaries = 64

@@ -1,9 +1,9 @@
 import Documents
 import Inventory
 
-/// `[web]`.
+/// Decodes `[web]`.
 extension ConfigurationDecoder {
-    /// `nil` if it is off; its settings are checked all the same.
+    /// Decodes the web interface's settings; `nil` if it is off, though they are still checked.
     mutating func decodeWeb(_ section: ConfigurationSection) -> Configuration.Web? {
         var web = Configuration.Web()
         if let text = section.text("listen") {

@@ -10,16 +10,16 @@ struct WrittenSecret: Equatable {
         case proxmoxToken
         /// A key of an API, perhaps after the name of a setting or header.
         case apiKey(names: [String])
-        /// A key that signs messages: base64, an entry of a name server's configuration or of its
-        /// tools' output, or `algorithm:name:secret`.
+        /// A TSIG key: base64, an entry of a name server's configuration or of its tools' output,
+        /// or `algorithm:name:secret`.
         case signingKey
     }
 
     /// The secret alone, if it was found, else the whole text; never quoted in a message.
     package var text: String
-    /// The name of the token or key that was written with it.
+    /// The name of the token or key that was written with the secret.
     package var owner: String?
-    /// The algorithm that was written with it.
+    /// The TSIG algorithm that was written with the secret.
     package var algorithm: String?
 
     /// - `owner`: if the text has several keys, the one with this name is used.
