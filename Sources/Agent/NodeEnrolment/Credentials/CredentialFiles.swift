@@ -1,11 +1,11 @@
 package import GuardedFiles
 package import OpenSSL
 
-/// The key and certificate of a node, and the authorities that it checks peers' certificates with:
-/// the files below `tls` in its data directory.
+/// The key and certificate of a node, and the CAs that it checks peers' certificates with: the
+/// files below `tls` in its data directory.
 ///
-/// Key and certificate are in one file, so that they are replaced together. The bundle of
-/// authorities is always written before a certificate from one of them.
+/// Key and certificate are in one file, so that they are replaced together. The bundle of CAs is
+/// always written before a certificate from one of them.
 package struct CredentialFiles: Equatable, Sendable {
     static let directoryName = "tls"
     static let nodeName = "node.pem"
@@ -14,17 +14,17 @@ package struct CredentialFiles: Equatable, Sendable {
 
     /// The node's own key.
     package let key: PrivateKey
-    /// The certificate of that key.
+    /// The node's certificate.
     package let certificate: Certificate
-    /// The authorities that are trusted.
+    /// The CAs that are trusted.
     package let caCertificates: [Certificate]
     /// The file with key and certificate as it was read.
     package let nodePEM: String
-    /// The file of the authorities as it was read.
+    /// The CA bundle in PEM form, as it was read.
     package let bundlePEM: String
 
-    /// Reads both; `nil` if one of them is missing. Throws if they are damaged, do not belong
-    /// together, or the key can be read by others than its owner.
+    /// Reads `node.pem` and `ca.crt`; `nil` if one of them is missing. Throws if they are damaged,
+    /// do not belong together, or the key can be read by others than its owner.
     package static func read(
         in data: GuardedDirectory
     ) throws(OperationError) -> CredentialFiles? {
@@ -58,7 +58,7 @@ package struct CredentialFiles: Equatable, Sendable {
         }
     }
 
-    /// When the certificate in a data directory ends, in seconds since 1970; `nil` if there is
+    /// When the certificate in a data directory expires, in seconds since 1970; `nil` if there is
     /// none, or if it cannot be read. Makes no directory, since that may have to wait for the disk.
     package static func expirySeconds(inDirectory path: String) -> Int64? {
         guard let data = try? GuardedDirectory(path: path) else { return nil }
@@ -108,7 +108,7 @@ package struct CredentialFiles: Equatable, Sendable {
         try directory.replace(nodeName, with: Array(text.utf8))
     }
 
-    /// Why peers would refuse them; `nil` if they would not.
+    /// Why peers would reject these credentials; `nil` if they are valid.
     package func objection(uri: String, nowSeconds: Int64) -> String? {
         guard certificate.uris == [uri] else { return "the certificate belongs to another node" }
         guard certificate.notAfterSeconds > nowSeconds else { return "the certificate has expired" }
@@ -120,7 +120,7 @@ package struct CredentialFiles: Equatable, Sendable {
 }
 
 extension OperationError {
-    /// For errors of OpenSSL that no operator can cause.
+    /// Wraps an OpenSSL error that no operator can cause, and asks for a bug report.
     package static func cryptography(_ error: OpenSSLError) -> OperationError {
         .refused(reason: "\(error)", remedy: "report this as a bug in pipam")
     }

@@ -6,17 +6,17 @@ import Threads
 /// The present credentials of this node. `pipam enroll` renews the files while the agent runs, and
 /// new connections use the new ones without a restart.
 package final class NodeCredentials: Sendable {
-    /// What connections to peers need.
+    /// The certificate, key and CAs for mutual TLS with peers.
     package struct Material: Equatable, Sendable {
         /// The node's certificate, in PEM form.
         package let certificatePEM: String
-        /// Its private key, in PEM form.
+        /// The node's private key, in PEM form.
         package let keyPEM: String
-        /// The authorities that peers are checked against, in PEM form.
+        /// The CAs that peers are checked against, in PEM form.
         package let trustPEM: String
         /// The URI that names this node in the certificate.
         package let uri: String
-        /// When it expires, in seconds since 1970.
+        /// When the node's certificate expires, in seconds since 1970.
         package let expiresSeconds: Int64
     }
 
@@ -26,7 +26,7 @@ package final class NodeCredentials: Sendable {
         case none
         /// The files are new and used from now on.
         case renewed
-        /// They cannot be used; the former ones stay in use. Each reason is returned once.
+        /// The files are unusable; the previous ones stay in use. Each reason is returned once.
         case unusable(reason: String)
     }
 
@@ -42,7 +42,7 @@ package final class NodeCredentials: Sendable {
     private let path: String
     private let state: Mutex<State>
 
-    /// Reads them from a data directory. Throws if there are none, or they cannot be used.
+    /// Loads the credentials from a data directory. Throws if they are missing or unusable.
     package init(dataDirectory path: String) throws(OperationError) {
         self.path = path
         let (material, seen) = try Self.read(path)
@@ -130,6 +130,6 @@ extension NodeCredentials.Material: CustomReflectable {
 }
 
 extension NodeCredentials.Material: CustomStringConvertible {
-    /// Without the key.
+    /// Names the node without revealing its private key.
     package var description: String { "credentials of \(uri)" }
 }

@@ -1,17 +1,17 @@
 import GuardedFiles
 import OpenSSL
 
-/// The private keys of the cluster's authorities: of the issuing one, and of the next one while the
-/// authority is being replaced. The certificates in the cluster's document decide which key is
-/// which, so a crash between two steps leaves no doubt.
+/// The private keys of the cluster's CAs: of the issuing one, and of the next one while the CA is
+/// being replaced. The certificates in the cluster's document decide which key is which, so a crash
+/// between two steps leaves no doubt.
 struct CAKeys {
-    /// The file with the issuing authority's key.
+    /// The file with the issuing CA's key.
     static let currentName = "ca.key"
-    /// The file with the next authority's key.
+    /// The file with the next CA's key.
     static let nextName = "ca.next.key"
     private static let maximumOctets = 8_192
 
-    /// In PEM form, and read only where they are needed.
+    /// The issuing CA's private key in PEM form, parsed only where it is needed.
     package let current: String?
     let next: String?
 
@@ -39,7 +39,7 @@ struct CAKeys {
         return String(decoding: content.octets, as: UTF8.self)
     }
 
-    /// The authority whose certificate this is; `nil` if its key is not here.
+    /// Pairs a CA's certificate with its private key for signing; `nil` if the key is not here.
     package func ca(_ ca: ClusterDocument.CA) -> CertificateAuthority? {
         for key in [current, next].compactMap(\.self) {
             // A key that does not belong to the certificate is not the one that is looked for.
@@ -52,7 +52,7 @@ struct CAKeys {
         return nil
     }
 
-    /// Whether `key` belongs to this authority's certificate.
+    /// Whether `key` belongs to this CA's certificate.
     static func isOf(_ key: String?, _ ca: ClusterDocument.CA) -> Bool {
         guard let key = key.flatMap({ try? PrivateKey(pem: $0) }),
             let certificate = try? Certificate(pem: ca.certificate),

@@ -5,12 +5,12 @@ import GuardedFiles
 package enum CertificateIssuer: Equatable, Sendable {
     /// Root, by `pipam enroll` every day: the hosts share a directory, as on Proxmox.
     case root
-    /// The agent itself: the authority's key is in its data directory.
+    /// The agent itself: the CA's key is in its data directory.
     case agent
     /// Another member, whom the agent asks: the host joined by token.
     case otherMember
 
-    /// Finds it out from the configuration and the data directory.
+    /// Determines the issuer from the configuration and the data directory.
     package init(_ configuration: Configuration) {
         guard ClusterDirectory.configured(configuration.cluster.directory) == nil else {
             self = .root

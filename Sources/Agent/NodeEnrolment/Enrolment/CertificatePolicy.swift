@@ -4,18 +4,18 @@ package import OpenSSL
 package struct CertificatePolicy: Equatable, Sendable {
     /// How long a node's certificate is valid.
     package var leafSeconds: Int64 = 90 * 86_400
-    /// How long an authority is valid. Certificates never outlive it, so replace it early.
+    /// How long a CA is valid. Certificates never outlive it, so replace it early.
     package var caDays = 3_650
-    /// How long before an authority's end every run warns that it has to be replaced.
+    /// How long before a CA expires each enrolment run warns that it has to be replaced.
     package var caWarningSeconds: Int64 = 365 * 86_400
-    /// How long a node's published copy of the bundle has to be unchanged before a new authority
-    /// issues certificates: running agents read their files every few seconds.
+    /// How long a node's published copy of the bundle has to be unchanged before a new CA issues
+    /// certificates: running agents read their files every few seconds.
     package var settleSeconds: Int64 = 60
 
     package init() {}
 
-    /// Whether a certificate has to be renewed: a third of its time is left, and a new one would be
-    /// valid for longer, which is not so near the end of its authority.
+    /// Whether a certificate is due for renewal: at most a third of its lifetime is left, and a new
+    /// one would expire later, which is not the case shortly before the CA expires.
     package func isDue(
         _ certificate: Certificate, issuedBy issuer: Certificate?, nowSeconds: Int64
     ) -> Bool {

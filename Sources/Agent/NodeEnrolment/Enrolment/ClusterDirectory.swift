@@ -4,7 +4,7 @@ package import GuardedFiles
 
 /// The directory that all hosts of a cluster share, and how files are written in its file system.
 package struct ClusterDirectory: Equatable, Sendable {
-    /// An absolute path.
+    /// The directory's absolute path.
     package let path: String
     /// Where Proxmox's file system is mounted if the directory is in it.
     package let proxmoxRoot: String?
@@ -25,15 +25,15 @@ package struct ClusterDirectory: Equatable, Sendable {
     }
 
     /// The folder of the data directory in which a node outside Proxmox keeps a cluster that it
-    /// founded, or whose authority was handed to it.
+    /// founded, or whose CA was handed to it.
     package static let ownFolder = "cluster"
 
-    /// The directory `ownFolder` in a data directory.
+    /// The cluster directory that a node keeps inside its own data directory.
     package static func own(in data: GuardedDirectory) throws(OperationError) -> Self {
         ClusterDirectory(own: "\(data.path)/\(ownFolder)", owner: try data.ownership().owner)
     }
 
-    /// Whether it is in a data directory.
+    /// Whether the directory is inside this node's data directory rather than shared.
     package var isOwn: Bool { owner != nil }
 
     /// The cluster's directory; `nil` if there is none, so that the node founds a cluster in its

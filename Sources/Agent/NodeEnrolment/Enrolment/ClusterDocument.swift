@@ -3,10 +3,10 @@ import GuardedFiles
 package import Inventory
 package import OpenSSL
 
-/// `cluster.json`: the cluster's identity, and the authorities that its members trust. Only root of
-/// one of the hosts can write to the directory, so its content is trusted.
+/// `cluster.json`: the cluster's identity, and the CAs that its members trust. Only root of one of
+/// the hosts can write to the directory, so its content is trusted.
 package struct ClusterDocument: Equatable, Sendable {
-    /// What an authority is used for. The first authority of a cluster is `issuing` from its start.
+    /// What a CA is used for. The first CA of a cluster is `issuing` from its start.
     ///
     ///     coming ──> issuing ──> leaving ──> gone
     package enum CAState: String, Codable, Equatable, Sendable {
@@ -18,14 +18,14 @@ package struct ClusterDocument: Equatable, Sendable {
         case leaving
     }
 
-    /// A certificate authority of the cluster.
+    /// A CA of the cluster.
     package struct CA: Codable, Equatable, Sendable {
-        /// In PEM form.
+        /// The CA's certificate, in PEM form.
         package let certificate: String
         package let fingerprint: CertificateFingerprint
-        /// What it is used for now.
+        /// The CA's stage in a rotation.
         package internal(set) var state: CAState
-        /// For a leaving one: when the last of its certificates expires, in seconds since 1970.
+        /// For a leaving CA: when the last of its certificates expires, in seconds since 1970.
         package internal(set) var untilSeconds: Int64?
     }
 
@@ -36,15 +36,15 @@ package struct ClusterDocument: Equatable, Sendable {
 
     /// The cluster's identity; the name is only for people.
     package let cluster: ClusterID
-    /// Shown to people. The zone that hosts have at first is named after it.
+    /// The cluster's display name, after which the initial zone is named.
     package let name: String
-    /// The node that founds the log. Written before there is a log, and never changed.
+    /// The node that bootstraps the Raft log. Written before there is a log, and never changed.
     package let bootstrapNode: NodeID
-    /// In seconds since 1970.
+    /// When the cluster was founded, in seconds since 1970.
     package let createdSeconds: Int64
-    /// The level of the founder's program; `nil` before level 5.
+    /// The feature level that the founder's program supported; `nil` before level 5.
     package let firstLevel: UInt32?
-    /// The issuing one first, then the others, oldest first.
+    /// The trusted CAs: the issuing one first, then the others, oldest first.
     package private(set) var authorities: [CA]
     package let version: Int
 
@@ -71,7 +71,7 @@ package struct ClusterDocument: Equatable, Sendable {
             certificate: try certificate.pem, fingerprint: certificate.fingerprint, state: state)
     }
 
-    /// The one that issues.
+    /// The CA that issues certificates.
     package var issuer: CA {
         guard let issuer = authorities.first(where: { $0.state == .issuing }) else {
             preconditionFailure("a document without an issuer is refused when it is read")
@@ -79,27 +79,27 @@ package struct ClusterDocument: Equatable, Sendable {
         return issuer
     }
 
-    /// The one that comes, during a change of authorities.
+    /// The next CA during a rotation, trusted but not issuing yet.
     package var coming: CA? { authorities.first { $0.state == .coming } }
 
-    /// The certificates of all authorities, in PEM form.
+    /// The certificates of all CAs, in PEM form.
     package var bundle: String { authorities.map(\.certificate).joined() }
 
-    /// The fingerprints of all authorities.
+    /// The fingerprints of all CAs.
     package var fingerprints: Set<CertificateFingerprint> { Set(authorities.map(\.fingerprint)) }
 }
 
-// MARK: - Change of authorities
+// MARK: - CA rotation
 
 extension ClusterDocument {
-    /// Adds a second authority, which is trusted from now on.
+    /// Adds a second CA, which is trusted from now on.
     mutating func announce(_ certificate: Certificate) throws(OpenSSLError) {
         precondition(coming == nil, "two new CAs would be added at the same time")
         authorities.append(try Self.entry(certificate, .coming))
     }
 
-    /// Makes the coming authority the issuing one. `untilSeconds` is when the last certificate of
-    /// the former one will have expired.
+    /// Makes the coming CA the issuing one. `untilSeconds` is when the last certificate of the
+    /// former one will have expired.
     package mutating func promote(untilSeconds: Int64) {
         guard let coming else { preconditionFailure("there is no new CA") }
         for index in authorities.indices where authorities[index].state == .issuing {
@@ -113,7 +113,7 @@ extension ClusterDocument {
         authorities.sort { $0.state == .issuing && $1.state != .issuing }
     }
 
-    /// Removes leaving authorities whose certificates have all expired. True if there were any.
+    /// Removes leaving CAs whose certificates have all expired. True if there were any.
     mutating func dropExpired(nowSeconds: Int64) -> Bool {
         let before = authorities.count
         authorities.removeAll { ca in
@@ -126,7 +126,7 @@ extension ClusterDocument {
 extension ClusterDocument: VersionedDocument {
     static let version = 1
     static let maximumOctets = 32_768
-    /// The file in the cluster's directory.
+    /// The document's file name in the cluster's directory.
     package static let fileName = "cluster.json"
     static let remedy =
         "restore it from a backup of that directory (pipamctl backup does not hold it); "

@@ -30,7 +30,7 @@ package struct DirectoryLock: Sendable {
     private let timing: Timing
     private let step: ClusterDirectory.Step
 
-    /// Does not take the lock yet. `step` is called before every change.
+    /// Prepares the lock without acquiring it. `step` is called before every change.
     package init(
         on place: ClusterDirectory, timing: Timing = Timing(),
         step: @escaping ClusterDirectory.Step = { _ throws(OperationError) in }

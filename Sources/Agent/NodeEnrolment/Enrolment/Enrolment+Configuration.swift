@@ -14,7 +14,7 @@ extension Enrolment {
         package var foundsCluster = false
         /// Do nothing on a host that shares no directory: its agent enrols itself.
         package var needsShared = false
-        /// Begin to replace the authority.
+        /// Begin to replace the CA.
         package var rotatesCA = false
         /// The UUID of a node that is gone for good.
         package var forgotten: String?
@@ -40,7 +40,7 @@ extension Enrolment {
             loaded.configuration, options, nowSeconds: Int64(WallClock.nowSeconds()))
     }
 
-    /// The same for a configuration that was already read. `proxmoxRoot` is where Proxmox's file
+    /// Runs `pipam enroll` with a loaded configuration. `proxmoxRoot` is where Proxmox's file
     /// system is mounted on a Proxmox host.
     package static func run(
         _ configuration: Configuration, _ options: Options, nowSeconds: Int64,
@@ -92,7 +92,7 @@ extension Enrolment {
         return try await Enrolment(request).run()
     }
 
-    /// The request that the configuration leads to.
+    /// Builds the enrolment request for this host from its configuration.
     package static func request(
         _ configuration: Configuration, options: Options, nowSeconds: Int64
     ) throws -> EnrolmentRequest {
@@ -196,7 +196,7 @@ extension Configuration.Cluster {
         }
     }
 
-    /// The addresses that other members get for this host, at most 8.
+    /// The addresses that this host advertises to other members, at most 8.
     package func memberAddresses() throws -> [MemberAddress] {
         let reported =
             advertise.isEmpty
@@ -207,8 +207,8 @@ extension Configuration.Cluster {
 }
 
 extension Enrolment {
-    /// The authority that issues this cluster's certificates; `nil` if this host does not have its
-    /// key, as after joining by token.
+    /// The CA that issues this cluster's certificates; `nil` if this host does not have its key, as
+    /// after joining by token.
     package static func ca(_ configuration: Configuration) throws -> CertificateAuthority? {
         guard CertificateIssuer(configuration) != .otherMember else { return nil }
         var options = Options()

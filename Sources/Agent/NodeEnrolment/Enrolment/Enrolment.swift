@@ -19,8 +19,8 @@ package struct Enrolment: Sendable {
         self.request = request
     }
 
-    /// Does what is due. If that is impossible now, but the agent can run with what it has, the
-    /// reason becomes a warning and nothing is thrown.
+    /// Performs the enrolment steps that are due. If that is impossible now, but the agent can run
+    /// with what it has, the reason becomes a warning and nothing is thrown.
     package func run() async throws(OperationError) -> EnrolmentReport {
         do {
             return try await runOrThrow()

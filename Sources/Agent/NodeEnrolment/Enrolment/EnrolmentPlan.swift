@@ -21,7 +21,7 @@ enum EnrolmentStep: Equatable {
     case copyView
 }
 
-/// Decides what is due. This depends only on what was read, on the request and on the time.
+/// Decides which enrolment steps are due, from the files read, the request and the time alone.
 struct EnrolmentPlan {
     private let survey: EnrolmentSurvey
     private let request: EnrolmentRequest
@@ -116,7 +116,7 @@ struct EnrolmentPlan {
         }
     }
 
-    // MARK: Authorities
+    // MARK: CAs
 
     private func caSteps(
         _ document: ClusterDocument
@@ -153,8 +153,8 @@ struct EnrolmentPlan {
             && ca.untilSeconds.map { $0 < request.nowSeconds } ?? false
     }
 
-    /// Whether all nodes with a valid certificate trust the coming authority, and their agents have
-    /// had the time to notice it.
+    /// Whether all nodes with a valid certificate trust the coming CA, and their agents have had
+    /// the time to notice it.
     private func mayPromote(_ document: ClusterDocument) -> Bool {
         guard let coming = document.coming, survey.problems.isEmpty else { return false }
         let latest = request.nowSeconds - request.policy.settleSeconds
@@ -162,7 +162,7 @@ struct EnrolmentPlan {
             && survey.nodes.allSatisfy { $0.publishedSeconds <= latest }
     }
 
-    /// The nodes with a valid certificate that do not trust an authority yet.
+    /// The nodes with a valid certificate that do not trust a CA yet.
     package func waiting(for ca: CertificateFingerprint) -> [PublishedNode] {
         survey.nodes.filter {
             $0.expiresSeconds > request.nowSeconds && !$0.authorities.contains(ca)
@@ -182,7 +182,7 @@ struct EnrolmentPlan {
             return "the existing one belongs to another node"
         }
         let issuer = try? Certificate(pem: document.issuer.certificate)
-        // Once the authority has ended too, a new certificate would end no later.
+        // Once the CA has expired too, a new certificate would expire no later.
         guard
             certificate.notAfterSeconds > now
                 || certificate.notAfterSeconds == issuer?.notAfterSeconds
@@ -204,7 +204,7 @@ struct EnrolmentPlan {
         return own.saysTheSame(as: published(identity, credentials, document))
     }
 
-    /// The data that other nodes get about this one.
+    /// Builds this node's entry for the cluster's directory, which other nodes read.
     package func published(
         _ identity: NodeIdentity, _ credentials: CredentialFiles, _ document: ClusterDocument
     ) -> PublishedNode {

@@ -12,15 +12,15 @@ package struct EnrolmentRequest: Sendable {
     package var dataDirectory: String
     /// This host's name among the nodes.
     package var name: String
-    /// Published to the other nodes.
+    /// This node's role, which is published to the other nodes.
     package var role = Configuration.Cluster.Role.full
-    /// The addresses at which other members reach it; 1...8.
+    /// The addresses at which other members reach the node; 1...8.
     package var addresses: [MemberAddress]
     /// The name for a cluster that is founded now.
     package var clusterName: String
     /// Nothing is changed; the report has what would be done.
     package var isDryRun = false
-    /// Begin to replace the issuing authority.
+    /// Begin to replace the issuing CA.
     package var rotatesCA = false
     /// A node that is gone for good, to be removed from the cluster's directory.
     package var forgotten: NodeID?
@@ -29,12 +29,12 @@ package struct EnrolmentRequest: Sendable {
     package var policy = CertificatePolicy()
     /// The time limits of the lock.
     package var timing = DirectoryLock.Timing()
-    /// Seconds since 1970.
+    /// The current time, in seconds since 1970.
     package var nowSeconds: Int64
     /// Called before each change, with a description; an error ends the work. For tests.
     package var step: ClusterDirectory.Step = { _ throws(OperationError) in }
 
-    /// Everything else has its default.
+    /// Creates a request from the required values, with defaults for the rest.
     package init(
         place: ClusterDirectory, dataDirectory: String, name: String, addresses: [MemberAddress],
         clusterName: String, nowSeconds: Int64
@@ -56,10 +56,10 @@ package struct EnrolmentReport: Equatable, Sendable {
     package var warnings: [String] = []
     /// This node; `nil` only if a dry run found none, or if the agent enrols the host itself.
     package var identity: NodeIdentity?
-    /// The cluster; `nil` in the same cases.
+    /// The cluster; `nil` only if a dry run found none, or if the agent enrols the host itself.
     package var view: ClusterView?
 
-    /// Whether this node founds the log.
+    /// Whether this node bootstraps the Raft log.
     package var isBootstrapNode: Bool {
         identity.map { $0.node == view?.bootstrapNode } ?? false
     }
@@ -69,13 +69,13 @@ package struct EnrolmentReport: Equatable, Sendable {
 /// since it may not read the cluster's own directory.
 package struct ClusterView: Equatable, Sendable {
     package let cluster: ClusterID
-    /// Shown to people. The zone that hosts have at first is named after it.
+    /// The cluster's display name, after which the initial zone is named.
     package let name: String
-    /// The node that founds the log.
+    /// The node that bootstraps the Raft log.
     package let bootstrapNode: NodeID
     /// All published nodes, this one included, sorted; nodes that are gone may be among them.
     package let nodes: [PublishedNode]
-    /// As in `ClusterDocument`; `nil` also on a host that joined by token.
+    /// The founder's feature level; `nil` before level 5, and on a host that joined by token.
     package let firstLevel: UInt32?
     package let version: Int
 }
@@ -96,10 +96,10 @@ extension ClusterView: VersionedDocument {
             firstLevel: firstLevel, version: Self.version)
     }
 
-    /// The cluster may be older than 0.5.0, so its scripts may rely on the defaults of then.
+    /// Whether the cluster may predate 0.5.0, so that scripts may rely on the earlier defaults.
     package var isUpgraded: Bool { firstLevel == nil }
 
-    /// Reads it; `nil` on a node that was never enrolled.
+    /// Reads `cluster.json` from the data directory; `nil` on a node that was never enrolled.
     package static func read(
         in data: GuardedDirectory
     ) throws(OperationError) -> ClusterView? {

@@ -4,15 +4,15 @@ import OpenSSL
 
 /// What was read from the cluster's directory and from the data directory.
 struct EnrolmentSurvey {
-    /// `nil`: this data directory is new.
+    /// This node's identity; `nil` if the data directory is new.
     package var identity: NodeIdentity?
-    /// `nil`: there is no cluster yet.
+    /// The shared `cluster.json`; `nil` if there is no cluster yet.
     package var document: ClusterDocument?
     /// The bundle as it is in the cluster's directory.
     var sharedBundle: String?
     package var keys = CAKeys(current: nil, next: nil)
     package var nodes: [PublishedNode] = []
-    /// The names of the files in which the agent asks for signatures.
+    /// The file names of the agent's pending certificate signing requests.
     package var requests: [String] = []
     /// Problems with files that are no reason to stop.
     package var problems: [String] = []

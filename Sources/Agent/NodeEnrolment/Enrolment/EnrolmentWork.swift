@@ -139,8 +139,8 @@ struct EnrolmentWork {
         try shared.replace(ClusterDocument.fileName, with: document.octets)
     }
 
-    /// Moves the key of a new authority into place once that authority issues certificates. A key
-    /// without a certificate was left by a crash, and is removed.
+    /// Moves the key of a new CA into place once that CA issues certificates. A key without a
+    /// certificate was left by a crash, and is removed.
     private func tidyKeys(_ shared: GuardedDirectory) throws(OperationError) {
         if CAKeys.isOf(survey.keys.next, try document().issuer) {
             try shared.rename(CAKeys.nextName, to: CAKeys.currentName)

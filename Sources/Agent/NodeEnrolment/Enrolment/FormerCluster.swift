@@ -25,7 +25,8 @@ package enum FormerCluster {
         return cluster(inFolder: place.path)
     }
 
-    /// The same for the agent, whose user has only the copy that is made under these conditions.
+    /// The pipam cluster that this host's Proxmox cluster belongs to; `nil` on a standalone host or
+    /// without a quorum. Falls back to the copy of `cluster.json` that the agent's user can read.
     package static func named(for configuration: Configuration) -> ClusterID? {
         guard configuration.cluster.directory == .automatic,
             let place = ClusterDirectory.configured(.automatic)

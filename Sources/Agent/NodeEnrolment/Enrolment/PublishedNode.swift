@@ -8,23 +8,23 @@ package import OpenSSL
 /// on the node that admitted it with a token.
 package struct PublishedNode: Equatable, Sendable {
     package let node: NodeID
-    /// Its number in the log.
+    /// The node's Raft replica ID.
     package let replica: ReplicaNumber
     /// The host's name; a host that was installed again has the name of its predecessor.
     package let name: String
     package let role: Configuration.Cluster.Role
-    /// The addresses at which other members reach it; 1...8.
+    /// The addresses at which other members reach the node; 1...8.
     package let addresses: [MemberAddress]
     package let certificate: CertificateFingerprint
-    /// The authority that issued the certificate.
+    /// The CA that issued the certificate.
     package let issuer: CertificateFingerprint
-    /// When it expires, in seconds since 1970.
+    /// When the node's certificate expires, in seconds since 1970.
     package let expiresSeconds: Int64
-    /// The authorities in its copy of the bundle, sorted.
+    /// The CAs that the node trusts, sorted.
     package let authorities: [CertificateFingerprint]
     /// The version of the program that wrote this.
     package let program: String
-    /// In seconds since 1970.
+    /// When this entry was written, in seconds since 1970.
     package let publishedSeconds: Int64
     /// The node that admitted this one with a token; `nil` if it enrolled itself.
     package let vouchedBy: NodeID?
@@ -44,7 +44,7 @@ extension PublishedNode: VersionedDocument {
     static let maximumOctets = 8_192
     /// The folder in the cluster's directory.
     static let folder = "nodes"
-    /// More files than a cluster has nodes, dead ones included.
+    /// The limit on node files: more than a cluster has nodes, dead ones included.
     package static let maximumCount = 256
 
     enum CodingKeys: String, CodingKey {
@@ -65,7 +65,7 @@ extension PublishedNode: VersionedDocument {
         return nil
     }
 
-    /// The name of its file.
+    /// The name of a node's file in `nodes`.
     package static func fileName(of node: NodeID) -> String { "\(node).json" }
 
     /// All published nodes, sorted by UUID. A file that cannot be read, such as one of a newer

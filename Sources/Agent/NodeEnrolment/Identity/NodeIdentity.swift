@@ -8,16 +8,16 @@ import OpenSSL
 package struct NodeIdentity: Equatable, Sendable {
     /// Names this node among the members.
     package let node: NodeID
-    /// Names this node in the log.
+    /// The node's Raft replica ID.
     package private(set) var replica: ReplicaNumber
-    /// The cluster that it belongs to; `nil` before it was enrolled.
+    /// The cluster that the node belongs to; `nil` before enrolment.
     package private(set) var cluster: ClusterID?
     /// How often the agent was started on this data directory. Peers that have seen a higher number
     /// know that an older copy of the directory was restored.
     package private(set) var incarnation: UInt64
-    /// Whether there was a log. If there is none now, it was lost.
+    /// Whether this node ever had a Raft log. If so, a missing log was lost.
     package private(set) var hasLog: Bool
-    /// In seconds since 1970.
+    /// When the identity was created, in seconds since 1970.
     package let createdSeconds: Int64
     package let version: Int
 
@@ -35,14 +35,14 @@ package struct NodeIdentity: Equatable, Sendable {
             incarnation: 0, hasLog: false, createdSeconds: nowSeconds, version: version)
     }
 
-    /// Gets a new random number for the log and returns it, as after a recovery. Votes and
-    /// acknowledgements under the old number no longer count.
+    /// Assigns and returns a new random replica ID, as after a recovery. Votes and acknowledgements
+    /// under the old ID no longer count.
     package mutating func renumbered() -> ReplicaNumber {
         replica = .random()
         return replica
     }
 
-    /// The URI that names it in its certificate.
+    /// The URI that identifies this node in its certificate.
     package func uri(in cluster: ClusterID) -> String {
         MemberURI(cluster: cluster, node: node).text
     }
@@ -58,7 +58,7 @@ package struct MemberURI: Hashable, Sendable {
         self.node = node
     }
 
-    /// `nil` for any text that `text` would not give.
+    /// Parses a member URI; `nil` unless it is in canonical form.
     package init?(_ text: String) {
         let parts = text.split(separator: "/", omittingEmptySubsequences: false)
         guard parts.count == 5, let cluster = ClusterID(parts[2]), let node = NodeID(parts[4])
@@ -67,7 +67,7 @@ package struct MemberURI: Hashable, Sendable {
         guard self.text == text else { return nil }
     }
 
-    /// As it is in a certificate.
+    /// The URI as it appears in a certificate.
     package var text: String { "pipam://\(cluster)/node/\(node)" }
 }
 
@@ -86,13 +86,13 @@ extension NodeIdentity: VersionedDocument {
 // MARK: - File
 
 extension NodeIdentity {
-    /// The file in the data directory.
+    /// The name of the identity file in the data directory.
     package static let fileName = "node.json"
     private static let remedy =
         "restore it from a backup of this host's data_dir, or empty data_dir and join "
         + "again as a new member"
 
-    /// Reads it; `nil` if this data directory has never had one.
+    /// Reads the node's identity; `nil` if this data directory has never had one.
     package static func read(
         in directory: GuardedDirectory
     ) throws(OperationError) -> NodeIdentity? {
@@ -104,7 +104,7 @@ extension NodeIdentity {
         try directory.replace(Self.fileName, with: octets)
     }
 
-    /// Records the cluster that it belongs to. Throws if it belongs to another one.
+    /// Records that the node belongs to `cluster`. Throws if it belongs to another one.
     package mutating func enter(
         _ cluster: ClusterID, in directory: GuardedDirectory
     ) throws(OperationError) {
@@ -148,9 +148,9 @@ extension NodeIdentity {
     }
 
     /// Gives this node a new identity in the same cluster, after its log was lost, or its peers saw
-    /// that its data directory is older than what it had told them. Its old credentials are
-    /// removed; `pipam enroll`, a token or the authority's key gives it new ones. The caller has to
-    /// remove the old log before this.
+    /// that its data directory is older than what it had reported to them. Its old credentials are
+    /// removed; `pipam enroll`, a token or the CA's key gives it new ones. The caller has to remove
+    /// the old log before this.
     package static func startOver(
         in directory: GuardedDirectory, nowSeconds: Int64
     ) throws(OperationError) -> NodeIdentity {
@@ -177,6 +177,7 @@ package enum StartDecision: Equatable, Sendable {
     /// Get a new identity with `NodeIdentity.startOver`, then join: the log was lost.
     case startOver
 
+    /// Decides whether to resume, bootstrap or join the Raft log, or to start over.
     /// `isBootstrapNode`: the cluster's document names this node as the founder of the log. The
     /// document exists before the log, so after a crash in between, the same node founds the log
     /// and no other.

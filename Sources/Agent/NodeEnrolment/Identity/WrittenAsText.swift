@@ -3,14 +3,14 @@ import ConfigurationFiles
 package import Inventory
 package import OpenSSL
 
-/// A value that is a single text in JSON documents.
+/// A value that is encoded as a single JSON string.
 package protocol WrittenAsText: Codable, CustomStringConvertible {
     /// Reads what `description` wrote; `nil` for anything else.
     init?(written text: String)
 }
 
 extension WrittenAsText {
-    /// Throws if the text is not valid.
+    /// Decodes the value from a string. Throws if the string is not valid.
     package init(from decoder: any Decoder) throws {
         let container = try decoder.singleValueContainer()
         guard let value = Self(written: try container.decode(String.self)) else {
@@ -20,7 +20,7 @@ extension WrittenAsText {
         self = value
     }
 
-    /// Writes `description`.
+    /// Encodes the value as its `description`.
     package func encode(to encoder: any Encoder) throws {
         var container = encoder.singleValueContainer()
         try container.encode(description)
@@ -28,32 +28,32 @@ extension WrittenAsText {
 }
 
 extension ClusterID: WrittenAsText {
-    /// Reads what `description` wrote.
+    /// Parses the string form used in JSON documents; `nil` if it is invalid.
     package init?(written text: String) { self.init(text) }
 }
 
 extension NodeID: WrittenAsText {
-    /// Reads what `description` wrote.
+    /// Parses the string form used in JSON documents; `nil` if it is invalid.
     package init?(written text: String) { self.init(text) }
 }
 
 extension CertificateFingerprint: WrittenAsText {
-    /// Reads what `description` wrote.
+    /// Parses the string form used in JSON documents; `nil` if it is invalid.
     package init?(written text: String) { self.init(text) }
 }
 
 extension MemberAddress: WrittenAsText {
-    /// Reads what `description` wrote.
+    /// Parses the string form used in JSON documents; `nil` if it is invalid.
     package init?(written text: String) { self.init(text) }
 }
 
-/// The number by which the log knows a replica: not 0 and never used again. A text in documents,
-/// since JSON's numbers are not exact beyond 2^53.
+/// A Raft replica ID: never 0 and never reused. Encoded as a string, since JSON's numbers are not
+/// exact beyond 2^53.
 package struct ReplicaNumber: Hashable, Sendable {
-    /// Not 0.
+    /// The ID as an integer, never 0.
     package let number: UInt64
 
-    /// `nil` for 0, which means nobody.
+    /// Wraps a replica ID; `nil` for 0, which means no replica.
     package init?(_ number: UInt64) {
         guard number != 0 else { return nil }
         self.number = number
@@ -70,7 +70,7 @@ package struct ReplicaNumber: Hashable, Sendable {
 }
 
 extension ReplicaNumber: WrittenAsText {
-    /// Reads what `description` wrote.
+    /// Parses the string form used in JSON documents; `nil` if it is invalid.
     package init?(written text: String) {
         guard !text.isEmpty, text.utf8.allSatisfy(\.isDigit), let number = UInt64(text) else {
             return nil

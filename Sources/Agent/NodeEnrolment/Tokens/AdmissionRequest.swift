@@ -8,21 +8,21 @@ package import OpenSSL
 /// The request of a host that joins with a token. The sender has shown no certificate, so every
 /// length is bounded, and nothing counts before the seal was checked.
 package struct AdmissionRequest: Equatable, Sendable {
-    /// The longest one, in octets.
+    /// The size limit of an encoded request, in bytes.
     package static let maximumOctets = 12_288
 
     package let tokenIdentifier: [UInt8]
-    /// The random number of the new replica.
+    /// The joining node's random Raft replica ID.
     package let replica: ReplicaNumber
     /// The name of the host.
     package let name: String
-    /// The role that it wants.
+    /// The role that the joining node requests.
     package let role: Configuration.Cluster.Role
-    /// The addresses at which other members reach it; 1...8.
+    /// The addresses at which other members reach the node; 1...8.
     package let addresses: [MemberAddress]
-    /// The version of its program.
+    /// The joining node's pipam version.
     package let program: String
-    /// The request for a certificate, which proves that the node has its private key.
+    /// The certificate signing request, which proves that the node has its private key.
     package let request: CertificateRequest
     /// The node and the cluster that the request names.
     package let uri: MemberURI
@@ -62,7 +62,7 @@ package struct AdmissionRequest: Equatable, Sendable {
         return MessageCode.isValid(seal, over: content, secret: key)
     }
 
-    /// The bytes to send.
+    /// The request in wire format.
     package var octets: [UInt8] {
         Self.content(tokenIdentifier, replica, name, role, addresses, program, request) + seal
     }

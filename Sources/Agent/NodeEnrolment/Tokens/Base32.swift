@@ -18,8 +18,8 @@ enum Base32 {
         return String(decoding: text, as: UTF8.self)
     }
 
-    /// Letter case does not matter. `nil` for characters outside the alphabet, and for bits at the
-    /// end that no encoder writes.
+    /// Decodes base 32 in either letter case. `nil` for characters outside the alphabet, and for
+    /// bits at the end that no encoder writes.
     package static func decode(_ text: some StringProtocol) -> [UInt8]? {
         var octets: [UInt8] = []
         var bits: UInt32 = 0

@@ -6,13 +6,13 @@ import OpenSSL
 import Synchronization
 
 /// Issues tokens, and answers nodes' requests about their membership. It can sign certificates only
-/// if the agent can read the authority's key: in the data directory of a host that founded a
-/// cluster there, or that was given the authority. On hosts that share a directory, only root can
-/// sign; there it leaves checked requests to `pipam enroll` and waits for the answer.
+/// if the agent can read the CA's key: in the data directory of a host that founded a cluster
+/// there, or that was given the CA. On hosts that share a directory, only root can sign; there it
+/// leaves checked requests to `pipam enroll` and waits for the answer.
 package final class EnrolmentHandler: Sendable {
     /// The sender of a request, as its certificate shows.
     package enum Caller: Equatable, Sendable {
-        /// It has shown no certificate.
+        /// The sender presented no certificate.
         case unauthenticated
         /// A member with its role.
         case member(NodeID, Configuration.Cluster.Role)
@@ -24,7 +24,7 @@ package final class EnrolmentHandler: Sendable {
     private let wait: Duration
     private let tokens = Mutex(TokenStore())
 
-    /// Reads no files yet.
+    /// Creates the handler for a data directory, without reading any file.
     ///
     /// - `wait`: how long to wait for root's signature. This has to be shorter than the sender
     ///   waits, so that it is told that root has to sign.

@@ -9,14 +9,14 @@ package enum EnrolmentPeerRequest: Equatable, Sendable {
     case admission(AdmissionRequest)
     /// A new certificate. The request proves that the node has the key. Sent by a member.
     case renewal(request: [UInt8])
-    /// The authority and its key, so that the cluster survives the loss of the host that founded
-    /// it. Sent by a full member, over mutual TLS only.
+    /// The CA and its key, so that the cluster survives the loss of the host that founded it. Sent
+    /// by a full member, over mutual TLS only.
     case authority
 
-    /// The longest one, in octets.
+    /// The size limit of an encoded request, in bytes.
     package static let maximumOctets = AdmissionRequest.maximumOctets + 1
 
-    /// The bytes to send.
+    /// The request in wire format.
     package var octets: [UInt8] {
         switch self {
         case .admission(let request): [1] + request.octets
@@ -25,7 +25,7 @@ package enum EnrolmentPeerRequest: Equatable, Sendable {
         }
     }
 
-    /// Reads a received request; `nil` if it is none.
+    /// Parses a received request; `nil` if it is malformed.
     package init?(octets: [UInt8]) {
         guard let kind = octets.first, octets.count <= Self.maximumOctets else { return nil }
         let rest = Array(octets.dropFirst())
@@ -43,9 +43,9 @@ package enum EnrolmentPeerRequest: Equatable, Sendable {
     }
 }
 
-/// The answer to a request.
+/// A member's answer to a request for admission, renewal or the CA.
 package enum EnrolmentAnswer: Equatable, Sendable {
-    /// A certificate, and the authorities to trust.
+    /// A certificate, and the CAs to trust.
     case granted(Grant)
     case authority(Handover)
     /// Refused, with the reason. Asking again helps only if `isTransient` is true.
@@ -54,27 +54,27 @@ package enum EnrolmentAnswer: Equatable, Sendable {
     /// A certificate, and what else a member needs.
     package struct Grant: Codable, Equatable, Sendable {
         package let cluster: ClusterID
-        /// Shown to people. The zone that hosts have at first is named after it.
+        /// The cluster's display name, after which the initial zone is named.
         package let name: String
         /// The node that founded the log.
         package let bootstrapNode: NodeID
         /// The member's certificate, in PEM form.
         package let certificate: String
-        /// The authorities, in PEM form.
+        /// The CAs, in PEM form.
         package let bundle: String
         /// The published nodes; the new one may be among them, and nodes that are gone.
         package let nodes: [PublishedNode]
     }
 
-    /// The authority with its private key: sent only to a full member that has shown its own
-    /// certificate, and never put into the log.
+    /// The CA with its private key: sent only to a full member that has shown its own certificate,
+    /// and never put into the log.
     package struct Handover: Codable, Equatable, Sendable {
         let document: ClusterDocument
         let key: String
         let nodes: [PublishedNode]
     }
 
-    /// The longest one, in octets.
+    /// The size limit of an encoded answer, in bytes.
     package static let maximumOctets = 1 << 20
 
     private struct Wire: Codable {
@@ -84,7 +84,7 @@ package enum EnrolmentAnswer: Equatable, Sendable {
         var isTransient: Bool?
     }
 
-    /// The bytes to send.
+    /// The answer in wire format.
     package var octets: [UInt8] {
         let wire =
             switch self {
@@ -100,7 +100,7 @@ package enum EnrolmentAnswer: Equatable, Sendable {
         }
     }
 
-    /// Reads a received answer; `nil` if it is none.
+    /// Parses a received answer; `nil` if it is malformed.
     package init?(octets: [UInt8]) {
         guard octets.count <= Self.maximumOctets,
             let wire = try? JSONDecoder().decode(Wire.self, from: Data(octets))
@@ -128,6 +128,6 @@ extension EnrolmentAnswer.Handover: CustomReflectable {
 }
 
 extension EnrolmentAnswer.Handover: CustomStringConvertible {
-    /// Without the key.
+    /// Names the cluster without revealing the CA's private key.
     package var description: String { "CA of \(document.cluster)" }
 }

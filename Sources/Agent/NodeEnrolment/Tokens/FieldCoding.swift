@@ -6,7 +6,7 @@ struct FieldWriter {
         withUnsafeBytes(of: number.bigEndian) { octets += $0 }
     }
 
-    /// At most 65,535 octets.
+    /// Appends a length-prefixed field of at most 65,535 bytes.
     package mutating func field(_ field: some Collection<UInt8>) {
         precondition(field.count <= Int(UInt16.max), "a field of \(field.count) bytes")
         number(UInt16(field.count))

@@ -3,8 +3,8 @@ package import GuardedFiles
 package import Inventory
 package import OpenSSL
 
-/// The text that a person copies from a member to a host that joins: the members' addresses, the
-/// authority to trust, and a secret that can be used once within a quarter of an hour.
+/// The text that a person copies from a member to a host that joins: the members' addresses, the CA
+/// to trust, and a secret that can be used once within a quarter of an hour.
 package struct JoinToken: Equatable, Sendable {
     /// How long a token is valid.
     package static let lifetimeSeconds: UInt64 = 15 * 60
@@ -18,13 +18,13 @@ package struct JoinToken: Equatable, Sendable {
     package let cluster: ClusterID
     /// The addresses of members: 1...8.
     package let addresses: [MemberAddress]
-    /// The authority that the members' certificates have to be from.
+    /// The CA that the members' certificates have to be from.
     package let ca: CertificateFingerprint
     /// Identifies the token; not secret.
     package let identifier: [UInt8]
-    /// When it expires, in seconds since 1970.
+    /// When the token expires, in seconds since 1970.
     package let expiresSeconds: UInt64
-    /// 16 octets.
+    /// The token's one-time secret, 16 bytes.
     package let secret: [UInt8]
 
     /// The key that requests are sealed with, derived from the secret. Members keep only this key.
@@ -46,8 +46,8 @@ package struct JoinToken: Equatable, Sendable {
         self.secret = secret
     }
 
-    /// Reads the format of `text`. Letter case and white space do not matter. Throws, with the
-    /// remedy, if the text was cut or mistyped.
+    /// Parses a pasted token. Letter case and white space do not matter. Throws, with the remedy,
+    /// if the text was cut or mistyped.
     package init(_ text: String) throws(OperationError) {
         let compact = text.filter { !$0.isWhitespace }
         let remedy = "copy the whole line that pipamctl cluster token printed"
@@ -88,7 +88,7 @@ package struct JoinToken: Equatable, Sendable {
             identifier: identifier, expiresSeconds: expires, secret: secret)
     }
 
-    /// One line to copy. It has the secret in it, so it must not be logged.
+    /// The token as one line to copy. It contains the secret, so it must not be logged.
     package var text: String {
         var writer = FieldWriter()
         writer.number(cluster.high)
@@ -108,7 +108,7 @@ package struct JoinToken: Equatable, Sendable {
 }
 
 extension JoinToken: CustomStringConvertible {
-    /// Without the secret.
+    /// Identifies the token without revealing its secret.
     package var description: String { "token \(Base32.encode(identifier))" }
 }
 

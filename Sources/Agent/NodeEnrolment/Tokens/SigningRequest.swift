@@ -6,17 +6,17 @@ import Inventory
 import OpenSSL
 
 /// `requests/<uuid>.json` in the data directory: a request that root has to sign, since only root
-/// can read the authority's key. `pipam enroll` answers it in `answers/<uuid>.json`.
+/// can read the CA's key. `pipam enroll` answers it in `answers/<uuid>.json`.
 ///
 /// The agent has checked the token, or that a node renews its own certificate; root cannot. So root
 /// never signs for nodes that enrolled themselves, and records who admitted the others.
 struct SigningRequest: Equatable, Sendable {
     static let folder = "requests"
     static let answers = "answers"
-    /// More than ever wait at one time.
+    /// The limit on pending signing requests: more than ever wait at one time.
     package static let maximumCount = 32
 
-    /// The request for a certificate, in DER form and base 32.
+    /// The certificate signing request, in DER form and base 32.
     package let request: String
     /// The data of a new node; `nil` for a renewal.
     let newcomer: Newcomer?
@@ -42,7 +42,7 @@ struct SigningRequest: Equatable, Sendable {
         Base32.decode(request).flatMap { try? CertificateRequest(der: $0) }
     }
 
-    /// Distinguishes it from an earlier request of the same node.
+    /// A hash that distinguishes this request from an earlier one of the same node.
     package var digest: String { Base32.encode(SHA256Digest.of(Array(request.utf8))) }
 }
 
@@ -59,10 +59,10 @@ extension SigningRequest: VersionedDocument {
     }
 }
 
-/// Root's answer to a request.
+/// The answer that `pipam enroll`, run by root, writes for a `SigningRequest`.
 struct SigningAnswer: Equatable, Sendable {
     package let digest: String
-    /// `nil` if root refused.
+    /// The signed certificate with the cluster's data; `nil` if root refused.
     package let grant: EnrolmentAnswer.Grant?
     package let refusal: String?
     package let version: Int

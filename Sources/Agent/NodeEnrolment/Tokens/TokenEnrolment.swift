@@ -112,9 +112,9 @@ package struct TokenEnrolment: Sendable {
         return identity
     }
 
-    /// The same for a request to join, which `open` holds. Since a token is good for one request, a
-    /// request that was granted stays there until its certificate is stored. After an error, such
-    /// as a wrong clock, it can be sent again.
+    /// Checks and stores the answer to the join request in `open`. Since a token is good for one
+    /// request, a request that was granted stays there until its certificate is stored. After an
+    /// error, such as a wrong clock, it can be sent again.
     package func finish(
         _ pending: Pending, answer octets: [UInt8], nowSeconds: Int64,
         closing open: inout (token: String, pending: Pending)?
@@ -129,7 +129,7 @@ package struct TokenEnrolment: Sendable {
         }
     }
 
-    /// Stores the authority that a full member was given, so that this host can sign too.
+    /// Stores the CA that a full member was given, so that this host can sign too.
     package func storeCA(_ octets: [UInt8]) throws(OperationError) {
         guard case .authority(let handover) = EnrolmentAnswer(octets: octets),
             handover.document.objection == nil,

@@ -38,7 +38,7 @@ package struct TokenStore: Sendable {
 
     package init() {}
 
-    /// Includes used tokens until they expire.
+    /// The number of issued tokens, including used ones until they expire.
     package var count: Int { entries.count }
 
     /// Issues a token. `random` returns octets that nobody can predict.
