@@ -9,7 +9,7 @@ import Zones
 /// If the settings name no name servers, the zones name the hosts, with the address that Proxmox
 /// has for each. A host whose name server listens on other addresses only is not found that way.
 package enum NameServerCheck {
-    /// What is wrong, with the setting that corrects it; `nil` if nothing is, as far as known.
+    /// The problem and its remedy if NS records are known to miss the name server; else `nil`.
     package static func problem(
         _ state: borrowing ReplicatedState, _ configuration: Configuration, node: String
     ) -> Problem? {
@@ -28,7 +28,7 @@ package enum NameServerCheck {
         return problem(places, host.addresses, host: host.name)
     }
 
-    /// The same check before any agent has reported its host, with the host as it sees itself.
+    /// Checks that NS records would reach `host`, as seen locally before any agent has reported it.
     package static func problem(
         _ configuration: Configuration, host: Host
     ) -> Problem? {

@@ -16,7 +16,7 @@ package final class PartStatus: Sendable {
         package var problems: [Problem] = []
         /// Privileges that the API token lacks.
         package var gaps: [Problem] = []
-        /// What works, and may not be meant so.
+        /// Warnings from the check of the API token: what works, but may be unintended.
         package var cautions: [Problem] = []
         /// How many guests changed in the last collection that brought changes.
         package var lastChanged = 0
@@ -34,10 +34,10 @@ package final class PartStatus: Sendable {
 
     /// The status of `pipam-observer`.
     package struct HostSource: Equatable, Sendable {
-        /// When it last sent something, in seconds since 1970.
+        /// When the observer last sent a message, in seconds since 1970.
         package var lastHeardSeconds: UInt64?
 
-        /// Without a time, nothing was received yet.
+        /// Creates the status; without a time, the observer has sent nothing yet.
         package init(lastHeardSeconds: UInt64? = nil) {
             self.lastHeardSeconds = lastHeardSeconds
         }
@@ -45,14 +45,14 @@ package final class PartStatus: Sendable {
 
     /// The status of one of the agent's servers, such as the name server.
     package struct Listener: Sendable {
-        /// The addresses that it listens on; empty while it does not.
+        /// The addresses that the server listens on; empty while it does not.
         package var endpoints: [String] = []
-        /// The address that an unknown program has taken, if that keeps it from listening.
+        /// The endpoint that an unknown program holds, if that keeps the server from listening.
         package var taken: StatusAnswer.TakenEndpoint?
-        /// It leaves its port to another program, so nobody should wait for it.
+        /// Whether the server leaves its port to another program, so nobody should wait for it.
         package var hasYielded = false
 
-        /// Without endpoints, it does not listen.
+        /// Creates the status; without endpoints, the server is not listening.
         package init(endpoints: [String] = [], taken: StatusAnswer.TakenEndpoint? = nil) {
             self.endpoints = endpoints
             self.taken = taken
@@ -61,17 +61,17 @@ package final class PartStatus: Sendable {
 
     /// The certificate of DNS over TLS.
     package struct ServerCertificate: Sendable {
-        /// When it is valid; `nil` while there is none.
+        /// The certificate's validity period; `nil` while there is no certificate.
         package var dates: CertificateDates?
     }
 
-    /// The last look at all guests, which takes long in a large cluster.
+    /// The result of the last check of all guests, which is slow in a large cluster.
     package struct GuestSurvey: Sendable {
         package let count: StatusAnswer.GuestCount
-        /// The index of the state that it is about.
+        /// The log index of the state that was checked.
         package let index: UInt64
         package let time: Range<ContinuousClock.Instant>
-        /// It left out something that becomes a problem if it lasts.
+        /// Whether the check left out something that becomes a problem if it lasts.
         package let isUnsettled: Bool
 
         package init(
@@ -89,17 +89,17 @@ package final class PartStatus: Sendable {
     package struct Values: Sendable {
         /// When the agent started, in seconds since 1970.
         package let startedSeconds: UInt64
-        /// The Proxmox API.
+        /// The status of polling the Proxmox API.
         package fileprivate(set) var source = Source()
-        /// The name server; `nil` when it is off.
+        /// The name server's listening status; `nil` when it is off.
         package var nameserver: Listener?
         /// The certificate of DNS over TLS; `nil` when that is off.
         package var certificate: ServerCertificate?
-        /// The metrics; `nil` when they are off.
+        /// The metrics server's listening status; `nil` when it is off.
         package var metrics: Listener?
         /// Foreman's Smart Proxy; `nil` when it is off.
         package var smartProxy: Listener?
-        /// The providers, by name.
+        /// The status of each provider, keyed by its name.
         package var providers: [String: ProviderStatus] = [:]
         /// What `pipam-observer` reports on this host; `nil` where it is not expected.
         package var host: HostSource?
@@ -107,13 +107,13 @@ package final class PartStatus: Sendable {
         package fileprivate(set) var problems = ProblemRegistry()
     }
 
-    /// Gets the problems that began and ended, and whose they are.
+    /// Called with the problems that began or ended, and the part of the agent that owns them.
     package typealias ProblemListener =
         @Sendable (ProblemRegistry.Changes, ProblemRegistry.Owner) -> Void
 
     private let values: Mutex<Values>
     private let listener: ProblemListener
-    /// Sent at every change, so that `ReadinessService` can tell systemd.
+    /// Sent at every change, so that `ReadinessService` can notify systemd.
     package let changed = Signal()
 
     package init(startedSeconds: UInt64, listener: @escaping ProblemListener = { _, _ in }) {

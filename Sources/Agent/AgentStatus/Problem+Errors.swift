@@ -3,7 +3,7 @@ import Nameserver
 import Planning
 package import Problems
 
-/// An error that tells what to do apart from what is wrong.
+/// An error that carries its remedy separately from its reason.
 package protocol RemediableError: Error {
     var reason: String { get }
     /// Empty if there is no better remedy than that of the problem's code.

@@ -4,7 +4,7 @@ package import Records
 
 /// The status of one provider, collected from the reports of all requests to it.
 package struct ProviderStatus: Sendable {
-    /// An entry that is missing at the provider, or there against the plan.
+    /// An unresolved difference between the provider's entries and the plan.
     package struct OpenEntry: Hashable, Sendable {
         /// Why the entry stays as it is.
         package enum Cause: Hashable, Sendable {
@@ -41,8 +41,8 @@ package struct ProviderStatus: Sendable {
         /// Why the zone cannot be written to.
         package var obstacle: ProviderError?
         package var warnings: [ProviderError] = []
-        /// How many of our entries it has, from the last full comparison and later writes; `nil`
-        /// before that comparison.
+        /// How many of our entries the zone has, from the last full comparison and later writes;
+        /// `nil` before that comparison.
         package var entries: Int?
         /// Why the brake holds changes back; `nil` if it does not.
         package var brake: Brake.Reason?
@@ -63,7 +63,7 @@ package struct ProviderStatus: Sendable {
     package private(set) var zones: [String: Zone] = [:]
     /// Record sets that differ from the plan, and that only a person can correct.
     package private(set) var open: [RecordSetKey: OpenEntry] = [:]
-    /// The same for objects at an IPAM server.
+    /// Objects at an IPAM server that differ from the plan, and that only a person can correct.
     package private(set) var openObjects: [IPAMObjectName: OpenEntry] = [:]
     /// When a request last succeeded, in seconds since 1970.
     package private(set) var lastSuccessSeconds: UInt64?
@@ -223,7 +223,7 @@ extension ProviderStatus {
 }
 
 extension ProviderStatus {
-    /// An open entry with its name and type as text.
+    /// An unresolved difference at the provider, with the entry's name and type as text.
     package struct NamedEntry {
         /// The name of the record set or object, without its type.
         package let name: String
@@ -235,7 +235,7 @@ extension ProviderStatus {
         package let open: OpenEntry
     }
 
-    /// All open entries with one cause, sorted by zone and name.
+    /// All unresolved entries with one cause, sorted by zone and name.
     package func entries(_ cause: OpenEntry.Cause) -> [NamedEntry] {
         let sets = open.filter { $0.value.cause == cause }
             .sorted { ($0.value.zone ?? "", $0.key) < ($1.value.zone ?? "", $1.key) }
@@ -251,12 +251,12 @@ extension ProviderStatus {
         return sets + objects
     }
 
-    /// All causes for which there are open entries.
+    /// All causes for which there are unresolved entries.
     package var causes: Set<OpenEntry.Cause> {
         Set(open.values.map(\.cause) + openObjects.values.map(\.cause))
     }
 
-    /// How many open entries have this cause.
+    /// How many unresolved entries have this cause.
     package func count(_ cause: OpenEntry.Cause) -> Int {
         open.values.count { $0.cause == cause } + openObjects.values.count { $0.cause == cause }
     }

@@ -9,7 +9,7 @@ extension PublishingReport {
         package var steps: [IPAMStep]
         /// The changes that the brake holds back.
         package var held: [IPAMStep]
-        /// Why the brake holds them back; `nil` if it holds nothing.
+        /// Why the brake holds changes back; `nil` if it holds nothing.
         package var brake: Brake.Reason?
         /// Changes that cannot be made because of somebody else's objects.
         package var conflicts: [IPAMConflict]
@@ -66,7 +66,7 @@ extension PublishingReport.Objects {
 
     /// The objects that the steps change; with `onlyDone`, only those that were changed.
     ///
-    /// - `released`: those that are released, in place of all others.
+    /// - `released`: lists only the objects that are released; otherwise only the others.
     package func entries(in zone: String, at provider: String, onlyDone: Bool, released: Bool)
         -> [EntryItem]
     {

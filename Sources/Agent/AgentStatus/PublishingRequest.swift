@@ -22,7 +22,7 @@ package struct PublishingRequest: Hashable, Sendable {
 
     /// How much is compared.
     package enum Depth: Hashable, Sendable {
-        /// Only the record sets that are owed.
+        /// Only the record sets that are pending.
         case pending
         /// All zones completely.
         case everything
@@ -52,7 +52,7 @@ package struct PublishingRequest: Hashable, Sendable {
         }
     }
 
-    /// The request writes what is due.
+    /// Whether the request writes the changes that bring the provider in line with the state.
     package var bringsIntoStep: Bool { comparesWithState && mayWrite }
 
     /// The request may change the provider.
@@ -82,11 +82,11 @@ package struct PublishingReport: Sendable {
         /// How many sets were written or removed.
         package var written = 0
         package var done: Set<RecordSetKey> = []
-        /// By how many of our entries the zone grew; negative if it shrank.
+        /// The net change in the number of our entries in the zone; negative if it shrank.
         package var growth = 0
-        /// Record sets that differ although none was owed: somebody else changed them.
+        /// Record sets that differ although none was pending: somebody else changed them.
         package var drifted: Set<RecordSetKey> = []
-        /// Owed record sets that were not compared, since the zone waits for its first approval.
+        /// Pending record sets that were not compared, since the zone waits for its first approval.
         package var unread: Set<RecordSetKey> = []
         /// Record sets that the provider refused, with its reason.
         package var refused: [RecordSetKey: String] = [:]

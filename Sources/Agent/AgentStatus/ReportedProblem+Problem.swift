@@ -4,7 +4,7 @@ package import Problems
 extension ReportedProblem {
     /// The problem as the API shows it.
     ///
-    /// - `about`: the words in front of it, if not the usual ones.
+    /// - `about`: the label before the message, if not the usual one.
     package init(_ problem: Problem, about: String? = nil) {
         self.init(
             about: about ?? problem.about, message: problem.message, remedy: problem.remedy,
@@ -61,7 +61,7 @@ extension Problem {
         sinceSeconds = reported.since
     }
 
-    /// The words in front of it in `pipamctl status`, which scripts may look for.
+    /// The label before the message in `pipamctl status`, which scripts may match.
     package var about: String {
         switch code.part {
         case .cluster, .settings: "cluster"

@@ -19,7 +19,7 @@ package struct CertificateDates: Equatable, Sendable {
         self.notAfterSeconds = notAfterSeconds
     }
 
-    /// The dates of the server's own certificate, not of the authorities in its chain.
+    /// The dates of the server's own certificate, not of the CAs in its chain.
     package init(_ identity: ServerIdentity) {
         self.init(
             notBeforeSeconds: identity.leaf.notBeforeSeconds,
@@ -31,7 +31,7 @@ package struct CertificateDates: Equatable, Sendable {
         seconds < notBeforeSeconds || seconds > notAfterSeconds
     }
 
-    /// What is wrong with the dates at this time; `nil` if nothing is.
+    /// The problem if the certificate is not yet valid, expires soon or has expired; else `nil`.
     ///
     /// - `name`: what the message calls the certificate.
     package func problem(of name: String, atSeconds seconds: Int64) -> Problem? {

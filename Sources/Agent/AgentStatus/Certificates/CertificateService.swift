@@ -17,7 +17,7 @@ package struct CertificateService: Service {
     private let logger: Logger
     private let clock: @Sendable () async -> UInt64
 
-    /// - `clock`: the time for checking validity, in seconds since 1970.
+    /// Creates the service. `clock` gives the time for validity checks, in seconds since 1970.
     package init(
         _ files: ServerCertificateFiles, served: ServedIdentity, parts: PartStatus,
         logger: Logger, clock: @escaping @Sendable () async -> UInt64

@@ -3,14 +3,14 @@ import Glibc
 package import GuardedFiles
 package import Problems
 
-/// Why the page's server cannot be prepared. Only root can read all that it needs, so `pipam web
-/// prepare` leaves its error in a file for the agent.
+/// Why the web server cannot be prepared. Only root can read all that it needs, so
+/// `pipam web prepare` leaves its error in a file for the agent.
 package enum PageFailure {
     /// Where the package's units prepare the page.
     private static let usualFolder = "/var/lib/pipam-web"
     private static let fileName = "failure"
 
-    /// Keeps the error until `clear`. If that fails too, the caller's log still has it.
+    /// Saves the error for the agent until `clear`. If saving fails, the caller's log still has it.
     package static func record(_ error: any Error, in folder: String) {
         let octets = Array("\(error)".utf8)
         // The unit tries again every few seconds.
@@ -18,7 +18,7 @@ package enum PageFailure {
         try? GuardedDirectory(path: folder)?.replace(fileName, with: octets, mode: 0o644)
     }
 
-    /// Call it after a preparation that has worked.
+    /// Removes the recorded error, after `pipam web prepare` has succeeded.
     package static func clear(in folder: String) { unlink("\(folder)/\(fileName)") }
 
     /// The error for a certificate or key that does not exist.
@@ -46,7 +46,7 @@ package enum PageFailure {
         }
     }
 
-    /// The problem, if there is one.
+    /// The problem that keeps the web interface from starting; `nil` if none is known.
     package static func problem(_ web: Configuration.Web) -> Problem? {
         (ofOwnFiles(web) ?? read(in: usualFolder).map { String(decoding: $0, as: UTF8.self) })
             .map { Problem(.pageUnusable, .agent, $0) }

@@ -18,7 +18,7 @@ package struct ServerCertificateFiles: Equatable, Sendable {
         package var description: String { "\(reason); \(remedy)" }
     }
 
-    /// The content of both files.
+    /// The raw bytes of the certificate file and the key file.
     package struct Content: Equatable {
         let certificate: [UInt8]
         let key: [UInt8]
@@ -27,14 +27,14 @@ package struct ServerCertificateFiles: Equatable, Sendable {
     /// The largest file that is read. A certificate chain has a few thousand octets.
     private static let maximumOctets = 64 * 1024
 
-    /// PEM: the server's own certificate first, then those of the authorities in its chain.
+    /// PEM: the server's own certificate first, then those of the CAs in its chain.
     let certificate: String
     /// PEM without a passphrase.
     let key: String
-    /// `false` for a key that another server already uses as it is.
+    /// Whether the key file's permissions are checked; `false` if another server uses it as it is.
     package var checksKeyMode = true
 
-    /// Takes absolute paths.
+    /// Refers to a certificate file and a key file by their absolute paths.
     package init(certificate: String, key: String) {
         self.certificate = certificate
         self.key = key

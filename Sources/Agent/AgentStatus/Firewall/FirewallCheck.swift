@@ -25,8 +25,8 @@ package struct FirewallCheck {
     /// The addresses of each other member.
     let peers: [[Endpoint]]
 
-    /// An error for the ports that nobody may reach, or not every member, and a notice for those
-    /// that only others than the usual clients may reach.
+    /// Checks the agent's ports against the firewall. Returns an error for ports closed to
+    /// everybody or to a member, and a notice for those open only to other than the usual clients.
     ///
     /// - `configuration`: the one that the agent was started with.
     package static func problems(

@@ -8,7 +8,7 @@ struct FirewallFile {
         /// "ACCEPT", "DROP" or "REJECT"; of a group, its name.
         let action: String
         let macro: String?
-        /// By name without dashes.
+        /// The rule's options, keyed by name without dashes.
         let options: [String: String]
     }
 

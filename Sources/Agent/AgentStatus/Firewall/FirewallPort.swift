@@ -3,7 +3,7 @@ import Inventory
 
 /// A port of this host that other machines need.
 struct FirewallPort {
-    /// Who needs it.
+    /// The kind of clients that need to reach the port.
     enum Clients {
         /// The network's resolver, which may be a guest.
         case resolvers

@@ -4,7 +4,7 @@ import Inventory
 
 /// The facts about this host's network by which firewall rules are judged.
 struct HostSurroundings {
-    /// Those of the host's name.
+    /// The addresses that the host's name resolves to.
     var addresses: [IPAddress]
     /// The narrowest first.
     var routes: [KernelRoutes.Route]

@@ -2,7 +2,7 @@ import ConfigurationFiles
 import GuardedFiles
 import Inventory
 
-/// Whom Proxmox's firewall lets connect to this host, and whom this host may connect to.
+/// Evaluates Proxmox's firewall rules for connections to and from this host.
 struct ProxmoxFirewall {
     /// New connections between this host and any other machine.
     struct Flow {
@@ -17,7 +17,7 @@ struct ProxmoxFirewall {
         var local: IPAddress?
     }
 
-    /// The other machines of a flow, by what happens to their connections.
+    /// The remote addresses of a flow, grouped by what the firewall does to their connections.
     struct Verdict {
         var admitted = AddressSet()
         /// These, and those for whom it depends on something unknown, such as an IP set of SDN.

@@ -14,7 +14,7 @@ package struct DNSPortRecord {
     /// The lines that are not on the disk yet, as while it is full.
     private var unsaved: [String: Set<String>] = [:]
 
-    /// - `followsHost`: `nameserver.listen` is not set.
+    /// Uses the record in `dataDirectory`. `followsHost`: `nameserver.listen` is not set.
     package init(dataDirectory: String, followsHost: Bool) {
         self.dataDirectory = dataDirectory
         self.followsHost = followsHost

@@ -6,9 +6,9 @@ package import Problems
 
 /// Explains to operators why the name server does not listen.
 package struct NameserverListening {
-    /// Names the program that has the port, where the kernel tells it.
+    /// The problem to report, naming the program that holds the port if the kernel reveals it.
     package let problem: Problem
-    /// The address that is taken, where the kernel does not tell by whom.
+    /// The endpoint that is in use, if the kernel does not reveal by which program.
     package private(set) var taken: StatusAnswer.TakenEndpoint?
 
     package init(
@@ -30,7 +30,7 @@ package struct NameserverListening {
             remedy: "stop that program, or set another address in \(key)")
     }
 
-    /// The endpoint is left to the program that had it first.
+    /// Explains that the endpoint is left to the program that had it first.
     ///
     /// - `record`: the file that says so.
     package init(yielding endpoint: Endpoint, record: String) {
@@ -46,7 +46,7 @@ package struct NameserverListening {
                 + "and run rm \(record)")
     }
 
-    /// The host does not have an address at which it should answer.
+    /// Explains that no interface of this host has the listen address.
     ///
     /// - `followsHost`: `nameserver.listen` is not set.
     package init(lacking endpoint: Endpoint, followsHost: Bool) {

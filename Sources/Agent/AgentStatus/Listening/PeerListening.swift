@@ -3,7 +3,7 @@ package import Problems
 
 /// Explains to operators why other members cannot reach this host.
 package enum PeerListening {
-    /// The problem and its remedy. Names the program that has the port, where the kernel tells it.
+    /// Turns a failure to listen into a problem, naming the program that holds the port if known.
     package static func problem(
         _ error: PeerError, holder: (UInt16) -> String? = { PortHolder.name(ofTCPPort: $0) }
     ) -> Problem {

@@ -4,10 +4,10 @@ import GuardedFiles
 import Inventory
 package import Problems
 
-/// Finds a name server that is in the way of the dnsmasq with which Proxmox's SDN gives out
-/// addresses. That one needs port 53 at each gateway of its zone, and does not start without it.
+/// Detects that pipam's name server blocks the dnsmasq that serves DHCP for Proxmox's SDN. dnsmasq
+/// needs port 53 at each gateway of its zone, and does not start without it.
 package enum SDNGatewayCheck {
-    /// The problem, if there is one.
+    /// The problem if the name server holds port 53 at an SDN gateway; else `nil`.
     ///
     /// - `endpoints`: where the name server listens.
     /// - `root`: has a folder for each zone with DHCP, and in it a file for each vnet.
