@@ -5,7 +5,7 @@ import Glibc
 struct DataDirectoryLock: ~Copyable, Sendable {
     private let descriptor: Int32
 
-    /// Takes the lock. Throws if another process has it, or if a system call fails.
+    /// Acquires the lock. Throws if another process has it, or if a system call fails.
     init(directory: String) throws(DataDirectoryError) {
         if mkdir(directory, 0o700) != 0, errno != EEXIST {
             throw .init("create the directory", directory)
@@ -33,12 +33,12 @@ struct DataDirectoryLock: ~Copyable, Sendable {
 
 /// Why a data directory cannot be used.
 package enum DataDirectoryError: Error, Equatable, CustomStringConvertible {
-    /// Another agent uses it.
+    /// Another agent holds the directory's lock.
     case inUse(directory: String)
     /// A system call failed.
     case failed(operation: String, path: String, reason: String)
 
-    /// Takes the reason from `errno`, so call it right after the failure.
+    /// Reads the reason from `errno`, so call it right after the failure.
     fileprivate init(_ operation: String, _ path: String) {
         self = .failed(operation: operation, path: path, reason: String(cString: strerror(errno)))
     }

@@ -1,7 +1,7 @@
 import CSystemCalls
 import GuardedFiles
 
-/// The disk space that a directory takes.
+/// Measures the disk usage of a directory.
 enum DirectorySize {
     /// The log has fewer levels of directories; this only limits the recursion.
     private static let maximumDepth = 4

@@ -15,7 +15,7 @@ package struct ListNotice: Codable, Hashable, Sendable {
     /// For how many intervals a notice is valid, so that one or two may get lost.
     private static let noticesThatMayBeMissed = 3
 
-    /// - `interval`: the time between two notices.
+    /// Creates a notice for the guest list's digest. `interval`: the time between two notices.
     package init(list: UInt64?, interval: Duration) {
         self.list = String(list ?? 0, radix: 16)
         let seconds = (interval * Self.noticesThatMayBeMissed).components.seconds
@@ -23,7 +23,7 @@ package struct ListNotice: Codable, Hashable, Sendable {
     }
 }
 
-/// What a member knows from the leader's notices.
+/// Tracks the leader's `ListNotice`s, to decide when this member polls the guest list itself.
 package struct ListNotices {
 
     package init() {}
@@ -44,7 +44,7 @@ package struct ListNotices {
         return true
     }
 
-    /// Whether this node can skip reading the list now. Each `false` counts as one read.
+    /// Whether this node can skip polling the guest list now. Each `false` counts as one poll.
     package mutating func isListLeft(at now: ContinuousClock.Instant) -> Bool {
         guard let validUntil, now < validUntil else { return false }
         guard pollsLeft > 0 else { return true }
@@ -53,8 +53,8 @@ package struct ListNotices {
     }
 }
 
-/// Sends notices to all members at the same time, so that one that does not answer does not delay
-/// the others.
+/// Sends `ListNotice`s to all members at the same time, so that one that does not answer does not
+/// delay the others.
 package final class ListNotifier: Sendable {
     private struct State {
         /// The latest unsent notice for each member, by name.
@@ -67,18 +67,18 @@ package final class ListNotifier: Sendable {
     private let signal = Signal()
     private let send: @Sendable (ListNotice, _ member: String) async -> Void
 
-    /// - `send`: sends a notice to one member, and returns after its answer or the time-out.
+    /// Creates a notifier. `send` delivers one notice, and returns after the answer or a timeout.
     package init(send: @escaping @Sendable (ListNotice, _ member: String) async -> Void) {
         self.send = send
     }
 
-    /// Replaces all unsent notices by these.
+    /// Queues a notice for each member, keyed by name, replacing all unsent ones.
     package func post(_ notices: [String: ListNotice]) {
         state.withLock { $0.waiting = notices }
         signal.send()
     }
 
-    /// Sends until the task is cancelled.
+    /// Sends queued notices until the task is cancelled.
     package func run() async {
         await withDiscardingTaskGroup { group in
             while !Task.isCancelled {

@@ -1,5 +1,5 @@
-/// Keeps a majority when a voter's host is shut down: first those voters become learners that are
-/// away, then that one. Each step is an ordinary change of members, which the voters of that moment
+/// Keeps a majority when a voter's host is shut down: demotes absent voters to learners first, then
+/// the leaving one. Each step is an ordinary change of members, which the voters of that moment
 /// commit; so the voters that stay have everything, and the others can decide nothing without them.
 package enum VoteHandover {
     /// The voter that has to become a learner next; `nil` if a majority stays as it is, or if no
@@ -15,11 +15,11 @@ package enum VoteHandover {
     }
 }
 
-/// What a member tells the leader when its host is shut down, and when its agent has started.
+/// What a member reports to the leader when its host is shut down, and when its agent has started.
 package enum Presence: String, Codable, Hashable, Sendable {
-    /// It must not be made a voter, although it still answers.
+    /// The member is shutting down and must not be made a voter, although it still answers.
     case leaving
-    /// The same, and it gives up its vote if the majority would end.
+    /// The member is shutting down, and gives up its vote if the quorum would be lost otherwise.
     case leavingWithoutVote
     case back
 }

@@ -4,15 +4,15 @@
 package struct VoterSelection: Sendable {
     /// One member, as the leader sees it.
     package struct MemberState: Hashable, Sendable {
-        /// Its number in the log.
+        /// The member's Raft replica ID.
         package var replica: UInt64
-        /// It votes; otherwise it is a learner.
+        /// Whether the member votes; otherwise it is a learner.
         package var isVoter: Bool
-        /// It answered within the last election time-out.
+        /// Whether the member answered within the last election timeout.
         package var isActive: Bool
-        /// It has all entries of the leader, except those on their way.
+        /// Whether the member has all of the leader's log entries, except those in flight.
         package var isCaughtUp: Bool
-        /// When it joined, in seconds since 1970. Earlier members are preferred as voters.
+        /// When the member joined, in seconds since 1970. Earlier members are preferred as voters.
         package var joinedAtSeconds: UInt64
 
         package init(
@@ -27,7 +27,7 @@ package struct VoterSelection: Sendable {
         }
     }
 
-    /// A change of one member.
+    /// The promotion or demotion of one member.
     package enum Step: Hashable, Sendable {
         /// A learner becomes a voter.
         case promote(UInt64)
@@ -43,7 +43,7 @@ package struct VoterSelection: Sendable {
     /// When each silent member fell silent, by replica number, on the leader's own clock.
     private var silentSince: [UInt64: Duration] = [:]
 
-    /// Begins without knowledge: a new leader waits the whole `timeout` again.
+    /// Starts with no member known as silent: a new leader waits the whole `timeout` again.
     ///
     /// - `wanted`: how many members should vote; `nil` lets the number of members decide.
     package init(timeout: Duration = Self.timeout, wanted: Int? = nil) {
@@ -63,7 +63,7 @@ package struct VoterSelection: Sendable {
         }
     }
 
-    /// The next change; `nil` if none is needed or possible.
+    /// The next promotion or demotion; `nil` if none is needed or possible.
     ///
     /// - `leader`: the replica number of the leader, which is never demoted here.
     /// - `now`: the time since any fixed moment, on a monotonic clock.

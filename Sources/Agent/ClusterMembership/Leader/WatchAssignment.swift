@@ -13,7 +13,7 @@ package struct WatchAssignment: Hashable, Sendable {
     /// list, sorted. Empty on others.
     package let notified: [String]
 
-    /// Everything, for a node that is alone.
+    /// The assignment of a node that is alone: all guests of the cluster.
     package static let everything = WatchAssignment(
         scope: .cluster, covered: [], isLeader: true, notified: [])
 

@@ -8,9 +8,9 @@ import PeerConnections
 import StateStorage
 import Synchronization
 
-/// Receives messages and questions from other nodes, and passes each to the part that handles it.
+/// Receives messages and requests from other nodes, and passes each to the part that handles it.
 final class ClusterPeers: PeerHandler {
-    /// The parts that handle them. They do not exist before the log is open.
+    /// The parts that handle peers' messages and requests; they exist once the log is open.
     struct Parts: Sendable {
         let host: ReplicaHost
         /// Whether the engine may get messages now.
@@ -18,11 +18,11 @@ final class ClusterPeers: PeerHandler {
         let joins: JoinHandler
         /// Answers a request of the control API, as the leader.
         let control: @Sendable ([UInt8]) async -> [UInt8]
-        /// Asks another member a question; `nil` without an answer.
+        /// Sends a request to another member; `nil` without an answer.
         let ask: @Sendable (ReplicaID, [UInt8]) async -> [UInt8]?
         /// Called when a node that is no member here sends its list of members.
         let introduced: @Sendable ([JoinReply.Contact], String) async -> Void
-        /// Called when a member tells its addresses while nobody leads.
+        /// Called when a member reports its addresses while nobody leads.
         let moved: @Sendable (ReplicaID, [String]) async -> Void
         /// Called when the leader has read the list of guests.
         let listed: @Sendable (ListNotice) -> Void
@@ -80,7 +80,7 @@ final class ClusterPeers: PeerHandler {
             metadata: ["replica": "\(replica)", "seen": "\(seen)", "shown": "\(shown)"])
     }
 
-    // MARK: Questions
+    // MARK: Requests
 
     func request(_ octets: [UInt8], from caller: PeerCaller) async -> [UInt8] {
         guard let peerRequest = PeerRequest(octets) else { return [] }

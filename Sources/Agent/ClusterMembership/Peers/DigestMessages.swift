@@ -3,15 +3,15 @@ package import Records
 package import StateStorage
 import Zones
 
-/// A question to another member: which digests does it have for a zone?
+/// A request to another member for its digests of a zone at certain serials.
 package struct DigestRequest: Codable, Hashable, Sendable {
     /// How many serials of one zone are asked for.
     package static let serialLimit = 8
-    /// How many zones are in one question, and how many are answered.
+    /// How many zones are in one request, and how many are answered.
     static let zoneLimit = 500
 
     let zone: String
-    /// The serials in question, the latest first.
+    /// The requested serials, the latest first.
     let serials: [UInt32]
 }
 
@@ -30,7 +30,7 @@ package struct DigestAnswer: Codable, Hashable, Sendable {
 }
 
 extension DigestHistory {
-    /// The questions about all zones, in portions of `zoneLimit`.
+    /// The digest requests for all zones, in batches of `zoneLimit`.
     package var requests: [[DigestRequest]] {
         let all = zones.map { apex in
             DigestRequest(
@@ -42,7 +42,7 @@ extension DigestHistory {
         }
     }
 
-    /// This node's answer to another member's questions.
+    /// This node's answer to another member's requests.
     func answer(_ requests: [DigestRequest]) -> [DigestAnswer] {
         requests.prefix(DigestRequest.zoneLimit).compactMap { request in
             guard let apex = DomainName(request.zone) else { return nil }

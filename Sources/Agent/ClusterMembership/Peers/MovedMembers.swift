@@ -6,10 +6,10 @@ struct MovedMembers: Sendable {
     /// Further addresses of one member are ignored.
     static let maximumAddresses = 16
 
-    /// By the members' numbers in the log: their addresses in the state, and their new ones.
+    /// The members' addresses in the state and their new ones, keyed by replica ID.
     private var moves: [UInt64: (former: [String], new: [String])] = [:]
 
-    /// Notes the addresses that a member has told itself. Returns `true` if they are news.
+    /// Records the addresses that a member reported for itself. Returns `true` if they are new.
     mutating func record(_ addresses: [String], of contact: JoinReply.Contact) -> Bool {
         let new = Array(addresses.prefix(Self.maximumAddresses))
         guard addresses != contact.addresses, moves[contact.replica]?.new != new else {

@@ -5,10 +5,10 @@ import FoundationEssentials
 import Inventory
 import NodeEnrolment
 
-/// The questions that nodes ask each other, besides the engine's messages. Encoded as one octet for
-/// the kind, followed by the question.
+/// The requests that nodes send each other, besides Raft's messages. Encoded as one octet for the
+/// kind, followed by the request.
 package enum PeerRequest: Hashable, Sendable {
-    /// A question about certificates or tokens, which `EnrolmentHandler` decodes.
+    /// A request about certificates or tokens, which `EnrolmentHandler` decodes.
     case enrolment([UInt8])
     /// A node asks to become a member.
     case join(JoinCandidate)
@@ -16,14 +16,14 @@ package enum PeerRequest: Hashable, Sendable {
     case control([UInt8])
     /// Asks for the index and digest of a node's state.
     case stateDigest
-    /// Tells a node that may have been away for long who the members are: see `PeerIntroductions`.
+    /// Sends the member list to a node that may have been away for long: see `PeerIntroductions`.
     case introduction([JoinReply.Contact])
     /// Asks for the digests of zones at certain serials.
     case digests([DigestRequest])
     /// The leader has read the list of guests. A member of an earlier version, which does not know
-    /// this question, keeps reading the list itself.
+    /// this request, keeps reading the list itself.
     case list(ListNotice)
-    /// A member tells the leader that it leaves or is back. The answer is 0 if it should ask again.
+    /// Reports to the leader that a member leaves or is back. The answer is 0 if it should retry.
     case presence(Presence)
     /// Asks for the `ProviderDigests` of a member's configuration.
     case providers
@@ -100,7 +100,7 @@ package struct JoinCandidate: Codable, Hashable, Sendable {
     /// Whose guests it would report, if it joins by a token.
     var installation: ProxmoxInstallation?
 
-    /// The request as the state takes it; `nil` if a field is invalid.
+    /// The request in the replicated state's form; `nil` if a field is invalid.
     var request: ClusterState.JoinRequest? {
         guard let node = NodeID(node), replica != 0, !name.isEmpty, !addresses.isEmpty else {
             return nil
@@ -186,7 +186,7 @@ package enum PeerJSON {
         }
     }
 
-    /// `nil` if the octets cannot be decoded.
+    /// Decodes a peer's JSON message; `nil` if it is malformed.
     package static func decode<Value: Decodable>(_ type: Value.Type, _ octets: [UInt8]) -> Value? {
         // The reason does not matter to the caller.
         try? JSONDecoder().decode(type, from: Data(octets))

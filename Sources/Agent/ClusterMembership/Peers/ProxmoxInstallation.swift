@@ -8,13 +8,13 @@ package struct ProxmoxInstallation: Codable, Hashable, Sendable {
     /// The list may name hosts that have left.
     private let mayBeStale: Bool
 
-    /// The hosts that Proxmox's API lists.
+    /// Identifies the installation by the hosts that Proxmox's API lists.
     package init(_ hosts: [Host]) {
         self.hosts = Dictionary(hosts.map { ($0.name, $0.addresses.map(\.description)) }) { $1 }
         mayBeStale = false
     }
 
-    /// The hosts that have a folder in Proxmox's file system.
+    /// Identifies the installation by the hosts that have a folder in Proxmox's file system.
     package init(folders: [String]) {
         hosts = Dictionary(folders.map { ($0, []) }) { $1 }
         mayBeStale = true

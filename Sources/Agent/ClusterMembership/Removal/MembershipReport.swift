@@ -1,7 +1,7 @@
 import ClusterState
 import NodeEnrolment
 
-/// What two nodes tell each other to find out whether one of them was removed. Question and answer
+/// What two nodes send each other to find out whether one of them was removed. Request and answer
 /// have this form, so both learn from one exchange.
 package struct MembershipReport: Codable, Hashable, Sendable {
     /// The sender's name.
@@ -14,11 +14,11 @@ package struct MembershipReport: Codable, Hashable, Sendable {
     var formerReplicas: [UInt64] = []
     /// The time of the last of these, in seconds since 1970.
     var recoveredSeconds: UInt64?
-    /// For a receiver that was removed: the present members, so that it can tell them that it runs.
+    /// For a removed receiver: the present members, so that it can report to them that it runs.
     var members: [JoinReply.Contact] = []
 }
 
-/// What a node knows of its cluster, and whose word of its removal it believes.
+/// What a node knows of its cluster, to decide whether to trust a report of its own removal.
 struct MembershipKnowledge: Sendable {
     let own: NodeID
     /// The replica numbers of the members in its state.
@@ -42,8 +42,8 @@ struct MembershipKnowledge: Sendable {
         return (seconds, sender) > (recovery.atSeconds, own)
     }
 
-    /// The same for a node before 0.4.0, which sends no report. Only a recovery changes a member's
-    /// number, and it removes all others.
+    /// Whether the replica ID of a node before 0.4.0, which sends no report, shows that this node
+    /// was removed. Only a recovery changes a member's ID, and it removes all other members.
     func isRemoved(byNumber replica: UInt64, of sender: NodeID) -> Bool {
         members[sender].map { $0 != replica } ?? false
     }

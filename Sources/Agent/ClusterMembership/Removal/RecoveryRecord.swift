@@ -20,7 +20,7 @@ struct RecoveryRecord: Equatable, Sendable {
     let formerReplicas: [UInt64]
     /// The time of the last recovery, in seconds since 1970.
     let atSeconds: UInt64
-    /// Those whose hosts have not joined again.
+    /// The lost members whose hosts have not joined again.
     var lost: [Lost]
 
     /// - `earlier`: the record of the recovery before, which this one continues.

@@ -63,7 +63,7 @@ package final class RemovalWatch: Sendable {
         if let removal { fence(removal) }
     }
 
-    /// The name of the member that told this node of its removal; `nil` if none has.
+    /// The name of the member that reported this node's removal; `nil` if none has.
     package var reportedBy: String? { state.withLock { $0.removal?.toldBy } }
 
     /// The removed hosts whose agents run.
@@ -102,7 +102,7 @@ package final class RemovalWatch: Sendable {
         }
     }
 
-    /// Asks now. Returns the name of a host that has removed this one and goes on without it.
+    /// Polls the peers, and returns the name of one that removed this node and runs without it.
     package func successor() async -> String? {
         await ask(await contacts(withLost: true))
     }
@@ -225,7 +225,7 @@ package final class RemovalWatch: Sendable {
         return true
     }
 
-    /// Called when this node has left the cluster by its own request.
+    /// Records that this node has left the cluster by its own request.
     package func markLeft() {
         state.withLock { $0.removal = nil }
         markRemoved(RemovalRecord(replica: identity.replica.number, toldBy: nil))

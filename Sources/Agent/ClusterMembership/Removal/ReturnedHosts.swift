@@ -3,12 +3,12 @@ import ClusterState
 /// A host that was removed from the cluster, and whose agent runs with its old state.
 package struct ReturnedHost: Hashable, Sendable {
     package let name: String
-    /// It knows of its removal, and changes nothing.
+    /// Whether the host knows of its removal, and so makes no changes.
     package let isFenced: Bool
 }
 
-/// The former members that have called lately. Only nodes in the state's bounded list of former
-/// members are recorded.
+/// The former members that contacted this node recently. Only nodes in the state's bounded list of
+/// former members are recorded.
 struct ReturnedHosts: Sendable {
     /// How long a call counts: a little more than twice the time between two.
     private static let memory = (fenced: Duration.seconds(12), other: Duration.seconds(25))

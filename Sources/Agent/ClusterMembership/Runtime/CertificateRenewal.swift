@@ -8,8 +8,8 @@ import StateStorage
 import Synchronization
 
 /// Renews this node's certificate in time, on hosts where root does not. This host does it itself
-/// if it has the authority's key; otherwise it asks a member that has. A full member also copies
-/// the authority, so that the cluster can lose any host.
+/// if it has the CA's key; otherwise it asks a member that has. A full member also copies the CA,
+/// so that the cluster can lose any host.
 struct CertificateRenewal: Sendable {
     /// The time between two checks.
     static let interval = Duration.seconds(3_600)
@@ -66,7 +66,7 @@ struct CertificateRenewal: Sendable {
         }
     }
 
-    /// Copies the authority from another member. Returns `false` if none gave it.
+    /// Copies the CA from another member. Returns `false` if none gave it.
     private func fetchCA(_ enrolment: TokenEnrolment) async throws -> Bool {
         guard runtime.configuration.cluster.role == .full else { return true }
         let data = try DataDirectory.open(runtime.configuration.dataDirectory)

@@ -13,7 +13,7 @@ package struct ClusterHandlers: Sendable {
     package var answerForwarded: @Sendable ([UInt8]) async -> [UInt8] = { _ in [] }
     /// The setting `hand_over_vote`, as it is now.
     package var handsOverVote: @Sendable () -> Bool? = { nil }
-    /// What this host's configuration says of providers now.
+    /// Returns the digests of this host's current provider settings.
     package var providers: @Sendable () -> ProviderDigests = { ProviderDigests() }
     /// Asks which Proxmox hosts this node reads the guests of; `nil` if that is not known.
     package var installation: @Sendable () async -> ProxmoxInstallation? = { nil }

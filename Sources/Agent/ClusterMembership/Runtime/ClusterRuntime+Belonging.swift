@@ -75,7 +75,7 @@ extension ClusterRuntime {
     }
 
     func found(_ view: ClusterView) async {
-        // A founder that starts again may have to tell the others its new address first.
+        // A founder that starts again may have to send the others its new address first.
         while !Task.isCancelled, await stateStore.read({ $0.cluster == nil }) {
             do {
                 try await stateStore.catchUp()
@@ -183,7 +183,7 @@ extension ClusterRuntime {
                 && known.isUninstalled == isUninstalled
         }
         guard !isReported else { return }
-        // A leader that does not reach this node at its new address takes it from this question.
+        // A leader that does not reach this node at its new address learns it from this request.
         if let view = start.view, await stateStore.lead.leader == nil,
             await stateStore.read({ $0.members.count > 1 })
         {

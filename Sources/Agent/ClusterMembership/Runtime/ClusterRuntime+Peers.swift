@@ -12,7 +12,7 @@ import Threads
 
 /// The nodes that this one connects to, and its credentials for them.
 extension ClusterRuntime {
-    /// Asks another member a question. Throws if it does not answer.
+    /// Sends a request to another member and returns the answer. Throws if there is none.
     package func ask(
         _ replica: ReplicaID, _ octets: [UInt8], within timeout: Duration
     ) async throws(PeerError) -> [UInt8] {
@@ -20,7 +20,7 @@ extension ClusterRuntime {
         return try await network.request(to: replica, octets, within: timeout)
     }
 
-    /// A member's answer to a question; `nil` if there is none in time.
+    /// Sends a request to a member and returns the answer; `nil` if there is none in time.
     package func answer(of member: Member, to request: [UInt8]) async -> [UInt8]? {
         guard let replica = ReplicaID(member.replica) else { return nil }
         return try? await ask(replica, request, within: Self.answerTimeout)
@@ -47,7 +47,7 @@ extension ClusterRuntime {
         current.network.update(peers: peers + reported)
     }
 
-    /// Connects to a member at the addresses that it has told, while no leader can record them.
+    /// Connects to a member at the addresses that it reported, while no leader can record them.
     func reach(_ replica: ReplicaID, at addresses: [String]) async {
         guard let cluster = current?.cluster,
             let contact = await stateStore.read({ JoinReply.everybody($0, in: cluster) })
@@ -85,7 +85,7 @@ extension ClusterRuntime {
     }
 
     /// Stores members that this node may not know, as another node reported them. `identity` is
-    /// from that node's certificate, which an authority of the cluster has issued.
+    /// from that node's certificate, which a CA of the cluster has issued.
     func record(_ contacts: [JoinReply.Contact], from identity: String) async {
         guard let current else { return }
         if let node = MemberURI(identity)?.node {

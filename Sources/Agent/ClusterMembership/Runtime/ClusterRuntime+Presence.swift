@@ -64,7 +64,7 @@ extension ClusterRuntime {
         }
     }
 
-    /// Tells the first leader that this node meets that it may vote again.
+    /// Reports to the first leader that this node meets that it may vote again.
     func announceReturn() async {
         while !Task.isCancelled, await !stateStore.lead.isOurs {
             if await reportToLeader(.back, attempts: 1) { return }

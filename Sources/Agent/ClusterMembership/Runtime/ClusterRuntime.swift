@@ -17,7 +17,7 @@ package import Threads
 /// This node's membership in its cluster: the log, the connections to other members, and the tasks
 /// that keep both running. A host without a cluster waits here until it is enrolled.
 package final class ClusterRuntime: Sendable {
-    /// What exists once the log is open.
+    /// The running Raft replica and peer network, which exist once the log is open.
     package struct Membership: Sendable {
         /// The cluster's id.
         package let cluster: ClusterID
@@ -140,7 +140,7 @@ package final class ClusterRuntime: Sendable {
     /// The membership; `nil` until this node belongs to a cluster.
     package var current: Membership? { membership.withLock { $0 } }
 
-    /// The results of this node's start.
+    /// The identity, cluster and decision about the log that this node started with.
     package var start: ClusterStart { begun.withLock { $0 } }
 
     /// On the leader: the silent members, and for how long they have been silent.
@@ -194,8 +194,8 @@ package final class ClusterRuntime: Sendable {
         join.yield(start)
     }
 
-    /// Runs until the task is cancelled or the log fails. A failure ends the agent: a node must not
-    /// go on without knowing what it confirmed to others.
+    /// Runs this member until the task is cancelled or the log fails. A failure ends the agent: a
+    /// node must not go on without knowing what it confirmed to others.
     package func run(calling handlers: ClusterHandlers = ClusterHandlers()) async throws {
         await stateStore.listen { [memberChange] applied in
             if applied.changesMembers { memberChange.yield() }

@@ -13,7 +13,7 @@ package struct ClusterStart: Sendable {
     package private(set) var identity: NodeIdentity
     /// The cluster; `nil` on a host that still has to be enrolled or to join by a token.
     package let view: ClusterView?
-    /// What to do about the log; `nil` if `view` is.
+    /// Whether to resume, bootstrap or join the Raft log; `nil` without a cluster.
     package let decision: StartDecision?
     /// Warnings for the log, one line each.
     let warnings: [String]
@@ -66,7 +66,7 @@ package struct ClusterStart: Sendable {
         return start
     }
 
-    /// The same for a host that joined by a token while its agent ran.
+    /// Prepares the start of a host that joined by a token while its agent was running.
     package static func afterJoining(
         _ configuration: Configuration, identity: NodeIdentity
     ) throws -> ClusterStart {

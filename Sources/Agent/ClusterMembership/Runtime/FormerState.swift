@@ -8,14 +8,14 @@ import NodeEnrolment
 import OpenSSL
 package import StateStorage
 
-/// The state that `pipam enroll` has put aside, see `FormerCluster`.
+/// The state of this host's previous cluster, which `pipam enroll` put aside: see `FormerCluster`.
 package struct FormerState: Sendable {
-    /// As this node last knew it.
+    /// The previous cluster's replicated state, as this node last knew it.
     package let state: ReplicatedState
-    /// The secrets that this node could open.
+    /// The previous cluster's secrets that this node could decrypt.
     package let secrets: [ClusterSecret]
 
-    /// Applies the log in a folder, without speaking to anybody; `nil` if there is no log.
+    /// Replays the Raft log in a folder, without contacting peers; `nil` if there is no log.
     package static func read(in folder: String, logger: Logger) async throws -> FormerState? {
         let data = try DataDirectory.open(folder)
         let directory = "\(folder)/\(ClusterStart.logFolder)"
@@ -48,7 +48,7 @@ package struct FormerState: Sendable {
     }
 }
 
-/// Reaches nobody.
+/// A transport that drops all messages, for replaying a log offline.
 private struct NoPeers: PeerTransport {
     func send(_ messages: [OutgoingMessage]) {}
 

@@ -47,7 +47,7 @@ package final class SettingsProposer: Sendable {
     /// The time between two attempts to read an invalid file that does not change.
     private static let timeout = Duration.seconds(8)
 
-    /// - `load`: reads the configuration again.
+    /// Starts from the `loaded` configuration. `load` reads the configuration again.
     package init(
         _ loaded: ConfigurationFile.Loaded, stateStore: StateStore, logger: Logger,
         load: @escaping @Sendable () throws -> ConfigurationFile.Loaded
@@ -68,7 +68,7 @@ package final class SettingsProposer: Sendable {
 
     package var path: String { loaded.path }
 
-    /// The file's settings need no person: hosts share the file, or there is one host.
+    /// Whether the file's settings apply automatically: hosts share the file, or there is one host.
     package func countsByItself(among members: Int) -> Bool { loaded.isShared || members <= 1 }
 
     /// Why the shared file is not in force, with the remedy; `nil` if it is.
@@ -112,8 +112,8 @@ package final class SettingsProposer: Sendable {
         }
     }
 
-    /// Called after a person applied the file, but the cluster could read only these settings of
-    /// it. The rest is proposed later, unless somebody changes the settings meanwhile.
+    /// Records that only `applied` of a file's settings fit the cluster's feature level. The rest
+    /// is proposed later, unless somebody changes the settings meanwhile.
     package func awaitLevel(after applied: ClusterSettings) {
         state.withLock { $0.awaited = applied }
     }
