@@ -59,7 +59,7 @@ extension SigningHealth.Zone {
 }
 
 extension ComparisonResults.ZoneResult {
-    /// How the zone differs between hosts.
+    /// The problems to report if the zone's content differs between hosts.
     package func problems(of apex: DomainName) -> [Problem] {
         let zone = Problem.Subject.zone("\(apex)")
         let withheld = withheldSerial.map { serial in

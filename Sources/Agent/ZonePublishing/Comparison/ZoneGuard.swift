@@ -29,7 +29,7 @@ package struct ZoneGuard: Service {
     let results: ComparisonResults
     let logger: Logger
 
-    /// Asks no member before `run`.
+    /// Creates the guard. `ask` queries a member; `withhold` sets the zones denied to secondaries.
     package init(
         stateStore: StateStore, node: NodeID,
         ask: @escaping @Sendable (Member, [UInt8]) async -> [UInt8]?,

@@ -20,11 +20,13 @@ package actor GuestReconciler<P: IPAMProvider>: Reconciler {
     private let stateStore: StateStore
     private let settling: Duration
     private let requests: RequestQueue
-    /// Owed guests that cannot be written now, with the index at which they were owed.
+    /// Pending guests that cannot be written now, with the index at which they became pending.
     private var parked: [GuestID: UInt64] = [:]
     /// The steps that the server refused last time, with its reasons, which plans show.
     private var refusals: [IPAMStep: String] = [:]
 
+    /// Creates the reconciler for one provider.
+    ///
     /// - `onReport`: called with the report of each finished request.
     /// - `settling`: how long a former leader's request may continue before that node notices the
     ///   new leader.
@@ -39,14 +41,14 @@ package actor GuestReconciler<P: IPAMProvider>: Reconciler {
         self.settling = settling
     }
 
-    /// Carries out a request. Errors are part of the report.
+    /// Compares or updates the provider as requested. Errors are part of the report.
     package func perform(_ request: PublishingRequest) async -> PublishingReport {
         await requests.perform(request) { report throws(ProviderError) in
             try await perform(request, &report)
         }
     }
 
-    /// Asks the server about no guest, which tests the login.
+    /// Tests the connection and the login by requesting a plan for no guests.
     package func probe() async -> PublishingReport? {
         var planRequest = IPAMPlanRequest(.bringIntoStep, guests: [:])
         planRequest.only = []
@@ -55,7 +57,7 @@ package actor GuestReconciler<P: IPAMProvider>: Reconciler {
         }
     }
 
-    /// Whether guests are owed that can be written now.
+    /// Whether any pending guests can be written now.
     package func hasWork() async -> Bool {
         let (name, parked) = (name, parked)
         return await stateStore.read { state in
@@ -63,7 +65,7 @@ package actor GuestReconciler<P: IPAMProvider>: Reconciler {
         }
     }
 
-    /// Tries all owed guests again with the next request.
+    /// Tries all pending guests again with the next request.
     package func retryEverything() { parked = [:] }
 }
 
@@ -245,13 +247,14 @@ extension GuestReconciler {
         IPAMConflict(step.object, of: step.guest, reason: "the server refuses it: \(reason)")
     }
 
-    /// Remembers owed guests that cannot be written now, so that they are not tried again at once.
+    /// Remembers pending guests that cannot be written now, so that they are not tried again at
+    /// once.
     private func park(_ work: Work, except done: [GuestID]) {
         let done = Set(done)
         for (guest, index) in work.pending where !done.contains(guest) { parked[guest] = index }
     }
 
-    /// Those of the compared guests that are correct at the server.
+    /// The compared guests that are correct at the server.
     private func settled(
         among guests: Set<GuestID>, _ objects: PublishingReport.Objects?
     ) -> [GuestID] {

@@ -23,7 +23,7 @@ extension NetBoxSettings {
 }
 
 extension HTTPTrust {
-    /// Takes the settings that the configuration has for each server.
+    /// Builds the TLS trust from a server's settings in the configuration.
     init(caFile: String?, fingerprint: [UInt8]?, isInsecure: Bool) {
         guard !isInsecure else {
             self.init(acceptsAnyServer: true)

@@ -15,8 +15,8 @@ extension Configuration {
     /// Called with the report of each finished request.
     package typealias PublishingListener = @Sendable (PublishingReport, PublishingRequest) -> Void
 
-    /// A reconciler for each provider, with its schedule. This reads the files of certificate
-    /// authorities and connects to no server.
+    /// A reconciler for each provider, with its schedule. This reads the files of CAs and connects
+    /// to no server.
     ///
     /// - `cluster`, `interim`: see `ReplicatedState.markingCluster` and `interimCluster`.
     package func makeReconcilers(

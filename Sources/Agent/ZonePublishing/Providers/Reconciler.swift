@@ -13,9 +13,9 @@ package protocol Reconciler: Sendable {
     /// provider's status. `nil` while a request is under way, whose report will tell.
     func probe() async -> PublishingReport?
 
-    /// Whether something is owed that can be written now.
+    /// Whether any pending changes can be written now.
     func hasWork() async -> Bool
 
-    /// Tries everything that is owed again with the next request.
+    /// Tries everything that is pending again with the next request.
     func retryEverything() async
 }

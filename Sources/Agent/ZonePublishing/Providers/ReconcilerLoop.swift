@@ -31,12 +31,12 @@ package struct ReconcilerLoop: Sendable {
     /// The reconciler of the provider.
     package let reconciler: any Reconciler
     let schedule: Schedule
-    /// Sent when something may be owed.
+    /// Wakes the loop when changes may be pending.
     package let signal: Signal
     let stateStore: StateStore
     let parts: PartStatus
 
-    /// Does nothing before `run`.
+    /// Creates the loop for one provider; `run` starts it.
     package init(
         reconciler: any Reconciler, schedule: Schedule, signal: Signal, stateStore: StateStore,
         parts: PartStatus
@@ -48,7 +48,7 @@ package struct ReconcilerLoop: Sendable {
         self.parts = parts
     }
 
-    /// Runs until the task is cancelled.
+    /// Reconciles the provider on schedule while this node leads, until the task is cancelled.
     package func run() async {
         var backOff = PublishingBackOff()
         let clock = ContinuousClock()

@@ -14,7 +14,7 @@ extension RecordReconciler {
     ) async throws(ProviderError) {
         let zone = report.zone
         let chunks = plan.chunks(provider.chunkLimit) { provider.octets(of: $0) }
-        // A host whose zone is full fails at every creation, and still takes the rest.
+        // A host whose zone is full fails at every creation, and still accepts the rest.
         var creationFailure: ProviderError?
         for chunk in chunks {
             let isCreation = chunk.allSatisfy(\.isCreation)
@@ -46,7 +46,7 @@ extension RecordReconciler {
             refusals[key] = work.wanted[key].map { ($0, reason) }
         }
         let done = Set(outcome.done)
-        // If the agent stops before this, the records are still owed.
+        // If the agent stops before this, the records are still pending.
         if !done.isEmpty { try await finish(&report) }
         let steps = chunk.flatMap(\.steps).filter { done.contains($0.key) }
         report.growth += steps.reduce(0) { $0 + $1.growth }

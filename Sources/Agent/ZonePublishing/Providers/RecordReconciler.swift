@@ -25,12 +25,14 @@ where P.Key == RecordSetKey, P.Content == RecordSet {
     private let requests: RequestQueue
     /// Record sets that the provider refused. They are not tried again until they change.
     var refusals: [RecordSetKey: (set: RecordSet, reason: String)] = [:]
-    /// Owed sets that cannot be written for now, with the index at which they were owed.
+    /// Pending sets that cannot be written for now, with the index at which they became pending.
     private var parked: [RecordSetKey: UInt64] = [:]
     /// Zones that were added, removed or restored at the provider, and whose records still have to
-    /// be marked as owed.
+    /// be marked as pending.
     private var changedZones: Set<DomainName> = []
 
+    /// Creates the reconciler for one provider.
+    ///
     /// - `onReport`: called with the report of each finished request.
     /// - `settling`: how long a former leader's request may continue before that node notices the
     ///   new leader.
@@ -45,21 +47,21 @@ where P.Key == RecordSetKey, P.Content == RecordSet {
         self.settling = settling
     }
 
-    /// Carries out a request. Errors are part of the report.
+    /// Compares or updates the provider as requested. Errors are part of the report.
     package func perform(_ request: PublishingRequest) async -> PublishingReport {
         await requests.perform(request) { report throws(ProviderError) in
             try await perform(request, &report)
         }
     }
 
-    /// Asks the server for its zones.
+    /// Tests the connection by asking the server for its zones.
     package func probe() async -> PublishingReport? {
         await requests.probe { () throws(ProviderError) in
             _ = try await provider.survey([RecordSetKey]())
         }
     }
 
-    /// Whether records are owed that can be written now.
+    /// Whether any pending records can be written now.
     package func hasWork() async -> Bool {
         let name = provider.name
         let parked = parked
@@ -68,7 +70,7 @@ where P.Key == RecordSetKey, P.Content == RecordSet {
         }
     }
 
-    /// Tries all owed records again with the next request.
+    /// Tries all pending records again with the next request.
     package func retryEverything() {
         parked = [:]
         refusals = [:]
@@ -154,7 +156,7 @@ extension RecordReconciler {
         }
     }
 
-    /// Marks records that somebody changed by hand as owed, so that they are written once the
+    /// Marks records that somebody changed by hand as pending, so that they are written once the
     /// change is undone.
     private func markEditedPending(_ plan: RecordPlan, _ work: Work) async throws(ProviderError) {
         let edited = plan.conflicts.filter { $0.reason == .edited(isWanted: true) }.map(\.key)
@@ -163,7 +165,8 @@ extension RecordReconciler {
         try await markPending(lost, work)
     }
 
-    /// Marks records without a zone as owed, so that they are written when the zone exists again.
+    /// Marks records without a zone as pending, so that they are written when the zone exists
+    /// again.
     private func markPending(
         _ report: inout PublishingReport, _ work: Work
     ) async throws(ProviderError) {
@@ -182,7 +185,7 @@ extension RecordReconciler {
         try await markPending(lost.sorted(), work)
     }
 
-    /// Marks the records of zones that were added, removed or restored at the provider as owed,
+    /// Marks the records of zones that were added, removed or restored at the provider as pending,
     /// since they may now be in another zone or nowhere.
     private func markChangedZonesPending(_ work: Work) async throws(ProviderError) {
         guard let observer = provider as? any ZoneObserver else { return }
@@ -200,7 +203,7 @@ extension RecordReconciler {
         changedZones = []
     }
 
-    /// Marks records as owed, in portions that fit in a log entry.
+    /// Marks records as pending, in portions that fit in a log entry.
     private func markPending(_ keys: [RecordSetKey], _ work: Work) async throws(ProviderError) {
         for portion in EntryPacking.portions(
             of: keys, upTo: Self.portionKeys, size: \.commandOctets)
@@ -221,7 +224,7 @@ extension RecordReconciler {
         var optional: Set<RecordSetKey> = []
         /// All compared record sets, including those that have to be removed.
         var keys: Set<RecordSetKey> = []
-        /// The owed record sets, with the index at which they were owed.
+        /// The pending record sets, with the index at which they became pending.
         var pending: [RecordSetKey: UInt64] = [:]
         /// The record sets that changed because of sightings, which the brake does not count.
         var sightings: Set<RecordSetKey> = []

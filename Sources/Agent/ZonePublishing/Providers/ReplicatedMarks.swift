@@ -5,7 +5,7 @@ package import StateStorage
 import Threads
 import Webhook
 
-/// Keeps marks in the replicated state, so that the next leader has them.
+/// Keeps a provider's ownership marks in the replicated state, so that the next leader has them.
 package struct ReplicatedMarks: MarkStore {
     /// Names and marks have up to 255 octets each, and an entry of the log 1 MiB.
     private static let portion = 1_000
@@ -13,19 +13,19 @@ package struct ReplicatedMarks: MarkStore {
     let provider: String
     let stateStore: StateStore
 
-    /// - `provider`: the provider's name in the settings.
+    /// Creates the store for the provider that has this name in the settings.
     package init(provider: String, stateStore: StateStore) {
         self.provider = provider
         self.stateStore = stateStore
     }
 
-    /// The marks in this node's state.
+    /// The provider's ownership marks, read from this node's state.
     package func marks() async -> [RecordSetKey: String] {
         let provider = provider
         return await stateStore.read { $0.marks(for: provider) }
     }
 
-    /// Stores marks. Throws if another node leads since the stamp's term.
+    /// Commits ownership marks. Throws if the leader has changed since the stamp's term.
     package func keep(
         _ marks: [RecordSetKey: String], stamp: FencingStamp
     ) async throws(ProviderError) {

@@ -35,7 +35,7 @@ actor RequestQueue {
         return report
     }
 
-    /// The same for a probe, whose report nobody else gets. `nil` if it would have to wait for a
+    /// Runs a probe, without passing its report to `onReport`. `nil` if it would have to wait for a
     /// request, which may take long although the server is well.
     nonisolated func probe(
         _ body: () async throws(ProviderError) -> Void

@@ -4,7 +4,7 @@ import Inventory
 package import Nameserver
 
 extension TransferSettings {
-    /// The settings for zone transfers and notices.
+    /// The settings for zone transfers and NOTIFY.
     package init(_ transfer: Configuration.Transfer) {
         self.init()
         keys = transfer.keys.compactMap(\.signingKey)

@@ -2,12 +2,12 @@ package import ClusterState
 
 /// How many hosts have a certain secret of the cluster.
 package struct SecretHolders: Sendable {
-    /// How many hosts have it.
+    /// How many hosts have a copy of the secret.
     package let holders: Int
-    /// How many hosts should have it: all members but witnesses.
+    /// How many hosts should have the secret: all members but witnesses.
     package let members: Int
 
-    /// - `id`: the number of the secret; `nil` for the latest.
+    /// Counts the holders of the secret with number `id`, or of the latest if that is `nil`.
     package init(_ state: borrowing ReplicatedState, id: UInt64? = nil) {
         // Copied first: a borrowed value's members crash the optimising compiler (Swift 6.3.1).
         let list = state.memberList
@@ -19,8 +19,8 @@ package struct SecretHolders: Sendable {
         holders = full.count { copies[$0.node] != nil }
     }
 
-    /// Every such host has it.
+    /// Whether every full member has the secret.
     package var isEverywhere: Bool { holders == members }
-    /// More than half of them have it, so at least one host of any majority does.
+    /// Whether more than half of the full members have the secret, so one of any majority does.
     package var isSafe: Bool { members == 0 || holders > members / 2 }
 }

@@ -18,7 +18,7 @@ package struct SigningHealth: Sendable {
         package let waiting: Int
         /// When the first signature expires, to the hour, in seconds since 1970.
         package let expiresSeconds: UInt64?
-        /// The key whose DS record has to be in the parent zone before the key change continues.
+        /// The tag of the key whose DS record must be in the parent before the rollover continues.
         package let parentTag: UInt16?
 
         /// A key is being introduced or retired.
@@ -30,7 +30,7 @@ package struct SigningHealth: Sendable {
         }
     }
 
-    /// Sorted by name.
+    /// The status of each signed zone, sorted by name.
     package let zones: [Zone]
     /// For each of these secrets, how many hosts have it.
     let spreads: [UInt64: SecretHolders]

@@ -6,7 +6,7 @@ import Synchronization
 package import Threads
 import Zones
 
-/// The parts of signing that other parts of the agent use.
+/// The parts of DNSSEC signing that other parts of the agent use.
 package struct SigningServices: Sendable {
     package let keys: ZoneKeys
     /// The status of each zone.
@@ -14,7 +14,7 @@ package struct SigningServices: Sendable {
     /// Sent when a command was applied or the leader changed.
     package let signal = Signal()
 
-    /// - `secrets`: seal the zones' private keys.
+    /// Creates the services. `secrets` encrypt the zones' private keys.
     package init(secrets: SecretStore) { keys = ZoneKeys(secrets: secrets) }
 }
 
@@ -26,7 +26,7 @@ package final class SigningResults: Sendable {
         package var expiresSeconds: UInt64?
         /// When the zone has to be signed next, in seconds since 1970.
         package var nextSeconds: UInt64?
-        /// What a person has to do.
+        /// The action that the operator has to take for this zone, if any.
         package var task: String?
         /// Why the zone is not signed properly.
         package var problem: String?

@@ -27,7 +27,7 @@ package struct SigningService: Service {
     /// The present time, in seconds since 1970.
     var clock: @Sendable () -> UInt64 = { WallClock.nowSeconds() }
 
-    /// Signs nothing before `run`.
+    /// Creates the service; `run` starts signing. `clock` gives seconds since 1970.
     package init(
         stateStore: StateStore, signing: SigningServices, logger: Logger,
         clock: @escaping @Sendable () -> UInt64 = { WallClock.nowSeconds() }

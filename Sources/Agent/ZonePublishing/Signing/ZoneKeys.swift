@@ -4,9 +4,9 @@ import Signing
 package import StateStorage
 package import Zones
 
-/// Makes and opens the private keys of zones. The state has them in sealed form.
+/// Generates and decrypts the private DNSSEC keys of zones, which the state stores encrypted.
 package struct ZoneKeys: Sendable {
-    /// The secrets with which private keys are sealed.
+    /// The cluster secrets that encrypt the private keys.
     package let secrets: SecretStore
 
     private static func purpose(_ apex: DomainName) -> String { "a key of the zone \(apex)" }
@@ -32,7 +32,7 @@ package struct ZoneKeys: Sendable {
         }
     }
 
-    /// The same keys, sealed with the cluster's latest secret; `nil` if they already are.
+    /// Re-encrypts keys with the cluster's latest secret; `nil` if they already use it.
     func sealedAnew(_ keys: [ZoneKey], of apex: DomainName) throws -> [ZoneKey]? {
         let latest = secrets.current?.id
         guard keys.contains(where: { ClusterSecret.id(of: $0.sealedPrivateKey) != latest }) else {
@@ -44,7 +44,7 @@ package struct ZoneKeys: Sendable {
         }
     }
 
-    /// Another cluster's keys, whose secrets are in `others`, sealed with the latest secret here.
+    /// Re-encrypts another cluster's keys, whose secrets are `others`, with our latest secret.
     package func takenOver(
         _ keys: [ZoneKey], of apex: DomainName, from others: SecretStore
     ) throws(SecretError) -> [ZoneKey] {

@@ -5,22 +5,22 @@ import OpenSSL
 package import StateStorage
 
 extension UpdateKey {
-    /// The only algorithm of these keys.
+    /// The TSIG algorithm of all keys for dynamic updates.
     package static var algorithm: String { TSIGAlgorithm.sha256.rawValue }
 
     private var purpose: String { "the key \(name) for dynamic updates" }
 
-    /// Gives it a new secret.
+    /// Generates a random TSIG secret for the key, and stores it encrypted.
     package mutating func makeSecret(sealedWith secrets: SecretStore) throws(SecretError) {
         sealedSecret = try secrets.seal(RandomOctets.make(32), for: purpose)
     }
 
-    /// The secret, decrypted.
+    /// Decrypts the key's TSIG secret.
     package func secret(from secrets: SecretStore) throws(SecretError) -> [UInt8] {
         try secrets.open(sealedSecret, for: purpose)
     }
 
-    /// The secret, encrypted with the latest one of a cluster that may be another one.
+    /// Re-encrypts the TSIG secret with the latest secret of `others`, possibly another cluster's.
     package func secret(
         from secrets: SecretStore, sealedWith others: SecretStore
     ) throws(SecretError) -> [UInt8] {

@@ -10,7 +10,7 @@ import Synchronization
 import Threads
 import Zones
 
-/// Gives the name server the keys for dynamic updates, and carries out the updates that it takes.
+/// Gives the name server the keys for dynamic updates, and applies the updates that it accepts.
 ///
 ///     UpdateQueue ──> one command ──> applied here ──> signed, if the zone is ──> the answer
 package struct UpdateService: Service {
@@ -90,8 +90,8 @@ package struct UpdateService: Service {
         }
     }
 
-    /// Gives the name server the keys now, and from now on before the zones of the same change.
-    /// Call it before the name server listens: clients give up when their key is unknown.
+    /// Passes the TSIG keys to the name server, at once and then ahead of each change's zones. Call
+    /// it before the name server listens: clients give up when their key is unknown.
     package func grantKeys() async {
         let granted = Mutex<View?>(nil)
         await stateStore.prepare { [queue, secrets] state in

@@ -12,7 +12,7 @@ extension ZoneUpdate {
             let record = wire.record
             guard let owner = DomainName(wire: record.owner) else { throw .formatError }
             let key = RecordSetKey(owner: owner, type: RecordType(rawValue: record.type))
-            // With its highest bit set, a time to live counts as 0 (RFC 2181 section 8).
+            // With its highest bit set, a TTL counts as 0 (RFC 2181 section 8).
             let seconds = record.ttlSeconds < 1 << 31 ? record.ttlSeconds : 0
             let step = Step(Kind(wire.meaning), key, ttlSeconds: seconds, data: record.data)
             // Other names and types are refused when the update is applied.
