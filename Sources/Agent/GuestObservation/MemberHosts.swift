@@ -13,7 +13,7 @@ package struct MemberHosts: Sendable {
     let stateStore: StateStore
     let logger: Logger
 
-    /// Does nothing before `run`.
+    /// Creates the reporter; `run` starts it.
     package init(stateStore: StateStore, logger: Logger) {
         self.stateStore = stateStore
         self.logger = logger

@@ -1,16 +1,16 @@
 import Glibc
 
-/// A line on the terminal that is overwritten; shown only if standard error is a terminal.
+/// A progress line that is updated in place; shown only if standard error is a terminal.
 package struct TerminalProgress {
     let title: String
     private let isShown = isatty(STDERR_FILENO) == 1
 
-    /// - `title`: what is counted, such as "guests read".
+    /// Creates a progress line. `title` says what is counted, such as "guests read".
     package init(title: String) {
         self.title = title
     }
 
-    /// Replaces the line.
+    /// Overwrites the progress line with the current count.
     package func show(done: Int, total: Int) {
         emit("\r\(done) of \(total) \(title)")
     }

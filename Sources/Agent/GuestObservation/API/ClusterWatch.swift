@@ -38,11 +38,11 @@ package struct ClusterWatch: Sendable {
         var isTokenTested = false
     }
 
-    /// Reads nothing before `run`.
+    /// Creates the watch; `run` starts polling.
     ///
-    /// - `host`: tells which guests have to be asked for, and which need not.
+    /// - `host`: shows which guests have to be polled, and which need not.
     /// - `assignment`: returns which guests this node reads; called before each collection.
-    /// - `notifier`: tells the other members, if this node leads, that it has read the list.
+    /// - `notifier`: reports to the other members, if this node leads, that it has read the list.
     package init(
         source: ProxmoxSource, stateStore: StateStore, proposer: GuestProposer,
         configuration: Configuration, fallbackHosts: [Host], requests: CollectionRequests,
@@ -64,7 +64,7 @@ package struct ClusterWatch: Sendable {
         self.logger = logger
     }
 
-    /// Collects until the task is cancelled.
+    /// Polls the Proxmox API for guests until the task is cancelled.
     package func run() async {
         host.whenPollIsDue.withLock { [requests] in $0 = { requests.wake() } }
         await withTaskGroup { group in
@@ -240,7 +240,7 @@ package struct ClusterWatch: Sendable {
         notifier.post(Dictionary(notices, uniquingKeysWith: { $1 }))
     }
 
-    /// Logs what the cluster has taken, and returns the guests that it is about.
+    /// Logs what the cluster has committed, and returns the guests that it is about.
     private func note(_ changes: GuestProposer.Outcome) -> Set<GuestID> {
         parts.updateSource { source in
             source.lastChanged = changes.changed.count

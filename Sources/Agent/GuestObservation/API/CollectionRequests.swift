@@ -58,7 +58,7 @@ package final class CollectionRequests: Sendable {
 
     // MARK: The list of guests
 
-    /// Another member has read the list.
+    /// Records the leader's notice about the guest list, and triggers a poll if the list changed.
     package func record(_ notice: ListNotice) {
         let isChanged = notices.withLock { $0.record(notice, now: .now) }
         if isChanged { signal.send() }

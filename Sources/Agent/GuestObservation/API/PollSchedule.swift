@@ -105,8 +105,8 @@ struct PollSchedule {
 
     /// When to begin the next collection after one that began at `time`.
     ///
-    /// - `renumberedAt`: when a machine was last heard with a new address. It takes a moment to set
-    ///   it, so its guest agent is asked again soon.
+    /// - `renumberedAt`: when a VM was last heard with a new address. It takes a moment to set it,
+    ///   so its guest agent is asked again soon.
     func nextPoll(
         after time: ContinuousClock.Instant, renumberedAt: ContinuousClock.Instant? = nil
     ) -> ContinuousClock.Instant {

@@ -65,9 +65,9 @@ extension Configuration {
 }
 
 extension Configuration.Proxmox {
-    /// Throws while the certificate authority is in Proxmox's own file system and that is not
-    /// mounted, as for some seconds at every upgrade. Otherwise the server's certificate would be
-    /// refused without a hint at the cause.
+    /// Throws while the CA is in Proxmox's own file system and that is not mounted, as for some
+    /// seconds at every upgrade. Otherwise the server's certificate would be refused without a hint
+    /// at the cause.
     package func checkCA(
         proxmoxRoot: String = Configuration.Cluster.proxmoxRoot
     ) throws(ConfigurationError) {

@@ -3,8 +3,7 @@ package import Inventory
 package import Proxmox
 
 extension ConfigurationFile.Loaded {
-    /// The source that this configuration describes. This reads the certificate authorities, and
-    /// makes no request yet.
+    /// The source that this configuration describes. This reads the CAs, and makes no request yet.
     package func makeSource(cluster: ClusterID) throws -> ProxmoxSource {
         if let sourceProblem {
             throw ConfigurationError.unreadable(path: path, reason: sourceProblem)

@@ -5,13 +5,13 @@ import Inventory
 /// Who has used which address on this host's bridges within the last ten minutes, and what the
 /// cluster should learn of it. It has no clock and does no I/O.
 struct AddressUses: Sendable {
-    /// A device for a report.
+    /// A device seen on a bridge, to be reported to the cluster.
     struct Finding: Sendable {
-        /// What only this host's kernel can tell.
+        /// Why a sender may be no separate device, which only this host's kernel can check.
         enum Doubt: Hashable, Sendable {
-            /// It is at an address of this host, and may be another NIC of the host's.
+            /// The sender has an address of this host, and may be another NIC of the host's.
             case ownAddress
-            /// It is at the address of a guest of this host, and may be inside that guest.
+            /// The sender has the address of a guest of this host, and may be inside that guest.
             case insideGuest(UInt32)
         }
 
@@ -63,7 +63,7 @@ struct AddressUses: Sendable {
     /// The devices that were just heard and are news to the state, and known ones that have come
     /// into conflict.
     ///
-    /// - `everywhere`: also look at addresses where nothing was heard, since holders have changed.
+    /// - `everywhere`: also check addresses where nothing was heard, since holders have changed.
     func findings(
         on node: String, everywhere: Bool, in state: ReplicatedState, atSeconds now: UInt64
     ) -> [Finding] {

@@ -11,7 +11,7 @@ final class BridgeChannel: Sendable {
         var scanned: ScanAnswers?
     }
 
-    /// What a bridge brings beyond this while nobody takes it is dropped.
+    /// Sightings on a bridge beyond this number are dropped until the earlier ones are read.
     private static let sightingLimit = 8_192
     /// Several times as long as the longest scan that can be ordered.
     private static let scanTimeout = Duration.seconds(30)

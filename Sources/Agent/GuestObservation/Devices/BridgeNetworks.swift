@@ -8,7 +8,7 @@ struct BridgeNetworks: Sendable {
         let pool: ClaimPool
         /// The bridges that carry it, with or without a tag.
         let bridges: Set<String>
-        /// Those that carry it without one.
+        /// The bridges that carry the network without a VLAN tag.
         let untagged: Set<String>
     }
 

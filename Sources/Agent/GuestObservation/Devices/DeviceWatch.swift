@@ -5,13 +5,13 @@ package import Logging
 package import StateStorage
 import Threads
 
-/// Tells the cluster of the devices that this host hears on its bridges, or finds by a scan.
+/// Reports to the cluster the devices that this host hears on its bridges, or finds by a scan.
 ///
 ///     pipam-observer ──> BridgeNetworks ──> AddressUses ──> what is news ──> StateStore
 package actor DeviceWatch {
     /// So many reports are proposed at once; after that, one in each `pause`.
     private static let reports = (burst: 30, pause: Duration.seconds(10))
-    /// The most questions to the kernel about the findings of one turn.
+    /// The most queries to the kernel about the findings of one turn.
     private static let doubtsInTurn = 16
     /// How often old uses and the kernel's answers are forgotten.
     private static let expiryInterval = Duration.seconds(60)
@@ -33,14 +33,14 @@ package actor DeviceWatch {
     private var nextExpiry = ContinuousClock.now
     private var isScanning = false
 
-    /// Does nothing before `run` or `scan`.
+    /// Creates the watch, which is idle until `run` or `scan`.
     package init(view: HostView, stateStore: StateStore, logger: Logger) {
         self.view = view
         self.stateStore = stateStore
         self.logger = logger
     }
 
-    /// Listens until the task is cancelled, or tells the observer not to.
+    /// Reports devices until the task is cancelled. Without `listens`, only turns listening off.
     package func run(listens: Bool) async {
         guard listens else { return view.bridges.listen(on: []) }
         index = nil
@@ -140,7 +140,7 @@ package actor DeviceWatch {
         return true
     }
 
-    /// Asks for each address of a range once, and records the devices that answer.
+    /// Probes each address of a range once, and records the devices that answer.
     package func scan(_ range: AddressRange, of pool: ClaimPool) async -> ScanResult {
         let own = HostKernel.ownAddresses(in: pool.subnet)
             .first { $0.address.network.contains(pool.subnet) }

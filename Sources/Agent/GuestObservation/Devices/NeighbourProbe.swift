@@ -14,8 +14,8 @@ package enum NeighbourProbe {
     /// The discard service (RFC 863).
     private static let port: [UInt8] = [0, 9]
 
-    /// Sends nothing unless the host has an address in the network, on a link that the target is
-    /// on too.
+    /// Probes `target` by ARP or neighbour discovery. Sends nothing unless the host has an address
+    /// in `network`, on a link that the target is on too.
     package static func ask(for target: IPAddress, in network: CIDR) async -> ProbeResult {
         let own = HostKernel.ownAddresses(in: network).first { $0.address.network.contains(target) }
         guard let own else { return .impossible(reason: "this host has no address in \(network)") }

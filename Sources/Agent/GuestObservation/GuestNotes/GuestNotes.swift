@@ -1,22 +1,22 @@
 import Documents
 package import Inventory
 
-/// Reads the block in a guest's notes. People without rights in pipam can write notes, so the only
-/// outcome is settings or a message about what is wrong.
+/// Parses the `pipam` block in a guest's notes. People without rights in pipam can write notes, so
+/// the only outcome is settings or a message about what is wrong.
 package enum GuestNotes {
     /// The longest notes that are read, in octets of UTF-8. Proxmox allows 8,192 characters, older
     /// versions more.
     package static let maximumOctets = 65_536
     /// The most aliases of one guest.
     package static let maximumAliases = 32
-    /// The most networks with a domain of their own.
+    /// The most networks that one guest's notes may map to a domain.
     package static let maximumMappings = 32
-    /// The most tags in the block.
+    /// The most tags in a guest's `pipam` block.
     package static let maximumTags = 64
     /// The longest tag, in octets.
     package static let maximumTagOctets = 128
 
-    /// The outcome of reading.
+    /// The settings parsed from a guest's notes, or the mistake in them.
     package struct Reading: Equatable, Sendable {
         /// The settings; none if there is no block, or it has a mistake.
         package var settings: GuestSettings

@@ -31,7 +31,7 @@ package final class GuestNotesReader: Sendable {
 
     package init() {}
 
-    /// As `GuestNotes.read`.
+    /// Parses the settings in a guest's notes, or returns the cached result.
     package func read(_ notes: String) -> GuestNotes.Reading {
         // Most notes have no fence, and these take less time to check than to keep.
         guard notes.utf8.count <= GuestNotes.maximumOctets, Self.mayHaveBlock(notes) else {

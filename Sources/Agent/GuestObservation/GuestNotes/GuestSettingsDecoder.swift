@@ -2,7 +2,7 @@ import ConfigurationFiles
 import Documents
 import Inventory
 
-/// The keys that the block may have.
+/// The keys allowed in the `pipam` block of a guest's notes.
 enum GuestSettingsKey {
     static let all = ["ignore", "name", "mapping", "aliases", "service", "primary_mac", "tags"]
 
@@ -13,7 +13,7 @@ enum GuestSettingsKey {
     }
 }
 
-/// Decodes the table in the block, up to the first mistake.
+/// Decodes the `pipam` block of a guest's notes, up to the first mistake.
 enum GuestSettingsDecoder {
     /// Returns the settings. An error has the line in the block and what is wrong there.
     package static func settings(of document: DocumentNode) throws(DocumentError) -> GuestSettings {

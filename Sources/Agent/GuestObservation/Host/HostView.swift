@@ -8,7 +8,7 @@ import Threads
 /// What this host reports about its guests through `pipam-observer`. After 30 s of silence that no
 /// longer counts.
 package final class HostView: Sendable {
-    /// The reports that count at one moment.
+    /// The observer's data that is valid at one moment.
     struct Values {
         /// The last whole picture.
         var picture = HostPicture()
@@ -18,15 +18,15 @@ package final class HostView: Sendable {
         var changed: Set<UInt32> = []
         /// The observer reported again on which hosts the guests are.
         var changesPlaces = false
-        /// Virtual machines that were started, or whose interfaces changed, so that their guest
-        /// agents have to be asked.
+        /// VMs that were started, or whose interfaces changed, so that their guest agents have to
+        /// be asked.
         var plugged: Set<UInt32> = []
-        /// When a virtual machine with a guest agent was last heard with a new address.
+        /// When a VM with a guest agent was last heard with a new address.
         private(set) var renumberedAt: ContinuousClock.Instant?
         /// Containers whose addresses the host knows.
         private(set) var seenContainers: Set<UInt32> = []
-        /// When the host last reported a change that the API may know more about: of a virtual
-        /// machine, or of where guests are.
+        /// When the host last reported a change that the API may know more about: of a VM, or of
+        /// where guests are.
         private var changedAt: ContinuousClock.Instant?
         /// When the host last reported anything.
         private var heardAt: ContinuousClock.Instant?
@@ -131,7 +131,7 @@ package final class HostView: Sendable {
 
     package init() {}
 
-    /// Takes a message of the observer.
+    /// Applies a message from the observer.
     func apply(_ event: ObserverConnection.Event) {
         if case .frames(let frames) = event, frames.count(where: bridges.receive) == frames.count {
             return
@@ -151,7 +151,7 @@ package final class HostView: Sendable {
         values.withLock { $0.isAuthority(at: now) ? $0.seenContainers : [] }
     }
 
-    /// The virtual machines whose guest agents have to be asked, since the last call.
+    /// The VMs whose guest agents have to be asked, since the last call.
     func drainPlugged() -> Set<UInt32> {
         values.withLock { values in
             defer { values.plugged = [] }
@@ -190,15 +190,15 @@ extension HostGuest {
     /// A container whose namespace the host could read, or that is stopped.
     fileprivate var isSeenInside: Bool { kind == .lxc && (inside != nil || !isRunning) }
 
-    /// A virtual machine that was started, or has other interfaces than before: on the host, or in
-    /// its configuration, which follows seconds later.
+    /// A VM that was started, or has other interfaces than before: on the host, or in its
+    /// configuration, which follows seconds later.
     fileprivate func isPlugged(since former: HostGuest?) -> Bool {
         guard kind == .qemu, isRunning else { return false }
         return former?.isRunning == false || attachments.keys != (former?.attachments ?? [:]).keys
             || networkSettings != (former?.networkSettings ?? [:])
     }
 
-    /// A virtual machine whose guest agent may know of an address that was just heard.
+    /// A VM whose guest agent may know of an address that was just heard.
     fileprivate func isRenumbered(since former: HostGuest?) -> Bool {
         guard heard != former?.heard, GuestConfiguration(settings, kind: kind).isAgentEnabled else {
             return false

@@ -20,7 +20,7 @@ package struct HostWatch: Sendable {
     let parts: PartStatus
     let logger: Logger
 
-    /// Does not connect to the observer before `run`.
+    /// Creates the watch; `run` connects to the observer.
     package init(
         view: HostView, configuration: Configuration, proposer: GuestProposer,
         stateStore: StateStore, parts: PartStatus, logger: Logger
@@ -40,7 +40,7 @@ package struct HostWatch: Sendable {
     private static let assignment = WatchAssignment(
         node: "", others: [], silent: [], isLeader: false)
 
-    /// What is kept from one turn to the next.
+    /// The state kept between iterations of the loop.
     struct Progress {
         var hadAuthority = false
         /// The cluster's level when all guests were last reported: at a higher level it stores more
@@ -48,7 +48,7 @@ package struct HostWatch: Sendable {
         var level: UInt32 = 0
         /// When to check next whether the state has all of this host's guests on this host.
         var nextReview = ContinuousClock.now
-        /// The log index at which the machines to listen to were last chosen.
+        /// The log index at which the VMs to listen to were last chosen.
         var listenedIndex: UInt64?
         /// The log index at which the guests with contests were last reported.
         var contestedIndex: UInt64?
@@ -56,7 +56,7 @@ package struct HostWatch: Sendable {
         var hasChanged = false
     }
 
-    /// Reports until the task is cancelled.
+    /// Reports this host's guests to the cluster until the task is cancelled.
     package func run() async {
         guard let path = expectedPath else { return }
         if parts.current.host == nil { parts.update { $0.host = .init() } }
@@ -136,7 +136,7 @@ package struct HostWatch: Sendable {
         }
     }
 
-    /// This host's virtual machines that are not left out; `nil` if they cannot have changed.
+    /// This host's VMs that are not left out; `nil` if they cannot have changed.
     private func vmsToListenTo(_ progress: inout Progress) async -> Set<UInt32>? {
         guard configuration.listensToGuests == true else { return [] }
         let index = await stateStore.read(\.index)

@@ -20,7 +20,7 @@ package struct OtherHostsWatch: Sendable {
     let assignment: @Sendable () async -> WatchAssignment
     let logger: Logger
 
-    /// - `path`: the socket of `pipam-observer`.
+    /// Creates the watch. `path` is the socket of `pipam-observer`.
     package init(
         path: String, view: HostView, proposer: GuestProposer,
         stateStore: StateStore, assignment: @escaping @Sendable () async -> WatchAssignment,
@@ -36,7 +36,7 @@ package struct OtherHostsWatch: Sendable {
 
     private static let interval = Duration.seconds(5)
 
-    /// What is kept from one turn to the next.
+    /// The state kept between iterations of the loop.
     private struct Progress {
         var connection: ObserverConnection?
         /// Which guests this node reported last time.
@@ -45,7 +45,7 @@ package struct OtherHostsWatch: Sendable {
         var pending: Set<UInt32> = []
     }
 
-    /// Reports until the task is cancelled.
+    /// Reports the guests of hosts without a running agent, until the task is cancelled.
     package func run() async {
         let reported = OtherGuests()
         var progress = Progress()

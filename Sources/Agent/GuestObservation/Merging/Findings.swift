@@ -12,7 +12,7 @@ enum GuestFact: Sendable {
     case host(HostGuest)
     /// This host has the guest no longer.
     case departure(vmid: UInt32)
-    /// From this host's copy of the files of another host, which tells nothing itself.
+    /// From this host's copy of the files of another host, which reports nothing itself.
     case file(HostGuest, node: String)
 
     var vmid: UInt32 {
@@ -24,14 +24,14 @@ enum GuestFact: Sendable {
     }
 }
 
-/// What a source has found out at one time.
+/// The facts about guests and hosts that one source reported at one time.
 package struct Findings: Sendable {
     /// What the observer says about the host as a whole.
     enum HostNews: Sendable {
         /// - `zones`: those of Proxmox's own networks, by vnet.
         /// - `places`: `nil` if they have not changed.
         case heard(node: String, zones: [String: String], places: GuestPlaces?)
-        /// It has been silent for so long that its facts no longer count.
+        /// The observer has been silent for so long that its facts no longer count.
         case silent
     }
 

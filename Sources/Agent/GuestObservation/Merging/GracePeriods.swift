@@ -3,15 +3,15 @@ import Inventory
 /// Keeps some data of a guest for a moment after the sources stop seeing them.
 ///
 /// - The addresses of a family, for a minute. This only keeps the time: `AddressChoice` decides.
-/// - The bridge of an interface, for three seconds: a virtual machine that stops is first removed
+/// - The bridge of an interface, for three seconds: a VM that stops is first removed
 ///   from its bridges, and is shown with them afterwards.
-/// - That a virtual machine runs while it migrates, for half a minute: the host that it leaves sees
+/// - That a VM runs while it migrates, for half a minute: the host that it leaves sees
 ///   its process end.
 struct GracePeriods {
     private var addresses = Absences<AddressFacts.Family>(keptFor: .seconds(60))
-    /// By the interface's key.
+    /// Since when bridges have been missing, keyed by NIC.
     private var bridges = Absences<String>(keptFor: .seconds(3))
-    /// By the node that sees no process.
+    /// Since when VMs' processes have been missing, keyed by the node that sees none.
     private var processes = Absences<String>(keptFor: .seconds(30))
 
     /// When the next period ends; `nil` if none has begun.

@@ -3,22 +3,22 @@ import Inventory
 
 /// What Proxmox is doing with a guest.
 enum GuestPhase: Hashable {
-    /// It was started, and what its guest agent said before counts no longer.
+    /// The guest was started, and what its guest agent said before counts no longer.
     case starting
     case running, paused, stopped
     /// No source can tell.
     case unknown
-    /// It is stopped, although a backup runs a process for it.
+    /// The guest is stopped, although a backup runs a process for it.
     case backedUp
-    /// Its configuration is a stub, as while a restore replaces it.
+    /// The guest's configuration is a stub, as while a restore replaces it.
     case restored
-    /// It runs on another host, or will in a moment.
+    /// The guest runs on another host, or will in a moment.
     case migrated
-    /// It was destroyed, and nothing but a stub has its VMID.
+    /// The guest was destroyed, and nothing but a stub has its VMID.
     case gone
 }
 
-/// The latest facts about one guest, and what is remembered of the way to them.
+/// The latest facts about one guest, with the history needed to decide its phase.
 struct GuestCourse {
     /// A report of Proxmox's API.
     struct Reported {

@@ -27,7 +27,8 @@ package struct GuestMerge: Sendable {
     /// others.
     private(set) var contests: [UInt32: [AddressContest]] = [:]
 
-    /// - `isOnce`: a command reads the guests once, and cannot wait for the end of a grace period.
+    /// Creates an empty merge. `isOnce` is for commands that read the guests once, and cannot wait
+    /// for the end of a grace period.
     package init(_ configuration: Configuration, cluster: ClusterID, isOnce: Bool = false) {
         builder = HostReport(
             cluster: cluster, node: "", routingDomains: configuration.proxmox.routingDomains,

@@ -7,7 +7,7 @@ import ProxmoxGuests
 ///
 ///     Proxmox's files      which guests there are, whose they are, how they are set up, pools
 ///     the kernel           whether they run, in which VLAN they are, what containers have inside
-///     Proxmox's API        what guest agents tell, disks, and that a machine is paused
+///     Proxmox's API        what guest agents report, disks, and that a VM is paused
 struct HostReport {
     let cluster: ClusterID
     /// The host's name among the nodes.
@@ -62,7 +62,7 @@ struct HostReport {
         return GuestReport(guest: guest, addresses: knowledge)
     }
 
-    /// The same for a guest of another host, of which only the configuration can be read.
+    /// Builds the report about another host's guest, of which only the configuration can be read.
     func configured(
         _ host: HostGuest, as id: GuestID, _ configuration: GuestConfiguration, known: Guest?
     ) -> GuestReport {
@@ -72,7 +72,7 @@ struct HostReport {
         return report
     }
 
-    /// The kernel does not show whether a virtual machine is paused.
+    /// The kernel does not show whether a VM is paused.
     private func runState(_ host: HostGuest, _ before: Guest?) -> Guest.RunState {
         guard host.isRunning else { return .stopped }
         return before?.runState == .paused ? .paused : .running
@@ -140,7 +140,7 @@ struct HostReport {
             return (configured, reported?.addresses ?? .unknown(reason: reason))
         }
         let knowledge = reported?.addresses ?? knowledge(known, configured)
-        // What was said of the machine before its start does not hold any more.
+        // What was said of the VM before its start does not hold any more.
         let isOutdated = [.stopped, .agentDisabled].contains { knowledge == .unknown(reason: $0) }
         return (configured, isOutdated ? .unknown(reason: .notAskedYet) : knowledge)
     }

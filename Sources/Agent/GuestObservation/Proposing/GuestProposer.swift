@@ -10,7 +10,7 @@ import Threads
 /// The one place where reports about guests are proposed. Sources hand over their findings;
 /// `GuestMerge` decides what they mean.
 package final class GuestProposer: Sendable {
-    /// What the cluster has taken.
+    /// The changes of guests that the cluster has committed.
     package struct Outcome: Sendable {
         /// Guests that are new or have changed.
         fileprivate(set) var changed: [GuestID] = []
@@ -22,7 +22,7 @@ package final class GuestProposer: Sendable {
 
     private struct Values {
         var merge: GuestMerge
-        /// Guests whose reports the cluster has not taken yet.
+        /// Guests whose reports the cluster has not committed yet.
         var pending: Set<UInt32> = []
         /// The state has caught up with the cluster since the start, and since the last failure.
         var isCurrent = false
@@ -64,7 +64,7 @@ package final class GuestProposer: Sendable {
         return try await propose(vmids, beside: rest, assignment: assignment)
     }
 
-    /// Reports what time alone changes and what is owed, until the task is cancelled.
+    /// Proposes pending reports and changes caused by time alone, until the task is cancelled.
     package func run(assignment: @Sendable () async -> WatchAssignment) async {
         while !Task.isCancelled {
             let now = ContinuousClock.now
@@ -76,7 +76,7 @@ package final class GuestProposer: Sendable {
                 await signal.wait(until: next ?? now + Self.idleInterval)
                 continue
             }
-            // What fails is owed again.
+            // What fails is pending again.
             _ = try? await propose(
                 vmids.sorted(), beside: Findings(time: now), assignment: await assignment())
             await Task.pause(for: Self.reviewPause)

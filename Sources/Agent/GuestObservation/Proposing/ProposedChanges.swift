@@ -8,8 +8,8 @@ import StateStorage
 struct ProposedChanges: Sendable {
     /// The most guests in one proposal: with more, readers of the state would wait too long.
     private static let portionGuests = 64
-    /// The same while most guests are new. Each proposal waits for the disk, and nobody is waiting
-    /// to read while 100,000 guests are added.
+    /// The most guests in one proposal while most are new. Each proposal waits for the disk, and
+    /// nobody is waiting to read while 100,000 guests are added.
     private static let newPortionGuests = 256
 
     /// The commands to propose, in this order. Each portion fits an entry of the log.

@@ -45,7 +45,7 @@ struct AddressChoice {
     /// it is overdue.
     private mutating func keepMissing(of known: Guest) {
         var interfaces = report.guest.interfaces
-        // An other card is in a report only while it has an address.
+        // A NIC outside the guest's configuration is in a report only while it has an address.
         for var nic in known.interfaces where nic.isOtherNIC {
             nic.addresses = []
             if !interfaces.contains(where: { $0.key == nic.key }) { interfaces.append(nic) }
@@ -98,7 +98,7 @@ struct AddressChoice {
 }
 
 extension Guest {
-    /// Takes from a stopped guest what a running one has leased since, unless it is configured.
+    /// Removes from a stopped guest what a running one has leased since, unless it is configured.
     fileprivate mutating func yieldToLeases(_ judge: HearingJudge) {
         guard runState == .stopped, judge.rules.weighsEvidence else { return }
         for (index, interface) in interfaces.enumerated() {

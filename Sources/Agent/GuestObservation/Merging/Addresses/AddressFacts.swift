@@ -1,7 +1,7 @@
 import HostNetwork
 import Inventory
 
-/// All that speaks for a guest's addresses, by source and time.
+/// The evidence for a guest's addresses, by source and time.
 struct AddressFacts: Sendable {
     /// The addresses of one family on one interface.
     struct Family: Hashable, Sendable {

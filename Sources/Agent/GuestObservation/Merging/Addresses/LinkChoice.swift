@@ -74,7 +74,7 @@ struct LinkChoice {
         }),
             lease.prefixLength != nil
         {
-            // A lease may tell the prefix of an address that was known without one.
+            // A lease may supply the prefix of an address that was known without one.
             choice.interface.addresses.removeAll { $0.address.address == lease.address }
             adopt(lease, &judge)
         }
