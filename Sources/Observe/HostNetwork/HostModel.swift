@@ -11,7 +11,7 @@ struct HostModel {
     private(set) var table = LinkTable.empty
     /// The containers' namespaces, by number.
     private(set) var namespaces: [Int32: ContainerNamespace] = [:]
-    /// By VMID and the interface's key (`net0`).
+    /// How each guest NIC is connected, keyed by VMID and NIC (`net0`).
     private var attachments: [UInt32: [String: Attachment]] = [:]
     /// The host's own links that guests' frames can pass through.
     private(set) var links: [HostLink] = []
@@ -23,10 +23,10 @@ struct HostModel {
     var hasPendingChanges = false
     /// Containers' interfaces, by VMID; no entry if a container's namespace could not be read.
     private var insides: [UInt32: [ObservedInterface]] = [:]
-    /// Virtual machines' addresses from the neighbour table; none unless the agent asked for them.
+    /// VMs' addresses from the neighbour table; none unless the agent asked for them.
     var neighbours = NeighbourHints()
-    /// The interfaces of virtual machines by hardware address, without addresses that several have;
-    /// `nil` after their files have changed.
+    /// The interfaces of VMs by MAC address, without addresses that several have; `nil` after their
+    /// files have changed.
     var nics: [MACAddress: NeighbourHints.NIC]?
 
     /// A guest of this host as it is now; `nil` for any other.
@@ -51,7 +51,7 @@ struct HostModel {
         }
     }
 
-    /// The ports of a virtual machine of this host that the kernel has.
+    /// The ports of a VM of this host that the kernel has.
     func taps(of vmid: UInt32) -> [PortListeners.Tap] {
         guard let own = files.own[vmid], own.entry.kind == .qemu, hasInterfaces(vmid) else {
             return []

@@ -8,7 +8,7 @@ package enum HostNetworkError: Error, Hashable, CustomStringConvertible {
     case refused(request: String, reason: String)
     /// The list changed each time while it was read.
     case interrupted(request: String)
-    /// The answer cannot be read, or does not fit the question.
+    /// The answer cannot be read, or does not fit the request.
     case malformed(request: String)
 
     package var description: String {
@@ -22,7 +22,7 @@ package enum HostNetworkError: Error, Hashable, CustomStringConvertible {
 }
 
 extension HostNetworkError {
-    /// - `code`: the value of `errno`, positive or negative.
+    /// Makes the error of a failed system call. `code` is `errno`, positive or negative.
     static func failed(_ call: String, _ code: some BinaryInteger) -> HostNetworkError {
         .failed(call: call, reason: String(cString: strerror(abs(Int32(clamping: code)))))
     }

@@ -6,19 +6,19 @@ import Inventory
 ///
 ///     kernel's events ──> what to list again ──> HostModel ──> FrameServer ──> the agent
 ///     /etc/pve, once a second and at hints ──────────^              ^
-///     frames on machines' ports ──> PortListeners ──────────────────┤
+///     frames on VMs' ports ───────> PortListeners ──────────────────┤
 ///     ARP on bridges ──> BridgeListeners, BridgeScanner ────────────┘
 ///
 /// Only the thread that calls `run` may use it. That thread sleeps unless something happens.
 package final class HostObserver {
-    /// The paths of the socket and of the files.
+    /// Where the observer creates its socket and reads the host's files.
     package struct Settings: Sendable {
         /// The unix socket that the agent connects to.
         package var socketPath = "/run/pipam-observer/socket"
         /// The directory below which files are read; empty except in tests.
         package var root = ""
 
-        /// The paths of a Proxmox host.
+        /// Creates settings with the standard paths of a Proxmox host.
         package init() {}
     }
 
@@ -30,7 +30,7 @@ package final class HostObserver {
     private let ports: PortListeners
     private let bridges = BridgeListeners()
     private let scanner = BridgeScanner()
-    /// The virtual machines that `ports` was last told to listen to.
+    /// The VMs that `ports` was last told to listen to.
     private var listened: Set<UInt32> = []
     private var model = HostModel()
     private var changes = LinkChanges()
@@ -49,15 +49,15 @@ package final class HostObserver {
     private var rounds = 0
     private var hasPolledNeighbours = false
 
-    /// How often Proxmox's files are read: no event tells of changes made on other hosts.
+    /// How often Proxmox's files are read: no event reports changes made on other hosts.
     private static let fileInterval = Duration.seconds(1)
     /// The shortest time between two reads of these files, however much is written on this host.
     private static let filePause = Duration.milliseconds(100)
-    /// If the agent hears nothing for six times as long, it takes the observer for hung.
+    /// The heartbeat interval. After six times as long in silence, the agent assumes a hang.
     private static let heartbeatInterval = Duration.seconds(5)
-    /// How often guests without interfaces are checked: no event tells that they start or stop.
+    /// How often guests without interfaces are checked: no event shows that they start or stop.
     private static let roundInterval = Duration.seconds(15)
-    /// Those with interfaces are checked in every fourth round, since they cause events.
+    /// Guests with interfaces are checked in every fourth round, since they cause events.
     private static let roundsForAll = 4
     /// How long after events the links are listed, to confirm what the events said.
     private static let checkPause = Duration.seconds(5)
@@ -307,7 +307,7 @@ package final class HostObserver {
             hasInterfaces: model.hasInterfaces(vmid), at: now)
         guard hasChanged else { return }
         // The lock says why a guest starts or stops, and the list may be a second late. At the
-        // first look, all files were just read.
+        // first poll, all files were just read.
         if server.isOpen, model.files.readAgain(vmid, at: files) { model.nics = nil }
         server.enqueue(.guest(vmid))
     }

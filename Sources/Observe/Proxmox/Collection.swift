@@ -1,7 +1,7 @@
 package import Inventory
 package import Problems
 
-/// How much of the cluster a collection reads.
+/// How much of the cluster one poll of the Proxmox API reads.
 package enum CollectionDepth: Hashable, Sendable {
     /// Known guests that are due to be read. Another agent reads the list of guests.
     case due
@@ -21,7 +21,7 @@ package struct CollectionScope: Hashable, Sendable {
     }
 
     private let nodes: Nodes
-    /// The addresses of all hosts are asked for too.
+    /// Whether the addresses of all hosts are read too.
     package let includesHosts: Bool
 
     /// All hosts and all guests.
@@ -51,11 +51,11 @@ package struct CollectionScope: Hashable, Sendable {
     }
 }
 
-/// Where a guest was when it was last seen.
+/// A guest's VMID, kind and last known node, which together address it in the Proxmox API.
 package struct GuestPlace: Hashable, Sendable {
-    /// Unique in the Proxmox cluster.
+    /// The guest's ID, unique in the Proxmox cluster.
     package let vmid: UInt32
-    /// Virtual machine or container.
+    /// Whether the guest is a VM or a container.
     package let kind: Guest.Kind
     /// The node that owns it.
     package let node: String
@@ -72,7 +72,7 @@ package struct GuestPlace: Hashable, Sendable {
     }
 }
 
-/// The result of one collection. What is missing in it has not changed.
+/// The result of one poll of the Proxmox API. What it omits has not changed.
 package struct Collection: Sendable {
     /// The cluster's hosts, sorted by name; empty until a full collection found them.
     package var hosts: [Host] = []
@@ -80,36 +80,36 @@ package struct Collection: Sendable {
     var partlySeenHosts: Set<String> = []
     /// Reports of the guests that were read, sorted by their ids.
     package var reports: [GuestReport] = []
-    /// When the addresses in those reports were read, by VMID. That may be minutes ago.
+    /// When the addresses in `reports` were read, by VMID. That may be minutes ago.
     package var pollTimes: [UInt32: ContinuousClock.Instant] = [:]
-    /// What Proxmox's own networking publishes; `nil` until it could be read.
+    /// The DNS zones that Proxmox's SDN plugins write to; `nil` until they could be read.
     package var sdnPublishing: SDNPublishing?
     /// The subnets of SDN and the entries of its IPAM; `nil` unless a full collection of the whole
     /// cluster ended.
     package var sdn: SDNReport?
     /// Known guests that provably no longer exist, sorted.
     package var gone: [GuestID] = []
-    /// A full collection ended with this one. Its other results are in earlier collections.
+    /// Whether this poll completes a full collection, whose other results came in earlier polls.
     package var endsFullCollection = false
-    /// A known guest is missing in the list. A full collection can tell whether it is gone.
+    /// Whether a known guest is not in Proxmox's list. A full collection checks if it is gone.
     package var missesGuests = false
     /// What could not be read and why, sorted, no duplicates. At the end of a full collection, this
     /// has all problems that it met.
     package var problems: [Problem] = []
-    /// Guests whose agent or interfaces are still being asked; their reports follow in a later
-    /// collection.
+    /// The number of guests whose agent or interfaces are still being asked; their reports follow
+    /// in a later collection.
     package var pendingGuests = 0
     /// No call about a guest becomes due within `Collection.outlook`, unless a guest changes.
     package var isIdle = false
     /// How far `isIdle` looks ahead.
     package static let outlook = Duration.seconds(5)
-    /// Octets of the list of guests; 0 if it was not asked for.
+    /// The size of Proxmox's guest list, in bytes; 0 if it was not requested.
     package var listOctets = 0
-    /// By node, a number that changes with the list of its guests. Empty if the scope has no hosts,
-    /// or the list an unusual form.
+    /// A digest of each node's guest list, keyed by node, to detect changes. Empty if the scope has
+    /// no hosts, or the list has an unusual form.
     package var guestLists: [String: UInt64] = [:]
 
-    /// Everything else is empty.
+    /// Creates a result with only guest reports and deleted guests.
     package init(reports: [GuestReport] = [], gone: [GuestID] = []) {
         self.reports = reports
         self.gone = gone

@@ -3,7 +3,7 @@ import HTTPClient
 /// `/access/permissions`: what the token may do. Each path has the privileges in force there, and
 /// for each whether it extends to the paths below.
 struct Permissions: Hashable {
-    /// By path, then by privilege: true where it extends.
+    /// The privileges, keyed by path and name: true where one propagates.
     let byPath: [String: [String: Bool]]
     /// Paths that are always checked are listed, so a missing one has no privileges.
     private let isWhole: Bool
@@ -15,7 +15,7 @@ struct Permissions: Hashable {
         "/access", "/access/groups", "/nodes", "/pool", "/sdn", "/storage", "/vms",
     ]
 
-    /// `nil` if the answer is no such map.
+    /// Parses the answer; `nil` if it is no map of paths.
     init?(_ data: JSONValue) {
         guard let paths = data.members else { return nil }
         byPath = paths.mapValues { privileges in

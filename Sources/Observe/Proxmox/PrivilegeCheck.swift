@@ -1,16 +1,16 @@
 package import Problems
 
-/// What the token may see, compared with what is needed.
+/// The Proxmox API token's privileges, compared with those that pipam needs.
 package struct PrivilegeCheck: Hashable, Sendable {
     /// A privilege that the token lacks, and what goes unseen without it.
     package struct Gap: Hashable, Sendable {
-        /// The path on which it is needed ("/vms").
+        /// The ACL path on which the privilege is needed, such as "/vms".
         package let path: String
-        /// Any one of these is enough.
+        /// The missing privileges; granting any one of them is enough.
         package let privileges: [String]
-        /// What goes unseen.
+        /// What pipam cannot see without the privilege, worded for the operator.
         package let unseen: String
-        /// Why operators may not want to grant it; `nil` if it only allows reading.
+        /// Why operators may not want to grant the privilege; `nil` if it only allows reading.
         package let objection: String?
 
         fileprivate var hidesGuests: Bool { privileges == ["VM.Audit"] }
@@ -18,29 +18,29 @@ package struct PrivilegeCheck: Hashable, Sendable {
 
     /// The version of Proxmox VE, such as "9.2.11".
     package let version: String
-    /// `nil` for a single host, and if the token may not see it.
+    /// The Proxmox cluster's name; `nil` for a single host, and if the token may not see it.
     package let clusterName: String?
-    /// Sorted; empty if the token may not see them.
+    /// The names of the Proxmox nodes, sorted; empty if the token may not see them.
     package let nodes: [String]
-    /// In the order of their paths.
+    /// The missing privileges, in the order of their paths.
     package let gaps: [Gap]
     /// What works but should be known.
     var notes: [Problem] = []
     /// `pipamctl setup` made the token, and grants what it lacks.
     var isTokenOfSetup = false
 
-    /// Nothing that is needed is missing.
+    /// Whether the token has every privilege that pipam needs.
     package var isComplete: Bool { gaps.isEmpty }
 
-    /// The gaps that have to be closed; first those that hide guests altogether.
+    /// The missing privileges that must be granted; first those that hide guests altogether.
     package var problems: [Problem] {
         let gaps = gaps.filter { $0.objection == nil }
         return gaps.filter(\.hidesGuests).map(problem).sorted()
             + gaps.filter { !$0.hidesGuests }.map(problem).sorted()
     }
 
-    /// What an operator should know once, and may have chosen on purpose. What the token of
-    /// `pipamctl setup` lacks for such a reason was declined there.
+    /// Warnings about what the operator may have chosen on purpose, such as withholding a risky
+    /// privilege. Those that the token of `pipamctl setup` lacks are omitted: they were declined.
     package var cautions: [Problem] {
         (gaps.filter { $0.objection != nil && !isTokenOfSetup }.map(problem) + notes).sorted()
     }

@@ -18,7 +18,7 @@ extension Problem {
                 + "\(offset > 0 ? "behind" : "ahead of") that of the Proxmox host")
     }
 
-    /// One request failed; the others go on.
+    /// Creates the problem for one failed API request; the others go on.
     init(_ subject: Subject, _ error: ProxmoxError) {
         let code: ProblemCode =
             switch error {
@@ -29,7 +29,7 @@ extension Problem {
         self.init(code, subject, "\(error)", remedy: error.remedy)
     }
 
-    /// A whole collection failed.
+    /// Creates the problem for a poll of the Proxmox API that failed as a whole.
     package init(failure error: ProxmoxError) {
         self.init(.apiFailing, .agent, "\(error)", remedy: error.remedy)
     }

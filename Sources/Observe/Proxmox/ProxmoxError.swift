@@ -33,7 +33,7 @@ package enum ProxmoxError: Error, Hashable, Sendable {
     /// The task was cancelled.
     case cancelled
 
-    /// The same request may succeed later, although nobody changes anything.
+    /// Whether a retry may succeed without anybody changing anything.
     package var isTransient: Bool {
         switch self {
         case .unreachable, .nodeUnreachable, .refusedByNode, .refused, .timedOut, .busy: true

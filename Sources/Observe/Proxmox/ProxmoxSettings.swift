@@ -6,18 +6,18 @@ package struct ProxmoxSettings: Sendable {
     /// The nodes' API, `https://host:8006`, without path. The first that answers is used until it
     /// fails; then the next. At least one.
     package var baseURLs: [String]
-    /// Needs the privileges in `RequiredPrivileges`.
+    /// The API token, which needs the privileges in `RequiredPrivileges`.
     package var token: APIToken
     /// Which certificates of nodes are accepted.
     package var trust = HTTPTrust()
-    /// `trust` follows this host's certificate by itself, so that a pin by hand would only harm.
+    /// Whether `trust` tracks this host's certificate automatically, so errors advise no pinning.
     package var isCertificateFollowed = false
-    /// The remedy if no URL is reached, where the cause is known beforehand.
+    /// The remedy to show if no URL can be reached, where the caller knows the likely cause.
     package var unreachableRemedy: String?
 
-    /// How often changes of the whole cluster are requested, with one call each time. Default 2 s.
+    /// How often the cluster's guest list is polled for changes, with one call. Default 2 s.
     package var quickPoll: Duration = .seconds(2)
-    /// How often everything is collected. Default 30 s.
+    /// How often a full collection reads hosts, networks and guests. Default 30 s.
     package var collectInterval: Duration = .seconds(30)
     /// How long a change may go unnoticed that the cluster's list does not show (a netN, the
     /// notes). Each full collection reads a share of the configurations again, so that none is
@@ -30,12 +30,12 @@ package struct ProxmoxSettings: Sendable {
     package var agentInterval: Duration = .seconds(300)
     /// How often a container's interfaces are read when nothing happens. Default 60 s.
     package var containerInterval: Duration = .seconds(60)
-    /// By how much the two intervals vary, so that guests started together drift apart: 0.2 is
-    /// 20 % either way.
+    /// The jitter of `agentInterval` and `containerInterval`, so that guests started together drift
+    /// apart: 0.2 is 20 % either way.
     package var intervalSpread = 0.2
-    /// The pause after the first failure of an agent; it doubles with each one. Default 5 s.
+    /// The pause after a guest agent's first failure; it doubles with each one. Default 5 s.
     package var firstBackOff: Duration = .seconds(5)
-    /// The longest pause after failures. Default 600 s.
+    /// The longest pause after a guest agent's failures. Default 600 s.
     package var maximumBackOff: Duration = .seconds(600)
 
     /// The most calls a second for guests to which nothing happened. In a cluster with more guests,
@@ -44,7 +44,7 @@ package struct ProxmoxSettings: Sendable {
     /// The most agent calls at one time through one API host; each occupies a worker of it. Default
     /// 4. One node gets only one, since two that hang would occupy two of its three workers.
     package var maximumAgentCalls = 4
-    /// Other calls under way. Default 8.
+    /// The most concurrent API calls, besides those to guest agents. Default 8.
     package var maximumCalls = 8
     /// The deadline of one call. Default 10 s: a refused token is answered after 3 s.
     package var callTimeout: Duration = .seconds(10)
@@ -63,13 +63,13 @@ package struct ProxmoxSettings: Sendable {
     /// Routing domains, by the name of a bridge, an SDN vnet or an SDN zone; the vnet's own entry
     /// wins over its zone's. Whatever is not named is in `global`.
     package var routingDomains: [String: RoutingDomain] = [:]
-    /// Pools that decide something about their guests: the self-test checks whether the token sees
-    /// who is in them.
+    /// The resource pools that pipam's settings refer to: the self-test checks whether the token
+    /// sees who is in them.
     package var pools: Set<String> = []
     /// Tags whose guests are trusted: the self-test checks who may set them.
     package var trustedTags: Set<String> = []
 
-    /// Everything else has its default.
+    /// Creates settings with the default intervals, timeouts and limits.
     package init(baseURLs: [String], token: APIToken) {
         self.baseURLs = baseURLs
         self.token = token
@@ -78,13 +78,13 @@ package struct ProxmoxSettings: Sendable {
 
 /// A Proxmox API token. Prints as its id; the secret shows in no description.
 package struct APIToken: Hashable, Sendable {
-    /// `user@realm!name`.
+    /// The token's ID: `user@realm!name`.
     package let id: String
-    /// The UUID that Proxmox showed once.
+    /// The token's secret: the UUID that Proxmox shows once, at its creation.
     package let secret: String
 
-    /// `nil` unless the id has the three parts and neither text has white space or control
-    /// characters.
+    /// Creates a token; `nil` unless the ID is `user@realm!name`, and ID and secret are printable
+    /// ASCII without spaces.
     package init?(id: String, secret: String) {
         let parts = id.split(separator: "!", omittingEmptySubsequences: false)
         guard parts.count == 2, !parts[1].isEmpty, Self.isUser(parts[0]), !secret.isEmpty,

@@ -27,8 +27,8 @@ package actor ProxmoxSource {
     /// When the full collection that continues beside others has to end.
     private var fullDeadline = ContinuousClock.now
 
-    /// Throws `unusableSettings` if URLs, authorities or fingerprints cannot be read. Makes no
-    /// request.
+    /// Creates the API client without making a request. Throws `unusableSettings` if URLs, CA
+    /// certificates or fingerprints cannot be read.
     package init(settings: ProxmoxSettings, cluster: ClusterID) throws(ProxmoxError) {
         self.settings = settings
         api = try ProxmoxAPI(settings)
@@ -58,7 +58,7 @@ package actor ProxmoxSource {
             isTokenOfSetup: settings.token.id == ProxmoxError.tokenOfSetup)
     }
 
-    /// A full collection has found other privileges than the last `selfTest`.
+    /// Whether a full collection found that the token's privileges changed since `selfTest`.
     package var hasUntestedPermissions: Bool { collector.permissions != testedPermissions }
 
     /// The hosts of the cluster, each with the address of its name; empty if the token may not see
@@ -74,7 +74,7 @@ package actor ProxmoxSource {
         try await visibleStatus()?.nodes.filter(\.value.isOnline).map(\.key) ?? []
     }
 
-    /// `nil` if the token may not see it; the gaps name the missing privilege.
+    /// Reads the cluster status; `nil` if the token may not see it, which the gaps report.
     private func visibleStatus() async throws(ProxmoxError) -> ClusterStatus? {
         switch await api.get(.clusterStatus) {
         case .success(let data): return ClusterStatus(data)
@@ -93,14 +93,14 @@ package actor ProxmoxSource {
         return notes
     }
 
-    /// Something happened to these guests that the cluster's list does not show, such as an
-    /// interface that was plugged in. The next collections read them and ask their agents.
+    /// Makes the next collections read these guests and ask their agents, after a change that the
+    /// cluster's list does not show, such as a hot-plugged NIC.
     package func expectChanges(of vmids: Set<UInt32>) {
         collector.expectChanges(of: vmids, now: .now)
     }
 
-    /// The observer reports the addresses of these containers, so the API is asked only for those
-    /// of others.
+    /// Sets the containers whose addresses are not polled through the API, because the observer
+    /// reports them.
     package func leave(_ containers: Set<UInt32>) { collector.leave(containers) }
 
     // MARK: Collections
@@ -120,7 +120,7 @@ package actor ProxmoxSource {
         try await collect(depth, in: scope, within: nil, progress: progress) { known }
     }
 
-    /// The same for repeated collections: returns after `timeout` with what has been read by then.
+    /// Reads the guests in the scope, and returns after `timeout` with what has been read by then.
     /// The rest of a full collection continues beside collections of changes, whose guests go
     /// first; the collection that ends it says so.
     package func collect(
@@ -234,8 +234,8 @@ package actor ProxmoxSource {
 
     // MARK: Waiting
 
-    /// Returns when everything has been read, when only agents are missing and the patience for
-    /// them is over, at the deadline, or when the task is cancelled.
+    /// Returns when everything has been read, when only agents are missing and their timeout has
+    /// passed, at the deadline, or when the task is cancelled.
     private func settle(
         by deadline: ContinuousClock.Instant, waitsForAll: Bool,
         progress: (@Sendable (Int, Int) -> Void)?

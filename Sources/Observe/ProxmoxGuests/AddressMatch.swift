@@ -2,11 +2,11 @@ package import Inventory
 
 /// Puts the addresses that were seen inside a guest on the interfaces that Proxmox gave it.
 ///
-/// Interfaces are matched by hardware address. A sub-interface or bond (ens18.30, bond0) has that
-/// of the interface below it, and keeps its own name as device. A container's interface with
-/// another one, or without one in a configuration written by hand, is matched by name. What is left
-/// becomes an other card, unless it is an inner network. Link-local addresses are kept;
-/// `AddressSelection` judges kinds of addresses.
+/// Interfaces are matched by MAC address. A sub-interface or bond (ens18.30, bond0) has that of the
+/// interface below it, and keeps its own name as device. A container's interface with another one,
+/// or without one in a configuration written by hand, is matched by name. What is left becomes an
+/// extra NIC, unless it is an inner network. Link-local addresses are kept; `AddressSelection`
+/// judges kinds of addresses.
 package enum AddressMatch {
     /// The interfaces with the addresses that were seen on them. An address that was seen replaces
     /// the same address from the configuration.
@@ -17,15 +17,15 @@ package enum AddressMatch {
         match(observed, to: interfaces, origin: origin).interfaces
     }
 
-    /// The same, and whether more addresses were seen than one guest may have. Then the first ones
-    /// count, in the order of interfaces and addresses, so that they are the same each time.
+    /// Puts observed addresses on the interfaces, and reports whether they exceed a guest's limit.
+    /// Then the first are kept, in the order of interfaces and addresses, for a stable result.
     package static func match(
         _ observed: [ObservedInterface], to interfaces: [GuestInterface],
         origin: GuestAddress.Origin
     ) -> (interfaces: [GuestInterface], isCrowded: Bool) {
         var matches = Matches(interfaces)
         var others = observed.filter { !matches.matchByMAC($0, origin: origin) }
-        // A virtual machine's agent reports names that the guest chose, not Proxmox.
+        // A VM's agent reports names that the guest chose, not Proxmox.
         if origin == .host { others = others.filter { !matches.matchByName($0) } }
         others.removeAll { NICName.isInner($0.name) }
         matches.settle()
@@ -47,13 +47,13 @@ package enum AddressMatch {
     }
 }
 
-/// The interfaces while addresses are put on them.
+/// The working state of `AddressMatch`: a guest's NICs and the addresses matched so far.
 private struct Matches {
     private(set) var interfaces: [GuestInterface]
     /// More addresses were found than there was room for.
     private(set) var isCrowded = false
     private let indexByMAC: [MACAddress: Int]
-    /// The interfaces that were seen with their own hardware address.
+    /// The interfaces that were seen with their own MAC address.
     private var foundByMAC: Set<Int> = []
     /// Addresses that were found and are not on the interfaces yet, by interface.
     private var found: [Set<GuestAddress>]
@@ -69,7 +69,7 @@ private struct Matches {
         indexByMAC = Dictionary(pairs) { first, _ in first }
     }
 
-    /// Returns whether an interface has this hardware address.
+    /// Returns whether an interface has this MAC address.
     mutating func matchByMAC(_ seen: ObservedInterface, origin: GuestAddress.Origin) -> Bool {
         guard let index = seen.mac.flatMap({ indexByMAC[$0] }) else { return false }
         foundByMAC.insert(index)
@@ -91,9 +91,9 @@ private struct Matches {
         return true
     }
 
-    /// A guest may have its address on its own bridge or bond, to which systemd gives another
-    /// hardware address than the interface below has. If there is only one such bridge, and only
-    /// one interface without an address, that interface gets the bridge's addresses.
+    /// A guest may have its address on its own bridge or bond, to which systemd gives another MAC
+    /// address than the interface below has. If there is only one such bridge, and only one
+    /// interface without an address, that interface gets the bridge's addresses.
     ///
     /// Returns that bridge.
     mutating func matchBridge(
@@ -116,7 +116,7 @@ private struct Matches {
         return bridge
     }
 
-    /// Adds the cards that have a hardware address of their own, and an address beyond the link.
+    /// Adds the NICs that have a MAC address of their own, and an address beyond the link.
     mutating func addOtherNICs(_ others: [ObservedInterface], origin: GuestAddress.Origin) {
         var nics: [String: (nic: GuestInterface, found: Set<GuestAddress>)] = [:]
         for seen in others.sorted(by: { $0.name < $1.name }) {
@@ -133,8 +133,8 @@ private struct Matches {
         }
     }
 
-    /// VRRP gives its interface a hardware address of its own. The address goes to the interface
-    /// whose network it is in, or to the only interface.
+    /// VRRP gives its interface a MAC address of its own. The address goes to the interface whose
+    /// network it is in, or to the only interface.
     mutating func matchVirtualRouter(_ seen: ObservedInterface, origin: GuestAddress.Origin) {
         guard let mac = seen.mac, mac.isVirtualRouter, indexByMAC[mac] == nil else { return }
         // Each address is compared with all others, so no more than the limit are tried.

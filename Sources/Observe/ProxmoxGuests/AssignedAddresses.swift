@@ -12,8 +12,8 @@ package struct AssignedAddresses: Hashable, Sendable {
 
     package init() {}
 
-    /// Adds an entry of the list. Gateways have no hardware address and are left out, as are
-    /// entries that cannot be read.
+    /// Adds an entry of the list. Gateways have no MAC address and are left out, as are entries
+    /// that cannot be read.
     package mutating func add(
         _ address: String, in network: String, of zone: String, mac: String?
     ) {

@@ -1,25 +1,25 @@
 /// How much is read of each value, since data from guests may be of any size.
 package enum Bounds {
-    /// Octets of a name, of the reason for a lock, or of a pool's name.
+    /// The most bytes of a name, of the reason for a lock, or of a pool's name.
     package static let text = 256
-    /// Octets of the list of tags.
+    /// The most bytes of a guest's list of tags.
     package static let tags = 8 << 10
-    /// Octets of the notes.
+    /// The most bytes of a guest's notes.
     package static let comment = 64 << 10
-    /// Octets of a reason or message.
+    /// The most bytes of an error's reason or message.
     package static let message = 500
-    /// Guests of one cluster.
+    /// The most guests in one cluster.
     package static let guests = 100_000
-    /// Addresses in one answer of an agent that are compared with the configuration.
+    /// The most addresses in a guest agent's answer that are compared with the configuration.
     package static let observedAddresses = 4096
-    /// Addresses of one guest that are reported.
+    /// The most addresses reported for one guest.
     package static let guestAddresses = 256
-    /// Cards of one guest that are no netN.
+    /// The most NICs of one guest that are no netN.
     static let otherNICs = 16
 }
 
 extension StringProtocol {
-    /// At most `limit` octets, cut between two characters.
+    /// Truncates the text to at most `limit` bytes of UTF-8, at a character boundary.
     package func bounded(to limit: Int) -> String {
         guard utf8.count > limit else { return String(self) }
         var end = startIndex
@@ -32,7 +32,7 @@ extension StringProtocol {
         return String(self[..<end])
     }
 
-    /// Without white space and NULs at either end.
+    /// The text without white space and NULs at either end.
     package var trimmed: String {
         let isSpace = { (octet: UInt8) in octet <= 0x20 }
         let tail = utf8.drop(while: isSpace)

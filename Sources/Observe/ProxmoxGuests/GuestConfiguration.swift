@@ -1,36 +1,37 @@
 package import Inventory
 
-/// The configuration of a virtual machine or container, from Proxmox's API or from the file itself:
-/// both have the same keys and values.
+/// The configuration of a VM or container, from Proxmox's API or from the file itself: both have
+/// the same keys and values.
 package struct GuestConfiguration: Hashable, Sendable {
-    /// Changes with the configuration; empty if it was read from a file.
+    /// Proxmox's hash of the configuration, to detect changes; empty if it was read from a file.
     package let digest: String
-    /// `nil` when the configuration has none. Proxmox makes up names in its lists, never here.
+    /// The VM's name or container's hostname; `nil` if unset. Proxmox invents names only in lists.
     package private(set) var name: String?
     /// Distinguishes this guest from an earlier one with the same VMID; see `GuestID.incarnation`.
     package let incarnation: String
     /// Why Proxmox has locked it, such as "backup"; `nil` if it is not locked.
     package let lock: String?
-    /// It never runs.
+    /// Whether the guest is a template, which never runs.
     package let isTemplate: Bool
-    /// Sorted, no duplicates.
+    /// The guest's tags, sorted, no duplicates.
     package let tags: [String]
     /// The notes, without white space at the end.
     package let comment: String
-    /// 0 if the configuration does not say.
+    /// The number of vCPUs; 0 if the configuration does not say.
     package let virtualCPUs: Int
-    /// 0 if the configuration does not say.
+    /// The memory size; 0 if the configuration does not say.
     package let memoryBytes: UInt64
     /// The size of all disks and mount points; 0 if the configuration does not say.
     package let diskBytes: UInt64
-    /// Sorted by key, with the addresses that the configuration itself gives.
+    /// The guest's NICs, sorted by key (`net0`), with the addresses that the configuration itself
+    /// gives.
     package let interfaces: [GuestInterface]
     /// For each interface of a container, the families (32, 128) that it asks a DHCP server for.
     /// `nil` for a VM, which decides that itself.
     let leasedFamilies: [String: [Int]]?
     /// The guest agent is switched on. False for a container, which has none.
     package let isAgentEnabled: Bool
-    /// Its `ostype` is one of Windows.
+    /// Whether the VM's `ostype` is a version of Windows.
     package let isWindows: Bool
 
     /// Reads the present values, not those that wait for a restart or belong to a snapshot.
@@ -54,7 +55,7 @@ package struct GuestConfiguration: Hashable, Sendable {
         isWindows = kind == .qemu && values["ostype"]?.hasPrefix("w") ?? false
     }
 
-    /// Used to keep the former name while it is in doubt.
+    /// Returns a copy with another name, to keep the previous one until its removal is confirmed.
     package func named(_ name: String?) -> GuestConfiguration {
         var configuration = self
         configuration.name = name
@@ -102,7 +103,7 @@ package struct GuestConfiguration: Hashable, Sendable {
     }
 }
 
-/// The tags of a guest.
+/// Parses the `tags` value of a guest's configuration.
 package enum TagList {
     /// Splits at `;`, `,`, white space and NUL, as Proxmox's own readers do (PVE::Tools,
     /// split_list). Sorted, no duplicates.

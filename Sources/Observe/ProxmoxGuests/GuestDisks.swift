@@ -1,4 +1,4 @@
-/// The disks of a machine, and the root and mount points of a container.
+/// The disks of a VM, and the root and mount points of a container.
 enum GuestDisks {
     private static let buses = ["ide", "sata", "scsi", "virtio", "mp"]
     private static let units: [Character: Int] = ["K": 10, "M": 20, "G": 30, "T": 40]

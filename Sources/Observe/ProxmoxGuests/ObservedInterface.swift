@@ -4,7 +4,7 @@ package import Inventory
 package struct ObservedInterface: Hashable, Sendable {
     /// The name inside the guest, which may be any text.
     package let name: String
-    /// `nil` for a tunnel.
+    /// The interface's MAC address; `nil` if it has none, as with a tunnel.
     package let mac: MACAddress?
     /// All its addresses, link-local ones included.
     package let addresses: [InterfaceAddress]
@@ -17,8 +17,8 @@ package struct ObservedInterface: Hashable, Sendable {
 }
 
 extension [ObservedInterface] {
-    /// Without the temporary IPv6 addresses of Windows (RFC 8981), which reports them as /128
-    /// beside the lasting /64. Elsewhere such an address is a lease of DHCPv6.
+    /// Drops the temporary IPv6 addresses of Windows (RFC 8981), which reports them as /128 beside
+    /// the lasting /64. Elsewhere such an address is a lease of DHCPv6.
     ///
     /// - `isWindows`: the guest's configuration says so. The name of its loopback does too.
     package func withoutTemporaryAddresses(isWindows: Bool) -> [ObservedInterface] {

@@ -3,7 +3,7 @@
 package struct PropertyString {
     /// The last value of each key.
     package private(set) var values: [String: String] = [:]
-    /// In the order of the text.
+    /// All key-value pairs, in the order of the text.
     package private(set) var pairs: [(key: String, value: String)] = []
     /// The value without key; `nil` when there is none.
     package private(set) var bare: String?
@@ -11,7 +11,7 @@ package struct PropertyString {
     /// More pairs than any of Proxmox's formats has.
     private static let maximumPairs = 64
 
-    /// Reads at most 64 pairs.
+    /// Parses `key=value,key=value`, up to 64 pairs.
     package init(_ text: some StringProtocol) {
         for part in text.split(separator: ",").prefix(Self.maximumPairs) {
             guard let equals = part.firstIndex(of: "=") else {

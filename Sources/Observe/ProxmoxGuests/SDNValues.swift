@@ -3,7 +3,7 @@ package import Inventory
 // Values of Proxmox's SDN, which its files and its API write alike.
 
 extension AddressRange {
-    /// A `dhcp-range` by its two values; `nil` if they make none.
+    /// Parses the two ends of an SDN `dhcp-range`; `nil` if they make no range.
     package init?(start: String?, end: String?) {
         guard let first = start.flatMap({ IPAddress($0) }),
             let last = end.flatMap({ IPAddress($0) })
@@ -19,7 +19,7 @@ extension AddressRange {
 }
 
 extension CIDR {
-    /// The prefix in a subnet's id, such as "zone1-10.0.0.0-24".
+    /// Parses the prefix in an SDN subnet's ID, such as "zone1-10.0.0.0-24".
     package init?(subnetID id: String) {
         let parts = id.split(separator: "-")
         guard parts.count >= 3 else { return nil }
@@ -28,7 +28,7 @@ extension CIDR {
 }
 
 extension SDNEntry {
-    /// An entry by its texts; `nil` without an address and a zone.
+    /// Parses an entry of SDN's IPAM; `nil` without an address and a zone.
     ///
     /// - `value`: returns the text of a key such as "mac".
     package init?(ip: String?, zone: String?, value: (String) -> String?) {

@@ -1,18 +1,19 @@
 package import Inventory
 
-/// The only kind of frame that the observer sends: a question to one guest on its own port, or one
-/// of a scan.
+/// An ARP request, the only kind of frame that the observer sends: to one guest on its own port, or
+/// broadcast in a scan.
 package struct ARPRequest: Hashable, Sendable {
-    /// No machine has this address (RFC 7600). 0.0.0.0 would make some guests drop theirs.
+    /// A sender that no device has (RFC 7600). 0.0.0.0 would make some guests drop theirs.
     static let dummySender = IPAddress.v4(IPv4Address(bits: 0xC000_0008))
-    /// Only an ARP proxy answers for this one (RFC 5737).
+    /// A target that only an ARP proxy answers for (RFC 5737).
     static let farTarget = IPAddress.v4(IPv4Address(bits: 0xC633_644D))
 
     package let sender: IPAddress
     package let target: IPAddress
     package let tag: VLANID?
 
-    /// The frame. A guest is not asked by broadcast: one that bridges would carry that elsewhere.
+    /// Encodes the Ethernet frame. Guests get unicast, since one that bridges would forward a
+    /// broadcast.
     ///
     /// - `port`: the MAC address of the port itself. A bridge forwards no answer that goes there.
     package func frame(from port: MACAddress, to guest: MACAddress) -> [UInt8] {

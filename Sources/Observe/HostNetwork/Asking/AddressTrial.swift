@@ -5,21 +5,21 @@ struct Hearing: Sendable {
     let moment: Moment
     /// Counts the frames of the port, several of which are read at one moment.
     let order: UInt64
-    /// It came from another MAC address than the interface's.
+    /// The frame came from another MAC address than the interface's.
     var isFromOtherMAC = false
 }
 
-/// Finds out whether a guest still uses the old address of a contest.
+/// Finds out whether a guest still uses its published address when others (rivals) are heard.
 ///
 ///     at rest ── a rival is heard ──> suspicion ── 1 min ──> doubt ── 5 min ──> missing
 ///        ^                               │ asks
 ///        └─ the old one is heard or answers ┴─ only a rival answers ──> decided
 struct AddressTrial: Sendable {
-    /// How a rival has fared in the inquiries of one hour.
+    /// The ARP inquiries made about one rival address within an hour, and their result.
     private struct Attempts {
         let start: ContinuousClock.Instant
         var count = 0
-        /// It is not asked for again.
+        /// The rival needs no further inquiry.
         var isSettled = false
         /// The old address answered, so that the rival is no evidence against it.
         var isHarmless = false
@@ -60,7 +60,7 @@ struct AddressTrial: Sendable {
     /// Whether the sources of the guest's packets are needed.
     var wantsSamples: Bool { suspicion != nil }
 
-    /// `nil` unless a suspicion has lasted for a minute.
+    /// The doubt about the old address; `nil` unless a suspicion has lasted for a minute.
     func doubt(at now: ContinuousClock.Instant) -> AddressDoubt? {
         guard let suspicion, let old = contest.old,
             now >= suspicion.since.instant + Self.doubtLength
@@ -73,7 +73,7 @@ struct AddressTrial: Sendable {
         (suspicion?.since.instant).flatMap { now >= $0 + Self.watchLength ? $0 : nil }
     }
 
-    /// When time alone changes something.
+    /// The deadlines at which the trial's state changes without a frame.
     var changes: [ContinuousClock.Instant] {
         let since = suspicion?.since.instant
         return [
@@ -90,7 +90,7 @@ struct AddressTrial: Sendable {
         (oldSign, suspicion, isDecided) = (hearing, nil, false)
     }
 
-    /// Returns whether the reply answers a question of ours.
+    /// Returns whether the reply answers a request of ours.
     mutating func record(replyFor address: IPAddress, to asker: IPAddress) -> Bool {
         inquiry?.record(replyFor: address, to: asker) ?? false
     }
@@ -127,7 +127,7 @@ struct AddressTrial: Sendable {
     }
 
     /// The rivals that were heard since the last sign of the old address, the latest first. Without
-    /// an old address, only what comes from another MAC address is worth a question.
+    /// an old address, only what comes from another MAC address is worth a request.
     private func suspects(among heard: [IPAddress: Hearing]) -> [IPAddress] {
         guard !isDecided else { return [] }
         let rivals = contest.rivals.compactMap { rival in heard[rival].map { (rival, $0) } }

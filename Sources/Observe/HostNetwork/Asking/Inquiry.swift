@@ -1,8 +1,8 @@
 import Inventory
 
-/// Asks a guest for some addresses at 0, 5 and 10 s, and notes which ones answer. In each round it
-/// asks from a dummy address, and where that stays unanswered, from the network's own: guests that
-/// check the sender's route answer only one of them.
+/// Sends a guest ARP requests for some addresses at 0, 5 and 10 s, and notes which ones answer. In
+/// each round it asks from a dummy address, and where that stays unanswered, from the network's
+/// own: guests that check the sender's route answer only one of them.
 struct Inquiry: Sendable {
     private static let rounds = 3
     /// The pauses after the first and the second half of a round, and for the last answers.
@@ -11,7 +11,7 @@ struct Inquiry: Sendable {
         last: Duration.seconds(1)
     )
 
-    /// The addresses that it is about.
+    /// The addresses that the guest is asked for.
     let targets: [IPAddress]
     let start: ContinuousClock.Instant
     /// When `advance` has something to do.
@@ -24,7 +24,7 @@ struct Inquiry: Sendable {
     private var answers: [Set<IPAddress>] = []
     private var steps = 0
 
-    /// - `networks`: those whose prefix is certain. Another one's first address may be in use.
+    /// Starts an inquiry. `networks` need certain prefixes, or their first address may be in use.
     init(
         for targets: [IPAddress], in networks: [CIDR], tag: VLANID?,
         at now: ContinuousClock.Instant

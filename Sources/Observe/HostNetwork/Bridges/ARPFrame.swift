@@ -5,13 +5,13 @@ package import Inventory
 package struct ARPFrame: Hashable, Sendable {
     package let sender: IPAddress
     package let mac: MACAddress
-    /// Who gets this reply; `nil` in a request or an announcement, which no proxy sends for others.
+    /// The address that a reply goes to; `nil` in a request or announcement, which are not proxied.
     package let asker: IPAddress?
 
     /// The octets that are read: the Ethernet header and the packet.
     static let octets = 42
 
-    /// `nil` for a frame that is cut off, is no ARP about IPv4, or names no usable sender.
+    /// Parses an Ethernet frame; `nil` if truncated, not IPv4 ARP, or without a usable sender.
     package init?(_ octets: ArraySlice<UInt8>) {
         let frame = Octets(octets)
         guard frame.number(12, 8) == 0x0806_0001_0800_0604,

@@ -2,8 +2,8 @@ import CNetlink
 import Glibc
 import Inventory
 
-/// Hears ARP on the host's bridges, with one socket for each. The sockets wake nobody: they are
-/// read in turns that the observer takes anyway. Only one thread may use it.
+/// Listens for ARP on the host's bridges, with one socket each. The sockets cause no wake-ups: they
+/// are polled when the observer's loop runs anyway. Only one thread may use it.
 final class BridgeListeners {
     /// The most bridges that are listened on.
     static let bridgeLimit = 256
@@ -70,7 +70,7 @@ final class ARPSocket {
     let link: Int32
     private let descriptor: Int32
 
-    /// `nil` if the link has gone meanwhile.
+    /// Opens the socket; `nil` if the link has gone meanwhile.
     init?(_ link: Int32) throws(HostNetworkError) {
         let descriptor = pipam_arp_open(link)
         guard descriptor != -ENODEV else { return nil }

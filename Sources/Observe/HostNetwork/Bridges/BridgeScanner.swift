@@ -1,7 +1,7 @@
 import Inventory
 
-/// Carries out scans, one at a time. The agent orders them; this checks that the sender is the
-/// host's own address beside the targets, and sets the pace. Only one thread may use it.
+/// Runs the ARP scans that the agent orders, one at a time and rate-limited. Checks that the sender
+/// is the host's own address in the targets' network. Only one thread may use it.
 final class BridgeScanner {
     private struct Running {
         let order: BridgeOrders.Scan

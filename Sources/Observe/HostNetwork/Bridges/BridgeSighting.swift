@@ -4,7 +4,7 @@ package import Inventory
 package struct BridgeSighting: Hashable, Sendable {
     package let address: IPAddress
     package let mac: MACAddress
-    /// It was heard in a reply, which a router may send for others.
+    /// Whether the frame was an ARP reply, which a router may send for others (proxy ARP).
     package let isReply: Bool
     /// The frame had a VLAN tag; the kernel does not tell which.
     package let wasTagged: Bool
@@ -17,18 +17,18 @@ package struct BridgeSighting: Hashable, Sendable {
     }
 }
 
-/// What the observer has to do on the host's bridges.
+/// The agent's instructions to the observer: which bridges to listen on for ARP, and what to scan.
 package struct BridgeOrders: Hashable, Sendable {
-    /// One ARP request for each of some addresses.
+    /// An ARP scan: one request for each address of a range.
     package struct Scan: Hashable, Sendable {
-        /// Tells scans apart: the observer carries out each one once.
+        /// The scan's ID, so that the observer runs each scan once.
         package let number: UInt64
         package let link: String
-        /// The host's own address on that link.
+        /// The source of the ARP requests: the host's own address on `link`.
         package let sender: IPAddress
         package let targets: AddressRange
 
-        /// The most addresses in one order.
+        /// The most addresses in one scan.
         package static let targetLimit = 256
 
         package init(number: UInt64, link: String, sender: IPAddress, targets: AddressRange) {
@@ -46,14 +46,14 @@ package struct BridgeOrders: Hashable, Sendable {
     /// The most names in `bridges`.
     package static let nameLimit = 8_192
 
-    /// Nothing to do.
+    /// Creates empty orders: no listening and no scan.
     package init() {}
 }
 
-/// The end of a scan.
+/// The result of an ARP scan: who replied, or why it failed.
 package struct ScanAnswers: Hashable, Sendable {
     package let number: UInt64
     package let answers: [BridgeSighting]
-    /// Why it could not be carried out; empty if it was.
+    /// Why the scan failed; empty if it succeeded.
     package let problem: String
 }

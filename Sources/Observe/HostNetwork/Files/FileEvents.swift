@@ -1,6 +1,6 @@
 import Glibc
 
-/// Tells at once when a guest's configuration is written on this host (inotify).
+/// Signals at once when a guest's configuration is written on this host (inotify).
 ///
 /// pmxcfs sends no event for what other hosts write, and its restart ends every watch. So an event
 /// is a reason to read the files, but they have to be read without events too.

@@ -4,12 +4,12 @@ import ProxmoxGuests
 /// What guests belong to besides a host: resource pools (`user.cfg`), and the zones of Proxmox's
 /// own networks (`sdn/.running-config`, which has what was applied).
 struct GuestGroups: Hashable {
-    /// By the guest's number.
+    /// Each guest's resource pool, keyed by VMID.
     private(set) var pools: [UInt32: String] = [:]
-    /// By vnet.
+    /// Each vnet's SDN zone, keyed by the vnet's name.
     private(set) var zones: [String: String] = [:]
 
-    /// A host without pools or networks of its own may have neither file.
+    /// Parses `user.cfg` and the SDN configuration. A host without pools or SDN may lack both.
     init(users: [UInt8] = [], networks: [UInt8] = []) {
         for line in users.split(separator: UInt8(ascii: "\n")) { readPool(line) }
         for (name, item) in JSONText(networks)?["vnets"]?["ids"]?.members ?? [:] {

@@ -46,7 +46,7 @@ struct HostFiles: Sendable {
     // MARK: Running guests
 
     /// Whether the guest has processes: its control group is not empty (cgroups(7), cgroup.events),
-    /// or the process in a virtual machine's PID file is alive.
+    /// or the process in a VM's PID file is alive.
     func hasProcesses(_ vmid: UInt32, _ kind: Guest.Kind) -> Bool {
         switch kind {
         case .lxc: isPopulated("lxc/\(vmid)")
@@ -79,7 +79,7 @@ struct HostFiles: Sendable {
 
     private func exists(_ path: String) -> Bool { access(path, F_OK) == 0 }
 
-    /// `nil` for what cannot be read or is too long.
+    /// Reads a file; `nil` if it cannot be read or is too long.
     private func read(_ path: String) -> [UInt8]? {
         let file = open(path, O_RDONLY | O_CLOEXEC)
         guard file >= 0 else { return nil }

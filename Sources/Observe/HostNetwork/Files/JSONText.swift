@@ -9,7 +9,7 @@ enum JSONText: Hashable {
     /// Deeper nesting is refused; Proxmox's goes to 3.
     private static let maximumDepth = 16
 
-    /// `nil` unless the whole text is one JSON value.
+    /// Parses JSON; `nil` unless the whole text is one JSON value.
     init?(_ octets: [UInt8]) {
         var reader = Reader(rest: octets[...])
         guard let value = reader.value(depth: 0) else { return nil }

@@ -1,7 +1,7 @@
 import Inventory
 import ProxmoxGuests
 
-/// `.version`: counters that tell what has changed.
+/// pmxcfs's `/etc/pve/.version`: counters that show which files have changed.
 struct FileVersions: Hashable {
     /// When pmxcfs started. Its counters begin anew then.
     let start: String
@@ -12,7 +12,7 @@ struct FileVersions: Hashable {
     /// The counters for the files with pools, networks and assigned addresses.
     let groups: [String?]
 
-    /// `nil` if it is not what pmxcfs writes.
+    /// Parses the file; `nil` if it is not what pmxcfs writes.
     init?(_ octets: [UInt8]) {
         guard let text = JSONText(octets), let start = text["starttime"]?.text,
             let guests = text["vmlist"]?.text
@@ -36,11 +36,11 @@ struct GuestList: Hashable {
 
     /// The value of `FileVersions.guests` when it was made.
     let version: String
-    /// By VMID.
+    /// The cluster's guests, keyed by VMID.
     let entries: [UInt32: Entry]
 
-    /// `nil` if it is not what pmxcfs writes. One guest that cannot be read invalidates the whole
-    /// list, since that guest would look destroyed.
+    /// Parses the file; `nil` if it is not what pmxcfs writes. One guest that cannot be read
+    /// invalidates the whole list, since that guest would look destroyed.
     init?(_ octets: [UInt8]) {
         guard let text = JSONText(octets), let version = text["version"] else { return nil }
         self.version = version.text ?? ""
@@ -59,7 +59,7 @@ struct GuestList: Hashable {
         self.entries = entries
     }
 
-    /// It is older than the counters: the kernel keeps each of the two files for up to a second.
+    /// Whether the list is older than `.version`: the kernel caches each file for up to a second.
     func isBehind(_ versions: FileVersions) -> Bool {
         guard let own = UInt64(version), let announced = UInt64(versions.guests) else {
             return false
@@ -76,7 +76,7 @@ struct MemberList: Hashable {
     /// or has not reached the other hosts of its cluster yet.
     let isQuorate: Bool?
 
-    /// `nil` if it is not what pmxcfs writes.
+    /// Parses the file; `nil` if it is not what pmxcfs writes.
     init?(_ octets: [UInt8]) {
         guard let text = JSONText(octets), let node = text["nodename"]?.text,
             (1...63).contains(node.utf8.count),

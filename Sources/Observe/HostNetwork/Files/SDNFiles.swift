@@ -4,11 +4,11 @@ import ProxmoxGuests
 /// The networks and the IPAM of Proxmox's SDN, as its files last had them. A file that is missing
 /// or cannot be read changes nothing: Proxmox keeps both files when the last subnet is removed.
 struct SDNFiles: Hashable {
-    /// `nil` before the file could be read, as are the entries.
+    /// The vnets and subnets; `nil` before their file could be read, as are the entries.
     private(set) var layout: SDNLayout?
     private(set) var entries: [SDNEntry.Key: SDNEntry]?
 
-    /// - `networks`: `sdn/.running-config`.
+    /// Parses the SDN files: `networks` is `sdn/.running-config`.
     /// - `addresses`: the IPAM's list.
     mutating func read(networks: [UInt8], addresses: [UInt8]) {
         layout = JSONText(networks).flatMap(Self.layout) ?? layout

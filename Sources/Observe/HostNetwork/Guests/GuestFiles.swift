@@ -15,7 +15,7 @@ struct GuestFiles {
         var assigned: [String: [InterfaceAddress]] = [:]
     }
 
-    /// What has changed since the last look.
+    /// What has changed since the last poll.
     struct Changes: Hashable {
         /// Guests of this host that are new, changed or gone.
         var guests: Set<UInt32> = []
@@ -33,15 +33,15 @@ struct GuestFiles {
     private(set) var node: String?
     /// This host's guests, by VMID.
     private(set) var own: [UInt32: Own] = [:]
-    /// The guests of other hosts, by VMID; `nil` if the last look was not asked for them.
+    /// The guests of other hosts, by VMID; `nil` if the last poll was not asked for them.
     private(set) var others: [UInt32: GuestList.Entry]?
     private(set) var places = GuestPlaces(nodes: [:], isCertain: false)
     private(set) var groups = GuestGroups()
     private var assigned = AssignedAddresses()
     private(set) var sdn = SDNFiles()
-    /// Why the files could not be read at the last look; `nil` if they could.
+    /// Why the files could not be read at the last poll; `nil` if they could.
     private(set) var problem: String?
-    /// The last look could read the configuration of every guest of this host.
+    /// The last poll could read the configuration of every guest of this host.
     private(set) var isComplete = false
 
     private var versions: FileVersions?
@@ -183,7 +183,7 @@ struct GuestFiles {
             let known = own[vmid]
             guard readsAll || known?.entry != entry else { continue }
             guard let text = files.configuration(of: vmid, entry) else {
-                // It may have moved since the list was made; the next look will show.
+                // It may have moved since the list was made; the next poll will show.
                 isComplete = false
                 continue
             }

@@ -4,29 +4,29 @@ package import ProxmoxGuests
 /// A guest of this host, as its files and the kernel describe it. The agent interprets it, since it
 /// has no privileges.
 package struct HostGuest: Hashable, Sendable {
-    /// Unique in the Proxmox cluster.
+    /// The guest's ID, unique in the Proxmox cluster.
     package let vmid: UInt32
-    /// Virtual machine or container.
+    /// Whether the guest is a VM or a container.
     package var kind: Guest.Kind
     /// The part of the configuration that `GuestConfiguration` reads, by key.
     package var settings: [String: String]
     /// The resource pool, `nil` when in none.
     package var pool: String?
-    /// Whether it runs. A virtual machine that is paused counts as running.
+    /// Whether it runs. A VM that is paused counts as running.
     package var isRunning: Bool
-    /// A container's interfaces inside; `nil` if not known, and for virtual machines.
+    /// The interfaces inside a container; `nil` if not known, and for VMs.
     package var inside: [ObservedInterface]?
-    /// How its interfaces are connected, by key (`net0`); only interfaces that the kernel has.
+    /// Each NIC's bridge, VLAN and uplinks, keyed by NIC (`net0`); only NICs that the kernel has.
     package var attachments: [String: Attachment]
-    /// What Proxmox's own IPAM gave its interfaces, by key.
+    /// The addresses that Proxmox's SDN IPAM assigned, keyed by NIC (`net0`).
     package var assigned: [String: [InterfaceAddress]]
-    /// The IPv4 addresses that the host's neighbour table has for the interfaces of a virtual
-    /// machine, by key; none unless the agent asked for them.
+    /// A VM's IPv4 addresses from the host's neighbour table, keyed by NIC (`net0`); empty unless
+    /// the agent asked for them.
     package var neighbours: [String: InterfaceAddress]
-    /// What was heard on the ports of a virtual machine, by key; nothing unless the agent asked.
+    /// The addresses seen in a VM's traffic, keyed by NIC (`net0`); empty unless the agent asked.
     package var heard: [String: HeardPort] = [:]
 
-    /// Parts that are not given are absent or unknown.
+    /// Creates a guest's description. Omitted parts are absent or unknown.
     package init(
         vmid: UInt32, kind: Guest.Kind, settings: [String: String], pool: String? = nil,
         isRunning: Bool,
@@ -52,7 +52,7 @@ package struct GuestPlaces: Hashable, Sendable {
     /// The cluster has a quorum, so a VMID that is missing in `nodes` has no guest.
     package var isCertain: Bool
 
-    /// Without a quorum, `isCertain` has to be false.
+    /// Creates the map of guests to nodes. Without a quorum, `isCertain` has to be false.
     package init(nodes: [UInt32: String], isCertain: Bool) {
         self.nodes = nodes
         self.isCertain = isCertain

@@ -1,6 +1,6 @@
 import Inventory
 
-/// Whether guests run, by their processes and by their interfaces.
+/// Tracks which guests are running, judged by their processes and their interfaces.
 ///
 /// A guest runs if it has processes. Its interfaces come and go with them, and cause events at
 /// once. So after an event the guest is checked for some seconds, since its processes may take a
@@ -19,7 +19,7 @@ struct RunStates {
     }
 
     private var states: [UInt32: State] = [:]
-    /// Few at any time, while every guest has a state.
+    /// The pending rechecks, keyed by VMID. Few guests have one, while every guest has a state.
     private var watches: [UInt32: Watch] = [:]
 
     private static let pauses: [Duration] = [
@@ -36,7 +36,7 @@ struct RunStates {
         watches.filter { $0.value.dueAt <= now }.map(\.key)
     }
 
-    /// Something happened to the guest, so it is checked several times from now on.
+    /// Schedules several rechecks of a guest, after an event about it.
     mutating func watch(_ vmid: UInt32, from now: ContinuousClock.Instant) {
         watches[vmid] = Watch(dueAt: now + Self.pauses[0], pauses: Self.pauses.dropFirst())
     }
@@ -60,7 +60,7 @@ struct RunStates {
         return hasChanged
     }
 
-    /// The guest is no longer on this host.
+    /// Drops the state of a guest that has left this host.
     mutating func forget(_ vmid: UInt32) {
         states[vmid] = nil
         watches[vmid] = nil

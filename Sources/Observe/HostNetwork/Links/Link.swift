@@ -17,7 +17,7 @@ struct Link: Hashable {
         case upper
         /// One end of a veth pair.
         case veth
-        /// Of a virtual machine or a tunnel.
+        /// Of a VM or a tunnel.
         case tap
         /// The host's own port of a bridge of Open vSwitch.
         case port
@@ -28,7 +28,7 @@ struct Link: Hashable {
         case other(String)
     }
 
-    /// The kernel may give it to another link after this one is gone.
+    /// The interface index. The kernel may reuse it after this link is gone.
     let index: Int32
     let name: String
     let kind: Kind
@@ -45,7 +45,7 @@ struct Link: Hashable {
     /// A guest's interface, if it is one.
     let guestPort: GuestPort?
 
-    /// It is a bridge with a table of VLANs for each port.
+    /// Whether this is a bridge with a table of VLANs for each port.
     var hasVLANs: Bool {
         if case .bridge(isFiltering: true, _) = kind { true } else { false }
     }
@@ -146,7 +146,7 @@ extension Link.Kind {
     }
 }
 
-/// An interface in another namespace, with its hardware address.
+/// An interface in another namespace, with its MAC address.
 struct LinkElsewhere: Hashable {
     let index: Int32
     /// The other end of a veth pair, in any namespace.
@@ -169,7 +169,7 @@ struct LinkElsewhere: Hashable {
 }
 
 extension MACAddress {
-    /// `nil` unless there are six octets and not all are zero.
+    /// Parses a MAC address; `nil` unless there are six octets and not all are zero.
     init?(octets: ArraySlice<UInt8>) {
         guard octets.count == 6 else { return nil }
         let bits = octets.reduce(UInt64(0)) { $0 << 8 | UInt64($1) }

@@ -87,8 +87,8 @@ struct LinkTable: Hashable {
     }
 }
 
-/// A guest's interface on the host, by the name that Proxmox gives it: `tap100i0` of a virtual
-/// machine, `veth200i0` of a container.
+/// A guest's interface on the host, by the name that Proxmox gives it: `tap100i0` of a VM,
+/// `veth200i0` of a container.
 struct GuestPort: Hashable, Comparable {
     let vmid: UInt32
     /// N of the configuration's netN.
@@ -97,7 +97,7 @@ struct GuestPort: Hashable, Comparable {
     let index: Int32
     let isContainer: Bool
 
-    /// `nil` for any other link.
+    /// Parses the name of a guest's tap or veth link; `nil` for any other link.
     init?(index: Int32, name: String) {
         guard let (vmid, number, isContainer) = Self.parse(name) else { return nil }
         self.vmid = vmid

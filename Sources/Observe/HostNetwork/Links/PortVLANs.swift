@@ -2,7 +2,7 @@ import CNetlink
 
 /// The VLANs of a bridge's port, or of the bridge itself as seen from the host.
 struct PortVLANs: Hashable {
-    /// Consecutive VLANs that are alike.
+    /// A range of VLAN IDs that are all tagged, or all untagged.
     struct Run: Hashable {
         let ids: ClosedRange<UInt16>
         /// Frames leave by the port without a tag.
@@ -11,7 +11,7 @@ struct PortVLANs: Hashable {
 
     /// The VLAN of frames that come in without a tag; `nil` if they are dropped.
     private(set) var native: UInt16?
-    /// In ascending order, as the kernel lists them.
+    /// The port's VLAN ranges, in ascending order as the kernel lists them.
     private(set) var runs: [Run] = []
     /// Frames with a tag belong to the native VLAN too, and keep their own tag inside of it.
     private(set) var isTunnel = false

@@ -4,12 +4,12 @@ import Inventory
 struct HeardList: Sendable {
     /// How long an address has to be quiet before the renewal of another one's lease outdates it.
     private static let quietLength = Duration.seconds(300)
-    /// The same before one with equal evidence pushes it out. A firewall may have more VLANs, and a
-    /// bridge more machines behind it, than there is room for.
+    /// How long an address has to be quiet before one with equal evidence evicts it. A firewall may
+    /// have more VLANs, and a bridge more devices behind it, than there is room for.
     private static let crowdedLength = Duration.seconds(3_600)
 
     private let mac: MACAddress
-    /// Sorted by address, at most `HeardAddress.limit`.
+    /// The addresses heard, sorted, at most `HeardAddress.limit`.
     private(set) var addresses: [HeardAddress] = []
     private(set) var hearings: [IPAddress: Hearing] = [:]
     /// The latest leases that another one has outdated.

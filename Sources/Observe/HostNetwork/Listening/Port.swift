@@ -3,11 +3,11 @@ import Glibc
 import Inventory
 import Threads
 
-/// One socket, and the limits on what a guest can cause through it.
+/// The packet socket on one VM's tap interface, with rate limits on the work a guest can cause.
 final class Port {
     /// Further frames of one second stay in the kernel, which drops them when its buffer is full.
     private static let framesPerSecond = 50
-    /// So many changes are told at once; after that, one in each `pause`.
+    /// So many changes are reported at once; after that, one in each `pause`.
     private static let changes = (burst: 10, pause: Duration.seconds(10))
 
     let tap: PortListeners.Tap
@@ -15,19 +15,19 @@ final class Port {
     let socket: Int32
     private let set: Int32
     private var memory: PortMemory
-    /// Those of the guest, also for its other ports.
+    /// The guest's address contests, including those of its other ports.
     var contests: [AddressContest] = []
-    /// What the agent was told.
+    /// What was last reported to the agent.
     private(set) var reported = HeardPort()
     private(set) var nextTurn: ContinuousClock.Instant?
-    /// When the next change may be told.
+    /// When the next change may be reported.
     private var nextChange: ContinuousClock.Instant
     private var second: (end: ContinuousClock.Instant, frames: Int)
     private var isWatched = true
     private var samples = true
     private var hearsAnswers = true
 
-    /// `nil` if the link has gone meanwhile.
+    /// Opens the packet socket; `nil` if the link has gone meanwhile.
     init?(
         _ tap: PortListeners.Tap, of vmid: UInt32, in set: Int32,
         at now: ContinuousClock.Instant
@@ -68,7 +68,7 @@ final class Port {
         }
     }
 
-    /// Returns whether there is something new to tell.
+    /// Advances the contests and sends due ARP requests. Returns whether there is news to report.
     func review(at now: ContinuousClock.Instant) -> Bool {
         memory.hold(contests.filter { $0.key == tap.key })
         for request in memory.advance(to: Moment(now, seconds: WallClock.nowSeconds())) {
@@ -93,7 +93,7 @@ final class Port {
         return isReported
     }
 
-    /// A question that cannot be sent stays unanswered, which decides nothing.
+    /// Sends an ARP request. One that cannot be sent stays unanswered, which decides nothing.
     private func send(_ request: ARPRequest) {
         var octets = [UInt8](repeating: 0, count: 6)
         guard pipam_port_address(socket, &octets) == 0, let own = MACAddress(octets: octets[...])

@@ -1,8 +1,8 @@
 import CNetlink
 import Inventory
 
-/// The program that the kernel runs on each frame of a port. It passes the guest's ARP, neighbour
-/// discovery and DHCP from its MAC address, and DHCP answers for that address.
+/// The BPF program that the kernel runs on each frame of a port. It passes the guest's ARP,
+/// neighbour discovery and DHCP from its MAC address, and DHCP answers for that address.
 struct PortFilter {
     /// The most octets of a frame that are passed on.
     static let frameOctets = 1_518
@@ -28,8 +28,8 @@ struct PortFilter {
 
     let steps: [pipam_filter_step]
 
-    /// - `samples`: also pass the headers of IPv4 packets that the guest made itself, as their time
-    ///   to live tells.
+    /// Builds the filter. With `samples` it also passes the headers of IPv4 packets that the guest
+    /// originated, judged by their TTL.
     init(for mac: MACAddress, samples: Bool) {
         let (high, low) = (UInt32(mac.bits >> 16), UInt32(mac.bits & 0xFFFF))
         let plain: Label = samples ? .plain : .drop

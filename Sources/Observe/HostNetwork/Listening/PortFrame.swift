@@ -5,7 +5,7 @@ package import Inventory
 package enum PortFrame: Hashable, Sendable {
     /// An ARP request for another address (RFC 826).
     case request(sender: IPAddress)
-    /// The same from another MAC address than the interface's: a bridge in the guest, or a machine
+    /// An ARP request from another MAC address than the NIC's: a bridge in the guest, or a device
     /// behind it.
     case otherRequest(sender: IPAddress, MACAddress)
     /// An ARP reply to whoever has the address `to`.
@@ -32,8 +32,8 @@ package enum PortFrame: Hashable, Sendable {
     /// Any other message of the guest to DHCP servers.
     case leaseSearch
 
-    /// `nil` for a frame that says nothing, is cut off, or is neither ARP nor from or for this MAC
-    /// address.
+    /// Parses an Ethernet frame; `nil` if it is irrelevant, truncated, or neither ARP nor from or
+    /// for this MAC address.
     package init?(_ octets: ArraySlice<UInt8>, isOutgoing: Bool, of mac: MACAddress) {
         let frame = Octets(octets)
         guard let source = frame.number(6, 6).flatMap({ MACAddress(bits: $0) }) else { return nil }
@@ -89,7 +89,7 @@ package enum PortFrame: Hashable, Sendable {
         if isUDP, datagram.number(0, 4) == (isOutgoing ? 67 << 16 | 68 : 68 << 16 | 67) {
             return dhcp(datagram.from(8), isOutgoing: isOutgoing, mac)
         }
-        // A router has lowered the time to live of what it forwards.
+        // A router has lowered the TTL of what it forwards.
         guard !isOutgoing, [64, 128, 255].contains(packet.number(8, 1)) else { return nil }
         return packet.address(12, 4).map(source)
     }
@@ -145,7 +145,7 @@ struct Octets {
         part(offset, count)?.reduce(0) { $0 << 8 | UInt64($1) }
     }
 
-    /// `nil` also for an address that no guest can have.
+    /// Reads an IP address; `nil` if it is truncated, or one that no guest can have.
     func address(_ offset: Int, _ count: Int) -> IPAddress? {
         part(offset, count).flatMap { IPAddress(octets: $0) }
             .flatMap { AddressClass.rejection(of: $0) == nil ? $0 : nil }

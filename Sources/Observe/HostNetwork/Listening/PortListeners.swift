@@ -3,8 +3,8 @@ import Glibc
 import Inventory
 import Threads
 
-/// Listens on the ports of virtual machines, with one socket for each. It sends nothing but the
-/// questions of contests. Only one thread may use it.
+/// Listens on the ports of VMs, with one socket for each. It sends nothing but the ARP requests of
+/// address contests. Only one thread may use it.
 final class PortListeners {
     /// A port to listen on.
     struct Tap: Hashable {
@@ -25,7 +25,7 @@ final class PortListeners {
     private var failures: [UInt32: String] = [:]
     private var buffer = [UInt8](repeating: 0, count: PortFilter.frameOctets)
     private var closer: SocketCloser?
-    /// By VMID, as the agent last named them.
+    /// The address contests that the agent last sent, keyed by VMID.
     private var contests: [UInt32: [AddressContest]] = [:]
 
     init() throws(HostNetworkError) {
@@ -50,7 +50,7 @@ final class PortListeners {
         return Dictionary(heard.map { ($0.tap.key, $0.reported) }) { $1 }
     }
 
-    /// Holds these contests, and no others. Returns the guests of which something new is known.
+    /// Replaces the address contests. Returns the guests of which something new is known.
     func hold(_ new: [UInt32: [AddressContest]], at now: ContinuousClock.Instant) -> Set<UInt32> {
         let vmids = Set(contests.keys).union(new.keys).filter { contests[$0] != new[$0] }
         contests = new
@@ -98,7 +98,7 @@ final class PortListeners {
         return review(heard, at: now)
     }
 
-    /// Does what time alone asks for. Returns the guests of which something new is known.
+    /// Handles expired timers. Returns the guests of which something new is known.
     func turn(at now: ContinuousClock.Instant) -> Set<UInt32> {
         guard let due = nextTurn, now >= due else { return [] }
         nextTurn = ports.values.compactMap(\.nextTurn).filter { $0 > now }.min()
@@ -125,7 +125,7 @@ final class PortListeners {
 private final class SocketCloser {
     private let queue: Int32
 
-    /// `nil` if there is no thread to be had.
+    /// Starts the thread; `nil` if that fails.
     init?() {
         var ends: [Int32] = [-1, -1]
         guard pipe(&ends) == 0 else { return nil }

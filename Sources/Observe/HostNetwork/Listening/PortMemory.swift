@@ -1,7 +1,7 @@
 package import Inventory
 
-/// Weighs the frames of one port, holds its contests, and says what the port's socket should pass
-/// and send. It has no clock: times are arguments.
+/// Learns a VM's addresses from the frames on one port, checks contested ones by ARP, and decides
+/// what the port's socket should pass and send. It has no clock: times are arguments.
 package struct PortMemory: Sendable {
     /// How long DHCP answers are heard: after the port was opened, and after a message of the
     /// guest.
@@ -13,8 +13,8 @@ package struct PortMemory: Sendable {
     private static let probeLength = Duration.seconds(10)
 
     private var list: HeardList
-    /// By the guest's own VLAN tag. A trial outlasts its contest, so that nothing settled is asked
-    /// again when the agent restarts.
+    /// The trials, keyed by the guest's own VLAN tag. A trial outlasts its contest, so that nothing
+    /// settled is asked again when the agent restarts.
     private var trials: [VLANID?: AddressTrial] = [:]
     private var contested: Set<VLANID?> = []
     private var questions: [VLANID?: AddressQuestion] = [:]
@@ -36,6 +36,7 @@ package struct PortMemory: Sendable {
         (nextSample, answersEnd, self.now) = (now, now + Self.answerLength.first, now)
     }
 
+    /// The addresses learned on this port and the results of their checks, for the agent.
     package var heard: HeardPort {
         var port = HeardPort(addresses: list.addresses)
         port.questions = questions.values.sorted { ($0.seconds, $0.new) < ($1.seconds, $1.new) }
@@ -47,12 +48,12 @@ package struct PortMemory: Sendable {
 
     private var open: [AddressTrial] { contested.compactMap { trials[$0] } }
 
-    /// Whether frames to the guest are needed.
+    /// Whether the socket should capture DHCP replies to the guest.
     package func wantsAnswers(at now: ContinuousClock.Instant) -> Bool {
         now < answersEnd || open.contains(where: \.contest.awaitsGrant)
     }
 
-    /// Whether the source of the guest's next packet is needed.
+    /// Whether the socket should sample the guest's next IPv4 packet for its source address.
     package func wantsSample(at now: ContinuousClock.Instant) -> Bool {
         needsSamples && now >= nextSample
     }
@@ -62,7 +63,7 @@ package struct PortMemory: Sendable {
             || !list.addresses.contains { $0.address.bitWidth == 32 && $0.isFirm }
     }
 
-    /// When time alone changes something next; `nil` if never.
+    /// The next deadline at which `advance` has to be called; `nil` if there is none.
     package func nextChange(after now: ContinuousClock.Instant) -> ContinuousClock.Instant? {
         let probed = contested.isEmpty ? [] : probes.map(\.until)
         return
@@ -72,7 +73,7 @@ package struct PortMemory: Sendable {
 
     // MARK: Contests
 
-    /// Holds these contests, and no others.
+    /// Replaces the contests: the published addresses to check against others heard on the port.
     package mutating func hold(_ contests: [AddressContest]) {
         contested = Set(contests.prefix(HeardAddress.limit).map(\.tag))
         for contest in contests.prefix(HeardAddress.limit) {
@@ -89,8 +90,8 @@ package struct PortMemory: Sendable {
         }
     }
 
-    /// Lets the contests go on. Call it after frames and at `nextChange`. Returns what has to be
-    /// sent now.
+    /// Advances the checks of contested addresses, and returns the ARP requests to send. Call it
+    /// after frames and at `nextChange`.
     package mutating func advance(to now: Moment) -> [ARPRequest] {
         self.now = now.instant
         probes.removeAll { $0.until <= now.instant }
@@ -120,7 +121,7 @@ package struct PortMemory: Sendable {
 
     // MARK: Frames
 
-    /// - `tag`: the VLAN tag that the frame had on the port.
+    /// Records what a frame shows of the guest's addresses. `tag` is its VLAN tag on the port.
     package mutating func record(_ frame: PortFrame, tag: VLANID? = nil, at now: Moment) {
         let heard = { (address: IPAddress, evidence: HeardAddress.Evidence) in
             HeardAddress(address, evidence: evidence, sinceSeconds: now.seconds, tag: tag)
@@ -148,7 +149,7 @@ package struct PortMemory: Sendable {
         }
     }
 
-    /// A sample had no address that a guest can have.
+    /// Postpones the next packet sample, after one whose source no guest can have.
     package mutating func skipSample(at now: ContinuousClock.Instant) {
         nextSample = max(nextSample, now + Self.samplePause)
     }

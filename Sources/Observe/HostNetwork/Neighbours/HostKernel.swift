@@ -1,13 +1,13 @@
 import Glibc
 package import Inventory
 
-/// What the kernel tells any user about the host's place on the wire. What cannot be read counts
-/// as absent.
+/// Unprivileged netlink queries for the host's addresses, neighbours and bridge ports. What cannot
+/// be read counts as absent.
 package enum HostKernel {
-    /// An address of the host's.
+    /// An IP address of this host, with the interface that has it.
     package struct OwnAddress: Hashable, Sendable {
         package let address: InterfaceAddress
-        /// The name of its link.
+        /// The name of the interface that has the address.
         package let link: String
     }
 
@@ -35,7 +35,7 @@ package enum HostKernel {
             .map { ($0.mac, $0.age <= reachableAge) }
     }
 
-    /// Whether the kernel has asked for an address, and still waits for an answer.
+    /// Whether the kernel's ARP or neighbour discovery for an address still waits for an answer.
     package static func isAsking(for address: IPAddress) -> Bool {
         let open = try? NetlinkSocket().list(neighbours(like: address)) { Neighbour.unanswered($0) }
         return open?.contains(address) ?? false

@@ -1,8 +1,7 @@
 import CNetlink
 import Inventory
 
-/// An entry of the kernel's neighbour table: the hardware address that an IP address was last seen
-/// with.
+/// An entry of the kernel's neighbour table: the MAC address that an IP address was last seen with.
 struct Neighbour: Hashable {
     /// The host's link on which it was seen.
     let link: Int32
@@ -49,7 +48,7 @@ struct Neighbour: Hashable {
             .flatMap { IPAddress(octets: $0.value) }
     }
 
-    /// Reads by which port a bridge reaches a hardware address, from the body of an RTM_NEWNEIGH of
+    /// Reads by which port a bridge reaches a MAC address, from the body of an RTM_NEWNEIGH of
     /// AF_BRIDGE.
     static func port(_ body: ArraySlice<UInt8>) -> Int32? { body.i32(at: 4) }
 }

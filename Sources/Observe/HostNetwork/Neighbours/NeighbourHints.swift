@@ -1,7 +1,7 @@
 import Inventory
 
-/// The IPv4 address that each interface of a virtual machine was last seen with, for machines whose
-/// guest agent does not answer.
+/// The IPv4 address that each interface of a VM was last seen with, for VMs whose guest agent does
+/// not answer.
 ///
 /// An address stays when the kernel forgets its entry, and goes only when another one is seen in
 /// its place. IPv6 is left out, since the table does not tell lasting addresses from temporary
@@ -14,7 +14,7 @@ struct NeighbourHints {
         let key: String
     }
 
-    /// By guest and the interface's key.
+    /// Addresses from the neighbour table, keyed by VMID and NIC.
     private(set) var addresses: [UInt32: [String: InterfaceAddress]] = [:]
 
     /// How much later than the present address another one has to be seen to replace it: five
@@ -24,9 +24,9 @@ struct NeighbourHints {
     /// Updates the addresses from the neighbour table. Returns the guests whose addresses changed.
     ///
     /// - `networks`: of the host's own addresses, by link.
-    /// - `nics`: by hardware address, those that only one interface has.
-    /// - `isBehind`: whether the bridge last saw the hardware address at that interface, since any
-    ///   machine can claim to have it.
+    /// - `nics`: by MAC address, those that only one interface has.
+    /// - `isBehind`: whether the bridge last saw the MAC address at that interface, since any
+    ///   device can claim to have it.
     mutating func update(
         _ neighbours: [Neighbour], networks: [Int32: [CIDR]], nics: [MACAddress: NIC],
         isBehind: (NIC, MACAddress) -> Bool

@@ -2,8 +2,8 @@ import Inventory
 import ProxmoxGuests
 
 extension HostModel {
-    /// Reads the kernel's neighbour table for this host's virtual machines. Returns those whose
-    /// addresses changed; throws if the table cannot be read.
+    /// Reads the kernel's neighbour table for this host's VMs. Returns those whose addresses
+    /// changed; throws if the table cannot be read.
     mutating func pollNeighbours(
         with kernel: some LinkKernel
     ) throws(HostNetworkError) -> Set<UInt32> {

@@ -8,7 +8,7 @@ enum LinkEvent: Hashable {
     /// The present VLANs of a bridge or of its port; `nil` if it is no port any more.
     case vlans(index: Int32, PortVLANs?)
 
-    /// `nil` for a message that cannot be read, or is about anything else.
+    /// Parses a netlink message; `nil` if it is malformed or not about a link.
     init?(_ message: NetlinkMessage) {
         guard let index = message.body.i32(at: 4), index > 0 else { return nil }
         // A port that leaves its bridge causes RTM_DELLINK too, with AF_BRIDGE.

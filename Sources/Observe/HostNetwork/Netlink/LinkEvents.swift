@@ -2,7 +2,7 @@ import CNetlink
 import Glibc
 import Inventory
 
-/// What has changed since the last look.
+/// The changes of links and addresses that netlink events reported since the last poll.
 ///
 /// Events are applied at once. A list follows soon, so that a lost or late event cannot leave a
 /// wrong state.

@@ -2,7 +2,7 @@ import CNetlink
 import Glibc
 import Inventory
 
-/// What the kernel is asked to list.
+/// An rtnetlink request for links, addresses, VLANs or neighbours.
 enum LinkRequest: Hashable {
     /// All links of our namespace.
     case links
@@ -14,13 +14,13 @@ enum LinkRequest: Hashable {
     case addresses(namespace: Int32)
     /// The addresses of our namespace.
     case ownAddresses
-    /// The hardware addresses that IPv4 addresses were seen with.
+    /// The IPv4 neighbour (ARP) table.
     case neighbours
-    /// The same for IPv6.
+    /// The IPv6 neighbour table.
     case neighboursOfIPv6
     /// The number that a process's namespace has in ours.
     case namespace(ofProcess: Int32)
-    /// By which port a bridge reaches a hardware address.
+    /// By which port a bridge reaches a MAC address.
     case port(of: MACAddress, bridge: Int32, vlan: UInt16?)
 
     var name: String {

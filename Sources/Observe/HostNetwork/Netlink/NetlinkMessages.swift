@@ -31,7 +31,7 @@ struct NetlinkMessage {
     }
 }
 
-/// The attributes that follow a header, or are inside another attribute.
+/// Iterates over the netlink attributes that follow a header, or are inside another attribute.
 struct NetlinkAttributes: Sequence, IteratorProtocol {
     private var rest: ArraySlice<UInt8>
 
@@ -39,7 +39,7 @@ struct NetlinkAttributes: Sequence, IteratorProtocol {
     private static let typeMask: UInt16 = 0x3FFF
     private static let headerOctets = 4
 
-    /// - `headerOctets`: the length of the header before the first attribute.
+    /// Starts at the first attribute, which follows a header of `headerOctets` bytes.
     init(_ octets: ArraySlice<UInt8>, after headerOctets: Int = 0) {
         rest = octets.dropFirst(headerOctets.aligned)
     }
@@ -59,8 +59,8 @@ extension Int {
     var aligned: Int { (self + 3) & ~3 }
 }
 
-/// Numbers in the byte order of the machine, which is how the kernel writes them; `nil` where there
-/// are too few octets.
+/// Numbers in host byte order, which is how the kernel writes them; `nil` where there are too few
+/// octets.
 extension ArraySlice<UInt8> {
     func u8(at offset: Int = 0) -> UInt8? {
         offset < count ? self[startIndex + offset] : nil
@@ -78,6 +78,6 @@ extension ArraySlice<UInt8> {
 
     func i32(at offset: Int = 0) -> Int32? { u32(at: offset).map(Int32.init(bitPattern:)) }
 
-    /// Up to the first zero.
+    /// The bytes up to the first NUL, as a string.
     var text: String { String(decoding: prefix { $0 != 0 }, as: UTF8.self) }
 }

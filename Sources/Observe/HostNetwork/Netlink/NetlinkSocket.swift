@@ -45,8 +45,8 @@ final class NetlinkSocket: LinkKernel {
         }.first { $0 != NETNSA_NSID_NOT_ASSIGNED }
     }
 
-    /// `nil` if the list changed while it was read, or a datagram was longer than the buffer, which
-    /// is made larger for the next attempt.
+    /// Requests a list once; `nil` if the list changed while it was read, or a datagram was longer
+    /// than the buffer, which is made larger for the next attempt.
     private func listOnce<Value>(
         _ request: LinkRequest, _ parse: (ArraySlice<UInt8>) -> Value?
     ) throws(HostNetworkError) -> [Value]? {
@@ -78,7 +78,7 @@ final class NetlinkSocket: LinkKernel {
     }
 }
 
-/// The answer to a question, datagram by datagram.
+/// Collects the kernel's answer to a netlink request, datagram by datagram.
 struct LinkAnswer<Value> {
     private let request: LinkRequest
     private let sequence: UInt32
@@ -92,7 +92,7 @@ struct LinkAnswer<Value> {
         self.sequence = sequence
     }
 
-    /// Adds a datagram. Messages that answer an earlier question are skipped.
+    /// Adds a datagram. Messages that answer an earlier request are skipped.
     mutating func append(
         _ datagram: ArraySlice<UInt8>, _ parse: (ArraySlice<UInt8>) -> Value?
     ) throws(HostNetworkError) {

@@ -1,15 +1,15 @@
 import Glibc
 
-/// Limits the reading of links to a fifth of a processor over some seconds: each look is charged
-/// five times its time. Up to five seconds may be owed, so that no single event waits.
+/// Limits the reading of links to a fifth of a processor over some seconds: each poll is charged
+/// five times its time. Up to five seconds may be spent in advance, so that no single event waits.
 struct PollBudget {
-    /// When nothing is owed for earlier looks any more.
+    /// When the cost of earlier polls is paid off.
     private var paidUntil = ContinuousClock.now
 
     private static let cost = 5
     private static let allowance = Duration.seconds(5)
 
-    /// When the next look may begin.
+    /// When the next poll may begin.
     var nextPoll: ContinuousClock.Instant { paidUntil - Self.allowance }
 
     mutating func pay<Value, Failure: Error>(

@@ -8,7 +8,7 @@ struct OpenVSwitch: Hashable {
 
     struct Port: Hashable {
         let name: String
-        /// Several make a bond.
+        /// The port's interfaces; several make a bond.
         let interfaces: [Interface]
         let vlans: PortVLANs
     }

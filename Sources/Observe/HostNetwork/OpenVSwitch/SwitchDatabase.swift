@@ -10,7 +10,7 @@ struct SwitchDatabase {
     private static let readOctets = 64 << 10
     private static let maximumOctets = 16 << 20
 
-    /// `nil` if Open vSwitch does not run, or does not answer within a second.
+    /// Reads the bridges; `nil` if Open vSwitch does not run, or does not answer within a second.
     func poll() -> OpenVSwitch? {
         // A server that hangs accepts nothing, and a call that blocks would wait for it for ever.
         let socket = pipam_unix_try_connect(path)

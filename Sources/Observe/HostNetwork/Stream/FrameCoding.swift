@@ -1,8 +1,8 @@
 import Inventory
 import ProxmoxGuests
 
-/// Writes a frame: numbers in the machine's byte order, since both ends are on one host; texts and
-/// lists with their length before them.
+/// Writes a frame: numbers in host byte order, since both ends are on one host; texts and lists
+/// with their length before them.
 struct FrameWriter {
     private var octets: [UInt8] = []
 

@@ -1,8 +1,8 @@
 import CSystemCalls
 import Glibc
 
-/// Sends frames to all clients. A queue holds only the topics of frames, which are made when the
-/// client can take them. So a slow client gets fewer frames and takes no memory.
+/// Sends the observer's frames to its clients. Queues hold only topics, and a frame is built when
+/// the client can receive it. So a slow client gets fewer frames and costs no memory.
 final class FrameServer {
     /// What a frame is about.
     enum Topic: Hashable {
@@ -13,7 +13,7 @@ final class FrameServer {
         case other(UInt32)
     }
 
-    /// Room for the agent, and for people who want to look.
+    /// The most clients: room for the agent, and for people who inspect the stream.
     private static let maximumClients = 8
 
     private let path: String
@@ -21,15 +21,15 @@ final class FrameServer {
     private var clients: [Client] = []
     /// Everything is known, so that clients get a whole picture. Before, they get only heartbeats.
     var isOpen = false
-    /// The virtual machines to listen to, as a client last named them. They stay when it goes, so
-    /// that nothing is missed while the agent restarts.
+    /// The VMs to listen to, as a client last named them. They stay when it goes, so that nothing
+    /// is missed while the agent restarts.
     private(set) var listened: Set<UInt32> = []
     /// The contests that a client has just named, by VMID.
     var contests: [UInt32: [AddressContest]]?
     /// What to do on the bridges, as a client last ordered it.
     private(set) var bridgeOrders = BridgeOrders()
 
-    /// Throws if no socket can be opened at the path.
+    /// Listens on a unix socket at the path. Throws if it cannot be opened.
     init(path: String) throws(HostNetworkError) {
         self.path = path
         // A socket may be left over from an earlier run; nobody else makes files there.
@@ -134,13 +134,13 @@ private final class Client {
     var isGone = false
     /// The whole picture was sent, or is being sent.
     private(set) var hasBegun = false
-    /// It asked for the guests of other hosts.
+    /// The client asked for the guests of other hosts.
     private(set) var wantsOthers = false
     /// These guests were sent, or are being sent.
     private(set) var hasOthers = false
-    /// It asked for guests' addresses from the neighbour table.
+    /// The client asked for guests' addresses from the neighbour table.
     private(set) var wantsNeighbours = false
-    /// The virtual machines that it has just named.
+    /// The VMs that it has just named.
     var listened: Set<UInt32>?
     var contests: [UInt32: [AddressContest]]?
     var bridgeOrders: BridgeOrders?

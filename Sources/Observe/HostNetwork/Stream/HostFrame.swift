@@ -1,17 +1,18 @@
 package import Inventory
 import ProxmoxGuests
 
-/// A message from the observer to the agent. A stream begins with a whole picture, from `begin` to
-/// `complete`, and goes on with changes. If it breaks, nothing that was sent before counts.
+/// A message from the observer to the agent. A stream begins with the host's full state (a
+/// picture), from `begin` to `complete`, and goes on with changes. If it breaks, nothing that was
+/// sent before counts.
 package enum HostFrame: Hashable, Sendable {
-    /// A picture begins; the host's name among the nodes.
+    /// Starts the full state, with this host's Proxmox node name.
     case begin(node: String)
     case places(GuestPlaces)
     /// The zones of Proxmox's own networks, by vnet.
     case zones([String: String])
     /// The vnets and subnets of SDN. Not sent before their file could be read.
     case sdnLayout(SDNLayout)
-    /// The entries of SDN's IPAM, likewise.
+    /// The entries of SDN's IPAM. Not sent before their file could be read.
     case sdnEntries([SDNEntry.Key: SDNEntry])
     /// The host's own links.
     case links(HostLinks)
@@ -21,7 +22,7 @@ package enum HostFrame: Hashable, Sendable {
     case elsewhere(node: String, HostGuest)
     /// The guest is not on this host any more. If it still exists, `places` says where.
     case departed(vmid: UInt32)
-    /// The first picture is complete.
+    /// Ends the full state; changes follow.
     case complete
     /// The observer works. `problem` says what it cannot see and why, and is empty if it sees
     /// everything. This is sent regularly, even if nothing changes.
@@ -58,7 +59,7 @@ package enum HostFrame: Hashable, Sendable {
         }
     }
 
-    /// - `number`: frames of a stream are counted from 0.
+    /// Encodes the frame with its sequence number in the stream, counted from 0.
     func encoded(number: UInt32) -> [UInt8] {
         var writer = FrameWriter(kind: kind, number: number)
         switch self {
@@ -110,7 +111,7 @@ package enum HostFrame: Hashable, Sendable {
     }
 }
 
-/// Why a stream cannot be read any further.
+/// Why the observer's stream cannot be read any further.
 package enum FrameError: Error, Hashable, CustomStringConvertible {
     /// Octets that make no frame.
     case malformed
@@ -128,14 +129,14 @@ package enum FrameError: Error, Hashable, CustomStringConvertible {
     }
 }
 
-/// Cuts a stream into frames.
+/// Decodes the observer's byte stream into frames.
 package struct FrameDecoder: Sendable {
     private var octets: [UInt8] = []
     /// How many of these octets were read.
     private var position = 0
     private var number: UInt32 = 0
 
-    /// Each connection needs a new decoder, since frames are counted.
+    /// Creates a decoder. Each connection needs a new one, since frames are numbered.
     package init() {}
 
     /// Adds octets that have arrived.

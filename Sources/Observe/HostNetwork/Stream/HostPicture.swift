@@ -2,23 +2,23 @@ package import Inventory
 
 /// What the observer has sent: this host, its guests, and where the guests of the cluster are.
 package struct HostPicture: Hashable, Sendable {
-    /// The host's name among the nodes.
+    /// This host's Proxmox node name.
     package private(set) var node = ""
     /// The guests of this host, by VMID.
     package private(set) var guests: [UInt32: HostGuest] = [:]
     /// Where the guests of the cluster are.
     package private(set) var places = GuestPlaces(nodes: [:], isCertain: false)
-    /// The zones of Proxmox's own networks, by vnet.
+    /// Each vnet's SDN zone, keyed by the vnet's name.
     package private(set) var zones: [String: String] = [:]
-    /// What the host's files say of SDN.
+    /// The SDN vnets, subnets and IPAM entries, as read from the host's files.
     package private(set) var sdn = SDNReport()
     /// The host's own links; `nil` before they arrived.
     package private(set) var links: HostLinks?
     /// What keeps the observer from seeing everything; `nil` when nothing does.
     package private(set) var problem: String?
-    /// Why a port is not listened on; `nil` if all are that the agent asked for.
+    /// Why the observer cannot listen on a requested VM port or bridge; `nil` if it can on all.
     package private(set) var listeningProblem: String?
-    /// The first picture is complete. Before, a guest that is missing here may exist.
+    /// Whether the initial full state has arrived. Until then, a guest missing here may exist.
     package private(set) var isWhole = false
 
     /// An empty picture, before the first frame.

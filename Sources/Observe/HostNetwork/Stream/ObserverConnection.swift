@@ -3,18 +3,17 @@ import Glibc
 import Synchronization
 import Threads
 
-/// What the observer sends only if it was asked, and the octet that asks for it.
+/// A request from the agent to the observer. The raw value is its first byte on the socket.
 package enum HostRequest: UInt8, Sendable {
     /// The guests of other hosts.
     case others = 1
-    /// Virtual machines' addresses from the host's neighbour table.
+    /// VMs' addresses from the host's neighbour table.
     case neighbours = 2
-    /// Listen on the ports of these virtual machines, and of no others. A count and the VMIDs
-    /// follow.
+    /// Listen on the ports of these VMs, and of no others. A count and the VMIDs follow.
     case listen = 3
-    /// Hold these contests, and no others. A frame with them follows.
+    /// Replace the address contests. A frame with them follows.
     case contests = 4
-    /// Do this on the bridges, and nothing else. A frame with the orders follows.
+    /// Replace the `BridgeOrders`. A frame with the orders follows.
     case bridges = 5
 
     /// The most VMIDs in one request.
@@ -26,7 +25,7 @@ package enum HostRequest: UInt8, Sendable {
 /// Listens to the observer, on a thread of its own, and connects again whenever the stream breaks.
 /// It ends with the last reference to it.
 package final class ObserverConnection: Sendable {
-    /// What the closure `consume` is called with.
+    /// What the connection delivers: frames from the observer, or the end of its stream.
     package enum Event: Hashable, Sendable {
         /// Frames in the order they were sent. After `ended` they begin with a new picture.
         case frames([HostFrame])
@@ -34,7 +33,7 @@ package final class ObserverConnection: Sendable {
         case ended(reason: String)
     }
 
-    /// An observer that sends nothing for so long is taken for hung.
+    /// How long the observer may be silent before it counts as hung.
     package static let timeout = Duration.seconds(30)
     private static let retryMilliseconds: Int32 = 1_000
     private static let readOctets = 256 << 10
@@ -44,13 +43,13 @@ package final class ObserverConnection: Sendable {
     private let stopEnd: Int32
     private let orders = Orders()
 
-    /// What the observer has to do on the ports of virtual machines, and on bridges.
+    /// What the observer has to do on the ports of VMs, and on bridges.
     private final class Orders: Sendable {
         struct Values: Equatable, Sendable {
-            /// Those to listen to; `nil` before they are known.
+            /// The VMs to listen to; `nil` before they are known.
             var vmids: Set<UInt32>?
             var contests: [UInt32: [AddressContest]] = [:]
-            /// `nil` before they are known.
+            /// The orders for the bridges; `nil` before they are known.
             var bridges: BridgeOrders?
         }
 
@@ -80,7 +79,7 @@ package final class ObserverConnection: Sendable {
         }
     }
 
-    /// - `path`: the observer's socket.
+    /// Starts the thread that connects to the observer's socket at `path`.
     /// - `requests`: what is asked for besides this host and its guests.
     /// - `consume`: called on the thread, with one event after the other.
     package init(
@@ -105,17 +104,17 @@ package final class ObserverConnection: Sendable {
 
     deinit { close(stopEnd) }
 
-    /// Has the observer listen on the ports of these virtual machines, and of no others.
+    /// Has the observer listen on the ports of these VMs, and of no others.
     package func listen(to vmids: Set<UInt32>) {
         change { $0.vmids = vmids }
     }
 
-    /// Has the observer hold these contests, by VMID, and no others.
+    /// Replaces the contested addresses that the observer checks, keyed by VMID.
     package func hold(_ contests: [UInt32: [AddressContest]]) {
         change { $0.contests = contests }
     }
 
-    /// Has the observer do this on the bridges, and nothing else.
+    /// Replaces the observer's orders: which bridges to listen on for ARP, and what to scan.
     package func order(_ new: BridgeOrders) {
         change { $0.bridges = new }
     }
@@ -147,7 +146,7 @@ package final class ObserverConnection: Sendable {
         return poll(&wait, 1, milliseconds) > 0 && read(stop, &octets, octets.count) <= 0
     }
 
-    /// Returns `false` if the observer does not take the request.
+    /// Sends the orders. Returns `false` if the observer does not accept them.
     private static func give(_ orders: Orders, to socket: Int32) -> Bool {
         var rest = orders.octets[...]
         while !rest.isEmpty {

@@ -15,7 +15,7 @@ extension FrameWriter {
         }
     }
 
-    /// At most 118 bytes, so that `SDNEntry.limit` entries fit a frame.
+    /// Appends an IPAM entry in at most 118 bytes, so that `SDNEntry.limit` entries fit a frame.
     mutating func put(_ entry: SDNEntry) {
         put(entry.key.zone)
         put(entry.key.address)

@@ -43,7 +43,7 @@ struct ContainerNamespace: Hashable {
         }
         let byLink = Dictionary(grouping: addresses, by: \.link)
         // If the container's interface is a port of a bridge inside, the bridge has the addresses.
-        // A bridge that systemd made has a hardware address of its own, so take that of the port.
+        // A bridge that systemd made has a MAC address of its own, so take that of the port.
         let ends = links.filter { link in
             link.master != 0 && pairs.contains { $0.inside == link.index }
         }
@@ -99,7 +99,7 @@ struct LinkAddress: Hashable {
         // On a point-to-point link, IFA_LOCAL is our address and IFA_ADDRESS that of the other end.
         guard found == namespace, flags & Self.unusable == 0, let own = local ?? remote,
             own.bitWidth == 32 || flags & Self.temporary == 0,
-            // An address that moves between machines counts without its network.
+            // An address that moves between guests counts without its network.
             let address = InterfaceAddress(
                 own, prefixLength: isCarried ? own.bitWidth : Int(prefix))
         else { return nil }

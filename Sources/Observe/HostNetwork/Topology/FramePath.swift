@@ -11,7 +11,8 @@ import Inventory
 struct FramePath {
     private struct Tag: Hashable {
         let id: UInt16
-        /// It is a service tag (802.1ad). A bridge with VLANs of the other kind ignores it.
+        /// Whether this is a service tag (802.1ad). A bridge with VLANs of the other kind ignores
+        /// it.
         let isService: Bool
     }
 
@@ -110,7 +111,7 @@ struct FramePath {
         }
     }
 
-    /// - `bond`: the bond that the link is a member of. It is named as the uplink, not the link.
+    /// Follows a frame out through a link. If that is a member of `bond`, the bond is the uplink.
     private mutating func send(_ frame: Frame, by link: Link, of bond: Link? = nil) {
         guard frame.chain.count < Self.maximumLinks else { return }
         var frame = frame.passing(link)
@@ -123,7 +124,7 @@ struct FramePath {
             guard let other = table[link.below] else { return }
             arrive(frame.passing(other), at: other)
         case .bond:
-            // Instead of cards, VLANs of several cards may be bonded: `eno1.50`, `eno2.50`.
+            // Instead of NICs, VLANs of several NICs may be bonded: `eno1.50`, `eno2.50`.
             let members = table.exits(of: link).filter(\.isVLAN)
             for member in members { send(frame, by: member, of: bond ?? link) }
             if members.isEmpty { exit(frame, by: bond ?? link) }

@@ -10,7 +10,7 @@ extension HostObserver {
         return try interfaces(askedOf: try NetlinkSocket(), besides: files.switchDatabase)
     }
 
-    /// The same from any kernel.
+    /// Lists the guests' interfaces, one a line, from the given kernel or a recording of one.
     static func interfaces(
         askedOf kernel: some LinkKernel, besides database: SwitchDatabase? = nil
     ) throws(HostNetworkError) -> String {

@@ -3,7 +3,7 @@ import ProxmoxGuests
 
 /// The URLs of the API, and the errors and remedies for one that does not work.
 struct APIHosts {
-    /// In the order in which they are tried.
+    /// The API's base URLs, in the order in which they are tried.
     let urls: [String]
     /// See `ProxmoxSettings.unreachableRemedy`.
     var knownRemedy: String?

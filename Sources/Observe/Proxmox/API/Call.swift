@@ -23,7 +23,7 @@ enum Call: Hashable, Sendable {
     case agentInterfaces(GuestPlace)
     case agentHostName(GuestPlace)
 
-    /// Without the prefix; the query included.
+    /// The request's path and query, without `/api2/json`.
     var path: String {
         switch self {
         case .version: "/version"
@@ -77,7 +77,7 @@ enum Call: Hashable, Sendable {
         }
     }
 
-    /// It waits for software inside a guest, and occupies a worker process on the node meanwhile.
+    /// Whether the call goes to a guest agent, and occupies a worker process on the node meanwhile.
     var isAgent: Bool {
         switch self {
         case .agentInterfaces, .agentHostName: true

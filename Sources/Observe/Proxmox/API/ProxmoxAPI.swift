@@ -133,7 +133,7 @@ final class ProxmoxAPI: Sendable {
     }
 }
 
-/// When a call is tried again.
+/// The exponential backoff between attempts of an API call.
 enum RetryPolicy {
     /// The pause before try number `attempt`, counted from 0: none before the first, then `base`,
     /// doubled each time, times 0.5 to 1.5 depending on `random` (0..<1).

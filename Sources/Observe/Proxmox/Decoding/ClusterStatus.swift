@@ -13,12 +13,12 @@ struct ClusterStatus: Hashable {
 
     /// The cluster's name; `nil` for a single host.
     let name: String?
-    /// By name.
+    /// The cluster's nodes, keyed by name.
     let nodes: [String: Node]
     /// Whether the cluster has a quorum; always true for a single host.
     let isQuorate: Bool
 
-    /// `nil` if no node is listed, which no working host answers.
+    /// Parses the answer; `nil` if no node is listed, which no working host answers.
     init?(_ data: JSONValue) {
         guard let items = data.elements else { return nil }
         var nodes: [String: Node] = [:]

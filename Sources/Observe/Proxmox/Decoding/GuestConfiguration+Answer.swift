@@ -5,7 +5,7 @@ import ProxmoxGuests
 /// Configurations from the API: `/nodes/{node}/qemu/{vmid}/config` and the same for containers,
 /// both requested with `current=1`, since pending changes are merged in otherwise.
 extension GuestConfiguration {
-    /// `nil` if the answer is no configuration.
+    /// Parses the API's answer; `nil` if it is no configuration.
     init?(_ data: JSONValue, kind: Guest.Kind) {
         guard let members = data.members, let digest = data["digest"]?.text else { return nil }
         let values = members.compactMapValues { value in

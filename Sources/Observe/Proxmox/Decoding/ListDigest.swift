@@ -9,12 +9,13 @@ import ProxmoxGuests
 struct ListDigest {
     /// One guest in the list.
     struct Item {
-        /// Unique in the Proxmox cluster.
+        /// The guest's ID, unique in the Proxmox cluster.
         let vmid: UInt32
         /// The index of its node in `nodes`.
         let node: Int
-        /// Equal for equal guests, whatever the order of their members. It differs between
-        /// processes, so that nobody can choose names that make two guests look equal.
+        /// The entry's digest: equal for equal guests, whatever the order of their members. It
+        /// differs between processes, so that nobody can choose names that make two guests look
+        /// equal.
         let value: UInt64
         /// How long it has been running; 0 if that is not listed. Not part of the digest, since it
         /// grows.
@@ -30,12 +31,12 @@ struct ListDigest {
         var value: UInt64
     }
 
-    /// In the order of the list.
+    /// The guests, in the order of the list.
     let items: [Item]
     /// The nodes that have guests.
     let nodes: [Node]
 
-    /// `nil` for an answer that is not of the usual form, which has to be parsed.
+    /// Scans an answer; `nil` if it has an unusual form, and has to be parsed in full.
     init?(_ body: [UInt8]) {
         var scan = ListScan(body)
         guard scan.readDocument() else { return nil }
@@ -43,7 +44,7 @@ struct ListDigest {
         nodes = scan.nodes
     }
 
-    /// Equal for lists with equal guests in this scope.
+    /// A digest of the guests in this scope: equal for lists with equal guests.
     func value(in scope: CollectionScope) -> UInt64 {
         nodes.reduce(0) { scope.contains($1.name) ? $0 &+ $1.value : $0 }
     }

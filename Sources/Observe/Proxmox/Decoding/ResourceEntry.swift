@@ -11,23 +11,23 @@ struct ResourceEntry: Hashable {
     let runState: Guest.RunState
     /// QEMU's name for the reason of a pause ("io-error"); `nil` unless the guest is paused.
     let pause: String?
-    /// As listed, including names that Proxmox made up: it only serves to notice a change.
+    /// The name as listed, even one that Proxmox made up: it only serves to detect a change.
     private(set) var name: String
-    /// As listed, not split.
+    /// The tags as listed, not split.
     private(set) var tags: String
-    /// `nil` when the guest is not locked.
+    /// The lock, such as "backup"; `nil` when the guest is not locked.
     private(set) var lock: String?
     private(set) var isTemplate: Bool
-    /// `nil` when the guest is in no pool.
+    /// The resource pool; `nil` when the guest is in none.
     private(set) var pool: String?
-    /// 0 when not listed.
+    /// The number of vCPUs; 0 when not listed.
     private(set) var virtualCPUs: Int
-    /// 0 when not listed.
+    /// The memory size; 0 when not listed.
     private(set) var memoryBytes: UInt64
-    /// 0 when not listed.
+    /// The disk size; 0 when not listed.
     private(set) var diskBytes: UInt64
 
-    /// `nil` if the item is no guest. Only VMID, kind and node have to be there.
+    /// Parses a list item; `nil` if it is no guest. Only VMID, kind and node are required.
     init?(_ item: JSONValue) {
         guard let number = item["vmid"]?.integer, (100...999_999_999).contains(number),
             let kind = item["type"]?.text.flatMap(Guest.Kind.init(rawValue:)),
@@ -90,7 +90,7 @@ struct ResourceList {
     /// Every entry could be read, so a guest that is missing here was not listed.
     private(set) var isComplete = true
 
-    /// `nil` if the answer is no list, which says nothing about any guest.
+    /// Parses the answer; `nil` if it is no list, which says nothing about any guest.
     init?(_ data: JSONValue) {
         guard let items = data.elements, items.count <= Bounds.guests else { return nil }
         for item in items { parse(item) }
@@ -129,7 +129,7 @@ struct ResourceList {
     }
 }
 
-/// The names of nodes, which become part of URLs.
+/// Validates the names of nodes, which become part of URLs.
 enum NodeName {
     /// 1...63 letters, digits, '-' and '.'.
     static func isLegal(_ name: String) -> Bool {

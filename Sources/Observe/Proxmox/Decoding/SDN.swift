@@ -11,15 +11,15 @@ struct SDN: Hashable {
         let tag: Int?
     }
 
-    /// By name.
+    /// The vnets, keyed by name.
     var vnets: [String: VNet] = [:]
     /// The vnets were read.
     private(set) var hasVNets = false
     /// The zones whose entries the API lists: those with Proxmox's own IPAM and DHCP.
     private(set) var listedZones: Set<String> = []
-    /// The entries of that IPAM; `nil` before they were read.
+    /// The entries of Proxmox's own IPAM; `nil` before they were read.
     private(set) var entries: [SDNEntry.Key: SDNEntry]?
-    /// The types, by name.
+    /// Each zone's type, keyed by the zone's name.
     var zoneTypes: [String: String] = [:]
     /// The addresses that Proxmox's IPAM assigned.
     private(set) var assigned = AssignedAddresses()

@@ -105,7 +105,7 @@ struct Collector {
         return call
     }
 
-    /// Something happened to these guests that the list does not show.
+    /// Schedules a poll of these guests, after a change that the cluster's list does not show.
     func expectChanges(of vmids: Set<UInt32>, now: ContinuousClock.Instant) {
         for vmid in vmids { guests[vmid]?.expectChanges(now: now) }
     }

@@ -1,5 +1,5 @@
-/// By node, a number that changes with its guests in the list. The agent that reads the list sends
-/// these to the others, so that they know when to read their guests.
+/// Computes a digest of each node's guest list. The agent that reads the list sends these to the
+/// others, so that they know when to read their guests.
 struct GuestLists {
     /// The uptimes as last listed, by VMID. A restart shows only by a shorter one.
     private var uptimes: [UInt32: Int] = [:]

@@ -32,8 +32,8 @@ struct MissingGuests {
         var last: GuestID?
     }
 
-    /// - `last`: the guest that the proofs of the last collection ended with. These start after it,
-    ///   so that guests that cannot be proven to be gone do not block the others.
+    /// Plans the calls that prove guests gone. They start after `last`, where the previous
+    /// collection ended, so that guests that cannot be proven gone do not block the others.
     func proofs(
         status: ClusterStatus, permissions: Permissions, baseline: Permissions, after last: GuestID?
     ) -> Proofs {

@@ -3,18 +3,18 @@ import Inventory
 /// Decides how soon a guest is asked for its interfaces again: often while an address is to be
 /// expected, and seldom otherwise.
 struct PollPace {
-    /// What an answer says about that.
+    /// What a guest's reported interfaces imply about whether more addresses are to be expected.
     struct Answer {
         /// The guest has an address, or no interface that could have one.
         let isSettled: Bool
-        /// How many cards have an IPv4 address.
+        /// How many NICs have an IPv4 address.
         let nicsWithIPv4: Int
-        /// A card that is plugged in has no IPv4 address, which often comes later than IPv6.
+        /// A NIC that is plugged in has no IPv4 address, which often comes later than IPv6.
         let lacksIPv4: Bool
         /// The configuration has an address that the guest does not use.
         let differs: Bool
 
-        /// - `interfaces`: with the addresses that were seen in place of the configured ones.
+        /// Evaluates interfaces that have the observed addresses in place of the configured ones.
         init(_ interfaces: [GuestInterface], isSettled: Bool) {
             let bare = interfaces.filter { $0.sightings(32).isEmpty }
             self.isSettled = isSettled
@@ -41,13 +41,13 @@ struct PollPace {
     /// The pauses while the guest does not use a configured address: within that time, and later.
     private static let differing = (soon: Duration.seconds(5), later: Duration.seconds(30))
 
-    /// Something happened after which the guest may get other addresses.
+    /// Restarts fast polling, after an event that may give the guest other addresses.
     mutating func stir(at now: ContinuousClock.Instant) {
         stirredAt = now
         backOff.reset()
     }
 
-    /// The same, and the guest is asked several times whatever it answers.
+    /// Restarts fast polling, and schedules several polls whatever the guest answers.
     mutating func followUp(from now: ContinuousClock.Instant) {
         stir(at: now)
         followUps = Self.followUpPauses[...]

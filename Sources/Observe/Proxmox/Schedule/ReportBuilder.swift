@@ -7,7 +7,7 @@ struct ReportBuilder {
     let topology: Topology
     let health: NodeHealth
 
-    /// `nil` before the configuration was read: the guest's incarnation comes from it.
+    /// Builds a guest's report; `nil` before its configuration, with the incarnation, was read.
     func report(_ tracked: TrackedGuest) -> GuestReport? {
         guard let configuration = tracked.configuration else { return nil }
         let entry = tracked.entry
@@ -54,7 +54,7 @@ struct ReportBuilder {
         case .interfaces where tracked.isStarting:
             return (configured, .unknown(reason: .starting))
         case .interfaces(let seen):
-            // The host reads containers' interfaces; those of machines come from their agents.
+            // The host reads containers' interfaces; those of VMs come from their agents.
             let origin: GuestAddress.Origin = tracked.entry.place.kind == .lxc ? .host : .agent
             return (AddressMatch.attach(seen, to: configured, origin: origin), .observed)
         }

@@ -4,13 +4,13 @@ import ProxmoxGuests
 /// What is kept of a guest between two collections.
 ///
 ///     entry changes ---------> configuration wanted --read--> known
-///     starts, moves, is due -> look due --asked--> observation, next look later
-///     stops -----------------> nothing observed, no look
+///     starts, moves, is due -> poll due --asked--> observation, next poll later
+///     stops -----------------> nothing observed, no poll
 ///
 /// This is a class, since each collection asks something of 100,000 guests, and copying everything
 /// that is kept would cost a hundred times as much as the answer.
 final class TrackedGuest {
-    /// As the cluster lists it.
+    /// The guest's entry in the cluster's resource list.
     private(set) var entry: ResourceEntry
     /// The digest of its entry in the list; `nil` if the list was parsed as a whole.
     var listDigest: UInt64?
@@ -29,9 +29,9 @@ final class TrackedGuest {
     private(set) var observation: Observation?
     /// When `observation` was made.
     private(set) var polledAt: ContinuousClock.Instant?
-    /// It has more addresses than are kept for one guest.
+    /// The guest has more addresses than are kept for one guest.
     private(set) var isCrowded = false
-    /// It answered, and has an address or no interface that could have one.
+    /// The guest answered, and has an address or no interface that could have one.
     private(set) var isSettled = false
     /// The host name inside the guest, as last reported by its agent.
     var hostName: String?
@@ -55,8 +55,8 @@ final class TrackedGuest {
     /// How long a guest may take to start and get an address.
     private static let startSeconds = 300
 
-    /// It was started recently and has only link-local addresses, or none. Its former addresses are
-    /// not gone but will come.
+    /// The guest was started recently and has only link-local addresses, or none. Its former
+    /// addresses are not gone but will come.
     var isStarting: Bool { uptime < Self.startSeconds && !isSettled }
 
     init(
@@ -148,10 +148,10 @@ final class TrackedGuest {
 
     // MARK: Interfaces
 
-    /// No call is left that is urgent.
+    /// Clears the guest's urgency, once no urgent call is left.
     func rest() { isUrgent = false }
 
-    /// Only another answer shows that it has fewer addresses again.
+    /// Schedules a poll of a guest with too many addresses, to see whether it has fewer again.
     func recheckIfCrowded(now: ContinuousClock.Instant) {
         if isCrowded, entry.runState == .running { pollDue = now }
     }
