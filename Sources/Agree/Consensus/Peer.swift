@@ -1,10 +1,10 @@
 /// Another replica and how to reach it.
 package struct Peer: Hashable, Sendable {
-    /// The number by which the engine knows it.
+    /// The peer's Raft ID.
     package let replica: ReplicaID
     /// The SAN URI of its certificate.
     package let identity: String
-    /// Each `host:port`, in the order to try.
+    /// The peer's addresses as `host:port`, in the order to try.
     package let addresses: [String]
 
     package init(replica: ReplicaID, identity: String, addresses: [String]) {
@@ -14,9 +14,9 @@ package struct Peer: Hashable, Sendable {
     }
 }
 
-/// Carries the engine's messages. It may lose, repeat and reorder them; it must not make them up.
+/// Carries Raft messages to peers. It may lose, repeat and reorder them, but never forge them.
 package protocol PeerTransport: Sendable {
-    /// Never blocks. Messages for which the queues have no room are dropped.
+    /// Queues messages without blocking. Drops those for which the queues have no room.
     func send(_ messages: [OutgoingMessage])
 
     /// Sends a snapshot: the engine's message and the file that belongs to it. Returns `true` when

@@ -1,11 +1,11 @@
 import OpenSSL
 
-/// A node's certificate and key, and the authorities that it trusts, all in PEM form.
+/// A node's certificate and key, and the CAs that it trusts, all in PEM form.
 package struct PeerCredentials: Hashable, Sendable {
     /// The certificates, the node's own first.
     package let chain: String
     package let key: String
-    /// The trusted authorities: two while one replaces the other.
+    /// The trusted CAs: two while one replaces the other.
     package let caCertificates: String
 
     package init(chain: String, key: String, caCertificates: String) {
@@ -25,7 +25,7 @@ package protocol CredentialsSource: Sendable {
 enum PeerProtocol {
     /// Between nodes, with certificates on both sides.
     static let raft = "pipam-raft/1"
-    /// For one question by a node that has no certificate yet. The name decides whether the server
+    /// For one request by a node that has no certificate yet. The name decides whether the server
     /// asks for a certificate during the handshake. So no connection under the other name can lack
     /// one, and no later check has to see to it.
     static let join = "pipam-join/1"
@@ -39,7 +39,7 @@ struct PeerTLS: Sendable {
     let server: TLSContext
     private let caCertificates: [Certificate]
 
-    /// Throws if they do not belong together, or the certificate is not for `identity`.
+    /// Builds the contexts. Throws if the credentials do not match each other or `identity`.
     init(_ credentials: PeerCredentials, identity: String) throws(PeerError) {
         do throws(OpenSSLError) {
             var chain = try Certificate.chain(pem: credentials.chain)
@@ -51,7 +51,7 @@ struct PeerTLS: Sendable {
                 throw .unusable(
                     what: "certificate", reason: "none of the cluster's CAs has issued it")
             }
-            // For nodes that know the authority only by its fingerprint.
+            // For nodes that know the CA only by its fingerprint.
             if !chain.contains(issuer) { chain.append(issuer) }
             let key = try PrivateKey(pem: credentials.key)
             client = try TLSContext(
@@ -70,7 +70,7 @@ struct PeerTLS: Sendable {
         }
     }
 
-    /// Whether one of our authorities issued the certificate.
+    /// Whether one of our CAs issued the certificate.
     func believes(_ certificate: Certificate) -> Bool {
         caCertificates.contains { certificate.isIssued(by: $0) }
     }

@@ -1,10 +1,10 @@
 package import Consensus
 
-/// An error between agents.
+/// Why a connection or request between agents failed.
 package enum PeerError: Error, Hashable, Sendable {
-    /// Certificate, key and authorities do not belong together or cannot be read.
+    /// Certificate, key and CAs do not belong together or cannot be read.
     case unusableCredentials(reason: String)
-    /// Nothing can be accepted at this address.
+    /// The listening socket cannot be opened at this address.
     case cannotListen(address: String, reason: String)
     /// No interface of this host has the address.
     case addressNotHere(String)
@@ -14,9 +14,9 @@ package enum PeerError: Error, Hashable, Sendable {
     case refused(peer: String, reason: String)
     /// The peer did not answer in time.
     case deadline(peer: String)
-    /// Too many questions are open already, on this side or the other.
+    /// Too many requests are open already, on this side or the other.
     case overloaded(peer: String)
-    /// A question of more than 1 MiB.
+    /// A request of more than 1 MiB.
     case tooLarge(octets: Int)
     /// The replica is not one of the peers.
     case unknownPeer(ReplicaID)
@@ -45,7 +45,7 @@ extension PeerError: CustomStringConvertible {
 
 /// Why a connection was refused or cut, for counters and logs.
 package enum ConnectionRefusal: UInt8, Hashable, Sendable, CaseIterable {
-    /// No TLS 1.3, no certificate, a wrong authority or an expired certificate.
+    /// No TLS 1.3, no certificate, a wrong CA or an expired certificate.
     case handshake = 1
     /// The handshake took too long.
     case handshakeTimeout = 2
@@ -61,17 +61,17 @@ package enum ConnectionRefusal: UInt8, Hashable, Sendable, CaseIterable {
     case incarnation = 7
     /// Invalid octets, or a frame that is not allowed in this state.
     case frame = 8
-    /// Too many connections or questions.
+    /// Too many connections or requests.
     case overload = 9
     /// Nothing was received for too long.
     case silence = 10
-    /// The authority of the certificate is no longer trusted.
+    /// The CA of the certificate is no longer trusted.
     case authority = 11
     /// The connection reached its greatest age, or a newer one replaced it.
     case replaced = 12
 }
 
-/// Counts of events since the start.
+/// Counts of messages, snapshots and connections between nodes since the start.
 package struct PeerCounters: Hashable, Sendable {
     /// Connections refused or cut, by reason.
     package var refusals: [ConnectionRefusal: Int] = [:]

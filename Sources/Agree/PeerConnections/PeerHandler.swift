@@ -1,19 +1,19 @@
 package import Consensus
 
-/// Who asks a question over a connection, as far as the connection itself proves it.
+/// The sender of a request, as far as its TLS connection authenticates it.
 package enum PeerCaller: Hashable, Sendable {
     /// A member of the cluster.
     case member(ReplicaID, identity: String)
-    /// A node with a certificate of the cluster's authority that is no member. It may ask to become
-    /// one, and nothing else.
+    /// A node with a certificate of the cluster's CA that is no member. It may ask to become one,
+    /// and nothing else.
     case certified(identity: String)
-    /// A node without a certificate. Its question has to carry its own proof; a proof over
+    /// A node without a certificate. Its request has to carry its own proof; a proof over
     /// `channelBinding` is valid on this connection only.
     case anonymous(address: String, channelBinding: [UInt8])
 }
 
-/// Receives the messages, questions and snapshots of other nodes. The transport has checked who
-/// sent them, but not their content.
+/// Receives the messages, requests and snapshots of other nodes. The transport has checked who sent
+/// them, but not their content.
 package protocol PeerHandler: Sendable {
     /// Receives an engine's message from a member. Called on the event loop: must not block.
     func received(message: [UInt8], from replica: ReplicaID)
@@ -23,18 +23,18 @@ package protocol PeerHandler: Sendable {
         from replica: ReplicaID, descriptor: SnapshotDescriptor
     ) async throws(ConsensusError) -> any SnapshotSink
 
-    /// Answers a question. The answer may have at most 1 MiB less 8 octets.
+    /// Answers a request. The answer may have at most 1 MiB less 8 octets.
     func request(_ octets: [UInt8], from caller: PeerCaller) async -> [UInt8]
 
-    /// Messages can reach this member from now on. Called on the event loop: must not block.
+    /// Reports that a member is connected. Called on the event loop: must not block.
     func reached(_ replica: ReplicaID)
 
-    /// The connection to a member ended, or could not be made. Called on the event loop: must not
-    /// block.
+    /// Reports that the connection to a member ended, or could not be made. Called on the event
+    /// loop: must not block.
     func lost(_ replica: ReplicaID)
 
-    /// A member shows a lower incarnation than before, so its disk is an older copy of itself. The
-    /// connection is refused. Called on the event loop: must not block.
+    /// Reports that a member shows a lower incarnation than before, so its disk is an older copy of
+    /// itself. The connection is refused. Called on the event loop: must not block.
     func rolledBack(_ replica: ReplicaID, from seen: UInt64, to shown: UInt64)
 }
 
@@ -47,6 +47,6 @@ package protocol SnapshotSink: Sendable {
     /// disk and the engine will get the message.
     func finish(message: [UInt8]) async throws(ConsensusError)
 
-    /// The transfer ended early: removes what was written.
+    /// Removes what was written, after a transfer ended early.
     func abandon() async
 }

@@ -99,7 +99,7 @@ final class PeerHub {
         for replica in replicas { links[replica]?.pump() }
     }
 
-    /// Asks a member a question over the open connection.
+    /// Sends a request to a member over the open connection.
     func ask(
         _ replica: ReplicaID, _ octets: [UInt8], within timeout: TimeAmount,
         promise: EventLoopPromise<[UInt8]>
@@ -168,7 +168,7 @@ final class PeerHub {
         }
     }
 
-    /// A connection's handshake is over, or the connection is: its place is free.
+    /// Frees a connection's handshake slot, once the handshake or the connection has ended.
     func greeted(_ connection: AcceptedConnection) {
         gate.leave(connection.address)
     }
@@ -200,7 +200,7 @@ final class PeerHub {
         accepted.values.count(where: \.isTakingSnapshot) < settings.limits.snapshots
     }
 
-    /// Whether a node without a certificate may ask a question now.
+    /// Whether a node without a certificate may send a join request now.
     func allowsJoin(from address: String) -> Bool {
         joins.allows(address, nowNanoseconds: NIODeadline.now().uptimeNanoseconds)
     }
@@ -212,7 +212,7 @@ final class PeerHub {
 
     func listens(on channel: any Channel) { listeners.append(channel) }
 
-    /// Uses other credentials, and cuts connections whose authority is not trusted any more.
+    /// Uses other credentials, and cuts connections whose CA is not trusted any more.
     func renew(_ tls: PeerTLS) {
         guard tls.credentials != self.tls.credentials else { return }
         self.tls = tls

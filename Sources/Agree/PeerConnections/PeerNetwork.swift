@@ -76,7 +76,7 @@ package final class PeerNetwork: PeerTransport {
         }
     }
 
-    /// Answers questions and receives snapshots until its task is cancelled or `stop` is called;
+    /// Answers requests and receives snapshots until its task is cancelled or `stop` is called;
     /// then closes everything. Call it once.
     package func run() async {
         await withDiscardingTaskGroup { group in
@@ -88,14 +88,14 @@ package final class PeerNetwork: PeerTransport {
         await shutDown()
     }
 
-    /// Ends `run`.
+    /// Closes all listeners and connections, so that `run` returns.
     package func stop() {
         execute { $0.stop() }
     }
 
     /// Reads the credentials again, for new connections. This node's own connections are replaced
-    /// at once, and those of others when they dial again. Connections whose authority is no longer
-    /// trusted are cut. Throws, and changes nothing, if the credentials cannot be used.
+    /// at once, and those of others when they dial again. Connections whose CA is no longer trusted
+    /// are cut. Throws, and changes nothing, if the credentials cannot be used.
     package func reload() throws(PeerError) {
         let tls = try PeerTLS(source.read(), identity: settings.identity)
         execute { $0.renew(tls) }
@@ -103,7 +103,7 @@ package final class PeerNetwork: PeerTransport {
 
     // MARK: PeerTransport
 
-    /// From now on, connects to these peers only.
+    /// Connects to these peers, and disconnects all others.
     package func update(peers: [Peer]) {
         let others = peers.filter { $0.replica != settings.replica }
         let limits = settings.limits
@@ -175,9 +175,9 @@ package final class PeerNetwork: PeerTransport {
         }
     }
 
-    // MARK: Questions
+    // MARK: Requests
 
-    /// Asks a member a question over the open connection.
+    /// Sends a request to a member over the open connection, and returns the answer.
     package func request(
         to replica: ReplicaID, _ octets: [UInt8], within timeout: Duration
     ) async throws(PeerError) -> [UInt8] {
@@ -186,15 +186,15 @@ package final class PeerNetwork: PeerTransport {
         }
     }
 
-    /// Asks the node `identity` at `address` a question on a new connection. Neither side has to be
-    /// a member.
+    /// Sends a request to the node `identity` at `address` on a new connection. Neither side has to
+    /// be a member.
     package func request(
         address: String, identity: String, _ octets: [UInt8], within timeout: Duration
     ) async throws(PeerError) -> [UInt8] {
         try await request(address: address, identity: identity, octets, within: timeout) { _ in }
     }
 
-    /// The same; `greeted` gets the replica number that the node gives as its own.
+    /// Sends a request to a node on a new connection. `greeted` gets the replica ID in its hello.
     package func request(
         address: String, identity: String, _ octets: [UInt8], within timeout: Duration,
         greeted: @escaping @Sendable (ReplicaID?) -> Void
@@ -216,7 +216,7 @@ package final class PeerNetwork: PeerTransport {
 
     // MARK: Status
 
-    /// Counts of events since the start.
+    /// Counts of messages, snapshots and connections between nodes since the start.
     package var counters: PeerCounters { log.counters }
 
     /// The peers that messages can reach now, sorted.

@@ -8,13 +8,13 @@ package struct PeerSettings: Sendable {
     package var cluster: String
     /// The SAN URI of this node's certificate.
     package var identity: String
-    /// This node's number in the engine.
+    /// This node's Raft ID.
     package var replica: ReplicaID
-    /// Grows with each start, so that others notice when the disk was replaced by an older copy.
+    /// A counter of agent starts, by which peers detect a disk that was restored from an old copy.
     package var incarnation: UInt64
     /// Where to listen for other nodes.
     package var listen: [Endpoint]
-    /// Sizes, numbers and times.
+    /// Timeouts, queue sizes and connection limits.
     package var limits: PeerLimits
 
     package init(
@@ -32,7 +32,7 @@ package struct PeerSettings: Sendable {
 
 /// The limits for connections between agents.
 package struct PeerLimits: Sendable {
-    /// How long a TCP connection may take.
+    /// The timeout for establishing a TCP connection.
     package var connectTimeout = Duration.seconds(2)
     /// How long TLS handshake and hello may take together.
     package var handshakeTimeout = Duration.seconds(5)
@@ -54,19 +54,19 @@ package struct PeerLimits: Sendable {
     package var queueOctets = 16 * 1024 * 1024
     /// How many messages may wait for one peer.
     package var queueMessages = 4096
-    /// Handshakes at once.
+    /// The most incoming handshakes in progress at once.
     package var handshakes = 64
-    /// Handshakes at once from one address.
+    /// The most incoming handshakes in progress at once from one address.
     package var handshakesPerAddress = 16
-    /// Connections accepted at once.
+    /// The most incoming connections open at once.
     package var connections = 512
-    /// Questions at once on one connection.
+    /// The most unanswered requests on one connection.
     package var requests = 16
-    /// Open connections of nodes that are no members.
+    /// The most open connections from nodes that are not members.
     package var nonMembers = 8
-    /// Questions without certificate per minute from one address.
+    /// The most unauthenticated join requests per minute from one address.
     package var joinsPerMinute = 6
-    /// Snapshots being sent at once, and as many being received.
+    /// The most snapshots being sent at once; as many may be received.
     package var snapshots = 2
     package var snapshotOctetsPerSecond = 50_000_000
     /// How long one part of a snapshot, or the confirmation at its end, may take.

@@ -21,7 +21,7 @@ struct SendQueue {
     /// How many messages wait.
     var count: Int { heartbeats.count + others.count }
 
-    /// What happened to a message.
+    /// Whether a message was queued, and how many heartbeats were dropped to make room.
     struct Outcome: Hashable {
         var isQueued: Bool
         var droppedHeartbeats = 0
@@ -46,7 +46,7 @@ struct SendQueue {
         return outcome
     }
 
-    /// Takes the next message.
+    /// Removes and returns the next message, heartbeats first.
     mutating func popFirst() -> [UInt8]? {
         heartbeats.popFirst() ?? others.popFirst()
     }

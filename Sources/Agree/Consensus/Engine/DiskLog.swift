@@ -51,8 +51,8 @@ struct DiskLog: ~Copyable {
         try check(code, text, "write", directory)
     }
 
-    /// `found` is the result of `inspect`; an incomplete record at the end is cut off. With
-    /// `isOnlyRead` the files stay as they are, and nothing can be written.
+    /// Opens the log. `found` is the result of `inspect`; an incomplete record at the end is cut
+    /// off. With `isOnlyRead` the files stay as they are, and nothing can be written.
     init(
         _ directory: String, replica: ReplicaID, after snapshot: LogPosition, found: LogFindings,
         isOnlyRead: Bool

@@ -133,7 +133,7 @@ struct Engine: ~Copyable {
         }
     }
 
-    /// Takes the log lines that all engines and logs of this process wrote since the last call.
+    /// Returns the log lines that all engines and logs of this process wrote since the last call.
     static func drainLines() -> [EngineLine] {
         let (code, octets) = copyingOutput { pipam_raft_take_lines($0, $1) }
         guard code == PIPAM_RAFT_MORE.code else { return [] }

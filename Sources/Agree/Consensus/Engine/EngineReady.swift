@@ -1,4 +1,4 @@
-/// What the engine asks to be stored and sent.
+/// etcd's `Ready`: what Raft asks to be stored and sent in one round.
 struct EngineReady {
     /// This leader may send the messages before the entries are stored.
     let sendsFirst: Bool
@@ -63,7 +63,7 @@ struct EngineReady {
     }
 }
 
-/// A line of the engine's own log.
+/// A diagnostic message of etcd's raft or write-ahead log.
 struct EngineLine {
     let level: EngineLogLevel
     let replica: ReplicaID?

@@ -5,7 +5,7 @@ package struct OctetReader {
 
     package init(_ octets: [UInt8]) { self.octets = octets }
 
-    /// There are fewer octets than a count announces or a number needs.
+    /// Thrown when the input ends before the value that is being read.
     package struct Ended: Error {}
 
     var isAtEnd: Bool { position == octets.count }
@@ -16,18 +16,18 @@ package struct OctetReader {
         return position
     }
 
-    /// One octet.
+    /// Reads one byte.
     package mutating func u8() throws(Ended) -> UInt8 { octets[try advance(1)] }
 
     mutating func flag() throws(Ended) -> Bool { try u8() != 0 }
 
-    /// Four octets, the least significant first.
+    /// Reads a little-endian 32-bit number.
     package mutating func u32() throws(Ended) -> UInt32 {
         let start = try advance(4)
         return (0..<4).reduce(0) { $0 | UInt32(octets[start + $1]) << UInt32(8 * $1) }
     }
 
-    /// Eight octets, the least significant first.
+    /// Reads a little-endian 64-bit number.
     package mutating func u64() throws(Ended) -> UInt64 {
         let start = try advance(8)
         return octets.withUnsafeBytes {
@@ -35,7 +35,7 @@ package struct OctetReader {
         }
     }
 
-    /// A count in four octets, then as many octets.
+    /// Reads a byte string with a 32-bit length prefix.
     package mutating func blob() throws(Ended) -> [UInt8] {
         let count = Int(try u32())
         let start = try advance(count)

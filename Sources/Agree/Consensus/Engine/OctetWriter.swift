@@ -5,28 +5,28 @@ package struct OctetWriter {
 
     package init() {}
 
-    /// One octet.
+    /// Appends one byte.
     package mutating func put(_ value: UInt8) { octets.append(value) }
 
-    /// Four octets.
+    /// Appends a little-endian 32-bit number.
     package mutating func put(_ value: UInt32) {
         withUnsafeBytes(of: value.littleEndian) { octets.append(contentsOf: $0) }
     }
 
-    /// Eight octets.
+    /// Appends a little-endian 64-bit number.
     package mutating func put(_ value: UInt64) {
         withUnsafeBytes(of: value.littleEndian) { octets.append(contentsOf: $0) }
     }
 
     mutating func put(_ value: Bool) { put(UInt8(value ? 1 : 0)) }
 
-    /// The count in four octets, then the octets.
+    /// Appends a byte string with a 32-bit length prefix.
     package mutating func put(_ value: [UInt8]) {
         put(UInt32(value.count))
         octets += value
     }
 
-    /// The text in UTF-8, with its count in octets before it.
+    /// Appends a string as UTF-8, with a 32-bit length prefix.
     package mutating func put(_ value: String) { put(Array(value.utf8)) }
 
     mutating func put(_ ids: [ReplicaID]) {

@@ -165,7 +165,7 @@ struct Applier {
     }
 }
 
-/// Octets of entries that wait to be applied.
+/// Counts the bytes of committed entries that wait to be applied.
 final class Backlog: Sendable {
     private let octets = Atomic(0)
     func add(_ count: Int) { octets.add(count, ordering: .relaxed) }
@@ -177,7 +177,7 @@ final class Backlog: Sendable {
 final class SnapshotWriting: Sendable {
     private let state = Mutex<(since: ContinuousClock.Instant?, last: Duration)>((nil, .zero))
 
-    /// `false` if one is being written.
+    /// Marks a snapshot as being written. Returns `false` if one already is.
     func begin() -> Bool {
         state.withLock { state in
             guard state.since == nil else { return false }

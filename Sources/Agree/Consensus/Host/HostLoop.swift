@@ -1,7 +1,7 @@
 import Logging
 
-/// The loop of the replica's thread: it takes inputs, advances the time, and does what the engine
-/// asks for. Inputs that arrive during a disk write are handled together in the next round.
+/// The loop of the replica's thread: it dequeues inputs, advances the time, and does what the
+/// engine asks for. Inputs that arrive during a disk write are handled together in the next round.
 final class HostLoop {
     private let settings: HostSettings
     private let replica: Replica<WriteAheadLog>
@@ -209,7 +209,7 @@ final class HostLoop {
         }
     }
 
-    /// Proposes the commands in as few messages as possible, and tells each caller the outcome.
+    /// Proposes the commands in as few messages as possible, and returns each one's outcome.
     private func propose(_ proposals: [Proposal]) throws(ConsensusError) {
         var rest = proposals[...]
         // Left only if the engine has failed.
@@ -233,13 +233,14 @@ final class HostLoop {
     func finish(_ error: ConsensusError) { reads.failAll(error) }
 }
 
-/// Reads that wait for their index. One question to the leader serves all reads that came together.
-/// It is repeated on every tick, since a question may be lost.
+/// Linearizable reads that wait for their read index. One request to the leader serves all reads
+/// that came together. It is repeated on every tick, since a request may be lost.
 struct PendingReads {
     typealias Waiter = CheckedContinuation<Result<UInt64, ConsensusError>, Never>
-    /// By the first question that was asked for them.
+    /// The waiting reads, keyed by the context of their first ReadIndex request.
     private var waiting: [UInt64: (since: ContinuousClock.Instant, waiters: [Waiter])] = [:]
-    /// The last question. Starts at random, so that no answer from before a restart matches.
+    /// The context of the last request. Starts at random, so that no answer from before a restart
+    /// matches.
     private var context = UInt64.random(in: 0 ... .max / 2)
 
     var isEmpty: Bool { waiting.isEmpty }
@@ -250,8 +251,8 @@ struct PendingReads {
         return context
     }
 
-    /// An answer also serves the reads of earlier questions. On a slow disk or network it may take
-    /// longer than a tick, so not only the answer to the last question counts.
+    /// An answer also serves the reads of earlier requests. On a slow disk or network it may take
+    /// longer than a tick, so not only the answer to the last request counts.
     mutating func answer(_ answers: [ReadAnswer]) {
         for answer in answers where answer.context <= context {
             for (request, found) in waiting where request <= answer.context {
@@ -261,7 +262,7 @@ struct PendingReads {
         }
     }
 
-    /// Fails reads that waited too long, and gives the next question for the others.
+    /// Fails reads that waited too long, and gives the next request for the others.
     mutating func tick(timeout: Duration) -> UInt64? {
         for (request, found) in waiting where found.since + timeout <= .now {
             waiting[request] = nil

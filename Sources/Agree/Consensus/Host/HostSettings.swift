@@ -1,6 +1,6 @@
-/// How a replica runs on this host.
+/// The settings of a `ReplicaHost`: storage, timing, snapshot thresholds and queue limits.
 package struct HostSettings: Sendable {
-    /// The engine's settings: time-outs in ticks, and sizes.
+    /// The engine's settings: timeouts in ticks, and sizes.
     package var replica: ReplicaSettings
     /// The cluster's identifier, written into the log.
     package var cluster: String
@@ -10,18 +10,19 @@ package struct HostSettings: Sendable {
     package var bootstrap: [FirstMember] = []
     /// The time between two heartbeats. An election begins after 10 to 20 of them are missing.
     package var tick: Duration = .milliseconds(500)
-    /// A snapshot is written after this many entries,
+    /// The number of applied entries that triggers a snapshot.
     package var snapshotEntries = 10_000
-    /// or after this many octets of entries,
+    /// The total size of applied entries, in bytes, that triggers a snapshot.
     package var snapshotOctets = 64 << 20
-    /// or when applying them took this long in total, since a restart applies them again before it
-    /// answers. If the last snapshot took long to write, twice that time counts instead.
+    /// The total time spent applying entries that triggers a snapshot, since a restart applies them
+    /// again before it answers. If the last snapshot took long to write, twice that time counts
+    /// instead.
     package var snapshotCost = Duration.milliseconds(250)
-    /// How many entries before a snapshot are kept for replicas that lag behind,
+    /// How many entries before a snapshot are kept for replicas that lag behind.
     package var keptEntries: UInt64 = 5_000
-    /// and how many octets of them at most.
+    /// The most bytes of entries before a snapshot that are kept for replicas that lag behind.
     package var keptOctets: UInt64 = 4 << 20
-    /// A read without an answer fails after this time.
+    /// How long a ReadIndex request waits for the leader before it fails.
     package var readTimeout: Duration = .seconds(10)
     /// How many messages and proposals may wait for the thread; others are dropped or refused.
     package var maximumWaiting = 8_192
@@ -30,7 +31,7 @@ package struct HostSettings: Sendable {
     /// The largest snapshot that is accepted from a leader.
     package var maximumSnapshotOctets: UInt64 = 4 << 30
 
-    /// After the disk was full, the log is opened again when this much is free.
+    /// The free space, in bytes, that is needed to reopen the log after the disk was full.
     package var roomOctets: UInt64 = 16 << 20
     /// Writes what has to be on the disk before the log is opened or anything is sent. Throws
     /// `diskFull` while there is no room for it, and `diskFailing` while the disk cannot be

@@ -34,7 +34,7 @@ enum Input: Sendable {
         if case .message(let octets, _) = self { octets.starts(with: [0x08, 9]) } else { false }
     }
 
-    /// It comes to a leader at rest too.
+    /// Whether even an idle leader gets this input: a status request or a heartbeat response.
     var isRoutine: Bool {
         if case .status = self { true } else { isHeartbeatResponse }
     }
@@ -89,7 +89,7 @@ final class Mailbox: Sendable {
         close(writeEnd)
     }
 
-    /// `false` if it is full or closed. `isUrgent` inputs always fit, since there are few.
+    /// Queues an input; `false` if the mailbox is full or closed. The few urgent ones always fit.
     func put(_ input: Input, isUrgent: Bool = false) -> Bool {
         let (isTaken, wakes) = state.withLock { state in
             let isFull =
@@ -110,7 +110,7 @@ final class Mailbox: Sendable {
 
     var isClosed: Bool { state.withLock { $0.isClosed } }
 
-    /// Takes all inputs from the queue. Waits for the first one for at most this long.
+    /// Removes and returns all inputs. Waits for the first one for at most this long.
     ///
     /// - `defersResponses`: answers to heartbeats do not end the wait.
     func dequeue(within wait: Duration, defersResponses: Bool = false) -> [Input] {

@@ -14,7 +14,7 @@ package final class ReplicaHost: Sendable {
     private let isReceiving = Flag()
     private let hasRun = Flag()
 
-    /// Opens no file; `run` does.
+    /// Sets up the replica without opening any file; `run` opens the log.
     package init(
         settings: HostSettings, machine: any StateMachine, transport: any PeerTransport,
         logger: Logger
@@ -59,7 +59,7 @@ package final class ReplicaHost: Sendable {
         }
     }
 
-    /// Ends `run`.
+    /// Stops the replica, so that `run` returns.
     package func stop() { _ = mailbox.put(.stop(nil), isUrgent: true) }
 
     private func runThread() async throws {
@@ -127,7 +127,7 @@ extension ReplicaHost {
         _ = await firstOf(within: wait) { for await _ in written {} }
     }
 
-    /// Whether the replica's thread hangs: for this long it has not looked for inputs, as it does
+    /// Whether the replica's thread hangs: for this long it has not polled for inputs, as it does
     /// on every tick, and it does not wait for the disk either.
     package func isStalled(longerThan timeout: Duration) -> Bool {
         !mailbox.isClosed && mailbox.reader.isStalled(longerThan: timeout)
@@ -138,8 +138,8 @@ extension ReplicaHost {
         await ask(urgent: true) { .status($0) }
     }
 
-    /// The status for whoever asks which members answer. A new leader has heard from nobody yet, so
-    /// it waits until it has heard enough, or has led for `timeout`. Other replicas do not wait.
+    /// Returns the status for checking which members answer. A new leader has heard from nobody
+    /// yet, so it waits until `hasHeardEnough`, or has led for `timeout`. Others return at once.
     package func currentStatus(
         timeout: Duration, hasHeardEnough: (ReplicaStatus) -> Bool
     ) async -> ReplicaStatus? {
@@ -174,7 +174,7 @@ extension ReplicaHost {
         }
     }
 
-    /// Proposes a change of the configuration, which only the leader accepts.
+    /// Proposes a membership change, which only the leader accepts.
     package func change(
         _ change: ConfigurationChange, context: [UInt8]
     ) async -> ChangeOutcome {
@@ -185,7 +185,7 @@ extension ReplicaHost {
         }
     }
 
-    /// The index that has to be applied here to read what was committed before this call.
+    /// Returns the index that must be applied here for a linearizable read (Raft's ReadIndex).
     package func readIndex() async throws(ConsensusError) -> UInt64 {
         let result: Result<UInt64, ConsensusError> = await withCheckedContinuation { waiter in
             if !mailbox.put(.read(waiter)) {
@@ -230,12 +230,12 @@ extension ReplicaHost {
         _ = mailbox.put(.transfer(successor), isUrgent: true)
     }
 
-    /// Takes a message from the peer that its certificate names. Drops it if too many are waiting.
+    /// Queues a Raft message from an authenticated peer. Drops it if too many are waiting.
     package func received(_ message: [UInt8], from sender: ReplicaID) {
         _ = mailbox.put(.message(message, from: sender))
     }
 
-    /// Tells the engine that messages to this peer are lost.
+    /// Reports to Raft that messages to this peer are being lost.
     package func reportUnreachable(_ peer: ReplicaID) { _ = mailbox.put(.unreachable(peer)) }
 
     /// Begins to receive a leader's snapshot. Throws if another one is being received.

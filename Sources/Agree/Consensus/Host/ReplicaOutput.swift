@@ -1,8 +1,8 @@
 import Logging
 import Synchronization
 
-/// Takes the results of the replica's thread: messages, committed entries and the status. No call
-/// blocks that thread.
+/// Dispatches the results of the replica's thread: messages, committed entries and the status. No
+/// call blocks that thread.
 final class ReplicaOutput: Sendable {
     let transport: any PeerTransport
     let mailbox: Mailbox

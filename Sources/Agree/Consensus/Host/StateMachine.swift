@@ -15,7 +15,7 @@ package protocol StateMachine: Sendable {
     ) async throws
 }
 
-/// A state that is being written to a file.
+/// A point-in-time copy of the state machine's state, to be written as a snapshot.
 package struct SnapshotCapture: Sendable {
     /// The index of the last entry that the state includes.
     package let appliedIndex: UInt64

@@ -2,7 +2,7 @@ import Glibc
 import GuardedFiles
 import Synchronization
 
-/// Tells whether a thread hangs. One that waits for its disk does not: it goes on when the disk
+/// Detects a stalled thread. Waiting for the disk is no stall: the thread continues when the disk
 /// answers.
 final class ThreadProgress: Sendable {
     private struct State {

@@ -2,24 +2,24 @@ import CEtcdRaft
 
 /// A record of a log that is kept in memory, as in the simulation.
 package enum LogRecord: Hashable, Sendable {
-    /// Replaces the entry at its index and all after it.
+    /// A Raft entry, which replaces the entry at its index and all after it.
     case entry(LogEntry)
-    /// Replaces the state before it.
+    /// A hard state, which replaces the previous one.
     case state(HardState)
     /// A snapshot was noted.
     case snapshot(LogPosition)
 }
 
-/// What reading all records of a log found.
+/// The result of scanning a write-ahead log before it is opened: where it ends, and if intact.
 package struct LogFindings: Hashable, Sendable {
     let metadata: [UInt8]
-    /// The last state.
+    /// The last hard state (term, vote and commit index) in the log.
     package let state: HardState
     /// The last valid entry, or the leader's snapshot that replaced all entries.
     package let last: LogPosition
     /// The index that the first valid entry follows: that of a leader's snapshot, or 0.
     package let base: UInt64
-    /// The log holds everything up to the marked entry.
+    /// Whether the log holds every entry up to the last one known to have been synced.
     package let holdsMarked: Bool
     /// The last segment ends in an incomplete record.
     let isTorn: Bool
@@ -60,13 +60,13 @@ package struct LogFindings: Hashable, Sendable {
         self = try decoded(octets, LogFindings.init)
     }
 
-    /// The log has a record of this snapshot, and all entries up to it were committed.
+    /// Whether a snapshot is valid: it is recorded in the log, and its entries were committed.
     package func counts(_ snapshot: LogPosition) -> Bool {
         snapshot.index <= state.commit && snapshots.contains(snapshot)
     }
 
-    /// The log has every entry after this snapshot; `nil` stands for the beginning. That is false
-    /// if a leader's later snapshot replaced entries in between.
+    /// Whether the log has every entry after this snapshot; `nil` stands for the beginning. That is
+    /// false if a leader's later snapshot replaced entries in between.
     package func goesOn(behind snapshot: LogPosition?) -> Bool {
         guard let snapshot else {
             // Without a snapshot, the log must never have been shortened.

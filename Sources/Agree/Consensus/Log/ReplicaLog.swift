@@ -1,8 +1,8 @@
-/// A replica's promises, stored before its messages are sent (Raft paper figure 2).
+/// The Raft state that a replica persists before it sends messages (Raft paper figure 2).
 package struct HardState: Hashable, Sendable {
     /// The latest term that the replica has seen.
     package let term: UInt64
-    /// The candidate that got its vote in that term; `nil` if none did.
+    /// The candidate that the replica voted for in `term`; `nil` if it has not voted.
     package let vote: ReplicaID?
     /// The index of the last entry known to be committed.
     package let commit: UInt64
@@ -14,9 +14,9 @@ package struct HardState: Hashable, Sendable {
     }
 }
 
-/// An entry as it is stored: octets that only the engine can read.
+/// A Raft log entry as it is stored, in etcd's encoding.
 package struct LogEntry: Hashable, Sendable {
-    /// Counts from 1 without gaps.
+    /// The position in the Raft log, counted from 1 without gaps.
     package let index: UInt64
     /// The term of the leader that wrote it.
     package let term: UInt64
@@ -34,7 +34,7 @@ package struct LogEntry: Hashable, Sendable {
 package struct LogContents: Hashable, Sendable {
     /// The newest usable snapshot.
     package var snapshot: SnapshotDescriptor?
-    /// `nil` in a new log.
+    /// The persisted term, vote and commit index; `nil` in a new log.
     package var hardState: HardState?
     /// The entries after the snapshot, without gaps.
     package var entries: [LogEntry]

@@ -22,7 +22,7 @@ struct SyncMark: Equatable {
 
     init() {}
 
-    /// `nil` if the octets are incomplete or their checksum is wrong.
+    /// Decodes a mark; `nil` if the octets are incomplete or their checksum is wrong.
     init?(_ octets: [UInt8]) {
         var reader = OctetReader(octets)
         guard octets.count == 48, Self.sum(Array(octets.prefix(40))) == Self.number(octets, at: 40),

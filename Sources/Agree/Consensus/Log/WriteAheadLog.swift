@@ -4,7 +4,7 @@ import Glibc
 package struct LogIdentity: Hashable, Sendable {
     /// The cluster's identifier.
     package let cluster: String
-    /// The replica's number in the engine.
+    /// The Raft ID of the replica that owns the log.
     package let replica: ReplicaID
 
     package init(cluster: String, replica: ReplicaID) {
@@ -43,11 +43,11 @@ package struct LogIdentity: Hashable, Sendable {
 /// damage is refused, since a replica that forgot what it confirmed could undo what the cluster
 /// decided.
 package final class WriteAheadLog: ReplicaLog {
-    /// The size at which a new segment begins.
+    /// The size, in bytes, at which a new segment file begins.
     package static let segmentOctets = 8 << 20
 
     package let directory: String
-    /// Files of snapshots.
+    /// The snapshot files that belong to this log.
     package let snapshots: SnapshotStore
     private let identity: LogIdentity
     private let isOnlyRead: Bool
@@ -165,7 +165,7 @@ package final class WriteAheadLog: ReplicaLog {
         return nil
     }
 
-    /// See `ReplicaLog`.
+    /// Writes entries, then the hard state, and syncs if `mustSync`. See `ReplicaLog.append`.
     package func append(
         _ entries: [LogEntry], state: HardState?, mustSync: Bool
     ) throws(ConsensusError) {
@@ -188,8 +188,8 @@ package final class WriteAheadLog: ReplicaLog {
         }
     }
 
-    /// See `ReplicaLog`. One older snapshot is kept, with the entries since then. Nothing is
-    /// removed before the new snapshot is valid, so that a crash in between leaves a usable log.
+    /// Records a snapshot in the log, and keeps one older snapshot with the entries since then.
+    /// Nothing is removed before the new one is valid, so a crash in between leaves a usable log.
     package func noteSnapshot(_ descriptor: SnapshotDescriptor) throws(ConsensusError) {
         let disk = try openDisk()
         try snapshots.note(descriptor)

@@ -4,7 +4,7 @@ package struct CommittedEntry: Hashable, Sendable {
     package enum Content: Hashable, Sendable {
         /// A proposed command.
         case command([UInt8])
-        /// `now` is the result. A change that would have left no voter took no effect.
+        /// A membership change and its result, `now`. One that would leave no voter has no effect.
         case configuration(
             change: ConfigurationChange, context: [UInt8], now: ReplicaConfiguration,
             tookEffect: Bool)
@@ -12,13 +12,13 @@ package struct CommittedEntry: Hashable, Sendable {
         case empty
     }
 
-    /// Counts from 1 without gaps.
+    /// The position in the Raft log, counted from 1 without gaps.
     package let index: UInt64
     /// The term of the leader that wrote it.
     package let term: UInt64
     package let content: Content
 
-    /// For the simulation and for tests of state machines.
+    /// Creates an entry without Raft, for the simulation and for tests of state machines.
     package init(index: UInt64, term: UInt64, content: Content) {
         self.index = index
         self.term = term
@@ -26,7 +26,7 @@ package struct CommittedEntry: Hashable, Sendable {
     }
 }
 
-/// A place in the log.
+/// The index and term that identify an entry of the Raft log.
 package struct LogPosition: Hashable, Comparable, Sendable {
     /// The index of an entry; 0 before the first.
     package let index: UInt64
@@ -37,7 +37,7 @@ package struct LogPosition: Hashable, Comparable, Sendable {
         self.term = term
     }
 
-    /// By term, then by index: which log is more up to date (Raft paper section 5.4.1).
+    /// Orders by term, then index: the greater log is more up to date (Raft paper section 5.4.1).
     package static func < (left: LogPosition, right: LogPosition) -> Bool {
         (left.term, left.index) < (right.term, right.index)
     }

@@ -1,4 +1,4 @@
-/// A message of the engine for another replica.
+/// A Raft message to be sent to another replica.
 package struct OutgoingMessage: Hashable, Sendable {
     /// How the transport treats a message.
     package enum Kind: Hashable, Sendable {
@@ -13,7 +13,7 @@ package struct OutgoingMessage: Hashable, Sendable {
     package let receiver: ReplicaID
     /// The message as the engine encoded it.
     package let octets: [UInt8]
-    /// How the transport treats it.
+    /// Whether the transport treats this as an ordinary message, a heartbeat or a snapshot.
     package let kind: Kind
 
     package init(receiver: ReplicaID, octets: [UInt8], kind: Kind) {

@@ -1,13 +1,13 @@
-/// The level of a line in the engine's log.
+/// The severity of a diagnostic message from etcd's raft.
 package enum EngineLogLevel: UInt8, Sendable {
     /// From least to most important.
     case debug, info, warning, error
 }
 
 /// The answer to a `readIndex`: once `index` is applied here, reads see everything that was
-/// committed before the question.
+/// committed before the request.
 package struct ReadAnswer: Hashable, Sendable {
-    /// The number that was given with the question.
+    /// The number that was passed to `readIndex` to identify the request.
     package let context: UInt64
     /// The index that has to be applied before the read.
     package let index: UInt64
@@ -19,7 +19,7 @@ package struct Progress: Hashable, Sendable {
     package let snapshot: SnapshotDescriptor?
     /// The newly committed entries, in order, each once.
     package let committed: [CommittedEntry]
-    /// Answers to `readIndex`; a question may stay without one.
+    /// Answers to `readIndex`; a request may stay without one.
     package let reads: [ReadAnswer]
     /// Role, leader or term changed since the last round.
     package let changesLead: Bool

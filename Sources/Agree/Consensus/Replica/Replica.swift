@@ -42,7 +42,7 @@ package final class Replica<Log: ReplicaLog> {
         drainLines()
     }
 
-    /// Advances the time by one tick.
+    /// Advances Raft's election and heartbeat timers by one tick.
     package func tick() throws(ConsensusError) { try engine.tick() }
 
     /// Hands the engine a message. `sender` is the replica in the connection's certificate: a
@@ -89,7 +89,7 @@ package final class Replica<Log: ReplicaLog> {
         return .accepted
     }
 
-    /// Proposes a change of the configuration, on the leader. `context` is stored with it.
+    /// Proposes a membership change, on the leader. `context` is stored with it.
     package func propose(
         _ change: ConfigurationChange, context: [UInt8]
     ) throws(ConsensusError) -> ChangeOutcome {
@@ -110,7 +110,7 @@ package final class Replica<Log: ReplicaLog> {
         try engine.readIndex(context: context)
     }
 
-    /// On the leader: passes leadership to another voter. It takes up to an election time-out, and
+    /// On the leader: passes leadership to another voter. It takes up to an election timeout, and
     /// proposals are refused meanwhile. Does nothing on other replicas.
     package func transferLeadership(to successor: ReplicaID) throws(ConsensusError) {
         guard lead.role == .leader else { return }
@@ -196,7 +196,7 @@ package final class Replica<Log: ReplicaLog> {
         return isChanged
     }
 
-    /// The engine's present status.
+    /// Returns the current Raft status: role, term, leader, indexes and members.
     package func status() throws(ConsensusError) -> ReplicaStatus { try engine.status() }
 
     private func drainLines() {

@@ -5,7 +5,7 @@ package struct ReplicaConfiguration: Hashable, Sendable {
     /// The members that receive the log and do not vote, sorted.
     package let learners: [ReplicaID]
 
-    /// Takes the members in any order.
+    /// Creates a configuration from members in any order.
     package init(voters: [ReplicaID] = [], learners: [ReplicaID] = []) {
         self.voters = voters.sorted()
         self.learners = learners.sorted()
@@ -15,7 +15,7 @@ package struct ReplicaConfiguration: Hashable, Sendable {
     package var members: [ReplicaID] { (voters + learners).sorted() }
 }
 
-/// One change of the configuration, which concerns one replica. Joint consensus is not used.
+/// One Raft membership change, which concerns one replica. Joint consensus is not used.
 package enum ConfigurationChange: Hashable, Sendable {
     /// Adds a replica as a voter, or promotes a learner.
     case addVoter(ReplicaID)

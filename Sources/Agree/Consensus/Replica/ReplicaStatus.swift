@@ -1,4 +1,4 @@
-/// A replica as its engine sees itself.
+/// The Raft status of one replica: its role, term, log indexes and members.
 package struct ReplicaStatus: Hashable, Sendable {
     /// The states of a replica in Raft.
     package enum Role: UInt8, Sendable {
@@ -12,11 +12,11 @@ package struct ReplicaStatus: Hashable, Sendable {
         case preCandidate = 3
     }
 
-    /// What a leader knows of another replica.
+    /// A member's replication progress, as the leader tracks it.
     package struct Progress: Hashable, Sendable {
-        /// The last entry that this replica is known to have stored.
+        /// The index of the last entry that the member is known to have stored.
         package let match: UInt64
-        /// The replica answered within the last election time-out.
+        /// The replica answered within the last election timeout.
         package let isRecentlyActive: Bool
         /// The replica is being sent a snapshot.
         package let isSnapshotting: Bool
@@ -30,17 +30,17 @@ package struct ReplicaStatus: Hashable, Sendable {
     package let leader: ReplicaID?
     /// The voter to which leadership is being passed.
     package let successor: ReplicaID?
-    /// The last entry known to be committed.
+    /// The index of the last entry known to be committed.
     package let commit: UInt64
-    /// The last entry that was handed out as committed.
+    /// The index of the last committed entry that was handed out to be applied.
     package let applied: UInt64
-    /// The first entry in memory.
+    /// The index of the first entry in memory.
     package let first: UInt64
-    /// The last entry in the log.
+    /// The index of the last entry in the log.
     package let last: UInt64
     /// The members after entry `applied`.
     package let configuration: ReplicaConfiguration
-    /// On a leader, one entry for each member; otherwise empty.
+    /// On a leader, the replication progress of each member; otherwise empty.
     package let progress: [ReplicaID: Progress]
 
     /// On a leader: the voters that answer, with the leader itself.

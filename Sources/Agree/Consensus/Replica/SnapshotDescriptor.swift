@@ -3,7 +3,7 @@
 package struct SnapshotDescriptor: Hashable, Sendable {
     /// The index of the last entry in the snapshot.
     package let index: UInt64
-    /// The term of that entry.
+    /// The term of the last entry in the snapshot.
     package let term: UInt64
     /// A random number that distinguishes the file from others at the same index.
     package let file: UInt64
@@ -14,7 +14,7 @@ package struct SnapshotDescriptor: Hashable, Sendable {
     /// The members after entry `index`.
     package let configuration: ReplicaConfiguration
 
-    /// `sha256` has 32 octets.
+    /// Creates a descriptor. `sha256` must be 32 bytes long.
     package init(
         index: UInt64, term: UInt64, file: UInt64, sizeOctets: UInt64, sha256: [UInt8],
         configuration: ReplicaConfiguration
@@ -32,7 +32,7 @@ package struct SnapshotDescriptor: Hashable, Sendable {
 
     private static let version: UInt8 = 1
 
-    /// The encoding in which the engine carries it as a snapshot's data.
+    /// Encodes the descriptor, which Raft carries as the snapshot's data.
     package func encoded() -> [UInt8] {
         var writer = OctetWriter()
         writer.put(Self.version)
@@ -46,7 +46,7 @@ package struct SnapshotDescriptor: Hashable, Sendable {
         return writer.octets
     }
 
-    /// `nil` if the octets are no descriptor. A later version may add octets at the end.
+    /// Decodes a descriptor; `nil` if malformed. A later version may append bytes.
     package init?(_ octets: [UInt8]) {
         var reader = OctetReader(octets)
         guard let version = try? reader.u8(), version == Self.version,

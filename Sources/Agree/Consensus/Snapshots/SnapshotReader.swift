@@ -21,7 +21,7 @@ package final class SnapshotReader: Sendable {
         reading = Mutex(try Reading(path))
     }
 
-    /// Up to 256 KiB; `nil` at the end. Throws there if the file differs from its descriptor.
+    /// Reads up to 256 KiB. At the end, returns `nil`, or throws if size or digest is wrong.
     package func next() throws(ConsensusError) -> [UInt8]? {
         let result = reading.withLock { reading in
             Result { () throws(ConsensusError) -> [UInt8]? in

@@ -8,14 +8,14 @@ import OpenSSL
 ///     <file>.descriptor   the descriptor and its SHA-256, written last
 ///     <file>.part         on its way; removed at the next start
 package struct SnapshotStore: Sendable {
-    /// The directory that holds them.
+    /// The directory that holds the snapshot files.
     package let directory: String
     /// How many snapshots are kept; older ones are removed.
     package static let kept = 2
     /// How many octets of a file are read at once.
     package static let chunkOctets = 256 << 10
 
-    /// Removes the files that an earlier process left unfinished.
+    /// Opens the store, and removes the files that an earlier process left unfinished.
     ///
     /// - `isOnlyRead`: removes nothing and creates no directory.
     package init(directory: String, isOnlyRead: Bool = false) throws(ConsensusError) {
@@ -40,7 +40,7 @@ package struct SnapshotStore: Sendable {
         return directory + "/" + numbers.map(hexadecimal).joined(separator: "-")
     }
 
-    /// Begins a file. Its random number distinguishes it from others written meanwhile.
+    /// Starts a temporary snapshot file. `file` is a random number that keeps its name unique.
     package func begin(file: UInt64) throws(ConsensusError) -> SnapshotWriter {
         try SnapshotWriter(path: directory + "/" + hexadecimal(file) + ".part")
     }

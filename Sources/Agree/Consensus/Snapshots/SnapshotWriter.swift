@@ -7,7 +7,7 @@ package final class SnapshotWriter {
     package let path: String
     private let file: File
     private var digest = SHA256Hasher()
-    /// How much was written so far.
+    /// How many bytes were written so far.
     package private(set) var sizeOctets: UInt64 = 0
     private var isFinished = false
 

@@ -7,8 +7,8 @@ import Threads
 ///
 ///     shaking hands ──> greeting ──> a member's messages     ──> closed
 ///           │               ├──────> a member's snapshot     ──>
-///           │               └──────> one certified question  ──>
-///           └──> one question without certificate            ──>
+///           │               └──────> one certified request   ──>
+///           └──> one request without certificate             ──>
 ///
 /// After answering a snapshot or a join, it waits until the other side closes the connection.
 ///
@@ -259,7 +259,7 @@ final class AcceptedConnection: ChannelInboundHandler {
         if hello.replica != replica, hello.purpose != .request {
             return (.identity, "it says that it is another replica")
         }
-        // A question may come from a node that does not know its replica number yet.
+        // A request may come from a node that does not know its replica number yet.
         if hello.purpose != .request, !hub.accepts(incarnation: hello.incarnation, of: replica) {
             return (.incarnation, "its incarnation is \(hello.incarnation)")
         }
@@ -344,7 +344,7 @@ final class AcceptedConnection: ChannelInboundHandler {
     }
 
     /// Has the handler answer in a task of its own. `then` gets the answer on the event loop; `nil`
-    /// after the time-out.
+    /// after the timeout.
     private func ask(
         _ octets: [UInt8], from caller: PeerCaller, milliseconds: UInt32,
         then: @escaping ([UInt8]?) -> Void

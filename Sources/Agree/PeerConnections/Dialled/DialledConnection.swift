@@ -73,7 +73,7 @@ final class DialledConnection: ChannelInboundHandler {
         context.writeAndFlush(wrapOutboundOut(frames), promise: nil)
     }
 
-    /// Asks a question; `promise` gets the answer, or the reason why there is none.
+    /// Sends a request; `promise` gets the answer, or the reason why there is none.
     func ask(
         _ octets: [UInt8], within timeout: TimeAmount, promise: EventLoopPromise<[UInt8]>
     ) {
@@ -231,7 +231,7 @@ final class DialledConnection: ChannelInboundHandler {
         guard let answer = Exchange(frame.content) else {
             return refuse(.frame, "an answer cannot be read")
         }
-        // An answer after the time-out is ignored.
+        // An answer after the timeout is ignored.
         guard let promise = requests.remove(answer.number) else { return }
         if answer.word == 0 {
             promise.succeed(answer.octets)
@@ -278,7 +278,7 @@ final class DialledConnection: ChannelInboundHandler {
     }
 }
 
-/// Questions that wait for their answers.
+/// Requests that wait for their answers.
 struct OpenRequests {
     private var promises: [UInt32: EventLoopPromise<[UInt8]>] = [:]
     private var last: UInt32 = 0

@@ -2,7 +2,7 @@ import Consensus
 import NIOCore
 import Synchronization
 
-/// A peer's queue, which any thread may fill.
+/// A thread-safe queue of the messages that wait to be sent to one peer.
 final class SharedQueue: Sendable {
     /// How many octets are passed to a connection at a time.
     private static let batchOctets = 128 * 1024
@@ -14,7 +14,7 @@ final class SharedQueue: Sendable {
             SendQueue(maximumOctets: limits.queueOctets, maximumCount: limits.queueMessages))
     }
 
-    /// Appends a message. `isFirst` says that the event loop has to be told about it.
+    /// Appends a message. `isFirst` says that the event loop has to be woken.
     func append(_ message: [UInt8], isHeartbeat: Bool) -> (SendQueue.Outcome, isFirst: Bool) {
         queue.withLock { queue in
             let outcome = queue.append(message, isHeartbeat: isHeartbeat)
@@ -24,7 +24,7 @@ final class SharedQueue: Sendable {
         }
     }
 
-    /// Takes the next messages. Once there are none, `append` has to wake the event loop again.
+    /// Dequeues the next messages. Once none is left, `append` has to wake the event loop again.
     func dequeueBatch() -> [[UInt8]] {
         queue.withLock { queue in
             var batch: [[UInt8]] = []
@@ -129,7 +129,7 @@ final class PeerLink {
         }
     }
 
-    /// Asks the peer a question over the same connection.
+    /// Sends the peer a request over the connection that carries Raft messages.
     func ask(_ octets: [UInt8], within timeout: TimeAmount, promise: EventLoopPromise<[UInt8]>) {
         guard let current else {
             return promise.fail(PeerError.unreachable(peer: name, reason: "not connected"))

@@ -147,9 +147,9 @@ struct SnapshotSender: Sendable {
     }
 }
 
-/// A file that is read from its start to its end.
+/// A snapshot file, read sequentially to be sent to a peer.
 final class SnapshotFile: Sendable {
-    /// Why it cannot be read.
+    /// Why the snapshot file cannot be read.
     struct Failure: Error, CustomStringConvertible {
         let reason: String
         var description: String { reason }

@@ -19,10 +19,10 @@ enum FrameKind: UInt8, CaseIterable {
     case end = 9
     /// Whether the file is on the receiver's disk.
     case stored = 10
-    /// A question.
+    /// A request that expects an `answer` frame.
     case request = 11
     case answer = 12
-    /// A question by a node without a certificate.
+    /// A request by a node without a certificate.
     case join = 13
     case joinAnswer = 14
 

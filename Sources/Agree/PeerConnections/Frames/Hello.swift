@@ -5,10 +5,10 @@ import Consensus
 struct Hello: Hashable {
     /// The purpose of a connection.
     enum Purpose: UInt8 {
-        /// Messages of the engine, and questions between them.
+        /// Messages of the engine, and requests between them.
         case messages = 1
         case snapshot = 2
-        /// One question, which a node that is no member may ask too.
+        /// One request, which a node that is no member may send too.
         case request = 3
     }
 
@@ -22,9 +22,9 @@ struct Hello: Hashable {
     let cluster: String
     /// The name in the certificate.
     let identity: String
-    /// `nil` if the node does not know it yet.
+    /// The sender's Raft ID; `nil` if it does not know it yet.
     let replica: ReplicaID?
-    /// Grows with each start of the agent.
+    /// A counter that grows with each start of the sender's agent.
     let incarnation: UInt64
 
     /// Encodes the hello as a frame's content.
@@ -52,7 +52,7 @@ struct Hello: Hashable {
         self.incarnation = incarnation
     }
 
-    /// `nil` if the octets cannot be decoded. A later version may add octets at the end.
+    /// Decodes a hello; `nil` if malformed. A later version may append bytes.
     init?(_ octets: [UInt8]) {
         var reader = OctetReader(octets)
         guard let oldest = try? reader.u32(), let newest = try? reader.u32(), oldest <= newest,
@@ -75,11 +75,11 @@ struct Hello: Hashable {
     }
 }
 
-/// A question or an answer. Both have the same number.
+/// The content of a request or answer frame. An answer has the number of its request.
 struct Exchange: Hashable {
     let number: UInt32
-    /// In a question, the milliseconds within which an answer is useful. In an answer, 0, or
-    /// another number if there is no answer.
+    /// In a request, the milliseconds within which an answer is useful. In an answer, 0, or another
+    /// number if there is no answer.
     let word: UInt32
     let octets: [UInt8]
 

@@ -14,7 +14,7 @@ struct RefusalNote: Hashable {
         [refusal.rawValue] + text.utf8.prefix(Self.maximumTextOctets)
     }
 
-    /// `nil` if it cannot be decoded. Only printable ASCII is kept, since the text is logged.
+    /// Decodes a note; `nil` if malformed. Only printable ASCII is kept, since the text is logged.
     init?(_ octets: [UInt8]) {
         guard let first = octets.first, let refusal = ConnectionRefusal(rawValue: first) else {
             return nil

@@ -5,9 +5,9 @@ package import OpenSSL
 
 /// Asks a cluster to let this host join, with nothing but a token.
 package enum PeerJoin {
-    /// Tries the addresses in turn until one answers. The server's certificate must come from the
-    /// authority with this fingerprint. `request` gets the connection's channel binding and
-    /// returns the question, of at most 16 KiB. The answer has at most 64 KiB.
+    /// Sends a join request to the addresses in turn until one answers. The server's certificate
+    /// must come from the CA with this fingerprint. `request` gets the connection's channel binding
+    /// and returns the request, of at most 16 KiB. The answer has at most 64 KiB.
     package static func ask(
         addresses: [String], ca: CertificateFingerprint, within timeout: Duration,
         request: @escaping @Sendable (_ channelBinding: [UInt8]) -> [UInt8]
@@ -78,7 +78,7 @@ package enum PeerJoin {
     }
 }
 
-/// A connection for one question and its answer.
+/// A connection for one request and its answer.
 private final class JoinConnection: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
     typealias OutboundOut = ByteBuffer
