@@ -3,15 +3,15 @@ package import Inventory
 /// A network in which hosts get addresses, with the settings that its DHCP server passes on.
 package struct HostNetwork: Hashable, Sendable {
     package let network: CIDR
-    /// That of its bridge and VLAN, of which Foreman knows nothing.
+    /// The routing domain of the network's bridge and VLAN, of which Foreman knows nothing.
     package var routingDomain = RoutingDomain.global
     /// The addresses that are offered; `nil` for all.
     package var range: ClosedRange<IPAddress>?
     package var routers: [IPAddress] = []
     package var nameServers: [IPAddress] = []
-    /// The domain in which hosts look up short names.
+    /// The DNS search domain for hosts in this network.
     package var domainName: String?
-    /// A description for people.
+    /// The network's description, as shown to Foreman's External IPAM.
     package var description = ""
     /// The network's group in Foreman's External IPAM; `nil` for none.
     package var group: String?
@@ -35,7 +35,7 @@ package struct HostReservation: Hashable, Sendable {
     /// Further data of the host, by Foreman's names: `name`, `hostname`, `filename`, `nextServer`
     /// and others.
     package let options: [String: String]
-    /// Further interfaces of the host, which may have the same address.
+    /// The MAC addresses of the host's other NICs, which may have the same IP address.
     package let relatedMACs: [MACAddress]
 
     package init(
@@ -69,7 +69,7 @@ package struct HostLease: Hashable, Sendable {
 /// A request for a free address.
 package struct AddressRequest: Hashable, Sendable {
     package let network: HostNetwork
-    /// The interface that will get the address; `nil` if it is not known yet.
+    /// The MAC address of the NIC that will get the address; `nil` if it is not known yet.
     package let mac: MACAddress?
     /// The lowest address allowed; `nil` for no limit.
     package let from: IPAddress?
@@ -77,6 +77,7 @@ package struct AddressRequest: Hashable, Sendable {
     package let to: IPAddress?
     /// Choose the lowest free address; otherwise any free one.
     package let isLowest: Bool
+    /// The name in the client's certificate, or else the client's address.
     package let requester: String
 
     package init(

@@ -1,6 +1,6 @@
 package import Inventory
 
-/// A DNS record of a host.
+/// A DNS record that Foreman creates for a host that it provisions.
 package enum HostRecord: Hashable, Sendable {
     /// A or AAAA.
     case address(DomainName, IPAddress)
@@ -12,7 +12,7 @@ package enum HostRecord: Hashable, Sendable {
     case service(
         DomainName, priority: UInt16, weight: UInt16, port: UInt16, target: DomainName)
 
-    /// The type, as Foreman writes it.
+    /// The DNS record type, as Foreman writes it.
     package enum Kind: String, Hashable, Sendable, CaseIterable {
         case a = "A"
         case aaaa = "AAAA"

@@ -29,8 +29,8 @@ package protocol ProvisioningService: Sendable {
     /// Guests that have this address on an interface, with their published names.
     func guests(at address: IPAddress) async -> [HostReservation]
 
-    /// Holds a free address and returns it; `nil` if there is none. The same hardware address gets
-    /// the same address again.
+    /// Holds a free address and returns it; `nil` if there is none. The same MAC address gets the
+    /// same address again.
     func offer(_ request: AddressRequest) async throws(ProvisioningError) -> IPAddress?
 
     /// Reserves an address for a host.
@@ -38,8 +38,7 @@ package protocol ProvisioningService: Sendable {
         _ reservation: HostReservation, in network: HostNetwork, for requester: String
     ) async throws(ProvisioningError)
 
-    /// Ends the reservation for a hardware address or of an IP address. It is no error if there is
-    /// none.
+    /// Ends the reservation for a MAC address or of an IP address. It is no error if there is none.
     func free(
         _ subject: HostReservation.Subject, in network: HostNetwork, for requester: String
     ) async throws(ProvisioningError)
@@ -63,7 +62,7 @@ package protocol ProvisioningService: Sendable {
 
     // MARK: Clients without certificates
 
-    /// The name of an address, from its reverse record, if that name also has the address.
+    /// Returns the name of an address by forward-confirmed reverse DNS.
     func verifiedName(of address: String) async throws(ProvisioningError) -> String
 }
 

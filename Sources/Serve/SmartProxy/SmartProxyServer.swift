@@ -5,7 +5,7 @@ import ServiceLifecycle
 
 /// Serves Foreman's requests until it is stopped.
 package struct SmartProxyServer: Service {
-    /// An endpoint cannot be used.
+    /// Why the server cannot listen on an endpoint, with the remedy.
     package struct Failure: Error, Hashable, CustomStringConvertible {
         package let reason: String
         package let remedy: String
@@ -28,8 +28,8 @@ package struct SmartProxyServer: Service {
     private let holder: @Sendable (UInt16) -> String?
     private let whenListening: @Sendable (Endpoint, _ isTLS: Bool) -> Void
 
-    /// - `service`: carries out the requests.
-    /// - `tls`: our certificate for HTTPS, and the authorities of clients.
+    /// Creates a server that passes Foreman's requests to `service`.
+    /// - `tls`: our certificate for HTTPS, and the CAs of clients.
     /// - `log`: keeps the last requests.
     /// - `isReady`: asked before each request, which gets 503 unless the agent has its state.
     /// - `holder`: the name of the program that listens at a port; `nil` if it cannot be found out.
@@ -52,8 +52,8 @@ package struct SmartProxyServer: Service {
         self.whenListening = whenListening
     }
 
-    /// This server for each endpoint alone, so that one that cannot be used is told and tried again
-    /// while the others serve.
+    /// One server for each endpoint, so that one that cannot listen is reported and retried while
+    /// the others serve.
     package var separated: [SmartProxyServer] {
         endpoints.map { endpoint in
             var server = self

@@ -27,7 +27,7 @@ extension HostNetwork {
 }
 
 extension HostReservation {
-    /// - `isMadeHere`: it was reserved through a Smart Proxy, and can be released through one.
+    /// Encodes the reservation. `isMadeHere`: a Smart Proxy made it, so one can release it.
     func json(in network: HostNetwork, isMadeHere: Bool = true) -> ProxyJSON {
         var members = [
             ProxyJSON.Member(name: "name", value: .text(options["name"] ?? "")),

@@ -1,6 +1,6 @@
 import HTTPServer
 
-// Answers Foreman's questions about the modules and their versions.
+// Answers Foreman's requests about the modules and their versions.
 
 extension ProxyResponder {
     /// The modules that run, sorted.

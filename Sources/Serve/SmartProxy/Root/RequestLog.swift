@@ -3,9 +3,9 @@ import Synchronization
 
 /// Keeps the last requests for Foreman's page, and counts requests for the metrics.
 package final class RequestLog: Sendable {
-    /// The labels of a count.
+    /// The metric labels by which requests are counted: module and HTTP status.
     package struct Kind: Hashable, Sendable, Comparable {
-        /// A module's name, or "root".
+        /// The Smart Proxy module that was requested, or "root" for paths outside any module.
         package let module: String
         package let status: Int
 
