@@ -227,32 +227,29 @@ let agent: [Target] = [
         "AgentStatus", "GuardedFiles", "Inventory", "Records", "Zones", "ClusterState",
         "SmartProxy", "HTTPServer", "OpenSSL", "Threads", log, lifecycle),
     part(
-        "Agent/ControlAnswers", "Problems", "ConfigurationFiles", "NodeEnrolment", "StateStorage",
+        "Agent/Imports", "Inventory", "Records", "Zones", "ClusterState", "Nameserver", "Control",
+        "InternationalNames", "TerminalText", "Documents"),
+    part(
+        "Agent/Operations", "Problems", "ConfigurationFiles", "NodeEnrolment", "StateStorage",
         "AddressAllocation", "AgentStatus", "ClusterMembership", "ZonePublishing", "GuardedFiles",
         "Inventory", "Planning", "Records", "Zones", "ClusterState", "Proxmox", "Consensus",
-        "Nameserver", "Signing", "Control", "ControlServing", "SmartProxy", "DNSWire", "OpenSSL",
-        "InternationalNames", "TerminalText", "Threads", log),
-    part(
-        "Agent/ControlCommands", "Problems", "Documents", "ConfigurationFiles", "NodeEnrolment",
-        "StateStorage", "AddressAllocation", "AgentStatus", "ClusterMembership", "ZonePublishing",
-        "ControlAnswers", "GuardedFiles", "Inventory", "Planning", "Records", "Zones",
-        "ClusterState", "Proxmox", "Consensus", "PeerConnections", "Nameserver", "Signing",
-        "Webhook", "Control", "ControlServing", "InternationalNames", "OpenSSL", "TerminalText",
-        "Threads"),
+        "PeerConnections", "Nameserver", "Signing", "Webhook", "Control", "ControlServing",
+        "InternationalNames", "OpenSSL", "TerminalText", "Threads", "DNSWire", "Imports",
+        "SmartProxy", log),
     part(
         "Agent/PipamAgent", "Problems", "ConfigurationFiles", "NodeEnrolment", "StateStorage",
         "AddressAllocation", "AgentStatus", "ClusterMembership", "ZonePublishing",
-        "GuestObservation", "Provisioning", "ControlAnswers", "ControlCommands", "GuardedFiles",
-        "Inventory", "Records", "Zones", "ClusterState", "Proxmox", "Consensus", "Nameserver",
-        "NetBox", "PHPIPAM", "Control", "ControlServing", "SmartProxy", "HTTPServer", "DNSWire",
-        "WebServing", "OpenSSL", "TerminalText", "Threads", log, lifecycle, unixSignals),
+        "GuestObservation", "Provisioning", "Operations", "GuardedFiles", "Inventory", "Records",
+        "Zones", "ClusterState", "Proxmox", "Consensus", "Nameserver", "NetBox", "PHPIPAM",
+        "Control", "ControlServing", "SmartProxy", "HTTPServer", "DNSWire", "WebServing",
+        "OpenSSL", "TerminalText", "Threads", log, lifecycle, unixSignals),
 ]
 
 let programs: [Target] = [
     .executableTarget(
         name: "pipam",
         dependencies: [
-            "ConfigurationFiles", "NodeEnrolment", "GuestObservation", "ControlAnswers",
+            "ConfigurationFiles", "NodeEnrolment", "GuestObservation", "Operations",
             "PipamAgent", "GuardedFiles", "Control", "ControlText", "TerminalText", argumentParser,
         ],
         path: "Sources/Programs/pipam",
@@ -334,19 +331,16 @@ let tests: [Target] = [
         "Agent/GuestObservationTests", "Problems", "ConfigurationFiles", "StateStorage",
         "AgentStatus",
         "ClusterMembership", "GuestObservation", "ProxmoxGuests", "Inventory", "Records", "Zones",
-        "ClusterState", "Proxmox", "HostNetwork", "ControlAnswers", "TestSupport",
+        "ClusterState", "Proxmox", "HostNetwork", "Operations", "TestSupport",
         "AgentTestSupport", log),
     suite("Agent/ProvisioningTests", "Provisioning", "Inventory", "ClusterState", "SmartProxy"),
     suite(
-        "Agent/ControlAnswersTests", "Problems", "StateStorage", "AgentStatus", "ZonePublishing",
-        "ControlAnswers", "Inventory", "Planning", "Records", "Zones", "ClusterState", "Proxmox",
-        "Consensus", "Nameserver", "Control", "ControlText", "ControlServing", "TerminalText",
-        "ControlCommands", "AgentTestSupport", log),
+        "Agent/ImportsTests", "Inventory", "Records", "Zones", "Control", "Imports"),
     suite(
-        "Agent/ControlCommandsTests", "Problems", "StateStorage", "AgentStatus", "ZonePublishing",
-        "ControlAnswers", "ControlCommands", "Inventory", "Planning", "Records", "Zones",
-        "ClusterState", "Signing", "Control", "ControlText", "ControlServing", "OpenSSL", "Threads",
-        "AgentTestSupport", "TestServers", log),
+        "Agent/OperationsTests", "Problems", "StateStorage", "AgentStatus", "ZonePublishing",
+        "Operations", "Inventory", "Planning", "Records", "Zones", "ClusterState", "Signing",
+        "Control", "ControlText", "ControlServing", "OpenSSL", "Threads", "AgentTestSupport",
+        "TestServers", "Consensus", "Nameserver", "Proxmox", "TerminalText", "TestSupport", log),
     suite(
         "Agent/PipamAgentTests", "Problems", "Documents", "ConfigurationKeys", "ConfigurationFiles",
         "StateStorage", "AgentStatus", "ClusterMembership", "GuestObservation", "PipamAgent",

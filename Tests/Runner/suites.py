@@ -7,7 +7,7 @@ from parts import LONG, ROOT, Suite
 # These start no server and do not sleep.
 QUICK = """
     AddressAllocationTests ClusterMembershipTests ClusterStateTests ConfigurationFilesTests
-    ControlAnswersTests DNSWireTests ForeignZonesTests InternationalNamesTests InventoryTests
+    DNSWireTests ForeignZonesTests ImportsTests InternationalNamesTests InventoryTests
     OpenSSLTests PlanningTests ProblemsTests ProvisioningTests RecordsTests ResolverSetupTests
     SimulationTests TidyTests WebServingTests ZonesTests
 """.split()

@@ -61,7 +61,7 @@ enum CodeRules {
     static func decisionsByUse(_ file: SourceFile) -> [String] {
         let allowed = [
             "Sources/Core/ClusterState/Addresses/Table/",
-            "Sources/Agent/ControlAnswers/Addresses/AddressRow+State.swift",
+            "Sources/Agent/Operations/Networks/AddressRow+State.swift",
         ]
         guard file.path.hasPrefix("Sources/"), !allowed.contains(where: file.path.hasPrefix) else {
             return []

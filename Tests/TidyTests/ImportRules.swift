@@ -192,32 +192,27 @@ enum ImportRules {
                 "HTTPServer", "OpenSSL", "Threads", "Logging", "ServiceLifecycle",
             ]),
         Target(
-            .agent, "ControlAnswers",
+            .agent, "Imports",
             [
-                "Problems", "ConfigurationFiles", "NodeEnrolment", "StateStorage",
-                "AddressAllocation",
-                "AgentStatus", "ClusterMembership", "ZonePublishing", "GuardedFiles", "Inventory",
-                "Planning", "Records", "Zones", "ClusterState", "Proxmox", "Consensus",
-                "Nameserver", "Signing", "Control", "ControlServing", "SmartProxy", "DNSWire",
-                "InternationalNames", "OpenSSL", "TerminalText", "Threads", "Logging",
+                "Inventory", "Records", "Zones", "ClusterState", "Nameserver", "Control",
+                "InternationalNames", "TerminalText", "Documents",
             ]),
         Target(
-            .agent, "ControlCommands",
+            .agent, "Operations",
             [
-                "Problems", "Documents", "ConfigurationFiles", "NodeEnrolment", "StateStorage",
+                "Problems", "ConfigurationFiles", "NodeEnrolment", "StateStorage",
                 "AddressAllocation", "AgentStatus", "ClusterMembership", "ZonePublishing",
-                "ControlAnswers", "GuardedFiles", "Inventory", "Planning", "Records", "Zones",
-                "ClusterState", "Proxmox", "Consensus", "PeerConnections", "Nameserver", "Signing",
-                "Webhook", "Control", "ControlServing", "InternationalNames", "OpenSSL",
-                "TerminalText", "Threads",
+                "GuardedFiles", "Inventory", "Planning", "Records", "Zones", "ClusterState",
+                "Proxmox", "Consensus", "PeerConnections", "Nameserver", "Signing", "Webhook",
+                "Control", "ControlServing", "InternationalNames", "OpenSSL", "TerminalText",
+                "Threads", "DNSWire", "Imports", "SmartProxy", "Logging",
             ]),
         Target(
             .agent, "PipamAgent",
             [
                 "Problems", "ConfigurationFiles", "NodeEnrolment", "StateStorage",
-                "AddressAllocation",
-                "AgentStatus", "ClusterMembership", "ZonePublishing", "GuestObservation",
-                "Provisioning", "ControlAnswers", "ControlCommands", "GuardedFiles", "Inventory",
+                "AddressAllocation", "AgentStatus", "ClusterMembership", "ZonePublishing",
+                "GuestObservation", "Provisioning", "Operations", "GuardedFiles", "Inventory",
                 "Records", "Zones", "ClusterState", "Proxmox", "Consensus", "Nameserver", "NetBox",
                 "PHPIPAM", "Control", "ControlServing", "SmartProxy", "HTTPServer", "DNSWire",
                 "WebServing", "OpenSSL", "TerminalText", "Threads", "Logging", "ServiceLifecycle",
@@ -226,7 +221,7 @@ enum ImportRules {
         Target(
             .programs, "pipam",
             [
-                "ConfigurationFiles", "NodeEnrolment", "GuestObservation", "ControlAnswers",
+                "ConfigurationFiles", "NodeEnrolment", "GuestObservation", "Operations",
                 "PipamAgent", "GuardedFiles", "Control", "ControlText", "TerminalText",
                 "ArgumentParser",
             ]),

@@ -5,8 +5,7 @@ import ClusterState
 import ConfigurationFiles
 import Consensus
 import Control
-import ControlAnswers
-import ControlCommands
+import Operations
 import GuestObservation
 import Inventory
 import Logging

@@ -1,7 +1,7 @@
 import ArgumentParser
 import ConfigurationFiles
 import Control
-import ControlAnswers
+import Operations
 import Glibc
 import GuestObservation
 import PipamAgent

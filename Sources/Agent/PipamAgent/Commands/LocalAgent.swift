@@ -3,7 +3,7 @@ import ClusterMembership
 import ClusterState
 import ConfigurationFiles
 import Control
-import ControlAnswers
+import Operations
 import GuestObservation
 import Inventory
 import Logging

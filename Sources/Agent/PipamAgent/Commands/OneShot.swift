@@ -3,7 +3,7 @@ import ClusterMembership
 import ClusterState
 import ConfigurationFiles
 import Control
-package import ControlAnswers
+package import Operations
 import ControlServing
 import GuestObservation
 import Inventory

@@ -1,7 +1,6 @@
 import ConfigurationFiles
 package import Control
-import ControlAnswers
-import ControlCommands
+import Operations
 import Logging
 
 /// The commands of `pipam` about providers, which work with or without a running agent.

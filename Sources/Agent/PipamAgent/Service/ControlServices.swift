@@ -1,7 +1,7 @@
 import AgentStatus
 import ConfigurationFiles
 import Control
-import ControlAnswers
+import Operations
 import ControlServing
 import Inventory
 import Logging

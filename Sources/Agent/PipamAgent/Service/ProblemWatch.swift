@@ -1,4 +1,4 @@
-import ControlAnswers
+import Operations
 import ServiceLifecycle
 import Threads
 

@@ -2,7 +2,7 @@ import AddressAllocation
 import AgentStatus
 import ClusterMembership
 import ConfigurationFiles
-import ControlAnswers
+import Operations
 import HTTPServer
 import Inventory
 import Logging

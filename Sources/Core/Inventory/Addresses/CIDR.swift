@@ -82,3 +82,8 @@ extension InterfaceAddress: Comparable {
         (left.address, left.prefixLength) < (right.address, right.prefixLength)
     }
 }
+
+extension InterfaceAddress {
+    /// Whether this is the network address or the broadcast address of its prefix.
+    package var isEdge: Bool { !network.hostNumbers.contains(address.number) }
+}

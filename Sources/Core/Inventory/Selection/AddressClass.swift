@@ -55,3 +55,8 @@ package enum AddressClass {
         prefixLength == 128 || address.low >> 32 == 0
     }
 }
+
+extension IPAddress {
+    /// Whether other hosts can reach a host at this address.
+    package var isUsable: Bool { AddressClass.rejection(of: self) == nil }
+}

@@ -9,7 +9,7 @@ import Testing
 import Zones
 
 @testable import AgentTestSupport
-@testable import ControlAnswers
+@testable import Operations
 @testable import GuestObservation
 
 /// pipam on two hosts, from the memory of each port to DNS and the notices, with a clock that is

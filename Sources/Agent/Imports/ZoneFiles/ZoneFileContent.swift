@@ -1,0 +1,341 @@
+package import Control
+package import Inventory
+import Nameserver
+package import Records
+import TerminalText
+package import Zones
+
+/// The content of a zone file as the record sets of one zone, with errors and warnings.
+package struct ZoneFileContent {
+    /// The record sets, without the SOA record and those that signing makes.
+    package private(set) var sets: [RecordSetKey: RecordSet] = [:]
+    /// The properties of the zone from the SOA record; `nil` without one.
+    package private(set) var zone: StaticZone?
+    /// The file is no zone file, but `RecordList` could read it.
+    package private(set) var isList = false
+    /// The serial in the SOA record.
+    package private(set) var serial: SerialNumber?
+    /// The requested zone, or the one that the file names.
+    package let apex: DomainName
+    /// Errors and warnings.
+    package private(set) var remarks: [RecordRemark] = []
+    /// The line where each record set begins.
+    package private(set) var lines: [RecordSetKey: Int] = [:]
+
+    /// The file has errors and cannot be imported.
+    package var isBroken: Bool { remarks.contains { $0.severity == .error } }
+
+    private static let policy = RecordType(rawValue: 99)
+    /// A file without records and with more mistakes than this is no zone file.
+    private static let maximumReported = 3
+    /// How many warnings of one kind are listed.
+    private static let listed = 10
+
+    /// - `octets`: the file in any encoding; see `PlainText`.
+    /// - `apex`: the zone; `nil` to use the one that the file clearly names.
+    /// - `ttlSeconds`: the TTL where the file gives none.
+    ///
+    /// Throws if the zone is not known; the error suggests one.
+    package init(
+        _ octets: [UInt8], apex: DomainName?, ttlSeconds: UInt32
+    ) throws(ControlError) {
+        let octets = try PlainText.octets(of: octets)
+        self.apex = if let apex { apex } else { try Self.subject(of: octets) }
+        var text = ZoneText(reading: octets, origin: self.apex, ttlSeconds: ttlSeconds)
+        let isZone = text.records.contains { $0.key.type == .soa }
+        if !text.problems.isEmpty, let other = OtherFileFormat(of: octets),
+            !isZone || !other.hasRecords
+        {
+            guard let list = try RecordList(octets, other) else { throw other.refusal }
+            text = list.text(in: self.apex, ttlSeconds: ttlSeconds)
+            isList = true
+        }
+        if text.records.isEmpty, text.problems.count > Self.maximumReported {
+            throw .invalid(
+                "no line of the file is a record; line \(text.problems[0].line): "
+                    + text.problems[0].reason,
+                remedy: "give a zone file (RFC 1035), with lines like: www 300 IN A 192.0.2.1")
+        }
+        remarks =
+            text.problems.map { RecordRemark(.error, line: $0.line, $0.reason) }
+            + text.warnings.map { RecordRemark(.warning, line: $0.line, $0.reason) }
+        if text.unreportedWarnings > 0 {
+            let count = Wording.count(text.unreportedWarnings, "further warning")
+            remarks.append(
+                RecordRemark(.warning, "\(count) not listed, which may be of records left out"))
+        }
+        if text.records.isEmpty, !isBroken {
+            // A failed export must not empty a zone.
+            remarks.append(
+                RecordRemark(
+                    .error,
+                    "the file has no record; pipamctl zone remove --with-records empties a zone"))
+        }
+        if String(validating: octets, as: UTF8.self) == nil {
+            let use = isList ? "read as Latin 1" : "served as it has them"
+            remarks.append(
+                RecordRemark(
+                    .warning, "the file is not UTF-8; letters such as \u{E9} are \(use)"))
+        }
+        adoptSOA(text.records.filter { $0.key.type == .soa })
+        var others = text.records.filter { $0.key.type != .soa }
+        if let targets = UndottedTargets(in: text.records, apex: self.apex) {
+            warn(
+                """
+                \(targets.server) has no dot at its end; such targets are read as fully qualified \
+                names
+                """,
+                at: targets.proof)
+            others = others.map(targets.completed)
+        }
+        gather(others)
+    }
+
+    /// The zone that the file names. It is never guessed, and never the root: a zone "." would
+    /// answer for every name in the Internet.
+    private static func subject(of octets: [UInt8]) throws(ControlError) -> DomainName {
+        switch ZoneTextSubject(of: octets) {
+        case .named(let apex): return apex
+        case .unnamed(var likely):
+            if let other = OtherFileFormat(of: octets) {
+                guard let list = try RecordList(octets, other) else { throw other.refusal }
+                likely = list.likelyZone ?? likely
+            }
+            let name = likely.map { String($0.description.dropLast()) }
+            throw .invalid(
+                "the file does not name its zone",
+                remedy: "add --zone \(name ?? "NAME")" + (name == nil ? "" : ", if that is it"))
+        }
+    }
+}
+
+// MARK: - The SOA record
+
+extension ZoneFileContent {
+    /// The file's serial, if it is later than the one that the zone has or had here.
+    package func serial(laterThanIn zones: ZoneSet) -> SerialNumber? {
+        guard let serial, let own = zones.serials[apex], serial.isLater(than: own) else {
+            return nil
+        }
+        return serial
+    }
+
+    private mutating func adoptSOA(_ authorities: [ZoneTextRecord]) {
+        guard let first = authorities.first else { return }
+        if authorities.count == 1, first.key.owner == .root {
+            // Cloudflare writes "$ORIGIN ." before the SOA record.
+            warn("the SOA record is that of the root; pipam uses it for \(apex)", at: first)
+        } else if let foreign = authorities.first(where: { $0.key.owner != apex }) {
+            let owner = foreign.key.owner
+            let text =
+                authorities.contains { $0.key.owner == apex }
+                ? "another zone begins here, \(owner); give each zone a file of its own"
+                : "the SOA record is that of \(owner), and the zone is \(apex)"
+            remarks.append(RecordRemark(.error, line: foreign.line, text))
+            return
+        }
+        guard Set(authorities.map(\.data)).count == 1 else {
+            let line = authorities.last?.line
+            remarks.append(
+                RecordRemark(.error, line: line, "\(apex) has a second SOA record; keep one"))
+            return
+        }
+        let numbers = first.data.suffix(20).chunks(of: 4).map { octets in
+            octets.reduce(UInt32(0)) { $0 << 8 | UInt32($1) }
+        }
+        let names = Self.names(first.data.dropLast(20))
+        guard numbers.count == 5, let names else { return }
+        serial = SerialNumber(numbers[0])
+        zone = StaticZone(
+            primary: names.0, contact: names.1,
+            times: .init(
+                refresh: numbers[1], retry: numbers[2], expire: numbers[3], negative: numbers[4],
+                ttl: first.ttlSeconds))
+        if names.1.labels.first?.contains(UInt8(ascii: "@")) == true {
+            remarks.append(
+                RecordRemark(
+                    .warning, line: first.line,
+                    "the mail address in the SOA record has a dot in the place of its @"))
+        }
+    }
+
+    /// Splits wire data into the two names that they contain.
+    private static func names(_ octets: ArraySlice<UInt8>) -> (DomainName, DomainName)? {
+        var end = octets.startIndex
+        while end < octets.endIndex, octets[end] != 0 { end += 1 + Int(octets[end]) }
+        guard end < octets.endIndex, let first = DomainName(wire: octets[...end]),
+            let second = DomainName(wire: octets[(end + 1)...])
+        else { return nil }
+        return (first, second)
+    }
+}
+
+// MARK: - The other records
+
+extension ZoneFileContent {
+    private mutating func gather(_ records: [ZoneTextRecord]) {
+        let inside = records.filter { $0.key.owner.isAtOrBelow(apex) }
+        reportOutside(records.filter { !$0.key.owner.isAtOrBelow(apex) }, isAll: inside.isEmpty)
+        let own = inside.filter { !$0.key.type.isForSigning }
+        var data: [RecordSetKey: [[UInt8]]] = [:]
+        var ttls: [RecordSetKey: UInt32] = [:]
+        var seen: Set<ZoneTextRecord.Identity> = []
+        for record in own {
+            let key = record.key
+            guard seen.insert(record.identity).inserted else {
+                warn("\(key): the record appears twice", at: record)
+                continue
+            }
+            if let ttl = ttls[key], ttl != record.ttlSeconds {
+                warn(
+                    """
+                    \(key): the TTL differs from that of the set's other records; the lowest is \
+                    used
+                    """,
+                    at: record)
+            }
+            ttls[key] = min(ttls[key] ?? .max, record.ttlSeconds)
+            data[key, default: []].append(record.data)
+            lines[key] = lines[key] ?? record.line
+        }
+        for (key, data) in data {
+            sets[key] = RecordSet(
+                owner: key.owner, type: key.type, ttlSeconds: ttls[key] ?? 0, data: data)
+        }
+        if own.count < inside.count {
+            let count = Wording.count(inside.count - own.count, "record")
+            remarks.append(
+                RecordRemark(
+                    .warning,
+                    "\(count) left out, since pipam creates DNSSEC records itself when it signs"))
+        }
+        reportIdlePolicies()
+        reportMissingDots(own)
+        reportOddNames(own)
+        reportShortTimes(own)
+    }
+
+    /// Mail servers ask for TXT records only (RFC 7208 section 3.1). Some hosters have both.
+    private mutating func reportIdlePolicies() {
+        for key in sets.keys.sorted() where key.type == Self.policy {
+            let texts = sets[RecordSetKey(owner: key.owner, type: .txt)]?.data ?? []
+            guard Set(texts).isDisjoint(with: sets[key]?.data ?? []) else { continue }
+            remarks.append(
+                RecordRemark(
+                    .warning, line: lines[key],
+                    "\(key): mail servers ask for TXT records alone; write TXT here"))
+        }
+    }
+
+    private mutating func warn(_ text: String, at record: ZoneTextRecord) {
+        remarks.append(RecordRemark(.warning, line: record.line, text))
+    }
+
+    /// Warns about records outside the zone, such as name servers' addresses in Windows' exports.
+    /// If all are outside, the file belongs to another zone, and would empty this one.
+    private mutating func reportOutside(_ records: [ZoneTextRecord], isAll: Bool) {
+        let isReverse = { (name: DomainName) in
+            name.isAtOrBelow(.inAddrArpa) || name.isAtOrBelow(.ip6Arpa)
+        }
+        let isPointer = { (record: ZoneTextRecord) in
+            record.key.type == .ptr && isReverse(record.key.owner)
+        }
+        // Unbound's settings have such a record for each address.
+        let pointers = isReverse(apex) ? [] : records.filter(isPointer)
+        if let first = pointers.first {
+            let count = Wording.count(pointers.count, "PTR record")
+            warn("\(count) of reverse zones left out", at: first)
+        }
+        let others = pointers.isEmpty ? records : records.filter { !isPointer($0) }
+        for record in others.prefix(Self.listed) {
+            warn("\(record.key) is outside \(apex) and is left out", at: record)
+        }
+        if others.count > Self.listed {
+            let count = Wording.count(others.count - Self.listed, "more record")
+            remarks.append(RecordRemark(.warning, "\(count) outside \(apex) left out"))
+        }
+        if isAll, let first = records.first {
+            remarks.append(
+                RecordRemark(
+                    .error, line: first.line,
+                    "nothing in the file is in \(apex); name its own zone with --zone"))
+        }
+    }
+
+    /// Warns about a missing dot: "mail.example.com" becomes mail.example.com.example.com, and the
+    /// target of a PTR record falls into the reverse zone.
+    private mutating func reportMissingDots(_ records: [ZoneTextRecord]) {
+        let apex = apex
+        let isReverse = apex.isAtOrBelow(.inAddrArpa) || apex.isAtOrBelow(.ip6Arpa)
+        let twice = DomainName(wire: apex.wire.dropLast() + apex.wire)
+        let suspects = records.lazy.compactMap { record -> (ZoneTextRecord, DomainName)? in
+            let pointed = record.key.type == .ptr ? DomainName(wire: record.data) : nil
+            if isReverse, let pointed, pointed.isAtOrBelow(apex) { return (record, pointed) }
+            let names = [record.key.owner, record.key.type.target(of: record.data), pointed]
+            let wrong = names.compactMap { $0 }.first { name in
+                twice.map { name.isAtOrBelow($0) } ?? false
+            }
+            return wrong.map { (record, $0) }
+        }
+        for (record, name) in suspects.prefix(Self.listed) {
+            warn("\(record.key): \(name) is probably missing a final dot", at: record)
+        }
+    }
+
+    /// Warns about names with non-ASCII octets, which programs do not ask for, except in names of
+    /// services (RFC 6763 section 4.1.3). Also warns about targets that are no host names:
+    /// Cloudflare writes some with "&" in place of a name server.
+    private mutating func reportOddNames(_ records: [ZoneTextRecord]) {
+        let hosts: Set<RecordType> = [.ns, .mx, .srv]
+        let suspects = records.lazy.compactMap { record -> (ZoneTextRecord, String)? in
+            let (key, data) = (record.key, record.data)
+            if key.owner.wire.contains(where: { $0 > 0x7F }),
+                !key.owner.labels.contains(where: { $0.first == UInt8(ascii: "_") })
+            {
+                return (
+                    record,
+                    """
+                    \(key): clients query non-ASCII names in their xn-- form; write the name as \
+                    idn2 prints it
+                    """
+                )
+            }
+            guard hosts.contains(key.type), let target = key.type.target(of: data),
+                !target.labels.joined().allSatisfy({
+                    $0.isLetterOrDigit || $0 == 0x2D || $0 == 0x5F
+                })
+            else { return nil }
+            return (record, "\(key): \(target) is not a host name")
+        }
+        for (record, text) in suspects.prefix(Self.listed) { warn(text, at: record) }
+    }
+
+    /// Warns about a TTL of 1 s, which Cloudflare writes for "automatic".
+    private mutating func reportShortTimes(_ records: [ZoneTextRecord]) {
+        let short = records.filter { $0.ttlSeconds == 1 }
+        guard let first = short.first else { return }
+        warn(
+            """
+            \(Wording.count(short.count, "record")) with a TTL of 1 s, which some hosters write \
+            for \"automatic\"; give a TTL such as 300
+            """, at: first)
+    }
+}
+
+extension ZoneTextRecord {
+    /// Records are equal if their key and data are (RFC 2181 section 5.2).
+    fileprivate struct Identity: Hashable {
+        let key: RecordSetKey
+        let data: [UInt8]
+    }
+
+    fileprivate var identity: Identity { Identity(key: key, data: data) }
+}
+
+extension ArraySlice<UInt8> {
+    fileprivate func chunks(of count: Int) -> [ArraySlice<UInt8>] {
+        stride(from: startIndex, to: endIndex, by: count).map { start in
+            self[start..<Swift.min(start + count, endIndex)]
+        }
+    }
+}

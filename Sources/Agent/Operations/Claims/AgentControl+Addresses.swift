@@ -1,0 +1,326 @@
+import AddressAllocation
+import ClusterState
+package import Control
+import ControlServing
+import Inventory
+import Planning
+import StateStorage
+import Threads
+
+/// Claims of addresses.
+extension AgentControl {
+    package func claimAddress(
+        _ request: AddressClaimRequest
+    ) async throws(ControlError) -> AddressAnswer {
+        let named = try await pool(request.subnet, request.routingDomain)
+        let (strategy, range) = (try Self.strategy(request), try Self.range(request.range))
+        let key = try await key(request.key, isID: request.isID, of: nil)
+        let pool = await present(named, for: key)
+        let user = RemoteCaller.current.flatMap { $0.user.hasToken ? $0.user.name : nil }
+        let guest = try await claimedGuest(of: request)
+        let follows = request.followGuest ?? (user != nil || request.isID || guest != nil)
+        try await admitToken(to: pool)
+        if follows { try await requireAddressTable(for: "a claim that follows its guest") }
+        var claim = ClaimRequest(
+            pool: pool, key: key, range: range, strategy: strategy, lifeSeconds: request.ttlSeconds,
+            followsGuest: follows)
+        (claim.guest, claim.maker) = (guest, request.isID ? user : nil)
+        // Which guest's address it gets depends on the key's last claim, made on any host.
+        if guest != nil { try await catchUp() }
+        return try await grant(try await admitted(claim))
+    }
+
+    /// Claims an address that the caller may ask for.
+    func grant(_ wanted: ClaimRequest) async throws(ControlError) -> AddressAnswer {
+        let advice = await advice(in: wanted.pool)
+        let former = await stateStore.read { $0.endedClaim(of: wanted.key, in: wanted.pool) }
+        let request = advice.narrowing(wanted)
+        let (receipt, device): (Receipt, DeviceWarning?)
+        do throws(ClaimFailure) {
+            (receipt, device) =
+                try await AddressClaims(stateStore: stateStore, servers: addressServers)
+                .claim(request, asking: deviceProbe(for: request))
+        } catch {
+            throw ControlError(error)
+        }
+        let claim = try await claim(in: receipt, at: wanted.namedAddress)
+        var warnings = await stateStore.read { $0.warnings(about: claim, wanted, former: former) }
+        if let device { warnings.append(device.text(about: claim.address)) }
+        if wanted.isChosenHere,
+            let warning = advice.warning(of: claim, hasRange: wanted.range != nil)
+        {
+            warnings.append(warning)
+        }
+        return AddressAnswer(claim, index: receipt.index, advice, warnings: warnings)
+    }
+
+    /// The address that a claim would get, unless an IPAM server or a probe says otherwise.
+    func likelyAddress(for wanted: ClaimRequest) async throws(ControlError) -> ScopedAddress {
+        let command = Command(
+            .claim(await advice(in: wanted.pool).narrowing(wanted)),
+            atSeconds: WallClock.nowSeconds())
+        let outcome = await stateStore.read { $0.trying(command).step.outcome }
+        return try await claim(in: Receipt(index: 0, outcomes: [outcome])).scopedAddress
+    }
+
+    private func advice(in pool: ClaimPool) async -> AddressAdvice {
+        await stateStore.read { [routers = routers(), ownNetworks] state in
+            AddressAdvice(pool, knowing: routers, own: ownNetworks, in: state)
+        }
+    }
+
+    /// Members of an earlier version stop at a field that they do not know.
+    func requireAddressTable(for feature: String) async throws(ControlError) {
+        guard await !stateStore.read(\.rules.sharesAddressTable) else { return }
+        throw .unavailable(
+            """
+            \(feature) needs a newer version of pipam on every host (level 3), and a member runs \
+            an earlier version
+            """,
+            remedy: "upgrade all hosts; pipamctl cluster members shows their versions")
+    }
+
+    /// The same for level 4.
+    func require(_ feature: String) async throws(ControlError) {
+        guard await !stateStore.read(\.rules.tiesClaimsToGuests) else { return }
+        throw .unavailable(
+            "\(feature) has to wait for the upgrade: it needs version 0.4.0 on every host",
+            remedy: "upgrade the hosts that pipamctl cluster members shows with an older one")
+    }
+
+    package func confirmAddress(
+        _ request: AddressSettleRequest
+    ) async throws(ControlError) -> AddressAnswer {
+        let settlement = try await settlement(.confirm, request)
+        let receipt = try await submit(.settleClaim(settlement))
+        return AddressAnswer(
+            try await claim(in: receipt), index: receipt.index, await advice(in: settlement.pool))
+    }
+
+    package func releaseAddress(
+        _ request: AddressSettleRequest
+    ) async throws(ControlError) -> AddressReleaseAnswer {
+        let settlement = try await settlement(.release, request)
+        let receipt = try await submit(.settleClaim(settlement))
+        let released: Claim?
+        switch receipt.outcomes.first {
+        case .claimed(let claim): released = claim
+        // The claim is gone already, as when a request is repeated because the answer was lost.
+        case .refused(let refusal) where refusal.reason == .noClaim: released = nil
+        case .refused(let refusal): throw await error(refusal)
+        default: throw .broken("the address was not released", remedy: "")
+        }
+        return AddressReleaseAnswer(
+            index: receipt.index, subnet: "\(settlement.pool.subnet)",
+            routingDomain: "\(settlement.pool.routingDomain)", key: request.key,
+            address: released?.address.description)
+    }
+
+    package func addresses(_ query: AddressQuery) async throws(ControlError) -> AddressListAnswer {
+        var pool: ClaimPool?
+        if let text = query.subnet { pool = try await self.pool(text, query.routingDomain) }
+        let subnet = pool?.subnet
+        let isNamed = query.subnet.map { CIDR($0) == nil } ?? false
+        let domain = try isNamed ? pool?.routingDomain : query.routingDomain.map(Self.routingDomain)
+        // A token that may not look sees its user's claims, and nothing else.
+        let owner = RemoteCaller.current.flatMap { $0.user.right == .nothing ? $0.user.name : nil }
+        let all = await stateStore.read { state in
+            let state = copy state
+            let claims = state.claims.filter { claim in
+                (owner == nil || claim.user == owner)
+                    && subnet?.contains(claim.address) ?? true
+                    && (domain == nil || claim.pool.routingDomain == domain)
+            }
+            var answer = AddressListAnswer(
+                index: state.index, time: WallClock.nowSeconds(),
+                claims: claims.sorted { ($0.pool, $0.address) < ($1.pool, $1.address) }
+                    .map(AddressClaim.init))
+            guard owner == nil else { return answer }
+            answer.addresses = state.usedAddresses { address in
+                subnet?.contains(address.address) ?? true
+                    && address.routingDomain == domain ?? address.routingDomain
+            }.map { AddressRow(state.addressTable.entry(of: $0), in: state) }
+            return answer
+        }
+        return try await select(from: all, by: query.filter)
+    }
+
+    // MARK: Commands
+
+    /// Proposes one command and returns its receipt. The error tells whether the command may have
+    /// been carried out.
+    func submit(_ body: Command.Body) async throws(ControlError) -> Receipt {
+        do {
+            return try await stateStore.submit([body], atSeconds: WallClock.nowSeconds())
+        } catch {
+            throw .init(error)
+        }
+    }
+
+    private func claim(in receipt: Receipt, at address: ScopedAddress? = nil)
+        async throws(ControlError) -> Claim
+    {
+        switch receipt.outcomes.first {
+        case .claimed(let claim): return claim
+        case .refused(let refusal): throw await error(refusal, at: address)
+        default: throw .broken("the address was not claimed", remedy: "")
+        }
+    }
+
+    private func settlement(
+        _ action: ClaimSettlement.Action, _ request: AddressSettleRequest
+    ) async throws(ControlError) -> ClaimSettlement {
+        let named = try await pool(request.subnet, request.routingDomain)
+        let key = try await key(request.key, isID: request.isID, of: request.user)
+        let pool = await present(named, for: key)
+        try await admitToken(to: pool)
+        var fence = request.fence
+        if let text = request.address {
+            guard let address = IPAddress(text) else { throw Self.invalid("address", text) }
+            // Settles only the grant of this address, and none that the key got later.
+            try await catchUp()
+            let held = await stateStore.read { $0.claim(of: key, in: pool) }
+            if let held, held.address != address {
+                throw .addressConflict(
+                    "\(key) holds \(held.address) there",
+                    remedy: "give that address, or leave out --address",
+                    AddressConflict(.otherGrant))
+            }
+            fence = fence ?? held?.grantedAtIndex
+        }
+        return ClaimSettlement(action, pool: pool, key: key, grantedAtIndex: fence)
+    }
+
+    // MARK: Parsing requests
+
+    private static func invalid(_ field: String, _ text: String) -> ControlError {
+        .invalid(
+            "\(field): \"\(text)\" is not valid",
+            remedy: "pipamctl address claim --help shows what is accepted")
+    }
+
+    /// - `user`: the user whose key the request names, if any.
+    private func key(
+        _ text: String, isID: Bool, of user: String?
+    ) async throws(ControlError) -> ClaimKey {
+        guard (1...ClaimKey.tokenLimitOctets).contains(text.utf8.count) else {
+            throw Self.invalid("key", text)
+        }
+        if isID {
+            try await require("a claim with an id")
+            return .id(text)
+        }
+        guard let owner = try await owner(named: user) else {
+            // Claims exist whose keys, such as 1-2-3-4-5-6, only look like a short MAC address.
+            let mac = text.count(where: \.isHexDigit) == 12 ? MACAddress(text) : nil
+            return mac.map(ClaimKey.mac) ?? .token(text)
+        }
+        return .owned(text, by: owner)
+    }
+
+    private static func range(
+        _ bounds: AddressBounds?
+    ) throws(ControlError) -> AddressRange? {
+        guard let bounds else { return nil }
+        guard let first = IPAddress(bounds.first), let last = IPAddress(bounds.last),
+            let range = AddressRange(first: first, last: last)
+        else { throw invalid("range", "\(bounds.first)-\(bounds.last)") }
+        return range
+    }
+
+    private static func strategy(
+        _ request: AddressClaimRequest
+    ) throws(ControlError) -> ClaimStrategy {
+        switch request.strategy {
+        case .heldOnly: return .onlyHeld
+        case .sequential: return .sequential
+        case .random: return .random(seed: .random(in: .min ... .max))
+        case .eui64: return .interfaceIdentifier
+        case .exact:
+            guard let address = request.address.flatMap({ IPAddress($0) }) else {
+                throw invalid("address", request.address ?? "")
+            }
+            return .exactly(address)
+        }
+    }
+
+    private func error(_ refusal: Refusal, at address: ScopedAddress? = nil) async -> ControlError {
+        let kind: AddressConflict.Reason
+        switch refusal.reason {
+        case .held: kind = .held
+        case .inUse: kind = .inUse
+        case .excluded: kind = .excluded
+        case .outsideRange: kind = .outsideRange
+        case .subnetFull: kind = .subnetFull
+        case .noClaim: kind = .noClaim
+        case .otherGrant: kind = .otherGrant
+        case .claimsFull: kind = .claimsFull
+        case .unknownSubnet:
+            return .notFound(
+                "\(refusal)", remedy: "declare the network first; see pipamctl network add --help")
+        default:
+            return .invalid(
+                "\(refusal)",
+                remedy: "no claim was changed; pipamctl address claim --help shows the options and "
+                    + "their limits")
+        }
+        if RemoteCaller.current?.user.right == .nothing, [.held, .inUse, .excluded].contains(kind) {
+            return .addressConflict(
+                "the address is in use, or the key already has another one",
+                remedy: "ask for any address",
+                AddressConflict(kind))
+        }
+        if kind == .subnetFull {
+            return .addressConflict(
+                "\(refusal)",
+                remedy: """
+                    release some addresses, or widen the network's ranges; see pipamctl network \
+                    show
+                    """,
+                AddressConflict(kind))
+        }
+        if kind == .inUse || kind == .held { return await taken(refusal, at: address) }
+        return .addressConflict(
+            "\(refusal)",
+            remedy: kind == .excluded
+                ? "network and broadcast addresses, gateways and reserved or excluded ranges "
+                    + "cannot be claimed; choose another address"
+                : "pipamctl address list shows who holds which address", AddressConflict(kind))
+    }
+}
+
+extension ControlError {
+    fileprivate init(_ failure: ClaimFailure) {
+        switch failure {
+        case .cluster(let error): self.init(error)
+        case .server(let error): self = .unavailable(error.reason, remedy: error.remedy)
+        }
+    }
+}
+
+extension AddressAnswer {
+    fileprivate init(
+        _ claim: Claim, index: UInt64, _ advice: AddressAdvice, warnings: [String] = []
+    ) {
+        self.init(
+            index: index, time: WallClock.nowSeconds(), claim: AddressClaim(claim),
+            warning: warnings.isEmpty ? nil : warnings.joined(separator: "; "))
+        guest = advice.settings(for: claim)
+    }
+}
+
+extension AddressClaim {
+    /// The claim as the API shows it.
+    init(_ claim: Claim) {
+        self.init(
+            address: claim.address.description, subnet: claim.pool.subnet.description,
+            routingDomain: claim.pool.routingDomain.description, key: claim.shownKey ?? "",
+            state: claim.expiresAtSeconds == nil ? .confirmed : .held,
+            fence: claim.grantedAtIndex, grantedAt: claim.grantedAtSeconds,
+            expiresAt: claim.expiresAtSeconds)
+        followsGuest = claim.followsGuest ? true : nil
+        user = claim.user
+        if case .id = claim.key { isId = true }
+        (name, vmid) = (claim.guest?.name, claim.guest.flatMap { $0.vmid ?? $0.matchedVMID })
+    }
+}

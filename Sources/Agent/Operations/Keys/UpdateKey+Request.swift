@@ -1,0 +1,107 @@
+import ClusterState
+import Control
+import Inventory
+import Records
+import Zones
+
+extension UpdateKey {
+    /// The key with the rights of a request. What that leaves out stays, or for another kind of
+    /// client becomes what this needs.
+    func changed(
+        by request: UpdateKeyRequest, in state: ReplicatedState
+    ) throws(ControlError) -> UpdateKey {
+        var key = self
+        let zones = state.zones
+        if let client = request.client, client.rawValue != key.client {
+            key.adapt(to: client, in: zones)
+        }
+        if let texts = request.zones, !texts.isEmpty {
+            key.subtrees = try Self.subtrees(texts, in: zones)
+        }
+        if let texts = request.networks, !texts.isEmpty {
+            key.networks = try Self.networks(texts, in: zones)
+            // A network is given for its PTR records.
+            key.types = Set(key.types + [.ptr]).sorted()
+        }
+        if let texts = request.types, !texts.isEmpty { key.types = try Self.types(texts) }
+        guard !key.subtrees.isEmpty || !key.networks.isEmpty else {
+            throw .conflict(
+                "there is no zone that the key could write to",
+                remedy: "run pipamctl setup, or pipamctl zone add")
+        }
+        return key
+    }
+
+    private mutating func adapt(to client: UpdateClient, in zones: ZoneSet) {
+        let dhcid = RecordType(rawValue: 49)
+        switch client {
+        case .kea: types = [.a, .ptr, .txt, .aaaa, dhcid]
+        case .traefik, .certbot: types = [.txt]
+        case .externalDNS: types = [.a, .cname, .txt, .aaaa]
+        case .dnsweaver: types = [.a, .cname, .txt, .aaaa, .srv]
+        case .pipam: types = [.a, .cname, .ptr, .txt, .aaaa]
+        case .nsupdate: types = Self.possibleTypes
+        }
+        self.client = client.rawValue
+        // Traefik follows aliases, and then writes its challenge at their target.
+        isForChallenges = client == .certbot
+        apexPrefixes = client == .dnsweaver ? ["_dnsweaver", "_dw-"] : []
+        if subtrees.isEmpty {
+            subtrees = zones.zones.keys.filter { $0 != zones.catalog && !$0.isReverse }
+                .sorted()
+        }
+        if client != .kea, client != .pipam {
+            networks = []
+        } else if networks.isEmpty {
+            networks = zones.reverseNetworks.map(\.network)
+        }
+    }
+
+    private static func subtrees(
+        _ texts: [String], in zones: ZoneSet
+    ) throws(ControlError) -> [DomainName] {
+        var names: Set<DomainName> = []
+        for text in texts {
+            guard let name = DomainName(text), zones.holds(name) else {
+                throw .invalid(
+                    "\(text) is in none of the zones", remedy: "pipamctl zone list shows them")
+            }
+            names.insert(name)
+        }
+        return names.sorted()
+    }
+
+    private static func networks(_ texts: [String], in zones: ZoneSet) throws(ControlError)
+        -> [CIDR]
+    {
+        var networks: [CIDR] = []
+        for text in texts {
+            guard let network = CIDR(text) else {
+                throw .invalid("\(text) is not a network", remedy: "give one such as 10.0.0.0/24")
+            }
+            let reverse = zones.reverseNetworks.map(\.network)
+            guard reverse.contains(where: { $0.contains(network) || network.contains($0) }) else {
+                throw .invalid(
+                    "there is no reverse zone for \(network)",
+                    remedy: "pipamctl network add declares the network")
+            }
+            if !networks.contains(network) { networks.append(network) }
+        }
+        return networks
+    }
+
+    private static func types(_ texts: [String]) throws(ControlError) -> [RecordType] {
+        var types: Set<RecordType> = []
+        for text in texts {
+            guard let type = RecordType(mnemonic: text.uppercased()), possibleTypes.contains(type)
+            else {
+                throw .invalid(
+                    "a key cannot write records of type \(text)",
+                    remedy: "choose from "
+                        + possibleTypes.map(\.description).joined(separator: ", "))
+            }
+            types.insert(type)
+        }
+        return types.sorted()
+    }
+}

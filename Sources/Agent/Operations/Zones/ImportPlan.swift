@@ -1,0 +1,168 @@
+import ClusterState
+import Control
+import Imports
+import Inventory
+import Records
+import Zones
+
+/// The changes that a zone file would cause, given the state at `index`.
+struct ImportPlan: Sendable {
+    /// The size of one log entry of an import; larger imports are split into parts.
+    private static let portionOctets = 512 << 10
+
+    let review: StaticReview
+    let remarks: [RecordRemark]
+    let index: UInt64
+    /// The outcome if no command is needed; otherwise `nil`.
+    let outcome: RecordChangeAnswer.Outcome?
+
+    private let apex: DomainName
+    private let sets: [RecordSetKey: RecordSet]
+    private let version: UInt64
+    /// The new properties of the zone; `nil` if they do not change.
+    private let zone: StaticZone?
+    /// The single changes, if they fit in one command.
+    private let edit: RecordEdit?
+    /// The file's serial, if it is later than ours: secondaries of the former server may have the
+    /// zone at this serial already.
+    private let laterSerial: SerialNumber?
+
+    /// Throws if the import is not possible in this state.
+    init(
+        _ file: ZoneFileContent, _ request: ZoneImportRequest, _ state: ReplicatedState
+    ) throws(ControlError) {
+        index = state.index
+        version = state.staticVersion
+        if let asked = request.version, asked != version {
+            throw .conflict(
+                "the records have changed in the meantime, to version \(version)",
+                remedy: "review the changes again with --dry-run")
+        }
+        apex = file.apex
+        guard apex != .root else {
+            throw .invalid(
+                "the file's zone would be the root zone: its SOA record has no name",
+                remedy: "name the zone with --zone")
+        }
+        let isNew = state.zones.zones[apex] == nil
+        let isConfigured = !isNew && !state.zones.isStaticZone(apex)
+        var selection = ImportSelection(file, state)
+        if request.merge { selection.keepPresentRecords(file, state) }
+        sets = selection.sets
+        remarks =
+            Self.remarks(file, isNew: isNew, isConfigured: isConfigured) + selection.remarks
+        // A file with errors may lack records, so none is removed because of it.
+        let isBroken = remarks.contains { $0.severity == .error }
+        let changes = isBroken ? [:] : state.difference(of: Array(sets.values), in: apex)
+        let scope = ZoneAudit.Scope(
+            zone: state.rules.separatesZones ? apex : nil, newApex: isNew ? apex : nil)
+        review = StaticReview(changes, in: apex, scope: scope, state)
+        let made = isNew && file.isList ? StaticZone() : nil
+        let keepsZone = isConfigured || request.merge && !isNew
+        let zone = keepsZone ? nil : (file.zone ?? made)?.kept(by: state.rules)
+        self.zone = zone == state.zones.statics.zones[apex] ? nil : zone
+        edit = self.zone == nil ? Self.edit(review.changes, in: apex, request, state) : nil
+        laterSerial = state.rules.keepsHistory ? file.serial(laterThanIn: state.zones) : nil
+        if isBroken || !review.errors.isEmpty {
+            outcome = .refused
+        } else if review.isEmpty, self.zone == nil {
+            outcome = .unchanged
+        } else if request.dryRun {
+            outcome = .shown
+        } else {
+            outcome = nil
+            guard request.replace || review.guests.isEmpty else {
+                throw AgentControl.heldByGuests(review)
+            }
+        }
+    }
+
+    private static func remarks(
+        _ file: ZoneFileContent, isNew: Bool, isConfigured: Bool
+    ) -> [RecordRemark] {
+        var remarks = file.remarks
+        if isNew, file.zone == nil, !file.isList, !file.isBroken {
+            remarks.append(
+                RecordRemark(
+                    .error,
+                    "\(file.apex) is new here and the file has no SOA record for it; "
+                        + "make it first: pipamctl zone add \(file.apex)"))
+        }
+        if isConfigured, file.zone != nil {
+            remarks.append(
+                RecordRemark(
+                    .warning,
+                    """
+                    the SOA record is left out: \(file.apex) is declared in the settings, and \
+                    keeps its own
+                    """))
+        }
+        return remarks
+    }
+
+    // MARK: Commands
+
+    /// Raises the zone's serial to the file's; `nil` if that is not needed.
+    var serialCommand: Command.Body? {
+        laterSerial.map { .restoreState(Restoration(serials: [apex: $0])) }
+    }
+
+    /// The commands, in order: one edit if the changes are few, and otherwise the whole zone in
+    /// parts, which take effect with the last command.
+    func commands(for file: ZoneFileContent, _ request: ZoneImportRequest) -> [Command.Body] {
+        if let edit { return [.editRecords(edit)] }
+        let portions = Self.portions(Array(self.sets.values))
+        let last = { (sets: [RecordSet], stage: UInt64?) in
+            Command.Body.importZone(
+                ZoneImport(
+                    apex, sets: sets, stage: stage, zone: zone, serial: file.serial,
+                    base: version, takesNames: request.replace))
+        }
+        guard portions.count > 1 else { return [last(portions.first ?? [], nil)] }
+        let number = UInt64.random(in: 1...UInt64.max)
+        return portions.map { .stageRecords(number, $0) } + [last([], number)]
+    }
+
+    /// `nil` if the changes do not fit in one command.
+    private static func edit(
+        _ changes: ZoneAudit.Changes, in apex: DomainName, _ request: ZoneImportRequest,
+        _ state: ReplicatedState
+    ) -> RecordEdit? {
+        let octets = changes.reduce(0) { $0 + $1.key.proposalOctets($1.value) }
+        guard octets <= portionOctets else { return nil }
+        let list = changes.keys.sorted().map { key in
+            let note = state.staticNote(of: state.zones.place(of: key, in: apex))
+            return RecordEdit.Change(
+                key, changes[key] ?? nil, comment: note?.comment ?? "",
+                expecting: note.map { .version($0.version) } ?? .absent)
+        }
+        guard state.rules.keepsZoneChanges else {
+            return RecordEdit(list, takesNames: request.replace)
+        }
+        return RecordEdit(list, takesNames: request.replace, in: apex, isImport: true)
+    }
+
+    private static func portions(_ sets: [RecordSet]) -> [[RecordSet]] {
+        var portions: [[RecordSet]] = []
+        var portion: [RecordSet] = []
+        var octets = 0
+        for set in sets.sorted(by: { $0.key < $1.key }) {
+            let size = set.key.proposalOctets(set)
+            if octets + size > portionOctets, !portion.isEmpty {
+                portions.append(portion)
+                (portion, octets) = ([], 0)
+            }
+            portion.append(set)
+            octets += size
+        }
+        return portion.isEmpty ? portions : portions + [portion]
+    }
+}
+
+extension RecordSetKey {
+    /// An upper limit for the record set's size in a command.
+    fileprivate func proposalOctets(_ set: RecordSet?) -> Int {
+        // Names are sent as text, with up to four octets for each octet; a comment may be added.
+        300 + 4 * owner.wire.count + (set?.data ?? []).reduce(0) { $0 + $1.count + 8 }
+    }
+}

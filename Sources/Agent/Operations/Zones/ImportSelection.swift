@@ -1,0 +1,158 @@
+import ClusterState
+import Control
+import Imports
+import Inventory
+import Records
+import TerminalText
+import Zones
+
+/// Selects the records of a zone file that are imported. It leaves out what guests and hosts
+/// publish already, and what belongs to other zones inside this one.
+struct ImportSelection {
+    /// The record sets to import.
+    private(set) var sets: [RecordSetKey: RecordSet]
+    /// What was left out, with the reason.
+    private(set) var remarks: [RecordRemark] = []
+
+    /// How many record sets are named for each reason; of further ones only the number is given.
+    private static let namedSets = 50
+
+    init(_ file: ZoneFileContent, _ state: ReplicatedState) {
+        sets = file.sets
+        if state.rules.separatesZones { leaveOutInnerZones(file, state) }
+        leaveOutSigners(file, state)
+        leaveOutRedirected(file)
+        leaveOutAlias(file)
+        if state.rules.sharesNames {
+            leaveOutGuests(file, state)
+            leaveOutHosts(file, state)
+        }
+    }
+
+    /// Adds the operator's present records of the zone, so that the import removes none. Where a
+    /// name can have only one record of a type, the present one stays.
+    mutating func keepPresentRecords(_ file: ZoneFileContent, _ state: ReplicatedState) {
+        let isNew = state.zones.zones[file.apex] == nil
+        let present =
+            isNew ? state.staticSets(movingTo: file.apex) : state.staticSets(in: file.apex)
+        let rivals = present.filter { set in
+            [.cname, .dname].contains(set.key.type) && sets[set.key]?.data ?? set.data != set.data
+        }
+        skipWithWarning(rivals.map(\.key), file) {
+            """
+            \($0): left out, since it already points to another name here; pipamctl record set \
+            changes it
+            """
+        }
+        for set in present {
+            // A list has no times to live of its own.
+            let ttlSeconds = file.isList ? nil : sets[set.key]?.ttlSeconds
+            sets[set.key] = RecordSet(
+                owner: set.key.owner, type: set.key.type, ttlSeconds: ttlSeconds ?? set.ttlSeconds,
+                data: set.data + (sets[set.key]?.data ?? []))
+        }
+    }
+
+    /// Leaves out records of zones inside this one, except delegations and glue.
+    private mutating func leaveOutInnerZones(_ file: ZoneFileContent, _ state: ReplicatedState) {
+        let servers = file.sets.values.filter { $0.key.type == .ns }.flatMap(\.data)
+        let targets = Set(servers.compactMap { DomainName(wire: $0) })
+        var foreignKeys: [DomainName: [RecordSetKey]] = [:]
+        for key in sets.keys where state.zones.place(of: key, in: file.apex).outer != nil {
+            guard let inner = state.zones.apex(of: key.owner) else { continue }
+            let isGlue = (key.type == .a || key.type == .aaaa) && targets.contains(key.owner)
+            let isDelegation =
+                (key.type == .ns || key.type == .ds) && key.owner == inner
+                && state.zones.outerZone(of: inner).map(file.apex.isAtOrBelow) ?? true
+            if !isGlue, !isDelegation { foreignKeys[inner, default: []].append(key) }
+        }
+        for (inner, keys) in foreignKeys.sorted(by: { $0.key < $1.key }) {
+            skipWithWarning(keys, file) {
+                "\($0): left out, since \(inner) is a zone of its own here"
+            }
+        }
+    }
+
+    /// Leaves out DS records without a delegation, which hosters export but nobody asks for.
+    private mutating func leaveOutSigners(_ file: ZoneFileContent, _ state: ReplicatedState) {
+        let idle = sets.keys.filter { key in
+            let delegation = RecordSetKey(owner: key.owner, type: .ns)
+            let isCut = sets[delegation] != nil || state.zones.zones[key.owner] != nil
+            return key.type == .ds && (key.owner == file.apex || !isCut)
+        }
+        skipWithWarning(idle, file) { key in
+            key.owner == file.apex
+                ? "\(key): left out, since the DS records of a zone belong to the zone above it"
+                : "\(key): left out, since there are no NS records of a delegation"
+        }
+    }
+
+    /// Leaves out what no query reaches: a DNAME record answers for all names below it (RFC 6672
+    /// section 2.4), unless its own name is delegated.
+    private mutating func leaveOutRedirected(_ file: ZoneFileContent) {
+        let redirections = sets.keys.filter { $0.type == .dname }
+        guard !redirections.isEmpty else { return }
+        let delegated = redirections.filter { key in
+            key.owner != file.apex && sets[RecordSetKey(owner: key.owner, type: .ns)] != nil
+        }
+        skipWithWarning(delegated, file) {
+            "\($0): left out, since NS records delegate the same name"
+        }
+        let owners = Set(redirections.map(\.owner)).subtracting(delegated.map(\.owner))
+        let hidden = sets.keys.filter { $0.owner.ancestors.contains(where: owners.contains) }
+        skipWithWarning(hidden, file) {
+            "\($0): left out, since a DNAME record answers for names there"
+        }
+    }
+
+    /// Leaves out a CNAME of the zone's own name, which Cloudflare and others export: they answer
+    /// with the addresses of its target.
+    private mutating func leaveOutAlias(_ file: ZoneFileContent) {
+        let key = RecordSetKey(owner: file.apex, type: .cname)
+        guard let data = sets[key]?.data.first, let target = DomainName(wire: data) else { return }
+        skipWithWarning([key], file) { key in
+            """
+            \(key): left out, since a zone's apex cannot have a CNAME; add the addresses of \
+            \(target) instead: pipamctl record add \(file.apex) A ADDRESS
+            """
+        }
+    }
+
+    /// Leaves out what guests publish already. A new zone has no guests yet.
+    private mutating func leaveOutGuests(_ file: ZoneFileContent, _ state: ReplicatedState) {
+        guard state.zones.zones[file.apex] != nil else { return }
+        var guests: [RecordSetKey: UInt32] = [:]
+        for (key, set) in sets where state.zones.place(of: key, in: file.apex).outer == nil {
+            guests[key] = state.zones.guest(saying: set)?.vmid
+        }
+        skipWithWarning(Array(guests.keys), file) { key in
+            "\(key): left to guest \(guests[key] ?? 0), which has it already"
+        }
+    }
+
+    /// Leaves out the hosts' records: imported, they would stay when the hosts' addresses change.
+    private mutating func leaveOutHosts(_ file: ZoneFileContent, _ state: ReplicatedState) {
+        guard state.zones.zones[file.apex] != nil else { return }
+        var whole: [RecordSetKey] = []
+        for (key, set) in sets where state.zones.place(of: key, in: file.apex).outer == nil {
+            let rest = state.zones.remainder(of: set)
+            if rest == nil { whole.append(key) } else { sets[key] = rest }
+        }
+        skipWithWarning(whole, file) { "\($0): left to the hosts, which have it already" }
+    }
+
+    private mutating func skipWithWarning(
+        _ keys: [RecordSetKey], _ file: ZoneFileContent, _ text: (RecordSetKey) -> String
+    ) {
+        for key in keys { sets[key] = nil }
+        let ordered = keys.sorted { (file.lines[$0] ?? 0, $0) < (file.lines[$1] ?? 0, $1) }
+        remarks += ordered.prefix(Self.namedSets).map { key in
+            RecordRemark(.warning, line: file.lines[key], text(key))
+        }
+        let rest = ordered.count - Self.namedSets
+        if rest > 0 {
+            remarks.append(
+                RecordRemark(.warning, "the same applies to \(Wording.count(rest, "further set"))"))
+        }
+    }
+}

@@ -1,0 +1,61 @@
+import ClusterState
+import Control
+import Inventory
+import StateStorage
+import Testing
+
+@testable import AgentTestSupport
+@testable import Operations
+
+/// Claims in a network whose other addresses pipam does not know.
+@Suite struct AddressAdviceTests {
+    private func claim(
+        _ subnet: String, key: String = "a", routers: [String] = [],
+        strategy: AddressStrategy = .sequential, address: String? = nil
+    ) async throws -> AddressAnswer {
+        var (control, alone) = try await AgentControl.sample()
+        defer { withExtendedLifetime(alone) {} }
+        let known = routers.compactMap { IPAddress($0) }
+        control.routers = { known }
+        return try await control.claimAddress(
+            .init(subnet: subnet, key: key, strategy: strategy, address: address))
+    }
+
+    @Test func aKnownRouterIsSpared() async throws {
+        let answer = try await claim("10.0.5.0/24", routers: ["10.0.5.1", "192.0.2.1"])
+        #expect(answer.claim.address == "10.0.5.2" && answer.guest?.gateway == "10.0.5.1")
+        #expect(answer.warning?.hasPrefix("10.0.5.0/24 has no declared range") == true)
+        let wanted = try await claim(
+            "10.0.5.0/24", routers: ["10.0.5.1"], strategy: .exact, address: "10.0.5.1")
+        #expect(wanted.claim.address == "10.0.5.1" && wanted.warning == nil)
+    }
+
+    @Test func aSubnetOfSDNNeedsItsRangeInProxmox() async throws {
+        let (control, alone) = try await AgentControl.sample()
+        let subnet = SDNLayout.Subnet(
+            vnet: "vnet1", prefix: try #require(CIDR("10.0.5.0/24")), gateway: nil, dhcpRanges: [])
+        let layout = SDNLayout(vnets: ["vnet1": .init(zone: "lab", vlan: nil)], subnets: [subnet])
+        try await alone.stateStore.propose(
+            [.changeSDN(SDNChange(layout: layout))], atSeconds: SampleCluster().seconds)
+        let answer = try await control.claimAddress(.init(subnet: "10.0.5.0/24", key: "a"))
+        #expect(answer.warning?.hasSuffix("give the subnet a DHCP range in Proxmox") == true)
+        withExtendedLifetime(alone) {}
+    }
+
+    @Test func theEndsOfANetworkAreLeftToARouterThatNobodyKnows() async throws {
+        #expect(try await claim("10.0.5.0/28").claim.address == "10.0.5.2")
+    }
+
+    @Test func anAddressThatMayBeTheRoutersIsReported() async throws {
+        let answer = try await claim("10.0.5.0/29")
+        #expect(answer.claim.address == "10.0.5.1")
+        #expect(answer.warning?.contains("router at 10.0.5.1") == true)
+        #expect(answer.warning?.contains("mapping") == false)
+    }
+
+    @Test func aNetworkThatNobodyNamesIsReported() async throws {
+        let answer = try await claim("192.168.77.0/24", routers: ["192.168.77.1"])
+        #expect(answer.claim.address == "192.168.77.2")
+        #expect(answer.warning?.hasPrefix("192.168.77.0/24 is in no [mapping]") == true)
+    }
+}

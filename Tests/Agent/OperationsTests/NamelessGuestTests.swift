@@ -1,0 +1,88 @@
+import ClusterState
+import Control
+import ControlText
+import Inventory
+import TerminalText
+import Testing
+
+@testable import AgentTestSupport
+@testable import Operations
+
+/// Every running guest without a name is told of, unless somebody chose that.
+@Suite struct NamelessGuestTests {
+    private let agent: SampleAgent
+
+    init() async throws {
+        agent = try await SampleAgent()
+        let web = try agent.cluster.report(100, "web", ["10.0.0.1/24"])
+        try await agent.apply(.configure(try agent.cluster.settings()), .reportGuests([web]))
+    }
+
+    private func silent(_ vmid: UInt32, _ reason: AddressSilence) throws -> GuestReport {
+        var report = try agent.cluster.report(vmid, "g\(vmid)", [])
+        report.addresses = .unknown(reason: reason)
+        return report
+    }
+
+    @Test func eachReasonIsOneNoticeWithItsRemedy() async throws {
+        let reports = try [
+            silent(101, .agentDisabled), silent(102, .agentDisabled), silent(103, .agentNotRunning),
+            silent(104, .locked), silent(105, .starting),
+            agent.cluster.report(106, "web_1", ["10.0.0.6/24"]),
+            agent.cluster.report(107, "web", ["10.0.0.7/24"]),
+        ]
+        try await agent.apply(.reportGuests(reports))
+        let status = try await agent.control.status()
+        #expect(status.text.hasPrefix("1 of 8 running guests have a name.\n"))
+        #expect(!status.needsAttention && !status.text.contains("Nothing needs to be done"))
+        let notices = try #require(status.notices)
+        #expect(
+            notices.map(\.code) == [
+                "guest_no_agent", "guest_agent_not_running", "guest_locked", "guest_no_address",
+                "guest_no_usable_name", "guest_name_taken",
+            ])
+        #expect(notices[0].message == "2 without a name, no guest agent: 101 (g101), 102 (g102)")
+        #expect(notices.allSatisfy { $0.remedy.hasSuffix("pipamctl guest hide VMID") })
+        #expect(try await agent.control.guest(104).text.hasSuffix("pipamctl guest hide 104\n"))
+        #expect(try await agent.control.guest(104).text.contains("qm unlock 104"))
+        #expect(try await agent.control.guests(named: nil).text.contains("  no guest agent\n"))
+    }
+
+    @Test func whatSomebodyChoseIsNoNotice() async throws {
+        var (ignored, stopped) = (try silent(101, .agentDisabled), try silent(102, .stopped))
+        ignored.guest.settings.isIgnored = true
+        stopped.guest.runState = .stopped
+        let hidden = try silent(103, .agentDisabled)
+        let outside = try agent.cluster.report(104, "no_name", ["192.0.2.4/24", "2001:db8::4/64"])
+        var settings = try agent.cluster.settings()
+        settings.naming.selection.skipped = [try #require(CIDR("192.0.2.0/24"))]
+        try await agent.apply(
+            .configure(settings),
+            .reportGuests([ignored, stopped, hidden, outside]),
+            .hideGuest(GuestHiding(hidden.guest.id, isHidden: true)))
+        let text = try await agent.control.status().text
+        #expect(text.hasPrefix("1 of 4 running guests have a name; 3 are left out on purpose.\n"))
+        #expect(text.hasSuffix("Nothing needs to be done.\n"))
+    }
+
+    @Test func tenThousandFitAScreen() async throws {
+        let reasons: [AddressSilence] = [.agentDisabled, .agentNotRunning, .locked, .notAskedYet]
+        for start in stride(from: UInt32(1_000), to: 11_000, by: 2_000) {
+            let reports = try (start..<start + 2_000).map { try silent($0, reasons[Int($0 % 4)]) }
+            try await agent.apply(.reportGuests(reports))
+        }
+        let text = try await agent.control.status().text
+        #expect(text.hasPrefix("1 of 10001 running guests have a name."))
+        let lines = text.split(separator: "\n", omittingEmptySubsequences: false)
+        #expect(lines.map { 1 + $0.count / 80 }.reduce(0, +) <= 24, "\(text)")
+    }
+
+    @Test func aNarrowListCutsNoNameAndNoAddress() async throws {
+        let name = String(repeating: "n", count: 60)
+        try await agent.apply(
+            .reportGuests([try agent.cluster.report(101, name, ["10.200.200.200/8"])]))
+        let answer = try await agent.control.guests(named: nil)
+        let text = TableLayout.$current.withValue(TableLayout(width: 60)) { answer.text }
+        #expect(text.contains("\(name).example.com.") && text.contains(" 10.200.200.200\n"))
+    }
+}
