@@ -88,13 +88,15 @@ let edges: [Target] = [
     part("Publish/Signing", "Inventory", "Records", "Zones", "OpenSSL", "Threads", "CSystemCalls"),
     // Control, ControlText and ResolverSetup are everything that pipamctl links: no server, no TLS,
     // and no library that is slow to load.
-    part("Serve/Control", "TerminalText", "Threads", "CSystemCalls"),
+    part(
+        "Serve/Control", "TerminalText", "Threads", "CSystemCalls", "Inventory"),
     part("Serve/ControlText", "Control", "TerminalText"),
     part("Serve/ResolverSetup", "Control", "TerminalText", "Threads", "CSystemCalls"),
     .target(
         name: "ControlServing",
         dependencies: [
-            "Control", "HTTPClient", "HTTPServer", "InternationalNames", "TerminalText", "COpenAPI",
+            "Control", "Inventory", "HTTPClient", "HTTPServer", "InternationalNames",
+            "TerminalText", "COpenAPI",
             "CSystemCalls", log, lifecycle,
         ],
         path: "Sources/Serve/ControlServing", exclude: ["openapi.yaml"], swiftSettings: small),
@@ -422,8 +424,7 @@ let tests: [Target] = [
     suite("Serve/ResolverSetupTests", "Control", "ResolverSetup"),
     suite(
         "Serve/ControlTests", "Control", "ControlText", "ControlServing", "HTTPClient",
-        "HTTPServer",
-        "TerminalText", "CSystemCalls", "TestServers", "control-fixture", log),
+        "HTTPServer", "TerminalText", "CSystemCalls", "TestServers", "control-fixture", log),
     // Foreman's requests, with a made-up cluster behind them.
     suite(
         "Serve/SmartProxyTests", "SmartProxy", "Inventory", "HTTPServer", "HTTPClient", "OpenSSL",

@@ -55,13 +55,18 @@ enum ImportRules {
         Target(
             .publish, "Signing",
             ["Inventory", "Records", "Zones", "OpenSSL", "Threads", "CSystemCalls"]),
-        Target(.serve, "Control", ["TerminalText", "Threads", "CSystemCalls"]),
+        Target(
+            .serve, "Control",
+            [
+                "TerminalText", "Threads", "CSystemCalls", "Inventory",
+            ]),
         Target(.serve, "ControlText", ["Control", "TerminalText"]),
         Target(.serve, "ResolverSetup", ["Control", "TerminalText", "Threads", "CSystemCalls"]),
         Target(
             .serve, "ControlServing",
             [
-                "Control", "HTTPClient", "HTTPServer", "InternationalNames", "TerminalText",
+                "Control", "Inventory", "HTTPClient", "HTTPServer", "InternationalNames",
+                "TerminalText",
                 "COpenAPI", "CSystemCalls", "Logging", "ServiceLifecycle",
             ]),
         Target(

@@ -116,14 +116,6 @@ package struct AgentControl: Sendable {
     /// The name for our own zones where a provider is expected.
     package static let ownName = "pipam"
 
-    /// Proposes commands and waits until they are applied.
-    package func propose(_ bodies: [Command.Body]) async throws(ControlError) {
-        do {
-            try await stateStore.propose(bodies, atSeconds: WallClock.nowSeconds())
-        } catch {
-            throw .init(error)
-        }
-    }
 }
 
 /// The reconcilers of the present configuration; a new configuration replaces them.

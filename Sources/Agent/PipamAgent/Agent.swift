@@ -5,12 +5,13 @@ import ClusterState
 import ConfigurationFiles
 import Consensus
 import Control
-import Operations
+import ControlServing
 import GuestObservation
 import Inventory
 import Logging
 import Nameserver
 import NodeEnrolment
+import Operations
 import Problems
 import Proxmox
 import ServiceLifecycle
@@ -241,7 +242,9 @@ package struct Agent: Sendable {
             problemsChanged.send()
         }
         handlers.listRead = { requests.record($0) }
-        handlers.answerForwarded = { [control] in await control.answerForwarded($0) }
+        handlers.answerForwarded = { [router = control.router] in
+            await ControlForwarding.answer(to: $0, by: router)
+        }
         handlers.handsOverVote = { files.loaded.configuration.handsOverVote }
         handlers.providers = { files.loaded.providers }
         handlers.installation = {

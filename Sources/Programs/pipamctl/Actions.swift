@@ -33,7 +33,7 @@ struct Plan: AsyncParsableCommand {
 
         func run() async throws {
             let query = PlanQuery(provider: selection.provider, zone: selection.zone)
-            try await common.show(.plan(query), text: \.text) { plan in
+            try await common.show(ProviderAPI.plan(query), text: \.text) { plan in
                 attention.exitCode && plan.needsAttention
             }
         }
@@ -62,7 +62,7 @@ struct Plan: AsyncParsableCommand {
 
         func run() async throws {
             try await common.show(
-                try .apply(
+                ProviderAPI.apply(
                     .init(force: force, provider: selection.provider, zone: selection.zone)),
                 text: \.text, needsAttention: \.needsAttention)
         }
@@ -93,7 +93,7 @@ struct Adopt: AsyncParsableCommand {
 
     func run() async throws {
         try await common.show(
-            try .adopt(.init(zone: zone, dryRun: dryRun, undo: undo)), text: \.text,
+            ProviderAPI.adopt(.init(zone: zone, dryRun: dryRun, undo: undo)), text: \.text,
             needsAttention: \.needsAttention)
     }
 }
@@ -107,7 +107,7 @@ struct Collect: AsyncParsableCommand {
     @OptionGroup var common: CommonOptions
 
     func run() async throws {
-        try await common.show(.collect, text: \.text, needsAttention: \.needsAttention)
+        try await common.show(GuestAPI.collect(), text: \.text, needsAttention: \.needsAttention)
     }
 }
 
@@ -125,7 +125,7 @@ struct Publish: AsyncParsableCommand {
         @OptionGroup var common: CommonOptions
 
         func run() async throws {
-            try await common.show(.setPublishing(isPaused: true), text: \.text)
+            try await common.show(ProviderAPI.pause(), text: \.text)
         }
     }
 
@@ -136,7 +136,7 @@ struct Publish: AsyncParsableCommand {
         @OptionGroup var common: CommonOptions
 
         func run() async throws {
-            try await common.show(.setPublishing(isPaused: false), text: \.text)
+            try await common.show(ProviderAPI.resume(), text: \.text)
         }
     }
 }

@@ -53,7 +53,7 @@ extension Address {
         @OptionGroup var fields: EntryFields
 
         func run() async throws {
-            try await common.show(try .addEntry(fields.request(for: address)), text: \.text)
+            try await common.show(EntryAPI.add(fields.request(for: address)), text: \.text)
         }
     }
 
@@ -83,7 +83,7 @@ extension Address {
         func run() async throws {
             var request = fields.request(for: entry)
             request.newAddress = address
-            try await common.show(try .setEntry(request), text: \.text)
+            try await common.show(EntryAPI.set(request), text: \.text)
         }
     }
 
@@ -107,7 +107,7 @@ extension Address {
             try await dialog.run(common) { isDryRun, _ in
                 var request = EntryRequest(address: entry)
                 (request.routingDomain, request.dryRun) = (routingDomain, isDryRun)
-                return try .removeEntry(request)
+                return EntryAPI.remove(request)
             }
         }
     }
@@ -132,7 +132,7 @@ extension Address {
         func run() async throws {
             let text = try await common.withClient { _ in try ZoneFileReader.read(file) }
             try await dialog.run(common) { isDryRun, _ in
-                .importEntries(text: text, dryRun: isDryRun)
+                EntryAPI.importFile(.init(text: text, dryRun: isDryRun))
             }
         }
     }
@@ -149,7 +149,7 @@ extension Address {
         func run() async throws {
             try await common.withClient { client in
                 try StandardStreams.emit(
-                    try await client.octets(of: ControlCall<String>.exportEntries))
+                    try await client.octets(of: EntryAPI.export()))
             }
         }
     }

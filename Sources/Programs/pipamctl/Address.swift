@@ -39,7 +39,6 @@ struct Address: AsyncParsableCommand {
             }
         }
 
-        var text: String { key ?? id ?? "" }
     }
 
     /// `pipamctl address claim`
@@ -118,14 +117,14 @@ struct Address: AsyncParsableCommand {
 
         func run() async throws {
             var request = AddressClaimRequest(
-                subnet: holder.subnet, key: holder.text,
+                subnet: holder.subnet, key: holder.key ?? "",
                 strategy: strategy ?? (address == nil ? .sequential : .exact), address: address,
                 range: range, routingDomain: holder.routingDomain, ttlSeconds: ttl.seconds,
                 followGuest: followGuest ? true : nil)
-            (request.isID, request.name, request.vmid) = (holder.id != nil, name, vmid)
+            (request.id, request.name, request.vmid) = (holder.id, name, vmid)
             let answer = try await common.withClient { [request] client in
                 try await common.print(
-                    try .claimAddress(request), of: client, text: part?.line ?? \.text)
+                    ClaimAPI.claim(request), of: client, text: part?.line ?? \.text)
             }
             if let warning = answer.warning { StandardStreams.complain("pipamctl: \(warning)") }
         }
@@ -151,9 +150,9 @@ struct Address: AsyncParsableCommand {
 
         var request: AddressSettleRequest {
             var request = AddressSettleRequest(
-                subnet: holder.subnet, key: holder.text, address: address, fence: fence,
+                subnet: holder.subnet, key: holder.key ?? "", address: address, fence: fence,
                 routingDomain: holder.routingDomain, user: user)
-            request.isID = holder.id != nil
+            request.id = holder.id
             return request
         }
     }
@@ -167,7 +166,7 @@ struct Address: AsyncParsableCommand {
         @OptionGroup var grant: Grant
 
         func run() async throws {
-            try await common.show(try .confirmAddress(grant.request), text: \.text)
+            try await common.show(ClaimAPI.confirm(grant.request), text: \.text)
         }
     }
 
@@ -180,7 +179,7 @@ struct Address: AsyncParsableCommand {
         @OptionGroup var grant: Grant
 
         func run() async throws {
-            try await common.show(try .releaseAddress(grant.request), text: \.text)
+            try await common.show(ClaimAPI.release(grant.request), text: \.text)
         }
     }
 }
@@ -229,6 +228,6 @@ struct Provisioned: AsyncParsableCommand {
     func validate() throws { try table.check(ProvisionedAnswer.self, common) }
 
     func run() async throws {
-        try await common.show(reading.of(.provisioned), text: \.text, in: table)
+        try await common.show(reading.of(RecordAPI.provisioned()), text: \.text, in: table)
     }
 }

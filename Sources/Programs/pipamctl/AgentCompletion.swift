@@ -12,7 +12,7 @@ enum AgentCompletion {
     static var guests: CompletionKind {
         .custom { words, _, beginning in
             let isNumber = beginning.first?.isNumber == true
-            return await offer(words, beginning, .guests) { answer in
+            return await offer(words, beginning, GuestAPI.list(.init())) { answer in
                 answer.guests.flatMap { guest in
                     [guest.name, isNumber || guest.name == nil ? "\(guest.vmid)" : nil]
                         .compactMap(\.self)
@@ -24,14 +24,14 @@ enum AgentCompletion {
     /// Hosts by name.
     static var hosts: CompletionKind {
         .custom { words, _, beginning in
-            await offer(words, beginning, .topology(of: nil)) { $0.hosts.map(\.name) }
+            await offer(words, beginning, HostAPI.topology(.init())) { $0.hosts.map(\.name) }
         }
     }
 
     /// Zones, without the dot at the end.
     static var zones: CompletionKind {
         .custom { words, _, beginning in
-            await offer(words, beginning, .zones) { answer in
+            await offer(words, beginning, ZoneAPI.list()) { answer in
                 answer.zones.map { String($0.name.dropLast()) }
             }
         }
@@ -40,13 +40,13 @@ enum AgentCompletion {
     /// Members of the cluster by name.
     static var members: CompletionKind {
         .custom { words, _, beginning in
-            await offer(words, beginning, .clusterMembers.reading(stale: true)) { answer in
+            await offer(words, beginning, ClusterAPI.members().reading(stale: true)) { answer in
                 answer.members.map(\.name)
             }
         }
     }
 
-    private static func offer<Answer>(
+    private static func offer<Answer: Decodable>(
         _ words: [String], _ beginning: String, _ call: ControlCall<Answer>,
         _ names: (Answer) -> [String]
     ) async -> [String] {

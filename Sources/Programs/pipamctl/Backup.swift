@@ -52,7 +52,8 @@ struct Backup: AsyncParsableCommand {
             let recipient = try to.map { path throws(ControlError) in
                 try BackupFiles.body(ofPEM: path, "PUBLIC KEY")
             }
-            let text = try await client.octets(of: try .backup(BackupRequest(recipient: recipient)))
+            let text = try await client.octets(
+                of: BackupAPI.backup(BackupRequest(recipient: recipient)))
             guard file != "-" else { return try StandardStreams.emit(text) }
             let directory = BackupFiles.isDirectory(file) ? file : nil
             let path = directory.map { "\($0)/\(BackupFiles.name())" } ?? file
@@ -115,6 +116,6 @@ struct Restore: AsyncParsableCommand {
             let block = "-----BEGIN PRIVATE KEY-----\n\(body)\n-----END PRIVATE KEY-----\n"
             text = Array(block.utf8) + text
         }
-        return .restore(RestoreRequest(dryRun: dryRun), text: text)
+        return BackupAPI.restore(.init(text: text, dryRun: dryRun))
     }
 }

@@ -18,7 +18,7 @@ extension Cluster {
         var force = false
 
         func run() async throws {
-            try await common.show(try .leave(.init(force: force)), text: \.text)
+            try await common.show(ClusterAPI.leave(.init(force: force)), text: \.text)
         }
     }
 
@@ -37,7 +37,7 @@ extension Cluster {
         var force = false
 
         func run() async throws {
-            try await common.show(try .remove(.init(node: node, force: force)), text: \.text)
+            try await common.show(ClusterAPI.remove(.init(node: node, force: force)), text: \.text)
         }
     }
 
@@ -58,7 +58,7 @@ extension Cluster {
         var node: String
 
         func run() async throws {
-            try await common.show(try .replace(.init(node: node)), text: \.text)
+            try await common.show(ClusterAPI.replace(.init(node: node)), text: \.text)
         }
     }
 
@@ -75,7 +75,7 @@ extension Cluster {
         var node: String?
 
         func run() async throws {
-            try await common.show(try .transfer(.init(node: node)), text: \.text)
+            try await common.show(ClusterAPI.transfer(.init(node: node)), text: \.text)
         }
     }
 
@@ -106,7 +106,7 @@ extension Cluster {
         }
 
         func run() async throws {
-            try await common.show(try .recover(.init(majorityIsLost: true)), text: \.text)
+            try await common.show(ClusterAPI.recover(.init(majorityIsLost: true)), text: \.text)
         }
     }
 }

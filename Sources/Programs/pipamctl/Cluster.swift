@@ -27,7 +27,7 @@ struct Cluster: AsyncParsableCommand {
         @OptionGroup var reading: ReadingOptions
 
         func run() async throws {
-            try await common.show(reading.of(.clusterStatus), text: \.text) { status in
+            try await common.show(reading.of(ClusterAPI.status()), text: \.text) { status in
                 attention.exitCode && status.needsAttention
             }
         }
@@ -49,7 +49,7 @@ struct Cluster: AsyncParsableCommand {
         func validate() throws { try table.check(ClusterMembersAnswer.self, common) }
 
         func run() async throws {
-            try await common.show(reading.of(.clusterMembers), text: \.text, in: table)
+            try await common.show(reading.of(ClusterAPI.members()), text: \.text, in: table)
         }
     }
 
@@ -88,7 +88,7 @@ struct Cluster: AsyncParsableCommand {
 
         func run() async throws {
             try await common.show(
-                try .makeToken(.init(expiresSeconds: expires.seconds, witness: witness)),
+                ClusterAPI.makeToken(.init(expiresSeconds: expires.seconds, witness: witness)),
                 text: \.text)
         }
     }
@@ -134,7 +134,7 @@ struct Cluster: AsyncParsableCommand {
 
         func run() async throws {
             try await common.show(
-                try .join(.init(token: try readToken(), address: address)), text: \.text,
+                ClusterAPI.join(.init(token: try readToken(), address: address)), text: \.text,
                 needsAttention: \.needsAttention)
         }
 

@@ -27,7 +27,7 @@ struct CommonOptions: ParsableArguments {
     static let unknownOutcome = ExitCode(3)
 
     /// Sends a request, prints the answer, and ends with status 2 if it needs attention.
-    func show<Answer>(
+    func show<Answer: Decodable>(
         _ call: @autoclosure () throws -> ControlCall<Answer>, text: KeyPath<Answer, String>,
         in table: TableOptions? = nil, needsAttention: (Answer) -> Bool = { _ in false }
     ) async throws {
@@ -38,7 +38,7 @@ struct CommonOptions: ParsableArguments {
     }
 
     /// Sends a request, and prints and returns the answer.
-    func print<Answer>(
+    func print<Answer: Decodable>(
         _ call: ControlCall<Answer>, of client: ControlClient, text: KeyPath<Answer, String>,
         in table: TableOptions? = nil
     ) async throws -> Answer {

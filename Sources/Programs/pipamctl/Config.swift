@@ -20,7 +20,7 @@ struct Config: AsyncParsableCommand {
         @OptionGroup var reading: ReadingOptions
 
         func run() async throws {
-            try await common.show(reading.of(.configDifference), text: \.text) { answer in
+            try await common.show(reading.of(SettingsAPI.difference()), text: \.text) { answer in
                 attention.exitCode && answer.needsAttention
             }
         }
@@ -41,7 +41,7 @@ struct Config: AsyncParsableCommand {
 
         func run() async throws {
             var isRefused = false
-            try await common.show(.applyConfig, text: \.text) { answer in
+            try await common.show(SettingsAPI.apply(), text: \.text) { answer in
                 isRefused = answer.outcome == .refused
                 return answer.outcome == .held
             }
@@ -57,7 +57,7 @@ struct Config: AsyncParsableCommand {
         @OptionGroup var common: CommonOptions
 
         func run() async throws {
-            try await common.show(.withdrawConfig, text: \.text)
+            try await common.show(SettingsAPI.withdraw(), text: \.text)
         }
     }
 }

@@ -63,7 +63,7 @@ struct Undo: AsyncParsableCommand {
 
     func run() async throws {
         try await dialog.run(common) { isDryRun, shown in
-            try .undo(UndoRequest(index: change ?? shown?.undoes?.index, dryRun: isDryRun))
+            HistoryAPI.undo(UndoRequest(index: change ?? shown?.undoes?.index, dryRun: isDryRun))
         }
     }
 }

@@ -26,7 +26,7 @@ extension Guest {
             try await common.withClient { client in
                 let number = try await client.guestNumber(guest)
                 _ = try await common.print(
-                    try .hideGuest(number, GuestHideRequest(comment: comment)), of: client,
+                    GuestAPI.hide(.init(vmid: number, comment: comment)), of: client,
                     text: \.text)
             }
         }
@@ -47,7 +47,8 @@ extension Guest {
         func run() async throws {
             try await common.withClient { client in
                 let number = try await client.guestNumber(guest)
-                _ = try await common.print(.unhideGuest(number), of: client, text: \.text)
+                _ = try await common.print(
+                    GuestAPI.unhide(.init(vmid: number)), of: client, text: \.text)
             }
         }
     }

@@ -51,9 +51,9 @@ extension Guest {
             (request.interface, request.replace, request.dryRun) = (
                 interface, replace, trial.dryRun
             )
-            try await common.withClient { [request] client in
-                let number = try await client.guestNumber(guest)
-                _ = try await common.print(try .setGuest(number, request), of: client, text: \.text)
+            try await common.withClient { client in
+                request.vmid = try await client.guestNumber(guest)
+                _ = try await common.print(GuestAPI.set(request), of: client, text: \.text)
             }
         }
     }
@@ -94,10 +94,10 @@ extension Guest {
             var request = GuestUnsetRequest()
             (request.name, request.addresses, request.dryRun) = (name, address, trial.dryRun)
             (request.aliases, request.onlyAliases) = (alias && aliases.isEmpty, aliases)
-            try await common.withClient { [request] client in
-                let number = try await client.guestNumber(guest)
+            try await common.withClient { client in
+                request.vmid = try await client.guestNumber(guest)
                 _ = try await common.print(
-                    try .unsetGuest(number, request), of: client, text: \.text)
+                    GuestAPI.unset(request), of: client, text: \.text)
             }
         }
     }
@@ -118,7 +118,7 @@ extension Guest {
 
         func run() async throws {
             try await dialog.run(common) { isDryRun, _ in
-                try .forgetGuests(ForgetRequest(vmid: vmid, dryRun: isDryRun))
+                GuestAPI.forget(ForgetRequest(vmid: vmid, dryRun: isDryRun))
             }
         }
     }

@@ -75,7 +75,7 @@ struct History: AsyncParsableCommand {
         query.since = since?.seconds(now: UInt64(max(0, time(nil))))
         query.limit = limit
         guard follow else {
-            return try await common.show(.history(query), text: \.text, in: table)
+            return try await common.show(HistoryAPI.list(query), text: \.text, in: table)
         }
         try await common.withClient { client in try await follow(query, client) }
     }
@@ -85,7 +85,7 @@ struct History: AsyncParsableCommand {
         var query = first
         query.after = after
         while true {
-            let answer = try await client.answer(to: .history(query))
+            let answer = try await client.answer(to: HistoryAPI.list(query))
             for entry in answer.entries { try show(entry) }
             // Unless there are more changes, continue after the newest entry searched: the last one
             // about the subject may be months old.

@@ -22,7 +22,7 @@ struct Keys: AsyncParsableCommand {
 
         func validate() throws { try table.check(UpdateKeyListAnswer.self, common) }
 
-        func run() async throws { try await common.show(.updateKeys, text: \.text, in: table) }
+        func run() async throws { try await common.show(KeyAPI.list(), text: \.text, in: table) }
     }
 
     /// `pipamctl key add`
@@ -45,7 +45,7 @@ struct Keys: AsyncParsableCommand {
         }
 
         func run() async throws {
-            try await common.show(try .addUpdateKey(rights.request), text: \.text)
+            try await common.show(KeyAPI.add(rights.request), text: \.text)
         }
     }
 
@@ -63,7 +63,7 @@ struct Keys: AsyncParsableCommand {
         @OptionGroup var rights: Rights
 
         func run() async throws {
-            try await common.show(try .setUpdateKey(rights.request), text: \.text)
+            try await common.show(KeyAPI.set(rights.request), text: \.text)
         }
     }
 
@@ -76,7 +76,9 @@ struct Keys: AsyncParsableCommand {
         @Argument(help: "The key's name.")
         var name: String
 
-        func run() async throws { try await common.show(try .removeUpdateKey(name), text: \.text) }
+        func run() async throws {
+            try await common.show(KeyAPI.remove(.init(name: name)), text: \.text)
+        }
     }
 
     /// A value of `--for`.

@@ -16,7 +16,9 @@ extension Guest {
         func validate() throws { try list.check(GuestListAnswer.self, common) }
 
         func run() async throws {
-            try await list.show(reading.of(.guests).matching(list.filter), common)
+            var query = GuestQuery()
+            query.filter = list.filter
+            try await list.show(reading.of(GuestAPI.list(query)), common)
         }
     }
 }
@@ -41,7 +43,7 @@ extension Address {
         func run() async throws {
             var query = AddressQuery(subnet: subnet, routingDomain: routingDomain)
             query.filter = list.filter
-            try await list.show(reading.of(.addresses(query)), common)
+            try await list.show(reading.of(ClaimAPI.list(query)), common)
         }
     }
 }
@@ -76,7 +78,7 @@ extension Record {
         func run() async throws {
             var query = RecordQuery(zone: zone, name: name, type: type)
             query.filter = list.filter
-            try await list.show(reading.of(.records(query)), common)
+            try await list.show(reading.of(RecordAPI.list(query)), common)
         }
     }
 }

@@ -95,7 +95,7 @@ extension Networks {
 
         func run() async throws {
             try await common.show(
-                try .addNetwork(properties.request(for: name, prefix: prefix)), text: \.text
+                NetworkAPI.add(properties.request(for: name, prefix: prefix)), text: \.text
             ) { $0.held != nil }
         }
     }
@@ -119,7 +119,7 @@ extension Networks {
 
         func run() async throws {
             try await common.show(
-                try .setNetwork(properties.request(for: network, prefix: prefix)), text: \.text
+                NetworkAPI.set(properties.request(for: network, prefix: prefix)), text: \.text
             ) { $0.held != nil }
         }
     }
@@ -144,8 +144,9 @@ extension Networks {
         var routingDomain: String?
 
         func run() async throws {
-            let request = NetworkRemoveRequest(network: network, routingDomain: routingDomain)
-            try await common.show(try .removeNetwork(request), text: \.text) { $0.held != nil }
+            var request = NetworkRequest(network: network)
+            request.routingDomain = routingDomain
+            try await common.show(NetworkAPI.remove(request), text: \.text) { $0.held != nil }
         }
     }
 }

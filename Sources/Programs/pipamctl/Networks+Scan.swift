@@ -23,7 +23,7 @@ extension Networks {
                 var request = NetworkScanRequest(network: network)
                 var all: NetworkScanAnswer?
                 repeat {
-                    let step = try await client.answer(to: try .scanNetwork(request))
+                    let step = try await client.answer(to: NetworkAPI.scan(request))
                     let found = step.joined(with: all)
                     if !common.json { StandardStreams.complain(found.progress) }
                     (all, request.from) = (found, step.next)

@@ -22,7 +22,7 @@ struct Networks: AsyncParsableCommand {
         func validate() throws { try table.check(NetworkListAnswer.self, common) }
 
         func run() async throws {
-            try await common.show(reading.of(.networks), text: \.text, in: table)
+            try await common.show(reading.of(NetworkAPI.list()), text: \.text, in: table)
         }
     }
 
@@ -58,7 +58,7 @@ struct Networks: AsyncParsableCommand {
         func run() async throws {
             let query = NetworkQuery(
                 network: network, routingDomain: routingDomain, from: from, limit: limit)
-            try await common.show(reading.of(.network(query)), text: \.text, in: table)
+            try await common.show(reading.of(NetworkAPI.show(query)), text: \.text, in: table)
         }
     }
 }
@@ -82,6 +82,7 @@ struct Search: AsyncParsableCommand {
     var limit = SearchQuery.defaultLimit
 
     func run() async throws {
-        try await common.show(reading.of(.search(SearchQuery(text, limit: limit))), text: \.text)
+        try await common.show(
+            reading.of(SearchAPI.search(SearchQuery(text, limit: limit))), text: \.text)
     }
 }

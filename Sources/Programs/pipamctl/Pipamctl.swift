@@ -80,7 +80,8 @@ struct Status: AsyncParsableCommand {
     @OptionGroup var reading: ReadingOptions
 
     func run() async throws {
-        try await common.show(reading.of(.status), text: \.textWithPortHolders) { status in
+        try await common.show(reading.of(StatusAPI.status()), text: \.textWithPortHolders) {
+            status in
             attention.exitCode && status.needsAttention
         }
     }
@@ -113,7 +114,7 @@ struct Guest: AsyncParsableCommand {
             try await common.withClient { client in
                 let number = try await client.guestNumber(guest)
                 _ = try await common.print(
-                    reading.of(.guest(number)), of: client, text: \.text)
+                    reading.of(GuestAPI.show(number)), of: client, text: \.text)
             }
         }
     }
@@ -140,7 +141,7 @@ struct Zone: AsyncParsableCommand {
         func validate() throws { try table.check(ZoneListAnswer.self, common) }
 
         func run() async throws {
-            try await common.show(reading.of(.zones), text: \.text, in: table)
+            try await common.show(reading.of(ZoneAPI.list()), text: \.text, in: table)
         }
     }
 
@@ -168,9 +169,9 @@ struct Zone: AsyncParsableCommand {
 
         func run() async throws {
             if zonefile {
-                try await common.show(reading.of(.zoneFile(zone)), text: \.self)
+                try await common.show(reading.of(ZoneAPI.file(zone)), text: \.self)
             } else {
-                try await common.show(reading.of(.zone(zone)), text: \.text, in: table)
+                try await common.show(reading.of(ZoneAPI.show(zone)), text: \.text, in: table)
             }
         }
     }
@@ -190,7 +191,7 @@ extension Zone {
         var zone: String
 
         func run() async throws {
-            try await common.show(reading.of(.zoneFile(zone)), text: \.self)
+            try await common.show(reading.of(ZoneAPI.file(zone)), text: \.self)
         }
     }
 }
@@ -214,7 +215,7 @@ struct Conflicts: AsyncParsableCommand {
     func validate() throws { try table.check(ConflictListAnswer.self, common) }
 
     func run() async throws {
-        try await common.show(.conflicts, text: \.text, in: table) { answer in
+        try await common.show(ProviderAPI.conflicts(), text: \.text, in: table) { answer in
             attention.exitCode && answer.needsAttention
         }
     }

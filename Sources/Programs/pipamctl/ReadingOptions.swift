@@ -24,7 +24,7 @@ struct ReadingOptions: ParsableArguments {
     var reading: Reading?
 
     /// The request with this option; without one, the agent decides.
-    func of<Answer>(_ call: ControlCall<Answer>) -> ControlCall<Answer> {
+    func of<Answer: Decodable>(_ call: ControlCall<Answer>) -> ControlCall<Answer> {
         switch reading {
         case .stale: call.reading(stale: true)
         case .consistent: call.reading(stale: false)

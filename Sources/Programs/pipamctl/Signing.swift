@@ -36,7 +36,7 @@ extension Zone.DNSSEC {
         var zone: String?
 
         func run() async throws {
-            try await common.show(reading.of(.signing(of: zone)), text: \.text)
+            try await common.show(reading.of(SigningAPI.list(zone)), text: \.text)
         }
     }
 
@@ -110,7 +110,7 @@ extension Zone.DNSSEC {
                 zone: zone, algorithm: algorithm, denial: denial, separateKeys: separateKeys,
                 zoneKeyDays: zoneKeyDays, parentTTL: parentTTL, propagation: propagation,
                 keyTTL: keyTTL, signatureLife: signatureLife)
-            try await common.show(try .enableSigning(request), text: \.text)
+            try await common.show(SigningAPI.enable(request), text: \.text)
         }
     }
 
@@ -130,7 +130,7 @@ extension Zone.DNSSEC {
 
         func run() async throws {
             let request = SigningKeyRequest(zone: zone, tag: tag)
-            try await common.show(try .confirmParent(request), text: \.text)
+            try await common.show(SigningAPI.confirmParent(request), text: \.text)
         }
     }
 
@@ -164,7 +164,7 @@ extension Zone.DNSSEC {
 
         func run() async throws {
             let request = SigningRollRequest(zone: zone, tag: tag, algorithm: algorithm)
-            try await common.show(try .rollKey(request), text: \.text)
+            try await common.show(SigningAPI.roll(request), text: \.text)
         }
     }
 
@@ -188,7 +188,7 @@ extension Zone.DNSSEC {
 
         func run() async throws {
             let request = SigningDisableRequest(zone: zone, parentRemoved: parentRemoved)
-            try await common.show(try .disableSigning(request), text: \.text)
+            try await common.show(SigningAPI.disable(request), text: \.text)
         }
     }
 }

@@ -88,7 +88,7 @@ extension Record {
                 data: RecordAddRequest.textWords(typed.data, type: typed.type), zone: zone,
                 ttl: (ttl ?? typed.ttl).map { UInt32(clamping: $0.seconds) }, comment: comment,
                 ifAbsent: ifAbsent, version: version, replace: replace, dryRun: dryRun)
-            try await common.show(try .addRecord(request), text: \.text)
+            try await common.show(RecordAPI.add(request), text: \.text)
         }
     }
 
@@ -159,13 +159,13 @@ extension Record {
 
         func run() async throws {
             let typed = typed
-            var request = RecordSetRequest(
+            var request = RecordAddRequest(
                 name: typed.name, type: typed.type,
                 data: RecordAddRequest.textWords(typed.data, type: typed.type))
             request.ttl = (ttl ?? typed.ttl).map { UInt32(clamping: $0.seconds) }
             (request.old, request.zone, request.comment) = (old.map { [$0] }, zone, comment)
             (request.version, request.replace, request.dryRun) = (version, replace, dryRun)
-            try await common.show(try .setRecord(request), text: \.text)
+            try await common.show(RecordAPI.set(request), text: \.text)
         }
     }
 
@@ -229,7 +229,7 @@ extension Record {
                 name: typed?.name ?? name, type: typed?.type,
                 data: RecordAddRequest.textWords(typed?.data ?? [], type: typed?.type ?? ""),
                 zone: zone, version: version, dryRun: dryRun)
-            try await common.show(try .removeRecords(request), text: \.text)
+            try await common.show(RecordAPI.remove(request), text: \.text)
         }
     }
 }

@@ -71,9 +71,10 @@ extension Zone {
                     isDryRun: dryRun, takesNames: replace
                 ) { isDryRun, shown in
                     var request = ZoneImportRequest(
-                        zone: zone, version: shown ?? version, replace: replace, dryRun: isDryRun)
+                        text: text, zone: zone, version: shown ?? version, replace: replace,
+                        dryRun: isDryRun)
                     request.merge = merge
-                    return .importZone(request, text: text)
+                    return ZoneAPI.importFile(request)
                 }
                 return try await change.run()
             }
@@ -113,7 +114,7 @@ extension Zone {
             let request = ZoneAddRequest(
                 zone: zone, primary: primary, contact: contact, days: days, replace: replace,
                 dryRun: dryRun)
-            try await common.show(try .addZone(request), text: \.text)
+            try await common.show(ZoneAPI.add(request), text: \.text)
         }
     }
 
@@ -145,7 +146,7 @@ extension Zone {
                     client: client, common: common, question: question, isDryRun: dryRun,
                     takesNames: false, removesRecords: withRecords
                 ) { isDryRun, shown in
-                    try .removeZone(
+                    ZoneAPI.remove(
                         ZoneRemoveRequest(
                             zone: zone, withRecords: withRecords, version: shown, dryRun: isDryRun))
                 }
@@ -187,7 +188,7 @@ extension Zone {
                     client: client, common: common, question: question, isDryRun: dryRun,
                     takesNames: replace
                 ) { isDryRun, shown in
-                    try .undoZone(
+                    ZoneAPI.undo(
                         ZoneUndoRequest(
                             zone: zone, version: shown, replace: replace, dryRun: isDryRun,
                             redo: redo))

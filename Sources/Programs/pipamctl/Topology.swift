@@ -28,6 +28,6 @@ struct Topology: AsyncParsableCommand {
 
     func run() async throws {
         try await common.show(
-            reading.of(.topology(of: host)), text: dot ? \.graph : \.text)
+            reading.of(HostAPI.topology(.init(node: host))), text: dot ? \.graph : \.text)
     }
 }

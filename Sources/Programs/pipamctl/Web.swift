@@ -14,7 +14,7 @@ struct Web: AsyncParsableCommand {
     @OptionGroup var common: CommonOptions
 
     func run() async throws {
-        try await common.show(.makeLink, text: \.line)
+        try await common.show(LinkAPI.make(), text: \.line)
     }
 }
 

@@ -63,7 +63,7 @@ extension ControlAuthor.User {
 extension Route {
     /// "/v1/records/add" as "records add".
     fileprivate var words: String {
-        operation.path.split(separator: "/").dropFirst().filter { !$0.hasPrefix("{") }
+        endpoint.path.split(separator: "/").dropFirst().filter { !$0.hasPrefix("{") }
             .joined(separator: " ")
     }
 }

@@ -38,21 +38,21 @@ extension RemoteCaller {
     /// The caller of an operation; `nil` if `pipam web` asks for itself. Throws if the operation is
     /// not for that caller.
     static func admit(
-        _ request: ServedRequest, to operation: ControlOperation
+        _ request: ServedRequest, to endpoint: ControlEndpoint
     ) throws(ControlError) -> RemoteCaller? {
         let headers = RemoteUser.headers
         let name = request.header(headers.name).flatMap { URLText.decoded($0) }
-        guard operation.remote != .nobody, (operation.remote == .server) == (name == nil) else {
+        guard endpoint.remote != .nobody, (endpoint.remote == .server) == (name == nil) else {
             throw .notPermitted(
-                "\(operation.path) can only be used on a host", remedy: "run pipamctl there")
+                "\(endpoint.path) can only be used on a host", remedy: "run pipamctl there")
         }
         guard let name else { return nil }
         let user = RemoteUser(
             name, right: request.header(headers.right).flatMap(RemoteUser.Right.init) ?? .nothing,
             hasToken: request.header(headers.token) == "true",
             granted: request.header(headers.granted)?.split(separator: " ").map(String.init) ?? [])
-        if operation.remote == .claiming, user.hasToken { return RemoteCaller(user) }
-        let isChange = operation.kind == .action
+        if endpoint.remote == .claiming, user.hasToken { return RemoteCaller(user) }
+        let isChange = endpoint.kind == .action
         guard user.right == .change || user.right == .look && !isChange else {
             let missing =
                 user.right == .look ? "Sys.Modify on /" : "Sys.Audit on / or VM.Audit on /vms"

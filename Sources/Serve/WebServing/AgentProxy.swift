@@ -54,7 +54,7 @@ struct AgentProxy: Sendable {
         // Under a name of its own, since the user's share of requests may be used up.
         let server = RemoteUser("pipam-web", right: .look)
         guard
-            let answer = try? await send(ControlOperation.guests.path, body: nil, for: server)
+            let answer = try? await send(GuestAPI.list.endpoint.path, body: nil, for: server)
                 .get(),
             answer.isSuccess
         else { return nil }

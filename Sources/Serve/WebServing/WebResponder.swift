@@ -157,7 +157,7 @@ struct WebResponder: Sendable {
         try await logins.requireRoom(for: digest, from: request.clientKey)
         guard
             case .success(let answer) = await agent.send(
-                ControlOperation.redeemLink.path, body: body, for: nil),
+                LinkAPI.redeem.endpoint.path, body: body, for: nil),
             answer.status != 503
         else {
             throw .unavailable(
@@ -184,10 +184,12 @@ struct WebResponder: Sendable {
     private func pass(_ request: ServedRequest, to path: String) async throws(WebRefusal)
         -> ServedResponse
     {
-        let isAboutAgent = [ControlOperation.status, .health, .cluster].contains { $0.path == path }
+        let isAboutAgent = [
+            StatusAPI.status.endpoint, StatusAPI.health.endpoint, ClusterAPI.status.endpoint,
+        ].contains { $0.path == path }
         let (known, credential, barrier) = try await admit(request, needsGuests: !isAboutAgent)
         var user = known
-        if path == ControlOperation.events.path, request.method == "GET", user.right != .nothing {
+        if path == StatusAPI.events.endpoint.path, request.method == "GET", user.right != .nothing {
             return agent.stream(request.target, for: user)
         }
         let isImport = path.hasSuffix("/import") && user.right == .change

@@ -38,7 +38,7 @@ import Testing
     }
 
     private var names: [String] {
-        get async throws { try await agent.control.guests(named: nil).guests.flatMap(\.names) }
+        get async throws { try await agent.control.guests(GuestQuery()).guests.flatMap(\.names) }
     }
 
     private var remedies: [String] {
@@ -85,7 +85,7 @@ import Testing
 
     @Test func whatWouldRemoveNamesWaitsAndHoldsUpNothingElse() async throws {
         _ = try await agent.control.addNetwork(request { $0.domain = "example.com" })
-        let held = try await agent.control.removeNetwork(NetworkRemoveRequest(network: "iot"))
+        let held = try await agent.control.removeNetwork(NetworkRequest(network: "iot"))
         #expect(
             held.held?.first.map(\.name) == ["5.30.168.192.in-addr.arpa.", "camera.example.com."])
         #expect(held.held?.addresses == nil)
@@ -103,7 +103,7 @@ import Testing
         try await agent.apply(.reportGuests([report]))
         _ = try await agent.control.addNetwork(
             request("six", "fd00:30::/64") { $0.domain = "example.com" })
-        let answer = try await agent.control.removeNetwork(NetworkRemoveRequest(network: "six"))
+        let answer = try await agent.control.removeNetwork(NetworkRequest(network: "six"))
         let held = try #require(answer.held)
         #expect(held.names == 1)
         #expect(held.addressText == "  shop.example.com. stays, and loses fd00:30::2\n")

@@ -22,9 +22,10 @@ import Testing
         let (control, alone) = try await AgentControl.sample()
         defer { withExtendedLifetime(alone) {} }
         var request = GuestSetRequest()
+        request.vmid = 101
         request.addresses = [address]
         let ofGuest = await #expect(throws: ControlError.self) {
-            try await control.setGuest(101, request)
+            try await control.setGuest(request)
         }
         let ofEntry = await #expect(throws: ControlError.self) {
             try await control.addEntry(entry(address, named: "scanner"))
@@ -58,8 +59,9 @@ import Testing
         let (control, alone) = try await AgentControl.sample()
         defer { withExtendedLifetime(alone) {} }
         var request = GuestSetRequest()
+        request.vmid = 101
         request.addresses = ["10.7.7.255"]
-        let ofGuest = try await control.setGuest(101, request)
+        let ofGuest = try await control.setGuest(request)
         let ofEntry = try await control.addEntry(entry("10.7.7.0", named: "scanner"))
         #expect(ofGuest.outcome == .done)
         #expect(ofEntry.outcome == .done)

@@ -45,7 +45,7 @@ import Testing
         #expect(notices.allSatisfy { $0.remedy.hasSuffix("pipamctl guest hide VMID") })
         #expect(try await agent.control.guest(104).text.hasSuffix("pipamctl guest hide 104\n"))
         #expect(try await agent.control.guest(104).text.contains("qm unlock 104"))
-        #expect(try await agent.control.guests(named: nil).text.contains("  no guest agent\n"))
+        #expect(try await agent.control.guests(GuestQuery()).text.contains("  no guest agent\n"))
     }
 
     @Test func whatSomebodyChoseIsNoNotice() async throws {
@@ -81,7 +81,7 @@ import Testing
         let name = String(repeating: "n", count: 60)
         try await agent.apply(
             .reportGuests([try agent.cluster.report(101, name, ["10.200.200.200/8"])]))
-        let answer = try await agent.control.guests(named: nil)
+        let answer = try await agent.control.guests(GuestQuery())
         let text = TableLayout.$current.withValue(TableLayout(width: 60)) { answer.text }
         #expect(text.contains("\(name).example.com.") && text.contains(" 10.200.200.200\n"))
     }

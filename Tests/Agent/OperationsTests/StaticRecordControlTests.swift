@@ -165,13 +165,13 @@ import Zones
         let (control, alone) = try await agent()
         defer { withExtendedLifetime(alone) {} }
         let head = ZoneCorpusCase.head.replacing("example.com", with: "text.test")
-        _ = try await control.importZone(.init(), text: text(head))
+        _ = try await control.importZone(.init(text: text(head)))
         _ = try await control.addRecord(.init(name: "t.text.test", type: "TXT", data: [word]))
         let key = RecordSetKey(owner: try #require(DomainName("t.text.test")), type: .txt)
         #expect(await alone.stateStore.state.zones.set(key)?.data == [[2, 0xC3, 0xA9]])
         let file = try await control.zoneFile("text.test.")
         #expect(file.contains("t.text.test.\t300\tIN\tTXT\t\"\\195\\169\"\n"))
-        #expect(try await control.importZone(.init(), text: text(file)).outcome == .unchanged)
+        #expect(try await control.importZone(.init(text: text(file))).outcome == .unchanged)
         let gone = try await control.removeRecords(
             .init(name: "t.text.test", type: "TXT", data: [word]))
         #expect(gone.removed == 1)
@@ -239,22 +239,22 @@ import Zones
         let (control, alone) = try await agent()
         defer { withExtendedLifetime(alone) {} }
         let file = ZoneCorpusCase.head.replacing("example.com", with: "static.test")
-        let shown = try await control.importZone(.init(dryRun: true), text: text(file))
+        let shown = try await control.importZone(.init(text: text(file), dryRun: true))
         #expect(shown.outcome == .shown && shown.added == 2 && shown.zone == "static.test.")
         #expect(try await control.zones().zones.count == 2)
-        let made = try await control.importZone(.init(version: shown.version), text: text(file))
+        let made = try await control.importZone(.init(text: text(file), version: shown.version))
         #expect(made.outcome == .done)
         let zones = try await control.zones().zones
         #expect(zones.first { $0.name == "static.test." }?.isStatic == true)
         // The serial is later than that of the file.
         #expect(zones.first { $0.name == "static.test." }?.serial ?? 0 > 1)
-        let again = try await control.importZone(.init(), text: text(file))
+        let again = try await control.importZone(.init(text: text(file)))
         #expect(again.outcome == .unchanged)
         let more = try await control.importZone(
-            .init(), text: text(file + "www A 192.0.2.80\n"))
+            .init(text: text(file + "www A 192.0.2.80\n")))
         #expect(more.added == 1 && more.removed == 0)
         // A file with an error removes nothing.
-        let broken = try await control.importZone(.init(), text: text(file + "www A 192.0\n"))
+        let broken = try await control.importZone(.init(text: text(file + "www A 192.0\n")))
         #expect(broken.outcome == .refused && broken.removed == 0)
         #expect(broken.findings.first?.line == 6 && broken.findings.first?.severity == .error)
         await #expect(throws: ControlError.self) {
@@ -272,16 +272,16 @@ import Zones
         let (control, alone) = try await agent()
         defer { withExtendedLifetime(alone) {} }
         let file = ZoneCorpusCase.head + "@ MX 10 web1\nwww CNAME web1\n"
-        let answer = try await control.importZone(.init(), text: text(file))
+        let answer = try await control.importZone(.init(text: text(file)))
         #expect(answer.outcome == .done)
         #expect(answer.findings.map(\.severity) == [.warning])
         let listed = try await control.zone("example.com.").records
         #expect(listed.contains { $0.guest == 101 && $0.type == "A" })
         #expect(listed.contains { $0.name == "www.example.com." && $0.origin == .static })
-        let nothing = try await control.importZone(.init(zone: "example.com."), text: [])
+        let nothing = try await control.importZone(.init(text: [], zone: "example.com."))
         #expect(nothing.outcome == .refused && nothing.removed == 0)
         let authority = ZoneCorpusCase.head.split(separator: "\n").prefix(3).joined(separator: "\n")
-        let emptied = try await control.importZone(.init(), text: text(authority))
+        let emptied = try await control.importZone(.init(text: text(authority)))
         #expect(emptied.removed == answer.added)
         let left = try await control.zone("example.com.").records
         #expect(left.contains { $0.guest == 101 } && !left.contains { $0.origin == .static })
@@ -293,7 +293,7 @@ import Zones
         defer { withExtendedLifetime(alone) {} }
         let lines = (0..<4_000).map { "n\($0) A 10.9.\($0 >> 8).\($0 & 255)\n" }.joined()
         let file = ZoneCorpusCase.head.replacing("example.com", with: "big.test") + lines
-        let answer = try await control.importZone(.init(), text: text(file))
+        let answer = try await control.importZone(.init(text: text(file)))
         #expect(answer.added == 4_002 && answer.differences.count == RecordChangeAnswer.listed)
         let state = await alone.stateStore.state
         let apex = try #require(DomainName("big.test"))
@@ -308,8 +308,9 @@ import Zones
         let (control, alone) = try await agent()
         defer { withExtendedLifetime(alone) {} }
         let answer = try await control.importZone(
-            .init(zone: "check.test.", dryRun: true),
-            text: text(file.replacing("example.com", with: "check.test")))
+            .init(
+                text: text(file.replacing("example.com", with: "check.test")), zone: "check.test.",
+                dryRun: true))
         guard answer.outcome != .refused else { return .refused }
         return answer.findings.isEmpty ? .taken : .warned
     }
@@ -349,9 +350,9 @@ import Zones
                 i DSYNC CDS NOTIFY 5359 ns
 
                 """
-        #expect(try await control.importZone(.init(), text: text(file)).outcome == .done)
+        #expect(try await control.importZone(.init(text: text(file))).outcome == .done)
         let shown = try await control.zoneFile("back.test.")
-        let again = try await control.importZone(.init(), text: text(shown))
+        let again = try await control.importZone(.init(text: text(shown)))
         #expect(again.outcome == .unchanged, "\(again.differences) \(again.findings)")
     }
 
@@ -364,7 +365,7 @@ import Zones
         for file in files {
             for length in stride(from: 0, to: file.count, by: 7) {
                 _ = try? await control.importZone(
-                    .init(zone: "example.com.", dryRun: true), text: Array(file[..<length]))
+                    .init(text: Array(file[..<length]), zone: "example.com.", dryRun: true))
             }
             for _ in 0..<20 {
                 var file = file
@@ -373,7 +374,7 @@ import Zones
                         UInt8.random(in: 0...255, using: &random)
                 }
                 _ = try? await control.importZone(
-                    .init(zone: "example.com.", dryRun: true), text: file)
+                    .init(text: file, zone: "example.com.", dryRun: true))
             }
         }
     }

@@ -12,7 +12,9 @@ import Zones
     private func importFile(
         _ text: String, into control: AgentControl, _ request: ZoneImportRequest = .init()
     ) async throws -> RecordChangeAnswer {
-        try await control.importZone(request, text: Array(text.utf8))
+        var request = request
+        request.text = Array(text.utf8)
+        return try await control.importZone(request)
     }
 
     @Test func anOldFileWithTheGuestsInIt() async throws {

@@ -1,3 +1,4 @@
+import HTTPClient
 import Testing
 import control_fixture
 
@@ -317,6 +318,7 @@ import control_fixture
             ("010.0.0.0/8", nil), ("10.0.0.0/33", nil), ("", nil),
         ] as [(String, String?)])
     func networksAreRead(text: String, canonical: String?) {
-        #expect(SubnetText(text)?.text == canonical)
+        let field = GivenField(name: "subnet", value: .string(text))
+        #expect((try? field.checked(by: .network)) == canonical.map(FieldValue.text))
     }
 }

@@ -191,8 +191,8 @@ import control_fixture
 
     @Test func everyAnswerOfReplicatedStateCarriesItsIndex() async throws {
         try await RunningServer.with { server in
-            for route in Route.all where route.operation.reading != nil {
-                let path = route.operation.path.replacing("{vmid}", with: "101")
+            for route in FakeService().router.routes where route.endpoint.reading != nil {
+                let path = route.endpoint.path.replacing("{vmid}", with: "101")
                     .replacing("{zone}", with: "example.com")
                     .replacing("networks/addresses", with: "networks/addresses?network=10.0.0.0/24")
                 // These have the formats of other programs.
@@ -226,7 +226,7 @@ import control_fixture
                 throws: ControlError.addressConflict(
                     "10.0.0.1 is used by guest 101", remedy: "ask for another address",
                     AddressConflict(.inUse, holder: "guest 101"))
-            ) { try await server.client.answer(to: .claimAddress(request)) }
+            ) { try await server.client.answer(to: ClaimAPI.claim(request)) }
         }
     }
 
@@ -243,7 +243,7 @@ import control_fixture
                 throws: ControlError.unknownOutcome(
                     "the cluster did not answer within 30 s: it may have happened",
                     remedy: "ask again with the same key")
-            ) { try await server.client.answer(to: .claimAddress(request)) }
+            ) { try await server.client.answer(to: ClaimAPI.claim(request)) }
         }
     }
 
@@ -266,46 +266,51 @@ import control_fixture
     @Test func theClientReadsWhatTheServiceGave() async throws {
         try await RunningServer.with { server in
             let (client, service) = (server.client, server.service)
-            try await expect(client.answer(to: .clusterStatus), service.clusterStatus())
-            try await expect(client.answer(to: .clusterMembers), service.clusterMembers())
+            try await expect(client.answer(to: ClusterAPI.status()), service.clusterStatus())
+            try await expect(client.answer(to: ClusterAPI.members()), service.clusterMembers())
             let token = ClusterTokenRequest(expiresSeconds: 60, witness: true)
-            try await expect(client.answer(to: .makeToken(token)), service.makeToken(token))
+            try await expect(
+                client.answer(to: ClusterAPI.makeToken(token)), service.makeToken(token))
             let join = ClusterJoinRequest(token: FakeService.token, address: "[::1]:8553")
-            try await expect(client.answer(to: .join(join)), service.join(join))
+            try await expect(client.answer(to: ClusterAPI.join(join)), service.join(join))
             #expect(service.joins.withLock { $0 } == [join, join])
             let leave = ClusterLeaveRequest(force: true)
-            try await expect(client.answer(to: .leave(leave)), service.leave(leave))
+            try await expect(client.answer(to: ClusterAPI.leave(leave)), service.leave(leave))
             let remove = ClusterRemoveRequest(node: "pve2", force: true)
-            try await expect(client.answer(to: .remove(remove)), service.remove(remove))
+            try await expect(client.answer(to: ClusterAPI.remove(remove)), service.remove(remove))
             let replace = ClusterReplaceRequest(node: "pve3")
-            try await expect(client.answer(to: .replace(replace)), service.replace(replace))
+            try await expect(
+                client.answer(to: ClusterAPI.replace(replace)), service.replace(replace))
             let transfer = ClusterTransferRequest(node: "pve2")
-            try await expect(client.answer(to: .transfer(transfer)), service.transfer(transfer))
-            try await expect(client.answer(to: .configDifference), service.configDifference())
-            try await expect(client.answer(to: .applyConfig), service.applyConfig())
-            try await expect(client.answer(to: .withdrawConfig), service.withdrawConfig())
+            try await expect(
+                client.answer(to: ClusterAPI.transfer(transfer)), service.transfer(transfer))
+            try await expect(
+                client.answer(to: SettingsAPI.difference()), service.configDifference())
+            try await expect(client.answer(to: SettingsAPI.apply()), service.applyConfig())
+            try await expect(client.answer(to: SettingsAPI.withdraw()), service.withdrawConfig())
             let query = AddressQuery(subnet: "10.0.0.0/24", routingDomain: "global")
-            try await expect(client.answer(to: .addresses(query)), service.addresses(query))
+            try await expect(client.answer(to: ClaimAPI.list(query)), service.addresses(query))
             let claim = AddressClaimRequest(
                 subnet: "10.0.0.0/24", key: "a", strategy: .random,
                 range: AddressBounds(first: "10.0.0.2", last: "10.0.0.9"), routingDomain: "dmz",
                 ttlSeconds: 60)
-            try await expect(client.answer(to: .claimAddress(claim)), service.claimAddress(claim))
+            try await expect(client.answer(to: ClaimAPI.claim(claim)), service.claimAddress(claim))
             let settle = AddressSettleRequest(
                 subnet: "10.0.0.0/24", key: "order-4711", address: "10.0.0.11", fence: 41)
             try await expect(
-                client.answer(to: .confirmAddress(settle)), service.confirmAddress(settle))
+                client.answer(to: ClaimAPI.confirm(settle)), service.confirmAddress(settle))
             try await expect(
-                client.answer(to: .releaseAddress(settle)), service.releaseAddress(settle))
+                client.answer(to: ClaimAPI.release(settle)), service.releaseAddress(settle))
             let plan = PlanQuery(provider: "settings")
-            try await expect(client.answer(to: .plan(plan)), service.plan(plan))
+            try await expect(client.answer(to: ProviderAPI.plan(plan)), service.plan(plan))
             let apply = ApplyRequest(provider: "settings")
-            try await expect(client.answer(to: .apply(apply)), service.apply(apply))
+            try await expect(client.answer(to: ProviderAPI.apply(apply)), service.apply(apply))
         }
         try await RunningServer.with(FakeService(faults: Self.cutOff)) { server in
             let recover = ClusterRecoverRequest(majorityIsLost: true)
             try await expect(
-                server.client.answer(to: .recover(recover)), server.service.recover(recover))
+                server.client.answer(to: ClusterAPI.recover(recover)),
+                server.service.recover(recover))
         }
     }
 }

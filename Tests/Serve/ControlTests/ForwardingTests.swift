@@ -11,15 +11,15 @@ import control_fixture
     private let service = FakeService()
 
     /// Passes a request and its answer between two members as octets.
-    private func exchange<Answer>(
+    private func exchange<Answer: Decodable>(
         _ call: ControlCall<Answer>, by service: FakeService = FakeService()
     ) async throws -> Answer {
-        let request = try ForwardedRequest(octets: try call.forwarded.encoded())
-        #expect(request == call.forwarded)
-        let answer = await ControlForwarding.answer(to: request, by: service)
+        let request = try ForwardedRequest(octets: try ForwardedRequest(call).encoded())
+        #expect(request == ForwardedRequest(call))
+        let answer = await ControlForwarding.answer(to: request, by: service.router)
         let read = try ForwardedAnswer(octets: answer.encoded())
         #expect(read == answer)
-        return try call.answer(from: read)
+        return try call.answer(from: read.content())
     }
 
     @Test func whoAskedGoesWithTheRequest() throws {
@@ -40,20 +40,21 @@ import control_fixture
 
     @Test func whatTheLeaderDoesIsAnsweredAsByItsSocket() async throws {
         let plan = PlanQuery(provider: "powerdns", zone: "example.com.")
-        #expect(try await exchange(.plan(plan)) == service.plan(plan))
+        #expect(try await exchange(ProviderAPI.plan(plan)) == service.plan(plan))
         let apply = ApplyRequest(force: true, provider: "powerdns", zone: "example.com.")
-        #expect(try await exchange(.apply(apply)) == service.apply(apply))
+        #expect(try await exchange(ProviderAPI.apply(apply)) == service.apply(apply))
         let adopt = AdoptRequest(zone: "example.com.", dryRun: true)
-        #expect(try await exchange(.adopt(adopt)) == service.adopt(adopt))
-        #expect(try await exchange(.conflicts) == service.conflicts())
-        #expect(try await exchange(.collect) == service.collect())
+        #expect(try await exchange(ProviderAPI.adopt(adopt)) == service.adopt(adopt))
+        #expect(try await exchange(ProviderAPI.conflicts()) == service.conflicts())
+        #expect(try await exchange(GuestAPI.collect()) == service.collect())
         let reconcile = ReconcileRequest(dryRun: true, approve: true)
-        #expect(try await exchange(.reconcile(reconcile)) == service.reconcile(reconcile))
+        #expect(
+            try await exchange(ProviderAPI.reconcile(reconcile)) == service.reconcile(reconcile))
         let clean = CleanRequest(collect: true, dryRun: true)
-        #expect(try await exchange(.clean(clean)) == service.clean(clean))
+        #expect(try await exchange(ProviderAPI.clean(clean)) == service.clean(clean))
         let claim = AddressClaimRequest(subnet: "10.0.0.0/24", key: "a")
-        #expect(try await exchange(.claimAddress(claim)) == service.claimAddress(claim))
-        #expect(try await exchange(.clusterMembers) == service.clusterMembers())
+        #expect(try await exchange(ClaimAPI.claim(claim)) == service.claimAddress(claim))
+        #expect(try await exchange(ClusterAPI.members()) == service.clusterMembers())
     }
 
     /// Equal to what the socket sends, octet by octet.
@@ -62,7 +63,7 @@ import control_fixture
             for target in ["/v1/plan?provider=powerdns", "/v1/plan?provider=", "/v1/none"] {
                 let sent = try await server.send(.get, target)
                 let answer = await ControlForwarding.answer(
-                    to: ForwardedRequest(method: "GET", target: target), by: server.service)
+                    to: ForwardedRequest(method: "GET", target: target), by: server.service.router)
                 #expect(answer.status == sent.status)
                 #expect(answer.body == sent.response.body)
             }
@@ -72,14 +73,14 @@ import control_fixture
     @Test func errorsComeBackAsTheyWere() async throws {
         await #expect(
             throws: ControlError.conflict("busy.example. is being written", remedy: "try again")
-        ) { try await exchange(.adopt(.init(zone: "busy.example"))) }
+        ) { try await exchange(ProviderAPI.adopt(.init(zone: "busy.example"))) }
         await #expect(
             throws: ControlError.addressConflict(
                 "10.0.0.1 is used by guest 101", remedy: "ask for another address",
                 AddressConflict(.inUse, holder: "guest 101"))
         ) {
             try await exchange(
-                .claimAddress(
+                ClaimAPI.claim(
                     .init(subnet: "10.0.0.0/24", key: "a", strategy: .exact, address: "10.0.0.1")))
         }
     }
@@ -101,20 +102,21 @@ import control_fixture
         for error in errors {
             let answer = try ForwardedAnswer(octets: ForwardedAnswer(error).encoded())
             #expect(throws: error) {
-                try ControlCall<StatusAnswer>.status.answer(from: answer)
+                try StatusAPI.status().answer(from: answer.content())
             }
         }
     }
 
     @Test func aNodesOwnMattersAreNotAnswered() async throws {
-        let own = Route.all.filter { !$0.operation.isForwardable }
-        #expect(own.contains { $0.operation.path == "/v1/cluster/recover" })
+        let own = FakeService().router.routes.filter { !$0.endpoint.membersMayAsk }
+        #expect(own.contains { $0.endpoint.path == "/v1/cluster/recover" })
         for route in own {
-            let target = route.operation.path.replacing("{vmid}", with: "101")
+            let target = route.endpoint.path.replacing("{vmid}", with: "101")
                 .replacing("{zone}", with: "example.com")
             let answer = await ControlForwarding.answer(
-                to: ForwardedRequest(method: route.method, target: target), by: service)
-            #expect(answer.status == 403, "\(route.operation.path)")
+                to: ForwardedRequest(method: route.endpoint.method, target: target),
+                by: service.router)
+            #expect(answer.status == 403, "\(route.endpoint.path)")
         }
         #expect(service.joins.withLock { $0.isEmpty })
     }
@@ -122,7 +124,7 @@ import control_fixture
     /// A follower asks the leader for the status of the providers.
     @Test func howTheLeaderStandsIsAnswered() async throws {
         let answer = await ControlForwarding.answer(
-            to: ControlCall<StatusAnswer>.status.forwarded, by: service)
+            to: ForwardedRequest(StatusAPI.status()), by: service.router)
         #expect(answer.status == 200)
     }
 
@@ -136,7 +138,7 @@ import control_fixture
         ] {
             let answer = await ControlForwarding.answer(
                 to: ForwardedRequest(method: method, target: target, body: Array(body.utf8)),
-                by: service)
+                by: service.router)
             #expect(answer.status == status, "\(method) \(target.prefix(40))")
         }
     }
@@ -144,7 +146,7 @@ import control_fixture
     @Test func whoAnswersKnowsThatItWasForwarded() async throws {
         #expect(!ControlForwarding.isUnderWay)
         _ = await ControlForwarding.answer(
-            to: ControlCall<ClusterMembersAnswer>.clusterMembers.forwarded, by: service)
+            to: ForwardedRequest(ClusterAPI.members()), by: service.router)
         #expect(service.forwardedCatchUps.withLock { $0 } == 1)
         #expect(!ControlForwarding.isUnderWay)
         try await service.catchUp()

@@ -15,7 +15,7 @@ import control_fixture
         settings.port = 0
         let (ports, continuation) = AsyncStream.makeStream(of: Int.self)
         let server = MetricsServer(
-            service: FakeService(), settings: settings, logger: RunningServer.quiet,
+            metrics: FakeService().metrics, settings: settings, logger: RunningServer.quiet,
             whenListening: { continuation.yield($0) })
         try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask {
@@ -77,7 +77,7 @@ import control_fixture
             var settings = MetricsServer.Settings()
             settings.port = try #require(url.split(separator: ":").last.flatMap { UInt16($0) })
             let second = MetricsServer(
-                service: FakeService(), settings: settings, logger: RunningServer.quiet,
+                metrics: FakeService().metrics, settings: settings, logger: RunningServer.quiet,
                 holder: { _ in "nginx (process 7)" })
             let error = await #expect(throws: ControlError.self) { try await second.run() }
             #expect("\(try #require(error))".contains("is taken by nginx (process 7)"))
@@ -88,7 +88,7 @@ import control_fixture
         var settings = MetricsServer.Settings()
         settings.host = "192.0.2.1"
         let server = MetricsServer(
-            service: FakeService(), settings: settings, logger: RunningServer.quiet)
+            metrics: FakeService().metrics, settings: settings, logger: RunningServer.quiet)
         let error = await #expect(throws: ControlError.self) { try await server.run() }
         #expect("\(try #require(error))".contains("no interface of this host has the address"))
     }

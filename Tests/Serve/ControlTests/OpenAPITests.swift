@@ -1,6 +1,7 @@
 import Foundation
 import TestServers
 import Testing
+import control_fixture
 
 @testable import Control
 @testable import ControlServing
@@ -27,15 +28,14 @@ import Testing
                 described.insert("\(match.1.uppercased()) \(path)")
             }
         }
-        #expect(described == Set(Route.all.map { "\($0.method) \($0.operation.path)" }))
+        #expect(
+            described
+                == Set(
+                    FakeService().router.routes.map { "\($0.endpoint.method) \($0.endpoint.path)" })
+        )
     }
 
     @Test func theBoundsAreThoseOfTheServer() {
-        let text = OpenAPIDocument.text
-        #expect(text.contains("maxLength: \(RequestFields.maximumNameOctets)\n"))
-        #expect(text.contains("maxLength: \(RequestFields.maximumProviderOctets)\n"))
-        #expect(text.contains("maxLength: \(RequestFields.maximumTypeOctets)\n"))
-        #expect(text.contains("maximum: \(Route.maximumEventLimit)\n"))
         #expect(ControlSettings.maximumTargetOctets == 8192)
         #expect(ControlSettings.maximumHeaderOctets == 64 << 10)
         #expect(ControlSettings.maximumBodyOctets == 1 << 20)
@@ -86,25 +86,26 @@ import Testing
     /// `ControlOperation` declares who may use an operation, how it reads replicated state, and
     /// what its path and body contain.
     @Test func operationsAreDescribedAsTheyAreDeclared() throws {
-        for route in Route.all {
-            let operation = route.operation
+        for route in FakeService().router.routes {
+            let operation = route.endpoint
             let own = try description(of: route)
             #expect(own.contains("parameters/StaleUnlessTold") == (operation.reading == .stale))
             #expect(own.contains("parameters/StaleIfTold") == (operation.reading == .linearizable))
             #expect(own.contains("description: Only for root") == (operation.access == .root))
             let isRemote = ![.nobody, .server].contains(operation.remote)
             #expect(
-                own.contains("x-remote: \(operation.remote)\n") == isRemote, "\(operation.path)")
+                own.contains("x-remote: \(operation.remote.rawValue)\n") == isRemote,
+                "\(operation.path)")
             #expect(own.contains("x-remote") == isRemote)
             let body = own[..<(own.range(of: "      responses:")?.lowerBound ?? own.endIndex)]
-            #expect(body.contains("text/plain:") == (operation.textLimit != nil))
+            #expect(body.contains("text/plain:") == (route.uploadLimit != nil))
         }
     }
 
     /// The lines of one operation.
     private func description(of route: Route) throws -> Substring {
         let text = OpenAPIDocument.text
-        let head = "  \(route.operation.path):\n    \(route.method.lowercased()):\n"
+        let head = "  \(route.endpoint.path):\n    \(route.endpoint.method.lowercased()):\n"
         let rest = text[try #require(text.range(of: head)).upperBound...]
         return rest[..<(rest.range(of: "\n  /")?.lowerBound ?? rest.endIndex)]
     }
@@ -112,10 +113,6 @@ import Testing
     @Test func theBoundsOfClustersAndAddressesAreThoseOfTheServer() {
         let text = OpenAPIDocument.text
         for bound in [
-            "maxLength: \(RequestFields.maximumNodeOctets)",
-            "maxLength: \(RequestFields.maximumNetworkOctets)",
-            "maxLength: \(RequestFields.maximumAddressOctets)",
-            "maxLength: \(RequestFields.maximumRoutingDomainOctets)",
             "maxLength: \(AddressClaimRequest.maximumKeyOctets)",
             "maxLength: \(ClusterTokenAnswer.maximumOctets)",
             "maxLength: \(ClusterJoinRequest.maximumAddressOctets)",

@@ -152,7 +152,7 @@ import control_fixture
     }
 
     @Test func listsOfGuestsKeepTheTerminalSafe() async throws {
-        let text = try await service.guests(named: nil).text
+        let text = try await service.guests(GuestQuery()).text
         #expect(
             text == #"""
                 VMID  TYPE  NODE  STATUS     NAME          PUBLISHED NAME     ADDRESS   UNPUBLISHED

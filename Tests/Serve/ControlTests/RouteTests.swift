@@ -90,8 +90,8 @@ import control_fixture
     }
 
     @Test func theRoutesOfThisTestAreAllThereAre() {
-        #expect(Route.all.filter { $0.operation.kind == .read }.count == 29)
-        #expect(Route.all.filter { $0.operation.kind == .action }.count == 51)
+        #expect(FakeService().router.routes.filter { $0.endpoint.kind == .read }.count == 29)
+        #expect(FakeService().router.routes.filter { $0.endpoint.kind == .action }.count == 51)
     }
 
     @Test func badRequestsAreRefused() async throws {
@@ -172,7 +172,7 @@ import control_fixture
         try await RunningServer.with(FakeService(faults: faults)) { server in
             let (status, _, _) = try await server.send(.get, "/v1/health")
             #expect(status == 503)
-            let health = try await server.client.answer(to: .health)
+            let health = try await server.client.answer(to: StatusAPI.health())
             #expect(!health.isHealthy)
             #expect(health.checks.map(\.isHealthy) == [true, false])
         }
@@ -210,29 +210,30 @@ import control_fixture
         try await RunningServer.with { server in
             let (client, service) = (server.client, server.service)
             let zone = "example.com."
-            try await expect(client.answer(to: .status), service.status())
-            try await expect(client.answer(to: .guests), service.guests(named: nil))
-            try await expect(client.answer(to: .guest(101)), service.guest(101))
-            try await expect(client.answer(to: .zones), service.zones())
-            try await expect(client.answer(to: .zone("EXAMPLE.com")), service.zone(zone))
-            try await expect(client.answer(to: .zoneFile("example.com")), service.zoneFile(zone))
+            try await expect(client.answer(to: StatusAPI.status()), service.status())
+            try await expect(
+                client.answer(to: GuestAPI.list(.init())), service.guests(GuestQuery()))
+            try await expect(client.answer(to: GuestAPI.show(101)), service.guest(101))
+            try await expect(client.answer(to: ZoneAPI.list()), service.zones())
+            try await expect(client.answer(to: ZoneAPI.show("EXAMPLE.com")), service.zone(zone))
+            try await expect(client.answer(to: ZoneAPI.file("example.com")), service.zoneFile(zone))
             let query = RecordQuery(name: "web1.example.com.", type: "A")
-            try await expect(client.answer(to: .records(query)), service.records(query))
+            try await expect(client.answer(to: RecordAPI.list(query)), service.records(query))
             let plan = PlanQuery(provider: "powerdns")
-            try await expect(client.answer(to: .plan(plan)), service.plan(plan))
-            try await expect(client.answer(to: .conflicts), service.conflicts())
+            try await expect(client.answer(to: ProviderAPI.plan(plan)), service.plan(plan))
+            try await expect(client.answer(to: ProviderAPI.conflicts()), service.conflicts())
             let apply = ApplyRequest(force: true, zone: zone)
-            try await expect(client.answer(to: .apply(apply)), service.apply(apply))
+            try await expect(client.answer(to: ProviderAPI.apply(apply)), service.apply(apply))
             let adopt = AdoptRequest(zone: zone, dryRun: true)
-            try await expect(client.answer(to: .adopt(adopt)), service.adopt(adopt))
-            try await expect(client.answer(to: .collect), service.collect())
-            let publishing = try await client.answer(to: .setPublishing(isPaused: true))
+            try await expect(client.answer(to: ProviderAPI.adopt(adopt)), service.adopt(adopt))
+            try await expect(client.answer(to: GuestAPI.collect()), service.collect())
+            let publishing = try await client.answer(to: ProviderAPI.pause())
             #expect(publishing.isPaused)
-            try await expect(client.answer(to: .status).isPublishingPaused, true)
+            try await expect(client.answer(to: StatusAPI.status()).isPublishingPaused, true)
             let reconcile = ReconcileRequest(dryRun: true)
             try await expect(
-                client.answer(to: .reconcile(reconcile)), service.reconcile(reconcile))
-            try await expect(client.answer(to: .clean(.init())), service.clean(.init()))
+                client.answer(to: ProviderAPI.reconcile(reconcile)), service.reconcile(reconcile))
+            try await expect(client.answer(to: ProviderAPI.clean(.init())), service.clean(.init()))
         }
     }
 
@@ -240,11 +241,11 @@ import control_fixture
         try await RunningServer.with { server in
             await #expect(
                 throws: ControlError.notFound("there is no guest 7", remedy: "see GET /v1/guests")
-            ) { try await server.client.answer(to: .guest(7)) }
+            ) { try await server.client.answer(to: GuestAPI.show(7)) }
             await #expect(
                 throws: ControlError.conflict(
                     "busy.example. is being written", remedy: "try again")
-            ) { try await server.client.answer(to: .adopt(.init(zone: "busy.example"))) }
+            ) { try await server.client.answer(to: ProviderAPI.adopt(.init(zone: "busy.example"))) }
         }
     }
 }

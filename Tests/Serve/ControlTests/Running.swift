@@ -27,7 +27,7 @@ struct RunningServer {
         settings.group = nil
         change(&settings)
         let (listening, continuation) = AsyncStream.makeStream(of: Void.self)
-        let server = ControlServer(service: service, settings: settings, logger: logger) {
+        let server = ControlServer(router: service.router, settings: settings, logger: logger) {
             continuation.yield()
         }
         try await withThrowingTaskGroup(of: Void.self) { group in

@@ -24,7 +24,7 @@ import control_fixture
         settings.socketPath = path
         settings.group = group
         return ControlServer(
-            service: FakeService(), settings: settings, logger: RunningServer.quiet)
+            router: FakeService().router, settings: settings, logger: RunningServer.quiet)
     }
 
     private func problem(of server: ControlServer) async throws -> String {
@@ -205,9 +205,9 @@ import control_fixture
         let client = ControlClient(socketPath: directory.path("none"))
         let isRunning = try client.isAgentRunning()
         #expect(!isRunning)
-        await #expect(throws: ControlError.self) { try await client.answer(to: .status) }
+        await #expect(throws: ControlError.self) { try await client.answer(to: StatusAPI.status()) }
         do {
-            _ = try await client.answer(to: .status)
+            _ = try await client.answer(to: StatusAPI.status())
         } catch {
             guard case .noAgent = error else { throw error }
         }
@@ -236,10 +236,13 @@ import control_fixture
     @Test func theGroupMayNotDoWhatIsForRoot() throws {
         let access = SocketAccess(ownUser: 990, group: 991, groupName: "pipam")
         let member = SocketPeer(process: 1, user: 1000, groups: [991])
-        try access.check(.addRecord, by: member)
-        #expect(throws: ControlError.self) { try access.check(.backup, by: member) }
+        try access.check(RecordAPI.add.endpoint, by: member)
+        #expect(throws: ControlError.self) {
+            try access.check(BackupAPI.backup.endpoint, by: member)
+        }
         for user: UInt32 in [0, 990] {
-            try access.check(.backup, by: SocketPeer(process: 1, user: user, groups: []))
+            try access.check(
+                BackupAPI.backup.endpoint, by: SocketPeer(process: 1, user: user, groups: []))
         }
     }
 
@@ -258,7 +261,8 @@ import control_fixture
 
     /// The kernel still knows who logged in before `sudo`.
     @Test func whoLoggedInIsBelievedFromTheKernelAndFromRoot() throws {
-        let route = try #require(Route.all.first { $0.operation.path == "/v1/records/add" })
+        let route = try #require(
+            FakeService().router.routes.first { $0.endpoint.path == "/v1/records/add" })
         let root = ControlAuthor(
             SocketPeer(process: 1, user: 0, groups: []), claimed: 12_345, route: route)
         #expect(root.login?.number == 12_345 && root.request == "records add")

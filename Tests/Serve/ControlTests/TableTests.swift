@@ -101,7 +101,7 @@ import control_fixture
                 #expect(shown.contains(heading + "\n"), "\(Answer.self) \(heading): \(shown)")
             }
         }
-        check(try await service.guests(named: nil), \.text)
+        check(try await service.guests(GuestQuery()), \.text)
         check(try await service.zones(), \.text)
         check(try await service.zone("example.com."), \.text)
         check(try await service.records(RecordQuery(zone: nil, name: nil, type: nil)), \.text)

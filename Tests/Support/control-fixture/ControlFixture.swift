@@ -20,7 +20,7 @@ enum ControlFixture {
         settings.socketPath = arguments[1]
         settings.group = arguments[2] == "-" ? nil : arguments[2]
         let server = ControlServer(
-            service: FakeService(), settings: settings,
+            router: FakeService().router, settings: settings,
             logger: Logger(label: "fixture") { _ in SwiftLogNoOpLogHandler() }
         ) { say("listening") }
         endWithInput()

@@ -1,20 +1,21 @@
 package import Control
 
 extension FakeService {
-    package func setGuest(_ vmid: UInt32, _ request: GuestSetRequest) async throws(ControlError)
+    package func setGuest(_ request: GuestSetRequest) async throws(ControlError)
         -> EditAnswer
     {
-        _ = try await guest(vmid)
+        _ = try await guest(request.vmid)
         return edit(
-            "guest \(vmid)", to: [request.name].compactMap(\.self) + request.aliases, request.dryRun
+            "guest \(request.vmid)", to: [request.name].compactMap(\.self) + request.aliases,
+            request.dryRun
         )
     }
 
-    package func unsetGuest(_ vmid: UInt32, _ request: GuestUnsetRequest) async throws(ControlError)
+    package func unsetGuest(_ request: GuestUnsetRequest) async throws(ControlError)
         -> EditAnswer
     {
-        _ = try await guest(vmid)
-        return edit("guest \(vmid)", to: [], request.dryRun)
+        _ = try await guest(request.vmid)
+        return edit("guest \(request.vmid)", to: [], request.dryRun)
     }
 
     package func forgetGuests(_ request: ForgetRequest) async throws(ControlError) -> EditAnswer {
@@ -35,9 +36,10 @@ extension FakeService {
         edit("entry \(request.address)", to: [], request.dryRun)
     }
 
-    package func importEntries(text: [UInt8], dryRun: Bool) async throws(ControlError) -> EditAnswer
+    package func importEntries(_ request: EntryImportRequest) async throws(ControlError)
+        -> EditAnswer
     {
-        edit("entry 10.0.0.30", to: ["\(text.count) bytes"], dryRun)
+        edit("entry 10.0.0.30", to: ["\(request.text.count) bytes"], request.dryRun)
     }
 
     package func exportEntries() async throws(ControlError) -> String {

@@ -25,9 +25,7 @@ extension FakeService {
         "pipam backup 1\nProtection: none\n\nAA==\n"
     }
 
-    package func restore(
-        _ request: RestoreRequest, text: [UInt8]
-    ) async throws(ControlError) -> RestoreAnswer {
+    package func restore(_ request: RestoreRequest) async throws(ControlError) -> RestoreAnswer {
         RestoreAnswer(
             index: 42, isDryRun: request.dryRun, cluster: "00112233445566778899aabbccddeeff",
             time: time, members: ["pve1", "pve2"], zones: 1, records: 2, claims: 3, signedZones: 1,
@@ -39,17 +37,19 @@ extension FakeService {
             ])
     }
 
-    package func hideGuest(
-        _ vmid: UInt32, _ request: GuestHideRequest
-    ) async throws(ControlError) -> GuestHideAnswer {
-        _ = try await guest(vmid)
+    package func hideGuest(_ request: GuestHideRequest) async throws(ControlError)
+        -> GuestHideAnswer
+    {
+        _ = try await guest(request.vmid)
         return GuestHideAnswer(
-            index: 42, vmid: vmid, isHidden: true, names: ["web1.example.com."])
+            index: 42, vmid: request.vmid, isHidden: true, names: ["web1.example.com."])
     }
 
-    package func unhideGuest(_ vmid: UInt32) async throws(ControlError) -> GuestHideAnswer {
-        _ = try await guest(vmid)
+    package func unhideGuest(_ request: GuestHideRequest) async throws(ControlError)
+        -> GuestHideAnswer
+    {
+        _ = try await guest(request.vmid)
         return GuestHideAnswer(
-            index: 42, vmid: vmid, isHidden: false, names: ["web1.example.com."])
+            index: 42, vmid: request.vmid, isHidden: false, names: ["web1.example.com."])
     }
 }

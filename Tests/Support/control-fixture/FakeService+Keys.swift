@@ -18,8 +18,10 @@ extension FakeService {
         try await addUpdateKey(request)
     }
 
-    package func removeUpdateKey(_ name: String) async throws(ControlError) -> UpdateKeyAnswer {
-        UpdateKeyAnswer(key: updateKey(name))
+    package func removeUpdateKey(_ request: UpdateKeyRequest) async throws(ControlError)
+        -> UpdateKeyAnswer
+    {
+        UpdateKeyAnswer(key: updateKey(request.name))
     }
 
     private func updateKey(_ name: String) -> UpdateKeyItem {

@@ -57,7 +57,7 @@ extension FakeService {
     }
 
     package func removeNetwork(
-        _ request: NetworkRemoveRequest
+        _ request: NetworkRequest
     ) async throws(ControlError) -> NetworkChangeAnswer {
         changed(request.network, .removed)
     }
@@ -81,7 +81,7 @@ extension FakeService {
 
     package func search(_ query: SearchQuery) async throws(ControlError) -> SearchAnswer {
         var answer = SearchAnswer(index: 42, time: time)
-        answer.guests = try await guests(named: nil).guests
+        answer.guests = try await guests(GuestQuery()).guests
         (answer.guestCount, answer.addresses, answer.networks) = (
             answer.guests.count, [rows[1]], [lan]
         )
@@ -95,7 +95,18 @@ extension FakeService {
         HostListAnswer(index: 42, hosts: [HostListAnswer.Host(name: "pve1")])
     }
 
-    package func namedGuests(_ choice: GuestChoice) async throws(ControlError) -> [NamedGuest] {
+    package func inventory(_ choice: GuestChoice) async -> AnsibleInventory {
+        AnsibleInventory(await namedGuests(choice))
+    }
+
+    package func targets(_ choice: GuestChoice) async -> [PrometheusTarget] {
+        await namedGuests(choice).filter { $0.status == "running" }.map {
+            PrometheusTarget($0, port: choice.port)
+        }
+    }
+
+    /// The guests that have a name, sorted by VMID.
+    private func namedGuests(_ choice: GuestChoice) async -> [NamedGuest] {
         var guest = NamedGuest(vmid: 101, name: "web1.example.com", address: "10.0.0.2")
         (guest.tags, guest.pool, guest.node) = (["web"], "shop/eu", "pve1")
         return [guest]

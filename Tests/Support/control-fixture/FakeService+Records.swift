@@ -20,7 +20,7 @@ extension FakeService {
     }
 
     package func setRecord(
-        _ request: RecordSetRequest
+        _ request: RecordAddRequest
     ) async throws(ControlError) -> RecordChangeAnswer {
         let difference = RecordDifference(
             name: request.name, type: request.type, ttl: request.ttl ?? 300,
@@ -47,10 +47,10 @@ extension FakeService {
             ])
     }
 
-    package func importZone(
-        _ request: ZoneImportRequest, text: [UInt8]
-    ) async throws(ControlError) -> RecordChangeAnswer {
-        guard !text.starts(with: "bad".utf8) else {
+    package func importZone(_ request: ZoneImportRequest) async throws(ControlError)
+        -> RecordChangeAnswer
+    {
+        guard !request.text.starts(with: "bad".utf8) else {
             return RecordChangeAnswer(
                 index: 46, zone: request.zone ?? "example.com.", outcome: .refused,
                 findings: [RecordRemark(.error, line: 1, "\"bad\" has no type")])

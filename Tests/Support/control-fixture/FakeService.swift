@@ -3,7 +3,7 @@ package import Control
 package import Synchronization
 
 /// An agent with one guest, one zone and one provider, which carries out every request at once.
-package final class FakeService: ControlService {
+package final class FakeService: ControlHost {
     /// How the agent differs from a healthy one.
     package struct Faults: Sendable {
         /// `GET /v1/health` reports a problem.
@@ -75,9 +75,7 @@ package final class FakeService: ControlService {
             ])
     }
 
-    package func guests(
-        named name: String?, matching filter: ListFilter = ListFilter()
-    ) async throws(ControlError) -> GuestListAnswer {
+    package func guests(_ query: GuestQuery) async throws(ControlError) -> GuestListAnswer {
         GuestListAnswer(
             index: 42,
             guests: [
@@ -93,8 +91,11 @@ package final class FakeService: ControlService {
                     isGone: true, unpublished: 0),
                 .init(
                     vmid: 104, type: "lxc", node: "pve2", status: "stopped", name: "twin",
-                    isGone: false, unpublished: 1, reason: "name taken"),
-            ].filter { name == nil || $0.name == name || $0.names.contains("\(name ?? "").") })
+                    isGone: false, unpublished: 1, reason: "query.name taken"),
+            ].filter {
+                query.name == nil || $0.name == query.name
+                    || $0.names.contains("\(query.name ?? "").")
+            })
     }
 
     package func guest(_ vmid: UInt32) async throws(ControlError) -> GuestAnswer {
@@ -104,11 +105,13 @@ package final class FakeService: ControlService {
         return SampleGuest.web1(time: time)
     }
 
-    package func topology(of node: String?) async throws(ControlError) -> TopologyAnswer {
+    package func topology(_ query: TopologyQuery) async throws(ControlError) -> TopologyAnswer {
+        let node = query.node
         guard node == nil || node == "pve1" else {
             throw .notFound("no host \(node ?? "") is known", remedy: "see GET /v1/topology")
         }
-        return SampleTopology.answer
+        let whole = SampleTopology.answer
+        return query.perGroup.map(whole.keeping) ?? whole
     }
 
     package func zones() async throws(ControlError) -> ZoneListAnswer {
@@ -202,7 +205,15 @@ package final class FakeService: ControlService {
             ])
     }
 
-    package func setPublishing(isPaused: Bool) async throws(ControlError) -> PublishingAnswer {
+    package func pausePublishing() async throws(ControlError) -> PublishingAnswer {
+        try await setPublishing(isPaused: true)
+    }
+
+    package func resumePublishing() async throws(ControlError) -> PublishingAnswer {
+        try await setPublishing(isPaused: false)
+    }
+
+    private func setPublishing(isPaused: Bool) async throws(ControlError) -> PublishingAnswer {
         self.isPaused.withLock { $0 = isPaused }
         return PublishingAnswer(isPaused: isPaused)
     }

@@ -27,7 +27,7 @@ extension AgentControl {
             }
             return key
         }
-        let state = await stateStore.state
+        let state = await store.state
         guard state.cluster != nil else {
             throw .unavailable(
                 "this host has no cluster state to back up yet",
@@ -58,20 +58,18 @@ extension AgentControl {
     /// Whether a majority has confirmed that this host's state is the latest.
     private func isCaughtUp() async -> Bool {
         do throws(ControlError) {
-            try await catchUp()
+            try await store.catchUp()
             return true
         } catch {
             return false
         }
     }
 
-    package func restore(
-        _ request: RestoreRequest, text: [UInt8]
-    ) async throws(ControlError) -> RestoreAnswer {
-        try await catchUp()
-        let content = try Self.content(of: text)
+    package func restore(_ request: RestoreRequest) async throws(ControlError) -> RestoreAnswer {
+        try await store.catchUp()
+        let content = try Self.content(of: request.text)
         let backup = content.state
-        let (cluster, refusal, settings, members) = await stateStore.read { state in
+        let (cluster, refusal, settings, members) = await store.read { state in
             (
                 state.rules.restoresWholeState ? state.cluster : nil,
                 state.objection(toRestoring: backup), state.settings, state.members.count
@@ -83,15 +81,15 @@ extension AgentControl {
                 remedy: "upgrade every member: pipamctl cluster members shows them")
         }
         if let refusal { throw Self.restoreError(refusal) }
-        var index = await stateStore.read(\.index)
-        let displaced = await stateStore.read { $0.claimsDisplaced(in: backup) }
+        var index = await store.read(\.index)
+        let displaced = await store.read { $0.claimsDisplaced(in: backup) }
         if !request.dryRun {
             var handed = backup
             handed.handOver(
                 to: cluster, keys: try resealedKeys(of: content),
                 updateSecrets: try resealedUpdateSecrets(of: content))
             for command in handed.restoringCommands(as: .random(in: 1 ... .max)) {
-                let receipt = try await submit(command)
+                let receipt = try await store.submit(command)
                 if let refusal = receipt.outcomes.first?.refusal {
                     throw Self.restoreError(refusal)
                 }
@@ -189,7 +187,7 @@ extension AgentControl {
         return [
             "Cluster": "\(state.cluster.map(\.description) ?? "")",
             "Members": state.memberList.map(\.name).joined(separator: ", "),
-            "Made": "\(Wording.time(now)) on \(cluster?.nodeName ?? host)"
+            "Made": "\(Wording.time(now)) on \(peers.nodeName)"
                 + " by pipam \(PipamVersion.text), entry \(state.index) of the log\(age)",
             "Holds": [
                 Wording.count(state.zones.zones.count, "zone"),

@@ -12,39 +12,39 @@ extension AgentControl {
     package func claimAddress(
         _ request: AddressClaimRequest
     ) async throws(ControlError) -> AddressAnswer {
-        let named = try await pool(request.subnet, request.routingDomain)
+        let named = try await store.pool(request.subnet, request.routingDomain)
         let (strategy, range) = (try Self.strategy(request), try Self.range(request.range))
-        let key = try await key(request.key, isID: request.isID, of: nil)
+        let key = try await key(request.holder, isID: request.id != nil, of: nil)
         let pool = await present(named, for: key)
         let user = RemoteCaller.current.flatMap { $0.user.hasToken ? $0.user.name : nil }
         let guest = try await claimedGuest(of: request)
-        let follows = request.followGuest ?? (user != nil || request.isID || guest != nil)
+        let follows = request.followGuest ?? (user != nil || request.id != nil || guest != nil)
         try await admitToken(to: pool)
-        if follows { try await requireAddressTable(for: "a claim that follows its guest") }
+        if follows { try await store.requireAddressTable(for: "a claim that follows its guest") }
         var claim = ClaimRequest(
             pool: pool, key: key, range: range, strategy: strategy, lifeSeconds: request.ttlSeconds,
             followsGuest: follows)
-        (claim.guest, claim.maker) = (guest, request.isID ? user : nil)
+        (claim.guest, claim.maker) = (guest, request.id != nil ? user : nil)
         // Which guest's address it gets depends on the key's last claim, made on any host.
-        if guest != nil { try await catchUp() }
+        if guest != nil { try await store.catchUp() }
         return try await grant(try await admitted(claim))
     }
 
     /// Claims an address that the caller may ask for.
     func grant(_ wanted: ClaimRequest) async throws(ControlError) -> AddressAnswer {
         let advice = await advice(in: wanted.pool)
-        let former = await stateStore.read { $0.endedClaim(of: wanted.key, in: wanted.pool) }
+        let former = await store.read { $0.endedClaim(of: wanted.key, in: wanted.pool) }
         let request = advice.narrowing(wanted)
         let (receipt, device): (Receipt, DeviceWarning?)
         do throws(ClaimFailure) {
             (receipt, device) =
-                try await AddressClaims(stateStore: stateStore, servers: addressServers)
+                try await AddressClaims(stateStore: store.stateStore, servers: addressServers)
                 .claim(request, asking: deviceProbe(for: request))
         } catch {
             throw ControlError(error)
         }
         let claim = try await claim(in: receipt, at: wanted.namedAddress)
-        var warnings = await stateStore.read { $0.warnings(about: claim, wanted, former: former) }
+        var warnings = await store.read { $0.warnings(about: claim, wanted, former: former) }
         if let device { warnings.append(device.text(about: claim.address)) }
         if wanted.isChosenHere,
             let warning = advice.warning(of: claim, hasRange: wanted.range != nil)
@@ -59,40 +59,21 @@ extension AgentControl {
         let command = Command(
             .claim(await advice(in: wanted.pool).narrowing(wanted)),
             atSeconds: WallClock.nowSeconds())
-        let outcome = await stateStore.read { $0.trying(command).step.outcome }
+        let outcome = await store.read { $0.trying(command).step.outcome }
         return try await claim(in: Receipt(index: 0, outcomes: [outcome])).scopedAddress
     }
 
     private func advice(in pool: ClaimPool) async -> AddressAdvice {
-        await stateStore.read { [routers = routers(), ownNetworks] state in
+        await store.read { [routers = routers(), ownNetworks] state in
             AddressAdvice(pool, knowing: routers, own: ownNetworks, in: state)
         }
-    }
-
-    /// Members of an earlier version stop at a field that they do not know.
-    func requireAddressTable(for feature: String) async throws(ControlError) {
-        guard await !stateStore.read(\.rules.sharesAddressTable) else { return }
-        throw .unavailable(
-            """
-            \(feature) needs a newer version of pipam on every host (level 3), and a member runs \
-            an earlier version
-            """,
-            remedy: "upgrade all hosts; pipamctl cluster members shows their versions")
-    }
-
-    /// The same for level 4.
-    func require(_ feature: String) async throws(ControlError) {
-        guard await !stateStore.read(\.rules.tiesClaimsToGuests) else { return }
-        throw .unavailable(
-            "\(feature) has to wait for the upgrade: it needs version 0.4.0 on every host",
-            remedy: "upgrade the hosts that pipamctl cluster members shows with an older one")
     }
 
     package func confirmAddress(
         _ request: AddressSettleRequest
     ) async throws(ControlError) -> AddressAnswer {
         let settlement = try await settlement(.confirm, request)
-        let receipt = try await submit(.settleClaim(settlement))
+        let receipt = try await store.submit(.settleClaim(settlement))
         return AddressAnswer(
             try await claim(in: receipt), index: receipt.index, await advice(in: settlement.pool))
     }
@@ -101,7 +82,7 @@ extension AgentControl {
         _ request: AddressSettleRequest
     ) async throws(ControlError) -> AddressReleaseAnswer {
         let settlement = try await settlement(.release, request)
-        let receipt = try await submit(.settleClaim(settlement))
+        let receipt = try await store.submit(.settleClaim(settlement))
         let released: Claim?
         switch receipt.outcomes.first {
         case .claimed(let claim): released = claim
@@ -112,20 +93,20 @@ extension AgentControl {
         }
         return AddressReleaseAnswer(
             index: receipt.index, subnet: "\(settlement.pool.subnet)",
-            routingDomain: "\(settlement.pool.routingDomain)", key: request.key,
+            routingDomain: "\(settlement.pool.routingDomain)", key: request.holder,
             address: released?.address.description)
     }
 
     package func addresses(_ query: AddressQuery) async throws(ControlError) -> AddressListAnswer {
         var pool: ClaimPool?
-        if let text = query.subnet { pool = try await self.pool(text, query.routingDomain) }
+        if let text = query.subnet { pool = try await store.pool(text, query.routingDomain) }
         let subnet = pool?.subnet
         let isNamed = query.subnet.map { CIDR($0) == nil } ?? false
-        let domain = try isNamed ? pool?.routingDomain : query.routingDomain.map(Self.routingDomain)
+        let domain =
+            try isNamed ? pool?.routingDomain : query.routingDomain.map(RoutingDomain.checked)
         // A token that may not look sees its user's claims, and nothing else.
         let owner = RemoteCaller.current.flatMap { $0.user.right == .nothing ? $0.user.name : nil }
-        let all = await stateStore.read { state in
-            let state = copy state
+        let all = await store.read { state in
             let claims = state.claims.filter { claim in
                 (owner == nil || claim.user == owner)
                     && subnet?.contains(claim.address) ?? true
@@ -147,16 +128,6 @@ extension AgentControl {
 
     // MARK: Commands
 
-    /// Proposes one command and returns its receipt. The error tells whether the command may have
-    /// been carried out.
-    func submit(_ body: Command.Body) async throws(ControlError) -> Receipt {
-        do {
-            return try await stateStore.submit([body], atSeconds: WallClock.nowSeconds())
-        } catch {
-            throw .init(error)
-        }
-    }
-
     private func claim(in receipt: Receipt, at address: ScopedAddress? = nil)
         async throws(ControlError) -> Claim
     {
@@ -170,16 +141,16 @@ extension AgentControl {
     private func settlement(
         _ action: ClaimSettlement.Action, _ request: AddressSettleRequest
     ) async throws(ControlError) -> ClaimSettlement {
-        let named = try await pool(request.subnet, request.routingDomain)
-        let key = try await key(request.key, isID: request.isID, of: request.user)
+        let named = try await store.pool(request.subnet, request.routingDomain)
+        let key = try await key(request.holder, isID: request.id != nil, of: request.user)
         let pool = await present(named, for: key)
         try await admitToken(to: pool)
         var fence = request.fence
         if let text = request.address {
             guard let address = IPAddress(text) else { throw Self.invalid("address", text) }
             // Settles only the grant of this address, and none that the key got later.
-            try await catchUp()
-            let held = await stateStore.read { $0.claim(of: key, in: pool) }
+            try await store.catchUp()
+            let held = await store.read { $0.claim(of: key, in: pool) }
             if let held, held.address != address {
                 throw .addressConflict(
                     "\(key) holds \(held.address) there",
@@ -207,7 +178,7 @@ extension AgentControl {
             throw Self.invalid("key", text)
         }
         if isID {
-            try await require("a claim with an id")
+            try await store.require("a claim with an id")
             return .id(text)
         }
         guard let owner = try await owner(named: user) else {

@@ -11,14 +11,14 @@ extension AgentControl {
         of request: AddressClaimRequest
     ) async throws(ControlError) -> ClaimedGuest? {
         guard request.name != nil || request.vmid != nil else { return nil }
-        try await require("a claim for a certain guest")
+        try await store.require("a claim for a certain guest")
         return ClaimedGuest(vmid: request.vmid, name: request.name)
     }
 
     /// The request as its caller may make it. Whoever may change a guest's network gets that
     /// guest's address, by its number or by the VMID.
     func admitted(_ wanted: ClaimRequest) async throws(ControlError) -> ClaimRequest {
-        guard let (guest, address) = await stateStore.read({ $0.guestAskedFor(by: wanted) }) else {
+        guard let (guest, address) = await store.read({ $0.guestAskedFor(by: wanted) }) else {
             try await requireRanges(of: wanted)
             return wanted
         }
@@ -44,7 +44,7 @@ extension AgentControl {
     func taken(_ refusal: Refusal, at address: ScopedAddress?) async -> ControlError {
         let isClaimed = refusal.reason == .held
         var conflict = AddressConflict(isClaimed ? .held : .inUse, holder: refusal.detail)
-        let guest = await stateStore.read { state in
+        let guest = await store.read { state in
             let vmid =
                 isClaimed
                 ? address.flatMap { state.guests(using: $0).first }?.vmid : UInt32(refusal.detail)
@@ -67,7 +67,7 @@ extension AgentControl {
     /// the prefix has changed since.
     func present(_ pool: ClaimPool, for key: ClaimKey) async -> ClaimPool {
         guard RemoteCaller.current?.user.hasToken ?? false else { return pool }
-        return await stateStore.read { state in
+        return await store.read { state in
             let declared = state.settings.networks
             guard !declared.contains(where: { $0.pool == pool }),
                 let last = state.claim(of: key, in: pool) ?? state.endedClaim(of: key, in: pool)

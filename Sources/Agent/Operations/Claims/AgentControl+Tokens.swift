@@ -17,14 +17,14 @@ extension AgentControl {
                     + "--user \(user)")
         }
         guard let owner = caller?.hasToken ?? false ? caller?.name : user else { return nil }
-        try await requireAddressTable(for: "a claim that belongs to a user")
+        try await store.requireAddressTable(for: "a claim that belongs to a user")
         return owner
     }
 
     /// Throws for a token that may not attach guests to the network.
     func admitToken(to pool: ClaimPool) async throws(ControlError) {
         guard RemoteCaller.current?.user.hasToken ?? false else { return }
-        let network = await stateStore.read { $0.declaredNetwork(pool) }
+        let network = await store.read { $0.declaredNetwork(pool) }
         guard let network, !network.bridges.isEmpty else {
             throw .notPermitted(
                 "no bridge is declared for \(pool), so no token may claim there",
@@ -41,7 +41,7 @@ extension AgentControl {
     func requireRanges(of request: ClaimRequest) async throws(ControlError) {
         guard RemoteCaller.current?.user.hasToken ?? false else { return }
         let pool = request.pool
-        let (ranges, wanted) = await stateStore.read { state in
+        let (ranges, wanted) = await store.read { state in
             let ranges = state.settings.networks.first { $0.pool == pool }?.ranges ?? []
             guard case .exactly(let address) = request.strategy else {
                 return (ranges, request.range)

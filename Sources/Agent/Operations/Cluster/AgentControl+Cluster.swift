@@ -14,7 +14,7 @@ extension AgentControl {
     package func clusterStatus() async throws(ControlError) -> ClusterStatusAnswer {
         let now = WallClock.nowSeconds()
         let status = await cluster?.replicaStatus()
-        let view = await stateStore.read { ClusterFacts($0) }
+        let view = await store.read { ClusterFacts($0) }
         let node = ownNode(view)
         let own = view.members[cluster?.identity.node ?? NodeID(high: 0, low: 0)]
         let digests = await compareDigests(view)
@@ -46,26 +46,22 @@ extension AgentControl {
         }
     }
 
-    package func clusterMembers() async throws(ControlError) -> ClusterMembersAnswer {
-        guard await stateStore.lead.leader != nil else { return await ownMembers() }
-        return try await onLeader(.clusterMembers) { () throws(ControlError) in
-            await ownMembers()
-        }
-    }
-
-    /// Empty if no leader answers soon.
+    /// The members as the leader sees them; empty if no leader answers soon.
     func membersKnownToLeader() async -> [ClusterMember] {
-        let answer = try? await onLeader(.clusterMembers, within: .seconds(2)) {
-            () throws(ControlError) in
-            await ownMembers()
+        do {
+            if let answer = try await peers.askLeader(ClusterAPI.members(), within: .seconds(2)) {
+                return answer.members
+            }
+            return await clusterMembers().members
+        } catch {
+            return []
         }
-        return answer?.members ?? []
     }
 
     /// The members as this node knows them.
-    private func ownMembers() async -> ClusterMembersAnswer {
+    package func clusterMembers() async -> ClusterMembersAnswer {
         let status = await cluster?.replicaStatus()
-        let view = await stateStore.read { ClusterFacts($0) }
+        let view = await store.read { ClusterFacts($0) }
         let now = WallClock.nowSeconds()
         let members = view.list.map { entry(of: $0, status, nowSeconds: now) }
         let waiting = view.pendingJoins.map { join in
@@ -87,7 +83,7 @@ extension AgentControl {
         let id = cluster?.identity.node
         let name = id.flatMap { view.members[$0]?.name }
         return ClusterNode(
-            name: name ?? cluster?.nodeName ?? host, id: id.map { "\($0)" } ?? "")
+            name: name ?? peers.nodeName, id: id.map { "\($0)" } ?? "")
     }
 
     private func membership(_ own: Member?) -> ClusterStatusAnswer.Membership {

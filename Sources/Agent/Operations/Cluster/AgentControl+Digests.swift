@@ -25,7 +25,7 @@ extension AgentControl {
             }
             return await group.reduce(into: [NodeID: StateReply]()) { $0[$1.0] = $1.1 }
         }
-        let mine = await stateStore.read { StateReply($0) }
+        let mine = await store.read { StateReply($0) }
         let nodes = view.list.map { member in
             let reported = member.node == own.node ? mine : answers[member.node]
             return ClusterStatusAnswer.NodeDigest(

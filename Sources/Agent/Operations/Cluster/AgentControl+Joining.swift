@@ -16,10 +16,10 @@ extension AgentControl {
     package func makeToken(
         _ request: ClusterTokenRequest
     ) async throws(ControlError) -> ClusterTokenAnswer {
-        let (cluster, _) = try member()
+        let (cluster, _) = try peers.member()
         let now = WallClock.nowSeconds()
         let own = cluster.identity.node
-        let addresses = await stateStore.read { state in
+        let addresses = await store.read { state in
             Self.addresses(of: state.memberList, from: own)
         }
         do {
@@ -47,7 +47,7 @@ extension AgentControl {
             throw .unavailable("no agent runs here", remedy: "run systemctl start pipam")
         }
         guard cluster.current == nil else {
-            let isAlone = await stateStore.read { $0.members.count } < 2
+            let isAlone = await store.read { $0.members.count } < 2
             throw .conflict(
                 "this host belongs to a cluster already",
                 remedy: isAlone
@@ -93,7 +93,7 @@ extension AgentControl {
     ) async throws -> ClusterStatusAnswer.Membership {
         let deadline = ContinuousClock.now + Self.joinTimeout
         while ContinuousClock.now < deadline {
-            if await stateStore.read({ $0.members[node] != nil }) { return .member }
+            if await store.read({ $0.members[node] != nil }) { return .member }
             switch cluster.joinReply?.state {
             case .waiting: return .awaitingReplace
             case .refused:

@@ -19,21 +19,14 @@ extension AgentControl {
     package func remove(
         _ request: ClusterRemoveRequest
     ) async throws(ControlError) -> MembershipAnswer {
-        do {
-            return try await onLeader(try .remove(request)) { () throws(ControlError) in
-                let member = try await self.member(called: request.node)
-                return try await remove(member, isForced: request.force)
-            }
-        } catch {
-            throw await withRecoveryRemedy(error, lost: request.node)
-        }
+        try await remove(try await member(called: request.node), isForced: request.force)
     }
 
     package func leave(
         _ request: ClusterLeaveRequest
     ) async throws(ControlError) -> MembershipAnswer {
-        let (cluster, membership) = try member()
-        let view = await stateStore.read { ClusterFacts($0) }
+        let (cluster, membership) = try peers.member()
+        let view = await store.read { ClusterFacts($0) }
         guard let own = view.members[cluster.identity.node] else {
             throw .conflict(
                 "this host is not a member of the pipam cluster",
@@ -55,8 +48,10 @@ extension AgentControl {
         }
         try await waitForLeader()
         do {
-            let answer = try await remove(
-                ClusterRemoveRequest(node: "\(own.node)", force: request.force))
+            let removal = ClusterRemoveRequest(node: "\(own.node)", force: request.force)
+            guard let answer = try await peers.askLeader(ClusterAPI.remove(removal)) else {
+                return try await remove(removal)
+            }
             cluster.removals.markLeft()
             return answer
         } catch {
@@ -73,7 +68,7 @@ extension AgentControl {
     package func replace(
         _ request: ClusterReplaceRequest
     ) async throws(ControlError) -> ClusterReplaceAnswer {
-        let before = await stateStore.read { ClusterFacts($0) }
+        let before = await store.read { ClusterFacts($0) }
         guard let old = before.list.first(where: { $0.name == request.node && $0.successor == nil })
         else {
             throw .notFound(
@@ -82,7 +77,7 @@ extension AgentControl {
         }
         let refusal: Refusal?
         do {
-            refusal = try await submit(.allowReplacement(name: request.node)).outcomes.first?
+            refusal = try await store.submit(.allowReplacement(name: request.node)).outcomes.first?
                 .refusal
         } catch {
             throw await withRecoveryRemedy(error, lost: request.node)
@@ -94,14 +89,14 @@ extension AgentControl {
         // The new node repeats its request within seconds.
         let deadline = ContinuousClock.now + .seconds(20)
         while ContinuousClock.now < deadline {
-            let successor = await stateStore.read { state in
+            let successor = await store.read { state in
                 state.members.values.first {
                     $0.name == request.node && $0.node != old.node && $0.successor == nil
                 }
             }
             if let successor {
                 return ClusterReplaceAnswer(
-                    index: await stateStore.read(\.index), old: ClusterNode(old),
+                    index: await store.read(\.index), old: ClusterNode(old),
                     new: ClusterNode(successor))
             }
             try await pause()
@@ -114,64 +109,62 @@ extension AgentControl {
     package func transfer(
         _ request: ClusterTransferRequest
     ) async throws(ControlError) -> ClusterTransferAnswer {
-        try await onLeader(try .transfer(request)) { () throws(ControlError) in
-            let (cluster, membership) = try member()
-            let view = await stateStore.read { ClusterFacts($0) }
-            guard let own = view.members[cluster.identity.node] else {
-                throw .conflict(
-                    "this host is not a member of the pipam cluster",
-                    remedy: "run this on a host that is; pipamctl status says why this one is "
-                        + "not")
-            }
-            var wanted: ReplicaID?
-            if let text = request.node {
-                let target = try await self.member(called: text)
-                guard target.isVoter, target.kind == .full, let id = ReplicaID(target.replica)
-                else {
-                    throw .conflict(
-                        "\(target.name) cannot lead: it does not vote, or is a witness",
-                        remedy: "choose another host; pipamctl cluster members shows which ones "
-                            + "vote")
-                }
-                membership.host.transfer(to: id)
-                wanted = id
-            } else {
-                guard
-                    view.list.contains(where: {
-                        $0.node != own.node && $0.isVoter && $0.kind == .full
-                    })
-                else {
-                    throw .conflict(
-                        "no other host can lead",
-                        remedy: "pipamctl cluster members lists the voters")
-                }
-                _ = await membership.host.handOver(within: .seconds(10))
-            }
-            let deadline = ContinuousClock.now + .seconds(15)
-            while ContinuousClock.now < deadline {
-                if let status = membership.host.status, let leader = status.leader,
-                    let node = view.node(of: leader.number),
-                    wanted.map({ $0 == leader }) ?? (leader != status.id)
-                {
-                    return ClusterTransferAnswer(
-                        previous: ClusterNode(own), leader: node, term: status.term)
-                }
-                try await pause()
-            }
-            throw .unavailable(
-                "\(request.node ?? "another member") did not take over",
-                remedy: "pipamctl cluster members shows which host leads, and which are down")
+        let (cluster, membership) = try peers.member()
+        let view = await store.read { ClusterFacts($0) }
+        guard let own = view.members[cluster.identity.node] else {
+            throw .conflict(
+                "this host is not a member of the pipam cluster",
+                remedy: "run this on a host that is; pipamctl status says why this one is "
+                    + "not")
         }
+        var wanted: ReplicaID?
+        if let text = request.node {
+            let target = try await self.member(called: text)
+            guard target.isVoter, target.kind == .full, let id = ReplicaID(target.replica)
+            else {
+                throw .conflict(
+                    "\(target.name) cannot lead: it does not vote, or is a witness",
+                    remedy: "choose another host; pipamctl cluster members shows which ones "
+                        + "vote")
+            }
+            membership.host.transfer(to: id)
+            wanted = id
+        } else {
+            guard
+                view.list.contains(where: {
+                    $0.node != own.node && $0.isVoter && $0.kind == .full
+                })
+            else {
+                throw .conflict(
+                    "no other host can lead",
+                    remedy: "pipamctl cluster members lists the voters")
+            }
+            _ = await membership.host.handOver(within: .seconds(10))
+        }
+        let deadline = ContinuousClock.now + .seconds(15)
+        while ContinuousClock.now < deadline {
+            if let status = membership.host.status, let leader = status.leader,
+                let node = view.node(of: leader.number),
+                wanted.map({ $0 == leader }) ?? (leader != status.id)
+            {
+                return ClusterTransferAnswer(
+                    previous: ClusterNode(own), leader: node, term: status.term)
+            }
+            try await pause()
+        }
+        throw .unavailable(
+            "\(request.node ?? "another member") did not take over",
+            remedy: "pipamctl cluster members shows which host leads, and which are down")
     }
 
     // MARK: Helpers
 
     /// The error with recovery as its remedy, if no majority is possible without the lost member.
-    private func withRecoveryRemedy(_ error: ControlError, lost: String) async -> ControlError {
-        let facts = await stateStore.read { ClusterFacts($0) }
+    func withRecoveryRemedy(_ error: ControlError, lost: String) async -> ControlError {
+        let facts = await store.read { ClusterFacts($0) }
         guard let member = facts.members(called: lost).first, member.isVoter,
             member.node != cluster?.identity.node, facts.list.count(where: \.isVoter) <= 2,
-            await stateStore.obstacle == nil
+            await store.stateStore.obstacle == nil
         else { return error }
         let remedy =
             "start \(member.name) if it is only down. If its data_dir is lost, run pipamctl "
@@ -185,7 +178,7 @@ extension AgentControl {
     private func remove(
         _ member: Member, isForced: Bool
     ) async throws(ControlError) -> MembershipAnswer {
-        let (_, membership) = try self.member()
+        let (_, membership) = try peers.member()
         func remaining(_ voters: [ReplicaID]) -> Int {
             voters.count { $0.number != member.replica }
         }
@@ -215,7 +208,7 @@ extension AgentControl {
                 """, remedy: "bring one back first, or add --force")
         }
         try await change(.remove(id), membership.host) { !$0.members.keys.contains(member.node) }
-        let view = await stateStore.read { ClusterFacts($0) }
+        let view = await store.read { ClusterFacts($0) }
         return MembershipAnswer(
             index: view.index, node: ClusterNode(member),
             leader: membership.host.status?.leader.flatMap { view.node(of: $0.number) },
@@ -229,7 +222,7 @@ extension AgentControl {
         until isDone: @escaping @Sendable (borrowing ReplicatedState) -> Bool
     ) async throws(ControlError) {
         let deadline = ContinuousClock.now + .seconds(20)
-        let keepsHistory = await stateStore.read(\.rules.keepsHistory)
+        let keepsHistory = await store.read(\.rules.keepsHistory)
         let author = ControlAuthor.current.map { CommandAuthor($0, host: cluster?.nodeName ?? "") }
         while ContinuousClock.now < deadline {
             let context = MembershipContext(
@@ -242,7 +235,7 @@ extension AgentControl {
                     "no voter would be left", remedy: "add another host to the pipam cluster first")
             }
             for _ in 0..<10 {
-                if await stateStore.read(isDone) { return }
+                if await store.read(isDone) { return }
                 try await pause()
             }
         }
@@ -253,7 +246,7 @@ extension AgentControl {
     }
 
     private func member(called text: String) async throws(ControlError) -> Member {
-        let found = await stateStore.read { ClusterFacts($0).members(called: text) }
+        let found = await store.read { ClusterFacts($0).members(called: text) }
         guard let member = found.first else {
             throw .notFound(
                 "no member is called \(text)", remedy: "pipamctl cluster members lists the names")
@@ -272,7 +265,7 @@ extension AgentControl {
     private func waitForLeader() async throws(ControlError) {
         let deadline = ContinuousClock.now + .seconds(15)
         while ContinuousClock.now < deadline {
-            let lead = await stateStore.lead
+            let lead = await store.lead
             if lead.leader != nil, !lead.isOurs { return }
             try await pause()
         }

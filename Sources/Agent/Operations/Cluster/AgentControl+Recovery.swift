@@ -11,14 +11,14 @@ extension AgentControl {
     package func recover(_ request: ClusterRecoverRequest) async throws(ControlError)
         -> ClusterRecoverAnswer
     {
-        let (cluster, membership) = try member()
-        let view = await stateStore.read { ClusterFacts($0) }
+        let (cluster, membership) = try peers.member()
+        let view = await store.read { ClusterFacts($0) }
         guard let own = view.members[cluster.identity.node] else {
             throw .conflict(
                 "this host is not a member of the pipam cluster",
                 remedy: "run this on a host that is; pipamctl status says why this one is not")
         }
-        if let leader = await stateStore.lead.leader, let node = view.node(of: leader.number) {
+        if let leader = await store.lead.leader, let node = view.node(of: leader.number) {
             throw .conflict(
                 "no recovery is needed: \(node.name) leads, so the cluster still has its majority",
                 remedy: "to drop a host that is lost for good, run pipamctl cluster remove HOST")

@@ -48,9 +48,9 @@ extension AgentControl {
     ///
     /// - `command`: what was asked for, for the error in a cluster with an earlier version.
     func editableState(for command: String) async throws(ControlError) -> ReplicatedState {
-        try await catchUp()
-        try await require(command)
-        return await stateStore.state
+        try await store.catchUp()
+        try await store.require(command)
+        return await store.state
     }
 
     /// Makes an edit, or only shows what it would do.
@@ -62,7 +62,7 @@ extension AgentControl {
     ) async throws(ControlError) -> EditAnswer {
         var answer = try Self.preview(edit, in: state, warnings: warnings)
         guard answer.outcome == .shown, !isDryRun else { return answer }
-        let receipt = try await submit(.edit(edit))
+        let receipt = try await store.submit(.edit(edit))
         if let refusal = receipt.outcomes.first?.refusal { throw Self.editError(refusal) }
         (answer.index, answer.outcome) = (receipt.index, .done)
         return answer

@@ -41,7 +41,7 @@ extension AgentControl {
     private func addNextEntry(
         _ request: EntryRequest, in state: consuming ReplicatedState
     ) async throws(ControlError) -> EditAnswer {
-        let pool = try await pool(request.address, request.routingDomain)
+        let pool = try await store.pool(request.address, request.routingDomain)
         let key = ClaimKey.token(
             "\(EntryRequest.claimKeyPrefix)\(UInt32.random(in: .min ... .max))")
         let wanted = ClaimRequest(
@@ -53,7 +53,7 @@ extension AgentControl {
         let shown = try await change(.init(from: nil, to: entry), trial, in: state)
         guard !request.dryRun else { return shown }
         let granted = try await grant(wanted)
-        let state = await stateStore.state
+        let state = await store.state
         guard let claim = state.claim(of: key, in: pool) else {
             throw .unavailable(
                 "the address was lost before its entry was made", remedy: "try again")
@@ -65,8 +65,9 @@ extension AgentControl {
             answer.warnings += [granted.warning].compactMap(\.self)
             return answer
         } catch {
-            try? await AddressClaims(stateStore: stateStore, servers: addressServers).withdraw(
-                claim)
+            try? await AddressClaims(stateStore: store.stateStore, servers: addressServers)
+                .withdraw(
+                    claim)
             throw error
         }
     }
@@ -90,18 +91,21 @@ extension AgentControl {
         return try await change(.init(from: former.address, to: nil), request, in: state)
     }
 
-    package func importEntries(text: [UInt8], dryRun: Bool) async throws(ControlError) -> EditAnswer
+    package func importEntries(_ request: EntryImportRequest) async throws(ControlError)
+        -> EditAnswer
     {
-        let sheet = try AddressSheet(text)
+        let sheet = try AddressSheet(request.text)
         let state = try await editableState(for: "address import")
         let plan = try EntryImport(sheet, into: state)
-        return try await make(.entries(EntryEdit(plan.changes)), in: state, isDryRun: dryRun) { _ in
+        return try await make(
+            .entries(EntryEdit(plan.changes)), in: state, isDryRun: request.dryRun
+        ) { _ in
             plan.warnings
         }
     }
 
     package func exportEntries() async throws(ControlError) -> String {
-        AddressSheet.text(of: await stateStore.read { $0.ownEntries })
+        AddressSheet.text(of: await store.read { $0.ownEntries })
     }
 
     private func change(
@@ -138,7 +142,7 @@ extension ReplicatedState {
     fileprivate func entryAddress(_ text: String, _ domain: String?) throws(ControlError)
         -> ScopedAddress
     {
-        scoped(try IPAddress.checked(text).address, in: try domain.map(AgentControl.routingDomain))
+        scoped(try IPAddress.checked(text).address, in: try domain.map(RoutingDomain.checked))
     }
 
     /// Throws if an entry comes to a network's own or broadcast address. A note can be put on any

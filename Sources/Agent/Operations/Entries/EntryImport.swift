@@ -39,7 +39,7 @@ struct EntryImport {
 
     private mutating func add(_ row: AddressSheet.Row) throws(ControlError) {
         let address = state.scoped(
-            row.address, in: try row.routingDomain.map(AgentControl.routingDomain))
+            row.address, in: try row.routingDomain.map(RoutingDomain.checked))
         let (earlier, former) = (entries[address], state.editableEntry(at: address))
         var entry = earlier ?? former ?? OwnEntry(address)
         var notes = [row.note]

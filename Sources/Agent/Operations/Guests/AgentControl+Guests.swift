@@ -10,13 +10,13 @@ import Threads
 import Zones
 
 extension AgentControl {
-    package func guests(
-        named name: String?, matching filter: ListFilter = ListFilter()
-    ) async throws(ControlError) -> GuestListAnswer {
-        let pool = try await pool(of: filter)
-        let state = await stateStore.state
-        let (selection, aliases) = (ListSelection(filter, pool: pool, in: state), AliasIndex(state))
-        let ids = name.map { state.guests(named: $0) } ?? Array(state.guests.keys)
+    package func guests(_ query: GuestQuery) async throws(ControlError) -> GuestListAnswer {
+        let pool = try await store.pool(of: query.filter)
+        let state = await store.state
+        let (selection, aliases) = (
+            ListSelection(query.filter, pool: pool, in: state), AliasIndex(state)
+        )
+        let ids = query.name.map { state.guests(named: $0) } ?? Array(state.guests.keys)
         return GuestListAnswer(
             index: state.index,
             guests: ids.sorted().compactMap { id in
@@ -26,7 +26,7 @@ extension AgentControl {
     }
 
     package func guest(_ vmid: UInt32) async throws(ControlError) -> GuestAnswer {
-        let state = await stateStore.state
+        let state = await store.state
         guard let id = state.guests.keys.filter({ $0.vmid == vmid }).max(),
             let entry = state.guests[id], let status = state.publicationStatus(of: id)
         else {

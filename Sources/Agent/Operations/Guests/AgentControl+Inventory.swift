@@ -7,7 +7,7 @@ import Zones
 extension AgentControl {
     package func hosts() async throws(ControlError) -> HostListAnswer {
         let members = await membersKnownToLeader()
-        return await stateStore.read { state in
+        return await store.read { state in
             var hosts: [String: HostListAnswer.Host] = [:]
             for host in state.hosts {
                 hosts[host.name, default: .init(name: host.name)].addresses = host.addresses.map(
@@ -27,11 +27,21 @@ extension AgentControl {
         }
     }
 
-    package func namedGuests(_ choice: GuestChoice) async throws(ControlError) -> [NamedGuest] {
+    package func inventory(_ choice: GuestChoice) async -> AnsibleInventory {
+        AnsibleInventory(await namedGuests(choice))
+    }
+
+    package func targets(_ choice: GuestChoice) async -> [PrometheusTarget] {
+        await namedGuests(choice).filter { $0.status == "running" }.map {
+            PrometheusTarget($0, port: choice.port)
+        }
+    }
+
+    /// The guests that have a name, sorted by VMID.
+    private func namedGuests(_ choice: GuestChoice) async -> [NamedGuest] {
         let filter = GuestFilter(
             onlyTags: choice.tag.map { [$0] } ?? [], onlyPools: choice.pool.map { [$0] } ?? [])
-        return await stateStore.read { state in
-            let state = copy state
+        return await store.read { state in
             let labels = choice.includesUnnamed ? state.singleLabels : []
             return state.guests.values.compactMap { entry -> NamedGuest? in
                 let guest = entry.guest

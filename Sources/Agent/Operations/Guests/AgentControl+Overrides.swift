@@ -5,14 +5,12 @@ import Zones
 
 /// Names and addresses that the operator sets for guests.
 extension AgentControl {
-    package func setGuest(
-        _ vmid: UInt32, _ request: GuestSetRequest
-    ) async throws(ControlError) -> EditAnswer {
+    package func setGuest(_ request: GuestSetRequest) async throws(ControlError) -> EditAnswer {
         guard request.name != nil || !request.aliases.isEmpty || !request.addresses.isEmpty else {
             throw .invalid("no change was given", remedy: "give a name, an alias or an address")
         }
         let state = try await editableState(for: "guest set")
-        let entry = try state.editableGuest(vmid)
+        let entry = try state.editableGuest(request.vmid)
         var new = entry.guest.overrides
         if let name = request.name { new.name = try GivenName.checked(name) }
         for alias in request.aliases {
@@ -34,11 +32,9 @@ extension AgentControl {
             entry, to: new, replaces: request.replace, isDryRun: request.dryRun, in: state)
     }
 
-    package func unsetGuest(
-        _ vmid: UInt32, _ request: GuestUnsetRequest
-    ) async throws(ControlError) -> EditAnswer {
+    package func unsetGuest(_ request: GuestUnsetRequest) async throws(ControlError) -> EditAnswer {
         let state = try await editableState(for: "guest unset")
-        let entry = try state.editableGuest(vmid)
+        let entry = try state.editableGuest(request.vmid)
         var new = entry.guest.overrides
         let isAll =
             !request.name && !request.addresses && !request.aliases && request.onlyAliases.isEmpty
@@ -52,8 +48,8 @@ extension AgentControl {
                 [alias.lowercased()] + published.filter { $0.name == DomainName(alias) }.map(\.text)
             guard entry.guest.overrides.aliases.contains(where: texts.contains) else {
                 throw .notFound(
-                    "no alias \(alias) is set for guest \(vmid)",
-                    remedy: "pipamctl guest show \(vmid) says where each name is from")
+                    "no alias \(alias) is set for guest \(request.vmid)",
+                    remedy: "pipamctl guest show \(request.vmid) says where each name is from")
             }
             new.aliases.removeAll(where: texts.contains)
         }

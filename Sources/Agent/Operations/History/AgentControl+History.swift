@@ -33,7 +33,7 @@ extension AgentControl {
                     whole.holders = await holders(of: address)
                 }
                 let listed = Set(whole.items.map(\.index))
-                let undoable = await stateStore.read { state in
+                let undoable = await store.read { state in
                     state.revisions.filter { !$0.isUndone }.compactMap(\.index).filter(
                         listed.contains)
                 }
@@ -46,8 +46,7 @@ extension AgentControl {
 
     /// Who has an address now. Not every use began with a change, such as that of a gateway.
     private func holders(of address: IPAddress) async -> [AddressRow] {
-        await stateStore.read { state in
-            let state = copy state
+        await store.read { state in
             let used = state.usedAddresses { $0.address == address }
             return (used.isEmpty ? [ScopedAddress(address)] : used).map {
                 AddressRow(state.addressTable.entry(of: $0), in: state)
@@ -63,7 +62,7 @@ extension AgentControl {
         let segments = log.segments ?? []
         var subject: HistorySubject?
         if let about = query.about {
-            let guests = await stateStore.read { state in
+            let guests = await store.read { state in
                 state.guests.values.filter { $0.guest.name?.lowercased() == about.lowercased() }
                     .map(\.guest.id.vmid)
             }
@@ -97,10 +96,12 @@ extension AgentControl {
     /// Asks other members for the parts of the requested period that this one has no history of.
     private func completed(_ own: HistoryAnswer, _ query: HistoryQuery) async -> HistoryAnswer {
         guard let cluster, !own.isComplete(for: query), query.after == nil else { return own }
-        var answer = own
+        var (answer, request) = (own, query)
+        (request.isOwn, request.waits) = (true, false)
+        let call = HistoryAPI.list(request)
         for member in await others(cluster) where !answer.isComplete(for: query) {
-            guard let replica = ReplicaID(member.replica),
-                let theirs = await ask(replica, query, cluster)
+            // Another member may have it. If none has, the answer lists the gap.
+            guard let theirs = try? await peers.ask(member, call, within: Self.memberTimeout)
             else { continue }
             answer.add(theirs, from: member.name)
         }
@@ -110,28 +111,11 @@ extension AgentControl {
     private func others(_ cluster: ClusterRuntime) async -> [Member] {
         let own = cluster.identity.node
         // The members that joined first have the longest history.
-        return await stateStore.read { state in
+        return await store.read { state in
             state.memberList.filter { $0.node != own && $0.successor == nil }
         }.sorted { $0.joinedAtSeconds < $1.joinedAtSeconds }
     }
 
-    private func ask(
-        _ replica: ReplicaID, _ query: HistoryQuery, _ cluster: ClusterRuntime
-    ) async -> HistoryAnswer? {
-        var request = query
-        request.isOwn = true
-        request.waits = false
-        do {
-            let call = ControlCall.history(request)
-            let octets = try await cluster.ask(
-                replica, PeerRequest.control(try call.forwarded.encoded()).octets,
-                within: Self.memberTimeout)
-            return try call.answer(from: try ForwardedAnswer(octets: octets))
-        } catch {
-            // Another member may have it. If none has, the answer lists the gap.
-            return nil
-        }
-    }
 }
 
 extension HistoryAnswer {

@@ -4,8 +4,9 @@ import Inventory
 import StateStorage
 
 extension AgentControl {
-    package func topology(of node: String?) async throws(ControlError) -> TopologyAnswer {
-        let state = await stateStore.state
+    package func topology(_ query: TopologyQuery) async throws(ControlError) -> TopologyAnswer {
+        let node = query.node
+        let state = await store.state
         let names = Set(state.hosts.map(\.name)).union(state.links.keys)
             .union(state.guests.values.filter { $0.goneAtSeconds == nil }.map(\.guest.node))
         if let node, !names.contains(node) {
@@ -22,9 +23,10 @@ extension AgentControl {
         let duplicates = state.duplicateAddresses.filter { duplicate in
             node == nil || duplicate.holders.contains { state.guests[$0.guest]?.guest.node == node }
         }
-        return TopologyAnswer(
+        let whole = TopologyAnswer(
             index: state.index, hosts: hosts,
             duplicates: duplicates.map { TopologyAnswer.Duplicate($0, in: state) })
+        return query.perGroup.map(whole.keeping) ?? whole
     }
 }
 

@@ -11,7 +11,7 @@ import Zones
 /// The keys for dynamic updates.
 extension AgentControl {
     package func updateKeys() async throws(ControlError) -> UpdateKeyListAnswer {
-        let state = await stateStore.state
+        let state = await store.state
         let keys = state.updateKeys.values.sorted { $0.name < $1.name }
         return UpdateKeyListAnswer(
             index: state.index, keys: keys.map { UpdateKeyItem($0, in: state) })
@@ -48,16 +48,18 @@ extension AgentControl {
         return try await answer(with: key)
     }
 
-    package func removeUpdateKey(_ name: String) async throws(ControlError) -> UpdateKeyAnswer {
+    package func removeUpdateKey(_ request: UpdateKeyRequest) async throws(ControlError)
+        -> UpdateKeyAnswer
+    {
         let state = try await latestState()
-        let item = UpdateKeyItem(try Self.updateKey(name, in: state), in: state)
-        try await submit(change: .remove(name))
+        let item = UpdateKeyItem(try Self.updateKey(request.name, in: state), in: state)
+        try await submit(change: .remove(request.name))
         return UpdateKeyAnswer(key: item)
     }
 
     private func latestState() async throws(ControlError) -> ReplicatedState {
-        try await catchUp()
-        let state = await stateStore.state
+        try await store.catchUp()
+        let state = await store.state
         guard state.rules.acceptsUpdates else {
             throw .unavailable(
                 "this cluster cannot have keys yet, since a member runs an older version",
@@ -76,7 +78,9 @@ extension AgentControl {
     }
 
     private func submit(change: KeyedChange) async throws(ControlError) {
-        guard let refusal = try await submit(.keyed(change)).outcomes.first?.refusal else { return }
+        guard let refusal = try await store.submit(.keyed(change)).outcomes.first?.refusal else {
+            return
+        }
         throw .conflict(
             "\(refusal)",
             remedy: refusal.reason == .keyExists
@@ -92,9 +96,9 @@ extension AgentControl {
             throw .unavailable("\(error)", remedy: "run pipamctl key set \(key.name) in a minute")
         }
         // This host first.
-        let own = cluster?.nodeName ?? host
+        let own = peers.nodeName
         let servers = try await forwarding().servers.sorted { $0.node == own && $1.node != own }
-        let state = await stateStore.state
+        let state = await store.state
         let settings = ClientSettings(
             key, secret: secret, apexes: key.apexes(in: state.zones),
             servers: servers.compactMap { $0.endpoints.first.flatMap { MemberAddress($0) } })

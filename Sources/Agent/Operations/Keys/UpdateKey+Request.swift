@@ -15,15 +15,15 @@ extension UpdateKey {
         if let client = request.client, client.rawValue != key.client {
             key.adapt(to: client, in: zones)
         }
-        if let texts = request.zones, !texts.isEmpty {
-            key.subtrees = try Self.subtrees(texts, in: zones)
+        if !request.zones.isEmpty {
+            key.subtrees = try Self.subtrees(request.zones, in: zones)
         }
-        if let texts = request.networks, !texts.isEmpty {
-            key.networks = try Self.networks(texts, in: zones)
+        if !request.networks.isEmpty {
+            key.networks = try Self.networks(request.networks, in: zones)
             // A network is given for its PTR records.
             key.types = Set(key.types + [.ptr]).sorted()
         }
-        if let texts = request.types, !texts.isEmpty { key.types = try Self.types(texts) }
+        if !request.types.isEmpty { key.types = try Self.types(request.types) }
         guard !key.subtrees.isEmpty || !key.networks.isEmpty else {
             throw .conflict(
                 "there is no zone that the key could write to",

@@ -135,21 +135,14 @@ extension ListSelection {
 }
 
 extension AgentControl {
-    /// The network that a filter names. Throws if there is none with that name.
-    func pool(of filter: ListFilter) async throws(ControlError) -> ClaimPool? {
-        guard let text = filter.network else { return nil }
-        return try await pool(text, nil)
-    }
-
     /// The part of a list of addresses that a filter selects. A list of claims alone is for a
     /// caller who may not see guests, and so selects none by its guest.
     package func select(
         from list: AddressListAnswer, by filter: ListFilter
     ) async throws(ControlError) -> AddressListAnswer {
         guard !filter.isEmpty else { return list }
-        let pool = try await pool(of: filter)
-        return await stateStore.read { state in
-            let state = copy state
+        let pool = try await store.pool(of: filter)
+        return await store.read { state in
             let selection = ListSelection(filter, pool: pool, in: state)
             func admits(_ text: String, in domain: String) -> Bool {
                 guard let number = IPAddress(text), let domain = RoutingDomain(domain) else {

@@ -43,7 +43,7 @@ extension AgentControl {
             .gauge(
                 "pipam_cluster_leader_known",
                 "1 if a majority of the voters answers, so that something can be changed.",
-                await stateStore.lead.leader == nil ? 0 : 1),
+                await store.lead.leader == nil ? 0 : 1),
             .gauge(
                 "pipam_log_writable", "1 if the log can be written to the disk.",
                 cluster.diskProblem == nil ? 1 : 0),

@@ -16,7 +16,7 @@ extension AgentControl {
         }
         var network = Network(
             try AddedNetwork.prefix(request.prefix ?? ""),
-            in: try request.routingDomain.map(Self.routingDomain) ?? .global)
+            in: try request.routingDomain.map(RoutingDomain.checked) ?? .global)
         network.name = request.network
         var new = AddedNetwork(network)
         try new.apply(request)
@@ -37,7 +37,7 @@ extension AgentControl {
         let former = try added(request.network, request.routingDomain, given)
         var new = former
         if CIDR(request.network) == nil, let text = request.routingDomain {
-            new.network.routingDomain = try Self.routingDomain(text)
+            new.network.routingDomain = try RoutingDomain.checked(text)
         }
         try new.apply(request)
         let domain = former.network.routingDomain
@@ -50,7 +50,7 @@ extension AgentControl {
     }
 
     package func removeNetwork(
-        _ request: NetworkRemoveRequest
+        _ request: NetworkRequest
     ) async throws(ControlError) -> NetworkChangeAnswer {
         let former = try added(request.network, request.routingDomain, try await givenSettings())
         return try await change(NetworkChange(from: former, to: nil))
@@ -58,13 +58,13 @@ extension AgentControl {
 
     /// The routing domain of a network's bridge and VLAN.
     private func placement(of network: Network) async -> RoutingDomain {
-        await stateStore.read { $0.sdn.layout.routingDomain(of: network) }
+        await store.read { $0.sdn.layout.routingDomain(of: network) }
     }
 
     /// The settings as they were given, with the file's networks in their routing domains.
     private func givenSettings() async throws(ControlError) -> ClusterSettings {
-        try await catchUp()
-        let (settings, isReady) = await stateStore.read {
+        try await store.catchUp()
+        let (settings, isReady) = await store.read {
             ($0.givenSettings.placed(by: $0.sdn.layout), $0.rules.addsNetworks)
         }
         guard isReady else {
@@ -80,7 +80,7 @@ extension AgentControl {
     private func added(
         _ text: String, _ routingDomain: String?, _ given: ClusterSettings
     ) throws(ControlError) -> AddedNetwork {
-        let domain = try routingDomain.map(Self.routingDomain) ?? .global
+        let domain = try routingDomain.map(RoutingDomain.checked) ?? .global
         let pool = CIDR(text).map { ClaimPool($0, in: domain) }
         let isMeant = { (network: Network) in network.name == text || network.pool == pool }
         if let added = given.addedNetworks.first(where: { isMeant($0.network) }) { return added }
@@ -149,15 +149,15 @@ extension AgentControl {
         if change.former == change.new {
             outcome = .unchanged
         } else {
-            switch try await submit(.changeNetwork(change)).outcomes.first {
+            switch try await store.submit(.changeNetwork(change)).outcomes.first {
             case .refused(let refusal)?:
                 throw .conflict("\(refusal)", remedy: "see pipamctl network list, and try again")
             case .settings(_, let heldNames)? where heldNames > 0: outcome = .held
             default: break
             }
         }
-        return await stateStore.read { [outcome] in
-            NetworkChangeAnswer(change, outcome, in: copy $0)
+        return await store.read { [outcome] in
+            NetworkChangeAnswer(change, outcome, in: $0)
         }
     }
 }

@@ -15,9 +15,9 @@ extension AgentControl {
     package func scanNetwork(
         _ request: NetworkScanRequest
     ) async throws(ControlError) -> NetworkScanAnswer {
-        let pool = try await pool(request.network, request.routingDomain)
+        let pool = try await store.pool(request.network, request.routingDomain)
         let range = try Self.step(from: request.from, in: pool)
-        guard await stateStore.read(\.rules.keepsDevices) else {
+        guard await store.read(\.rules.keepsDevices) else {
             throw .unavailable(
                 "a scan needs level 4, and a member runs an earlier version",
                 remedy: "upgrade all hosts; pipamctl cluster members shows their versions")
@@ -27,15 +27,14 @@ extension AgentControl {
             return await answer(devices, from: sender, in: range, of: pool)
         case .noAddress: return try await scanElsewhere(request, pool)
         case .busy:
-            throw .conflict("\(ownNode) is scanning already", remedy: "try again when that is over")
+            throw .conflict(
+                "\(peers.nodeName) is scanning already", remedy: "try again when that is over")
         case .failed(let reason):
             throw .unavailable(
-                "\(ownNode) cannot scan \(pool): \(reason)",
+                "\(peers.nodeName) cannot scan \(pool): \(reason)",
                 remedy: "run pipamctl status on that host, and fix what it reports")
         }
     }
-
-    private var ownNode: String { cluster?.nodeName ?? host }
 
     private static func step(from text: String?, in pool: ClaimPool) throws(ControlError)
         -> AddressRange
@@ -67,13 +66,13 @@ extension AgentControl {
     private func answer(
         _ devices: [Device], from sender: IPAddress, in range: AddressRange, of pool: ClaimPool
     ) async -> NetworkScanAnswer {
-        let (index, proxies) = await stateStore.read { state in
+        let (index, proxies) = await store.read { state in
             let overflows = state.devices.overflows(atSeconds: state.clockSeconds)
             return (state.index, overflows.first { $0.pool == pool }?.proxies ?? [])
         }
         let hosts = pool.subnet.hostNumbers
         var answer = NetworkScanAnswer(
-            index: index, prefix: "\(pool.subnet)", host: ownNode, sender: "\(sender)")
+            index: index, prefix: "\(pool.subnet)", host: peers.nodeName, sender: "\(sender)")
         answer.asked = Int(range.last.number - hosts.lowerBound) + 1
         answer.total = Int(hosts.upperBound - hosts.lowerBound) + 1
         if answer.asked < answer.total {
@@ -94,10 +93,10 @@ extension AgentControl {
             remedy: """
                 give a host an address in that network: a scan from any other address can do harm
                 """)
-        guard let cluster, !ControlForwarding.isUnderWay, pool.routingDomain == .global else {
+        guard !ControlForwarding.isUnderWay, pool.routingDomain == .global else {
             throw failure
         }
-        let members = await stateStore.read { [own = ownNode] state in
+        let members = await store.read { [own = peers.nodeName] state in
             let links = state.links
             return state.memberList.filter { member in
                 member.name != own && member.successor == nil
@@ -106,22 +105,15 @@ extension AgentControl {
                     }
             }
         }
-        let call = try ControlCall.scanNetwork(request)
-        var forwarded = call.forwarded
-        forwarded.author = ControlAuthor.current
-        if forwarded.author?.host.isEmpty ?? false { forwarded.author?.host = ownNode }
-        let peerRequest = PeerRequest.control(try forwarded.encoded()).octets
+        let call = NetworkAPI.scan(request)
         for member in members.sorted(by: { $0.name < $1.name }) {
-            guard let replica = ReplicaID(member.replica),
-                let octets = try? await cluster.ask(replica, peerRequest, within: Self.scanTimeout)
-            else {
+            do throws(ControlError) {
+                if let answer = try await peers.ask(member, call, within: Self.scanTimeout) {
+                    return answer
+                }
                 failure = .unavailable(
                     "\(member.name), which has an address in \(pool), does not answer",
                     remedy: "pipamctl cluster members shows the hosts, and which are down")
-                continue
-            }
-            do throws(ControlError) {
-                return try call.answer(from: try ForwardedAnswer(octets: octets))
             } catch {
                 guard case .unavailable = error else { throw error }
                 failure = error

@@ -56,7 +56,7 @@ extension AgentControl {
 
     /// The first reason why the cluster cannot make changes, or this host cannot publish zones.
     private func obstacle(_ facts: ClusterFacts) async -> Problem? {
-        if let reason = await stateStore.publishingProblem {
+        if let reason = await store.stateStore.publishingProblem {
             return Problem(
                 .zonesNotServed, .agent, "the name server serves outdated zones: \(reason)")
         }
@@ -84,7 +84,7 @@ extension AgentControl {
                 "changes are not possible, DNS still answers: \(reason)")
         }
         if let problem = cluster.listeningProblem.withLock({ $0 }) { return problem }
-        guard await stateStore.lead.leader == nil else { return nil }
+        guard await store.lead.leader == nil else { return nil }
         if let reason = cluster.obstacle {
             return Problem(
                 .joinRefused, .agent, "the members do not let this host in: \(reason)",

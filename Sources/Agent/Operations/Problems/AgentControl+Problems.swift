@@ -57,7 +57,7 @@ extension AgentControl {
     func overview(thrift: Int = 2) async -> Overview {
         let now = WallClock.nowSeconds()
         let view = await stateView(parts.current)
-        let (facts, signing) = await stateStore.read {
+        let (facts, signing) = await store.read {
             (ClusterFacts($0), SigningHealth($0, nowSeconds: now))
         }
         async let providers = setLeadersProblems(view, facts, nowSeconds: now)
@@ -66,7 +66,7 @@ extension AgentControl {
                 + zoneProblems(signing, nowSeconds: now) + hostProblems(nowSeconds: now),
             of: .state)
         parts.set(
-            await stateStore.read { DeviceProblems(state: $0, nowSeconds: now).notices },
+            await store.read { DeviceProblems(state: $0, nowSeconds: now).notices },
             of: .devices)
         await surveyGuests(at: view.index, thrift: thrift)
         let reported = await providers
@@ -85,7 +85,7 @@ extension AgentControl {
     package func repeatProbes() async {
         await compareProviderSettings()
         if !parts.current.problems.problems(of: .digests).isEmpty {
-            _ = await compareDigests(await stateStore.read { ClusterFacts($0) })
+            _ = await compareDigests(await store.read { ClusterFacts($0) })
         }
     }
 
@@ -130,7 +130,7 @@ extension AgentControl {
         var problems = (transfers()?.secondaries ?? []).map(\.problem)
         problems.append(
             parts.certificate?.dates?.problem(of: "its certificate", atSeconds: Int64(nowSeconds)))
-        guard !isWitness else { return problems.compactMap(\.self) }
+        guard !peers.isWitness else { return problems.compactMap(\.self) }
         problems.append(SDNGatewayCheck.problem(listeningAt: parts.nameserver?.endpoints ?? []))
         let source = parts.source
         if !source.isOff, source.lastSuccessSeconds == nil, source.failure == nil {
@@ -139,7 +139,7 @@ extension AgentControl {
         if let cluster {
             let (configuration, node) = (cluster.configuration, cluster.nodeName)
             problems.append(
-                await stateStore.read { NameServerCheck.problem($0, configuration, node: node) })
+                await store.read { NameServerCheck.problem($0, configuration, node: node) })
         }
         return problems.compactMap(\.self)
     }
@@ -148,7 +148,7 @@ extension AgentControl {
         let isYoung = nowSeconds < parts.current.startedSeconds + Self.secretTimeoutSeconds
         let secrets = signing.keys.secrets
         return health.problems(
-            knows: { isWitness || isYoung || secrets.knows($0) }, nowSeconds: nowSeconds)
+            knows: { peers.isWitness || isYoung || secrets.knows($0) }, nowSeconds: nowSeconds)
             + comparison.current.sorted { $0.key < $1.key }.flatMap { $1.problems(of: $0) }
     }
 
@@ -160,7 +160,7 @@ extension AgentControl {
         if let last = parts.current.guests {
             let took = last.time.upperBound - last.time.lowerBound
             // A survey of few guests is only slow if the host was busy with something else.
-            let isCheap = await stateStore.read(\.guests.count) < Self.cheapGuests
+            let isCheap = await store.read(\.guests.count) < Self.cheapGuests
             guard last.index != index || last.isUnsettled,
                 isCheap || start > last.time.upperBound + took * thrift
             else { return }
@@ -169,9 +169,8 @@ extension AgentControl {
         // Drift that is shown already does not go whenever its guest changes.
         let isShown = parts.current.problems.all.contains { $0.code == .networkDrift }
         let settled = isShown ? .max : WallClock.nowSeconds() - Self.driftTimeoutSeconds
-        let (nameless, network, survey) = await stateStore.read {
+        let (nameless, network, survey) = await store.read {
             [listening, asksGuests, settingsPath] state in
-            let state = copy state
             let start = ContinuousClock.now
             let nameless = NamelessGuests(state, listening: listening, path: settingsPath)
             let heard = HearingProblems(state: state, asks: asksGuests).notices
@@ -189,7 +188,7 @@ extension AgentControl {
 
     /// This host leads, or works without a cluster.
     private var isLeading: Bool {
-        get async { cluster?.current == nil ? true : await stateStore.lead.isOurs }
+        get async { cluster?.current == nil ? true : await store.lead.isOurs }
     }
 
     /// Sets the problems that only the leader knows. Returns the status of the providers.
@@ -221,16 +220,15 @@ extension AgentControl {
     private func askLeader(_ facts: ClusterFacts) async -> [StatusAnswer.Provider] {
         // Another member asks for this host's own status, and must not wait for a third.
         guard !ControlForwarding.isUnderWay else { return [] }
-        guard let leader = await stateStore.lead.leader.flatMap({ facts.node(of: $0.number) })
+        guard let leader = await store.lead.leader.flatMap({ facts.node(of: $0.number) })
         else {
             parts.set([], of: .relayed)
             return []
         }
-        let reported = try? await onLeader(.status, within: Self.leaderTimeout) {
-            () throws(ControlError) in
-            try await status()
-        }
+        let reported = try? await peers.askLeader(StatusAPI.status(), within: Self.leaderTimeout)
         guard let reported else {
+            // This host may have become the leader meanwhile.
+            if await isLeading { return [] }
             let known = parts.current.problems.problems(of: .relayed)
             let silence = Problem(
                 .leaderSilent, .host(leader.name),

@@ -25,11 +25,11 @@ extension AgentControl {
     }
 
     private func differingHosts() async -> [Problem] {
-        guard let cluster, let own = files?.loaded.providers, await stateStore.lead.isOurs else {
+        guard let cluster, let own = files?.loaded.providers, await store.lead.isOurs else {
             return []
         }
         let silent = cluster.silentMembers.filter { $0.value >= Self.doubt }
-        let others = await stateStore.read(\.memberList).filter {
+        let others = await store.read(\.memberList).filter {
             $0.kind == .full && $0.node != cluster.identity.node && silent[$0.node] == nil
         }
         return await withTaskGroup(of: Problem?.self) { group in

@@ -15,7 +15,7 @@ extension AgentControl {
     func removePublished(
         _ request: CleanRequest, fromAbandoned name: String
     ) async throws(ControlError) -> CleanAnswer {
-        let (ledger, known, cluster, interim) = await stateStore.read { state in
+        let (ledger, known, cluster, interim) = await store.read { state in
             (
                 state.abandonedProviders[name], state.abandonedProviders.keys.sorted(),
                 state.markingCluster, state.interimCluster
@@ -29,7 +29,7 @@ extension AgentControl {
                     ? "the configuration names none" : "known: \(all.joined(separator: ", "))")
         }
         // A member of version 0.1.0 would stop at the command that forgets a provider.
-        let canForget = await stateStore.read(\.rules.givesViews)
+        let canForget = await store.read(\.rules.givesViews)
         guard request.dryRun || canForget else {
             throw .unavailable(
                 "this cluster cannot forget providers yet, since a member runs an older version",
@@ -39,9 +39,9 @@ extension AgentControl {
         if !request.forget {
             await cleaning.clean(try reconciler(for: name, ledger, cluster, interim: interim))
         }
-        let answer = cleaning.answer(isPaused: await stateStore.read(\.isPublishingPaused))
+        let answer = cleaning.answer(isPaused: await store.read(\.isPublishingPaused))
         if !request.dryRun, answer.problems.isEmpty {
-            try await propose([.forgetProvider(name)])
+            try await store.propose([.forgetProvider(name)])
         }
         return answer
     }
@@ -70,8 +70,8 @@ extension AgentControl {
         do {
             return RecordReconciler(
                 provider: try WebhookProvider(
-                    settings, store: ReplicatedMarks(provider: name, stateStore: stateStore)),
-                stateStore: stateStore)
+                    settings, store: ReplicatedMarks(provider: name, stateStore: store.stateStore)),
+                stateStore: store.stateStore)
         } catch {
             throw .unavailable(error.reason, remedy: error.remedy)
         }

@@ -13,13 +13,7 @@ import ZonePublishing
 
 extension AgentControl {
     package func adopt(_ request: AdoptRequest) async throws(ControlError) -> AdoptAnswer {
-        try await onLeader(try .adopt(request)) { () throws(ControlError) in
-            try await takeOver(request)
-        }
-    }
-
-    private func takeOver(_ request: AdoptRequest) async throws(ControlError) -> AdoptAnswer {
-        if !request.dryRun, await stateStore.read(\.isPublishingPaused) {
+        if !request.dryRun, await store.read(\.isPublishingPaused) {
             throw .conflict("publishing is paused", remedy: "run pipamctl publish resume")
         }
         var adopted: [EntryItem] = []
@@ -27,8 +21,8 @@ extension AgentControl {
         var problems: [ReportedProblem] = []
         var isKnown = false
         var asked = PublishingRequest(.adopt(writes: !request.dryRun), zone: request.zone)
-        asked.undoes = request.undo ?? false
-        let servers = await stateStore.read { Set($0.settings.ipamServers.keys) }
+        asked.undoes = request.undo
+        let servers = await store.read { Set($0.settings.ipamServers.keys) }
         for reconciler in reconcilers.current
         where !asked.undoes || servers.contains(reconciler.name) {
             let report = await reconciler.perform(asked)
@@ -72,7 +66,7 @@ extension AgentControl {
 
     package func collect() async throws(ControlError) -> CollectAnswer {
         try checkReading()
-        let before = await stateStore.read(\.index)
+        let before = await store.read(\.index)
         if let failure = await collectNow() {
             throw .unavailable(
                 "nothing was collected: \(failure)",
@@ -80,7 +74,7 @@ extension AgentControl {
                     + "API")
         }
         let parts = parts.current
-        let (guests, after) = await stateStore.read { ($0.guests.count, $0.index) }
+        let (guests, after) = await store.read { ($0.guests.count, $0.index) }
         return CollectAnswer(
             guests: guests, changedGuests: after > before ? parts.source.lastChanged : 0,
             problems: (parts.source.gaps + parts.source.problems).map {
@@ -94,14 +88,22 @@ extension AgentControl {
         guard cluster.configuration.cluster.role == .full else {
             throw .unavailable("a witness reads no guests", remedy: "run this on another host")
         }
-        if cluster.start.decision == nil { _ = try member() }
+        if cluster.start.decision == nil { _ = try peers.member() }
     }
 
-    package func setPublishing(
+    package func pausePublishing() async throws(ControlError) -> PublishingAnswer {
+        try await setPublishing(isPaused: true)
+    }
+
+    package func resumePublishing() async throws(ControlError) -> PublishingAnswer {
+        try await setPublishing(isPaused: false)
+    }
+
+    private func setPublishing(
         isPaused: Bool
     ) async throws(ControlError) -> PublishingAnswer {
-        if await stateStore.read(\.isPublishingPaused) != isPaused {
-            try await propose([.pausePublishing(isPaused)])
+        if await store.read(\.isPublishingPaused) != isPaused {
+            try await store.propose([.pausePublishing(isPaused)])
         }
         return PublishingAnswer(isPaused: isPaused)
     }
@@ -109,18 +111,10 @@ extension AgentControl {
     package func reconcile(
         _ request: ReconcileRequest
     ) async throws(ControlError) -> ReconcileAnswer {
-        try await onLeader(try .reconcile(request)) { () throws(ControlError) in
-            try await bringIntoStep(request)
-        }
-    }
-
-    private func bringIntoStep(
-        _ request: ReconcileRequest
-    ) async throws(ControlError) -> ReconcileAnswer {
-        if !request.dryRun, await stateStore.read(\.isPublishingPaused) {
+        if !request.dryRun, await store.read(\.isPublishingPaused) {
             throw .conflict("publishing is paused", remedy: "run pipamctl publish resume")
         }
-        if request.force, !request.dryRun { try await propose([.releaseBrake(.zones)]) }
+        if request.force, !request.dryRun { try await store.propose([.releaseBrake(.zones)]) }
         var plans = await ownPlans()
         var problems: [ReportedProblem] = []
         var written = 0
@@ -139,12 +133,10 @@ extension AgentControl {
     }
 
     package func clean(_ request: CleanRequest) async throws(ControlError) -> CleanAnswer {
-        try await onLeader(try .clean(request)) { () throws(ControlError) in
-            guard let name = request.provider,
-                !reconcilers.current.contains(where: { $0.name == name })
-            else { return try await removePublished(request) }
-            return try await removePublished(request, fromAbandoned: name)
-        }
+        guard let name = request.provider,
+            !reconcilers.current.contains(where: { $0.name == name })
+        else { return try await removePublished(request) }
+        return try await removePublished(request, fromAbandoned: name)
     }
 
     private func removePublished(_ request: CleanRequest) async throws(ControlError) -> CleanAnswer
@@ -165,10 +157,10 @@ extension AgentControl {
             let name = reconciler.name
             let only: Set<RecordSetKey>? =
                 request.collect
-                ? await stateStore.read { Set($0.wantedSets(for: name).keys) } : nil
+                ? await store.read { Set($0.wantedSets(for: name).keys) } : nil
             await cleaning.clean(reconciler, only: only)
         }
-        return cleaning.answer(isPaused: await stateStore.read(\.isPublishingPaused))
+        return cleaning.answer(isPaused: await store.read(\.isPublishingPaused))
     }
 }
 

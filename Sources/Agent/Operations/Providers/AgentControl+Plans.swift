@@ -11,11 +11,7 @@ import Zones
 
 extension AgentControl {
     package func plan(_ query: PlanQuery) async throws(ControlError) -> PlanAnswer {
-        try await onLeader(.plan(query)) { () throws(ControlError) in try await makePlan(query) }
-    }
-
-    private func makePlan(_ query: PlanQuery) async throws(ControlError) -> PlanAnswer {
-        let held = await stateStore.read { HeldSettings(in: $0) }
+        let held = await store.read { HeldSettings(in: $0) }
         if query.provider == PlanQuery.settingsProvider { return PlanAnswer(settings: held) }
         var plans: [ZonePlan] = []
         if query.provider == nil || query.provider == Self.ownName {
@@ -41,7 +37,7 @@ extension AgentControl {
 
     /// The changes that the brake holds back in our own zones.
     func ownPlans() async -> [ZonePlan] {
-        await stateStore.read { state in
+        await store.read { state in
             state.zones.held.map { zone in
                 ZonePlan(
                     provider: Self.ownName, zone: zone.apex.description, isApproved: true,
@@ -55,17 +51,11 @@ extension AgentControl {
     }
 
     package func apply(_ request: ApplyRequest) async throws(ControlError) -> ApplyAnswer {
-        try await onLeader(try .apply(request)) { () throws(ControlError) in
-            try await carryOut(request)
-        }
-    }
-
-    private func carryOut(_ request: ApplyRequest) async throws(ControlError) -> ApplyAnswer {
         let settings = try await applySettings(request)
         if request.provider == PlanQuery.settingsProvider {
             return ApplyAnswer(settings: settings)
         }
-        let isPaused = await stateStore.read(\.isPublishingPaused)
+        let isPaused = await store.read(\.isPublishingPaused)
         guard !isPaused || request.provider == Self.ownName else {
             let approved = settings == nil ? "" : "the settings are in force now, but "
             throw .conflict(
@@ -98,7 +88,7 @@ extension AgentControl {
     ) async throws(ControlError) -> AppliedSettings? {
         let isMeant = request.provider == PlanQuery.settingsProvider
         guard isMeant || (request.provider == nil && request.zone == nil) else { return nil }
-        guard await stateStore.read({ $0.pendingSettings != nil }) else {
+        guard await store.read({ $0.pendingSettings != nil }) else {
             guard isMeant else { return nil }
             throw .conflict(
                 "no settings are waiting for approval",
@@ -120,7 +110,7 @@ extension AgentControl {
         // The brake is released for all our zones together, not for one of several.
         let isMeant = request.zone == nil || held.count == 1
         let isReleased = request.force && isMeant
-        if isReleased { try await propose([.releaseBrake(.zones)]) }
+        if isReleased { try await store.propose([.releaseBrake(.zones)]) }
         let remedy =
             isMeant
             ? "if it is right, run pipamctl plan apply --force"
@@ -144,7 +134,7 @@ extension AgentControl {
         _ request: ApplyRequest, _ reconciler: any Reconciler, isAlone: Bool
     ) async throws(ControlError) -> [ApplyAnswer.AppliedZone] {
         let name = reconciler.name
-        let (approved, isApproved) = await stateStore.read { state in
+        let (approved, isApproved) = await store.read { state in
             let zones = (state.providers[name]?.zones ?? [:]).keys.filter {
                 state.isApproved(provider: name, zone: $0)
             }
@@ -161,11 +151,7 @@ extension AgentControl {
             isWhole: request.zone == nil)
     }
 
-    package func conflicts() async throws(ControlError) -> ConflictListAnswer {
-        try await onLeader(.conflicts) { () throws(ControlError) in ownConflicts() }
-    }
-
-    private func ownConflicts() -> ConflictListAnswer {
+    package func conflicts() -> ConflictListAnswer {
         let providers = parts.current.providers.values.sorted { $0.name < $1.name }
         return ConflictListAnswer(
             conflicts: providers.flatMap { provider in

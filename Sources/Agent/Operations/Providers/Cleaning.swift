@@ -25,7 +25,7 @@ struct Cleaning {
         for pass in 0...Self.maximumPasses {
             let writes = !request.dryRun && pass < Self.maximumPasses
             var asked = PublishingRequest(.clean(only: only, writes: writes))
-            asked.purges = request.purge ?? false
+            asked.purges = request.purge
             let report = await reconciler.perform(asked)
             for zone in report.zones {
                 removed += zone.entries(at: report.provider, onlyDone: !request.dryRun)

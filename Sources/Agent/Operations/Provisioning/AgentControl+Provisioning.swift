@@ -11,7 +11,7 @@ import Zones
 /// The records and addresses that the Smart Proxy has made for Foreman's hosts.
 extension AgentControl {
     package func provisioned() async throws(ControlError) -> ProvisionedAnswer {
-        let (index, entries) = await stateStore.read { state in
+        let (index, entries) = await store.read { state in
             (state.index, Self.records(state) + state.reservations.map { .init($0) })
         }
         return ProvisionedAnswer(
@@ -41,7 +41,7 @@ extension AgentControl {
 
     /// The cluster's provisioned records and addresses, and the requests to this host.
     func provisioningMetrics() async -> [MetricFamily] {
-        let (records, reservations) = await stateStore.read { state in
+        let (records, reservations) = await store.read { state in
             (state.zones.provisioned.count, state.reservations.count)
         }
         return [

@@ -15,20 +15,16 @@ extension AgentControl {
         _ request: RecordAddRequest
     ) async throws(ControlError) -> RecordChangeAnswer {
         try await attempt { () async throws(ControlError) in
-            try await inspectState { state throws(ControlError) in try Self.plan(request, state) }
+            try await store.read { state throws(ControlError) in try Self.plan(request, state) }
         }
     }
 
     package func setRecord(
-        _ request: RecordSetRequest
+        _ request: RecordAddRequest
     ) async throws(ControlError) -> RecordChangeAnswer {
-        let new = RecordAddRequest(
-            name: request.name, type: request.type, data: request.data, zone: request.zone,
-            ttl: request.ttl, comment: request.comment, version: request.version,
-            replace: request.replace, dryRun: request.dryRun)
-        return try await attempt { () async throws(ControlError) in
-            try await inspectState { state throws(ControlError) in
-                try Self.plan(new, replacing: request.old.map { .record($0) } ?? .all, state)
+        try await attempt { () async throws(ControlError) in
+            try await store.read { state throws(ControlError) in
+                try Self.plan(request, replacing: request.old.map { .record($0) } ?? .all, state)
             }
         }
     }
@@ -37,37 +33,21 @@ extension AgentControl {
         _ request: RecordRemoveRequest
     ) async throws(ControlError) -> RecordChangeAnswer {
         try await attempt { () async throws(ControlError) in
-            try await inspectState { state throws(ControlError) in try Self.plan(request, state) }
+            try await store.read { state throws(ControlError) in try Self.plan(request, state) }
         }
-    }
-
-    /// Reads the state. `body` must not keep a reference to it: the next command would have to copy
-    /// the state.
-    func inspectState<Found: Sendable>(
-        _ body: @Sendable (ReplicatedState) throws(ControlError) -> Found
-    ) async throws(ControlError) -> Found {
-        let found: Result<Found, ControlError> = await stateStore.read { state in
-            let state = copy state
-            do throws(ControlError) {
-                return .success(try body(state))
-            } catch {
-                return .failure(error)
-            }
-        }
-        return try found.get()
     }
 
     /// Carries out a plan, and makes a new one if somebody else changed the records meanwhile.
     private func attempt(
         _ makePlan: () async throws(ControlError) -> StaticPlan
     ) async throws(ControlError) -> RecordChangeAnswer {
-        try await catchUp()
+        try await store.catchUp()
         for attempt in 1... {
             let plan = try await makePlan()
             if let outcome = plan.outcome {
                 return plan.review.answer(outcome, index: plan.index, remarks: plan.remarks)
             }
-            let receipt = try await submit(.editRecords(plan.edit))
+            let receipt = try await store.submit(.editRecords(plan.edit))
             guard let refusal = receipt.outcomes.first?.refusal else {
                 return plan.review.answer(.done, index: receipt.index)
             }

@@ -9,8 +9,7 @@ import Zones
 extension AgentControl {
     package func search(_ query: SearchQuery) async throws(ControlError) -> SearchAnswer {
         let pattern = SearchPattern(query.text)
-        let (found, names) = await stateStore.read { [ownNetworks] state in
-            let state = copy state
+        let (found, names) = await store.read { [ownNetworks] state in
             let search = Search(
                 pattern: pattern, limit: query.limit, state: state, aliases: AliasIndex(state))
             guard !query.isForRecords else { return (search.recordAnswer, [String]()) }

@@ -8,7 +8,7 @@ import StateStorage
 extension AgentControl {
     package func configDifference() async throws(ControlError) -> ConfigDifferenceAnswer {
         let (file, settings) = try ownSettings()
-        let view = await stateStore.read { SettingsView($0) }
+        let view = await store.read { SettingsView($0) }
         return ConfigDifferenceAnswer(
             index: view.index, version: view.version, file: file,
             differences: settings.differences(from: view.settings).map {
@@ -18,7 +18,7 @@ extension AgentControl {
 
     package func applyConfig() async throws(ControlError) -> ConfigApplyAnswer {
         let (_, whole) = try ownSettings()
-        let view = await stateStore.read { SettingsView($0) }
+        let view = await store.read { SettingsView($0) }
         let settings = whole.readable(by: view.rules)
         let waiting = Self.waiting(whole.differences(from: settings).map(\.key))
         if waiting != nil { files?.awaitLevel(after: settings) }
@@ -29,9 +29,9 @@ extension AgentControl {
                 baseVersion: view.version, version: view.version, changed: changed,
                 held: view.held, reason: waiting)
         }
-        let receipt = try await submit(
+        let receipt = try await store.submit(
             .configure(settings, ConfigureTerms(base: view.latestVersion)))
-        let after = await stateStore.read { SettingsView($0) }
+        let after = await store.read { SettingsView($0) }
         switch receipt.outcomes.first {
         case .settings(_, let heldNames):
             return ConfigApplyAnswer(
@@ -57,18 +57,18 @@ extension AgentControl {
 
     package func withdrawConfig() async throws(ControlError) -> ConfigWithdrawAnswer {
         let held = try await settle(isApproved: false)
-        return ConfigWithdrawAnswer(index: await stateStore.read(\.index), withdrawn: held)
+        return ConfigWithdrawAnswer(index: await store.read(\.index), withdrawn: held)
     }
 
     /// Approves or drops the waiting settings. Throws if there are none.
     func settle(isApproved: Bool) async throws(ControlError) -> HeldSettings {
-        guard let held = await stateStore.read({ SettingsView($0).held }) else {
+        guard let held = await store.read({ SettingsView($0).held }) else {
             throw .conflict(
                 "no settings are waiting for approval",
                 remedy: "pipamctl config diff shows whether this host's file differs from the "
                     + "settings in force")
         }
-        let receipt = try await submit(
+        let receipt = try await store.submit(
             .settleSettings(version: held.version, isApproved: isApproved))
         if let refusal = receipt.outcomes.first?.refusal {
             throw .conflict(

@@ -13,18 +13,11 @@ extension AgentControl {
     private static let attempts = 3
     private static let secretTimeout = Duration.seconds(15)
 
-    package func signing(of zone: String?) async throws(ControlError) -> SigningListAnswer {
-        guard await stateStore.lead.leader != nil else { return try await ownSigning(of: zone) }
-        return try await onLeader(.signing(of: zone)) { () throws(ControlError) in
-            try await ownSigning(of: zone)
-        }
-    }
-
     /// The signed zones in this node's state.
-    private func ownSigning(of zone: String?) async throws(ControlError) -> SigningListAnswer {
+    package func signing(of zone: String?) async throws(ControlError) -> SigningListAnswer {
         let now = WallClock.nowSeconds()
         let results = signing.results.current
-        let (index, zones) = await stateStore.read { state in
+        let (index, zones) = await store.read { state in
             let names = state.zones.signed.keys.filter { zone == nil || "\($0)" == zone }
             return (
                 state.index,
@@ -43,30 +36,28 @@ extension AgentControl {
     package func enableSigning(
         _ request: SigningEnableRequest
     ) async throws(ControlError) -> SigningListAnswer {
-        try await onLeader(try .enableSigning(request)) { () throws(ControlError) in
-            try await catchUp()
-            let apex = try await zone(called: request.zone)
-            let policy = SigningPolicy(request)
-            if let reason = policy.objection(in: apex) {
-                throw .invalid(reason, remedy: "leave --denial out")
-            }
-            if let refusal = KeySchedule.objection(to: policy) {
-                throw .invalid("\(refusal)", remedy: "give another --signature-life or --key-ttl")
-            }
-            try await waitForSecret()
-            let now = WallClock.nowSeconds()
-            var keys: [ZoneKey] = []
-            for role in KeySchedule.firstRoles(policy) {
-                keys.append(
-                    try key(role, policy, of: apex, beside: keys, stage: .active, now))
-            }
-            try await propose(
-                SigningOrder(apex, policy: policy, keys: keys, base: 0),
-                ifSigned: .conflict(
-                    "\(apex) is signed already",
-                    remedy: "pipamctl zone dnssec roll replaces a key, with --algorithm all keys"))
-            return try await ownSigning(of: request.zone)
+        try await store.catchUp()
+        let apex = try await zone(called: request.zone)
+        let policy = SigningPolicy(request)
+        if let reason = policy.objection(in: apex) {
+            throw .invalid(reason, remedy: "leave --denial out")
         }
+        if let refusal = KeySchedule.objection(to: policy) {
+            throw .invalid("\(refusal)", remedy: "give another --signature-life or --key-ttl")
+        }
+        try await waitForSecret()
+        let now = WallClock.nowSeconds()
+        var keys: [ZoneKey] = []
+        for role in KeySchedule.firstRoles(policy) {
+            keys.append(
+                try key(role, policy, of: apex, beside: keys, stage: .active, now))
+        }
+        try await propose(
+            SigningOrder(apex, policy: policy, keys: keys, base: 0),
+            ifSigned: .conflict(
+                "\(apex) is signed already",
+                remedy: "pipamctl zone dnssec roll replaces a key, with --algorithm all keys"))
+        return try await signing(of: request.zone)
     }
 
     package func rollKey(
@@ -75,9 +66,8 @@ extension AgentControl {
         guard request.tag == nil || request.algorithm == nil else {
             throw .invalid("a change of algorithm replaces all keys", remedy: "give no tag")
         }
-        if await stateStore.lead.isOurs { try await waitForSecret() }
-        let call = try ControlCall.rollKey(request)
-        return try await change(request.zone, call) { apex, signed throws(ControlError) in
+        try await waitForSecret()
+        return try await change(request.zone) { apex, signed throws(ControlError) in
             if let algorithm = request.algorithm {
                 return try otherKeys(.init(algorithm), apex, signed)
             }
@@ -124,8 +114,7 @@ extension AgentControl {
     package func confirmParent(
         _ request: SigningKeyRequest
     ) async throws(ControlError) -> SigningListAnswer {
-        let call = try ControlCall.confirmParent(request)
-        return try await change(request.zone, call) { apex, signed throws(ControlError) in
+        return try await change(request.zone) { apex, signed throws(ControlError) in
             let signers = signed.keys.filter(\.role.signsKeys)
             let open = signers.filter { $0.isForParent && $0.parentSinceSeconds == 0 }
             if request.tag == nil, open.isEmpty,
@@ -158,26 +147,23 @@ extension AgentControl {
     package func disableSigning(
         _ request: SigningDisableRequest
     ) async throws(ControlError) -> SigningListAnswer {
-        let call = try ControlCall.disableSigning(request)
         guard request.parentRemoved else {
-            return try await change(request.zone, call) { _, signed in
+            return try await change(request.zone) { _, signed in
                 var policy = signed.policy
                 policy.isLeaving = true
                 return (policy, signed.keys)
             }
         }
-        return try await onLeader(call) { () throws(ControlError) in
-            try await catchUp()
-            let (apex, signed) = try await signedZone(called: request.zone)
-            guard signed.policy.isLeaving || !signed.isServed else {
-                throw .conflict(
-                    "the parent of \(apex) was not told to remove its DS records",
-                    remedy: "run pipamctl zone dnssec disable \(apex); wait until they are gone")
-            }
-            let receipt = try await submit(.unsignZone(apex, base: signed.version))
-            if let refusal = receipt.outcomes.first?.refusal { throw Self.signingError(refusal) }
-            return SigningListAnswer(index: receipt.index, time: WallClock.nowSeconds())
+        try await store.catchUp()
+        let (apex, signed) = try await signedZone(called: request.zone)
+        guard signed.policy.isLeaving || !signed.isServed else {
+            throw .conflict(
+                "the parent of \(apex) was not told to remove its DS records",
+                remedy: "run pipamctl zone dnssec disable \(apex); wait until they are gone")
         }
+        let receipt = try await store.submit(.unsignZone(apex, base: signed.version))
+        if let refusal = receipt.outcomes.first?.refusal { throw Self.signingError(refusal) }
+        return SigningListAnswer(index: receipt.index, time: WallClock.nowSeconds())
     }
 }
 
@@ -194,31 +180,29 @@ extension AgentControl {
 
     /// Changes a zone's policy and keys, on the leader.
     private func change(
-        _ zone: String, _ call: ControlCall<SigningListAnswer>,
+        _ zone: String,
         _ make: (DomainName, Signed) throws(ControlError) -> (SigningPolicy, [ZoneKey])
     ) async throws(ControlError) -> SigningListAnswer {
-        try await onLeader(call) { () throws(ControlError) in
-            try await catchUp()
-            for attempt in 1... {
-                let (apex, signed) = try await signedZone(called: zone)
-                let (policy, keys) = try make(apex, signed)
-                let order = SigningOrder(
-                    apex, policy: policy, keys: keys, base: signed.version)
-                let receipt = try await submit(.signZone(order))
-                guard let refusal = receipt.outcomes.first?.refusal else { break }
-                // The leader may have moved a key to its next stage meanwhile.
-                guard refusal.reason == .signingChanged, attempt < Self.attempts else {
-                    throw Self.signingError(refusal)
-                }
+        try await store.catchUp()
+        for attempt in 1... {
+            let (apex, signed) = try await signedZone(called: zone)
+            let (policy, keys) = try make(apex, signed)
+            let order = SigningOrder(
+                apex, policy: policy, keys: keys, base: signed.version)
+            let receipt = try await store.submit(.signZone(order))
+            guard let refusal = receipt.outcomes.first?.refusal else { break }
+            // The leader may have moved a key to its next stage meanwhile.
+            guard refusal.reason == .signingChanged, attempt < Self.attempts else {
+                throw Self.signingError(refusal)
             }
-            return try await ownSigning(of: zone)
         }
+        return try await signing(of: zone)
     }
 
     private func propose(
         _ order: SigningOrder, ifSigned conflict: ControlError
     ) async throws(ControlError) {
-        let receipt = try await submit(.signZone(order))
+        let receipt = try await store.submit(.signZone(order))
         guard let refusal = receipt.outcomes.first?.refusal else { return }
         throw refusal.reason == .signingChanged ? conflict : Self.signingError(refusal)
     }
@@ -234,7 +218,7 @@ extension AgentControl {
     }
 
     private func zone(called name: String) async throws(ControlError) -> DomainName {
-        guard let apex = DomainName(name), await stateStore.read({ $0.zones.zones[apex] != nil })
+        guard let apex = DomainName(name), await store.read({ $0.zones.zones[apex] != nil })
         else {
             throw .notFound(
                 "there is no zone \(name)", remedy: "pipamctl zone list shows the zones")
@@ -246,7 +230,7 @@ extension AgentControl {
         called name: String
     ) async throws(ControlError) -> (DomainName, Signed) {
         let apex = try await zone(called: name)
-        let signed = await stateStore.read { state in
+        let signed = await store.read { state in
             state.zones.signed[apex].map {
                 Signed(
                     policy: $0.policy, keys: $0.keys, version: $0.version, isServed: $0.isServed)
@@ -286,7 +270,7 @@ extension AgentControl {
     private func waitForSecret() async throws(ControlError) {
         let end = ContinuousClock.now + Self.secretTimeout
         while true {
-            let spread = await stateStore.read { SecretHolders($0) }
+            let spread = await store.read { SecretHolders($0) }
             let isKnown = signing.keys.secrets.current != nil
             if isKnown, spread.isEverywhere { return }
             guard ContinuousClock.now < end, !Task.isCancelled else {

@@ -44,7 +44,7 @@ extension AgentControl {
         return switch part {
         case .cluster: "agrees"
         case .settings: files.map { _ in "in force" }
-        case .proxmox: isWitness || parts.source.isOff ? nil : "answers"
+        case .proxmox: peers.isWitness || parts.source.isOff ? nil : "answers"
         case .host: parts.source.isOff || parts.host != nil ? "reports its guests" : nil
         case .state: "kept"
         case .nameServer: parts.nameserver.map(answers)

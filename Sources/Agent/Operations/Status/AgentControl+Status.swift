@@ -17,7 +17,7 @@ extension AgentControl {
         return StatusAnswer(
             version: PipamVersion.text, host: host, cluster: view.cluster,
             stateIndex: view.index, time: now, uptimeSeconds: now - min(now, parts.startedSeconds),
-            isPublishingPaused: view.isPaused, sources: isWitness ? [] : Self.sources(parts),
+            isPublishingPaused: view.isPaused, sources: peers.isWitness ? [] : Self.sources(parts),
             nameServer: Self.nameServer(parts, zones: view.zones), providers: overview.providers,
             problems: overview.reportedErrors, notices: overview.reportedNotices,
             guests: parts.guests?.count)
@@ -29,7 +29,7 @@ extension AgentControl {
         if let problem = parts.problems.all.first(where: \.isError) {
             return "\(problem.about): \(problem.message)"
         }
-        guard !isWitness else { return "Votes" }
+        guard !peers.isWitness else { return "Votes" }
         let zones = await stateView(parts).zones
         let places = parts.nameserver?.endpoints.joined(separator: ", ") ?? "no address"
         return "Serves \(Wording.count(zones, "zone")) at \(places)"
@@ -37,11 +37,11 @@ extension AgentControl {
 
     /// Collects what status and health need from the state.
     func stateView(_ parts: PartStatus.Values) async -> StateView {
-        let lead = await stateStore.lead
+        let lead = await store.lead
         let isSettled = lead.leader != nil && .now > lead.since + Self.reportTimeout
         let node = cluster?.identity.node
         let now = WallClock.nowSeconds()
-        return await stateStore.read { state in
+        return await store.read { state in
             StateView(
                 state, parts.providers,
                 clockOffset: state.clockOffset(of: node, atSeconds: now, isCurrent: isSettled))
@@ -50,9 +50,6 @@ extension AgentControl {
 
     /// Within this time after a change of the leader, every voter has reported its time.
     private static let reportTimeout = Duration.seconds(30)
-
-    /// This node is a witness: it reads no guests and answers no DNS.
-    var isWitness: Bool { cluster?.configuration.cluster.role == .witness }
 
     private static func sources(_ parts: PartStatus.Values) -> [StatusAnswer.Source] {
         // Problems of single guests are listed elsewhere: software in one guest can cause them.

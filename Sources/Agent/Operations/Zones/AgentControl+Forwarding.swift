@@ -16,7 +16,7 @@ extension AgentControl {
     private static let endpointTimeout = Duration.seconds(2)
 
     package func forwarding() async throws(ControlError) -> ForwardingAnswer {
-        let (index, zones, members) = await stateStore.read { state in
+        let (index, zones, members) = await store.read { state in
             (
                 state.index, ForwardedZone.all(in: state.zones),
                 state.memberList.filter {
@@ -39,7 +39,7 @@ extension AgentControl {
             for member in members {
                 group.addTask {
                     let isOwn = member.node == cluster.identity.node
-                    let reported = isOwn ? own : await endpoints(of: member, cluster)
+                    let reported = isOwn ? own : await endpoints(of: member)
                     return ForwardingServer(member, reported: reported, port: ownPort, isOwn: isOwn)
                 }
             }
@@ -51,18 +51,9 @@ extension AgentControl {
     }
 
     /// The addresses that a member's name server listens on; `nil` if it does not answer in time.
-    private func endpoints(of member: Member, _ cluster: ClusterRuntime) async -> [String]? {
-        guard let replica = ReplicaID(member.replica) else { return nil }
-        do {
-            let call = ControlCall<StatusAnswer>.status
-            let request = PeerRequest.control(try call.forwarded.encoded())
-            let octets = try await cluster.ask(
-                replica, request.octets, within: Self.endpointTimeout)
-            let status = try call.answer(from: try ForwardedAnswer(octets: octets))
-            return status.nameServer?.endpoints ?? []
-        } catch {
-            return nil
-        }
+    private func endpoints(of member: Member) async -> [String]? {
+        let status = try? await peers.ask(member, StatusAPI.status(), within: Self.endpointTimeout)
+        return status.map { $0.nameServer?.endpoints ?? [] }
     }
 }
 

@@ -9,15 +9,15 @@ import Zones
 
 /// Zones that the operator adds, and import of zone files.
 extension AgentControl {
-    package func importZone(
-        _ request: ZoneImportRequest, text: [UInt8]
-    ) async throws(ControlError) -> RecordChangeAnswer {
-        try await catchUp()
+    package func importZone(_ request: ZoneImportRequest) async throws(ControlError)
+        -> RecordChangeAnswer
+    {
+        try await store.catchUp()
         let asked = try request.zone.map(Self.newZone)
-        let ttlSeconds = await stateStore.read { $0.settings.zones.times.fixed }
-        let file = try ZoneFileContent(text, apex: asked, ttlSeconds: ttlSeconds)
+        let ttlSeconds = await store.read { $0.settings.zones.times.fixed }
+        let file = try ZoneFileContent(request.text, apex: asked, ttlSeconds: ttlSeconds)
         for attempt in 1... {
-            let plan = try await inspectState { state throws(ControlError) in
+            let plan = try await store.read { state throws(ControlError) in
                 try ImportPlan(file, request, state)
             }
             let answer = { (outcome: RecordChangeAnswer.Outcome, index: UInt64) in
@@ -47,21 +47,21 @@ extension AgentControl {
         if let command = plan.serialCommand { _ = try await settle(command) }
         let commands = plan.commands(for: file, request)
         for command in commands.dropLast() {
-            let receipt = try await submit(command)
+            let receipt = try await store.submit(command)
             if receipt.outcomes.first?.refusal != nil { return receipt }
         }
-        return try await submit(commands[commands.count - 1])
+        return try await store.submit(commands[commands.count - 1])
     }
 
     package func addZone(
         _ request: ZoneAddRequest
     ) async throws(ControlError) -> RecordChangeAnswer {
-        try await catchUp()
+        try await store.catchUp()
         let apex = try Self.newZone(request.zone)
         let asked = StaticZone(
             primary: try request.primary.map(Self.apex), contact: try request.contact.map(Self.apex)
         )
-        let (review, command, index) = try await inspectState { state throws(ControlError) in
+        let (review, command, index) = try await store.read { state throws(ControlError) in
             guard state.zones.zones[apex] == nil else {
                 throw .conflict(
                     "there is a zone \(apex) already",
@@ -85,10 +85,10 @@ extension AgentControl {
     package func removeZone(
         _ request: ZoneRemoveRequest
     ) async throws(ControlError) -> RecordChangeAnswer {
-        try await catchUp()
+        try await store.catchUp()
         // Unlike `apex`, this accepts a root zone, which an earlier version may have made.
         guard let apex = DomainName(request.zone) else { throw Self.noZone(request.zone) }
-        let (review, version, index) = try await inspectState { state throws(ControlError) in
+        let (review, version, index) = try await store.read { state throws(ControlError) in
             try Self.check(request.version, state)
             let sets = state.staticSets(in: apex)
             guard !sets.isEmpty || state.zones.statics.zones[apex] != nil else {
@@ -121,9 +121,9 @@ extension AgentControl {
     package func undoZone(
         _ request: ZoneUndoRequest
     ) async throws(ControlError) -> RecordChangeAnswer {
-        try await catchUp()
+        try await store.catchUp()
         guard let apex = DomainName(request.zone) else { throw Self.noZone(request.zone) }
-        let (plan, review, index) = try await inspectState { state throws(ControlError) in
+        let (plan, review, index) = try await store.read { state throws(ControlError) in
             guard state.rules.keepsZoneChanges else {
                 throw .unavailable(
                     "zone undo needs cluster level 2; the cluster is at level \(state.level)",
@@ -134,7 +134,7 @@ extension AgentControl {
                 throw Self.error(of: Refusal(.nothingToUndo, "\(apex)"))
             }
             // The request is repeated, or asks to redo what was not undone.
-            if state.rules.marksUndoing, plan.isRedo != request.redo ?? false {
+            if state.rules.marksUndoing, plan.isRedo != request.redo {
                 return (
                     ZoneReversalPlan?.none, StaticReview([:], in: apex, scope: .init(), state),
                     state.index
@@ -146,7 +146,7 @@ extension AgentControl {
         }
         guard let plan else {
             let reason =
-                request.redo == nil
+                !request.redo
                 ? "the last change of \(apex) is undone already; --redo brings it back"
                 : "the last change of \(apex) was not undone"
             return review.answer(
@@ -170,7 +170,7 @@ extension AgentControl {
         _ answer: RecordChangeAnswer, _ apex: DomainName
     ) async -> RecordChangeAnswer {
         var answer = answer
-        let (version, isUndone) = await stateStore.read {
+        let (version, isUndone) = await store.read {
             ($0.reversibleVersion(of: apex), $0.isUndone(apex))
         }
         answer.canUndo = version.map { $0 == answer.index && !isUndone }
@@ -245,7 +245,7 @@ extension AgentControl {
 
     /// Proposes one command, and returns its index. Throws if the cluster refuses it.
     private func settle(_ body: Command.Body) async throws(ControlError) -> UInt64 {
-        let receipt = try await submit(body)
+        let receipt = try await store.submit(body)
         guard let refusal = receipt.outcomes.first?.refusal else { return receipt.index }
         throw Self.error(of: refusal)
     }

@@ -7,7 +7,7 @@ import Zones
 
 extension AgentControl {
     package func zones() async throws(ControlError) -> ZoneListAnswer {
-        let state = await stateStore.state
+        let state = await store.state
         let view = recordView(of: state)
         return ZoneListAnswer(
             index: state.index,
@@ -23,7 +23,7 @@ extension AgentControl {
     }
 
     package func zone(_ name: String) async throws(ControlError) -> ZoneAnswer {
-        let state = await stateStore.state
+        let state = await store.state
         let zone = try Self.zone(name, in: state)
         let list = RecordLister(state: state, view: recordView(of: state))
         return ZoneAnswer(
@@ -32,13 +32,13 @@ extension AgentControl {
     }
 
     package func zoneFile(_ name: String) async throws(ControlError) -> String {
-        try Self.zone(name, in: await stateStore.state).file
+        try Self.zone(name, in: await store.state).file
     }
 
     package func records(_ query: RecordQuery) async throws(ControlError) -> RecordListAnswer {
         let type = try query.type.map(Self.type)
-        let pool = try await pool(of: query.filter)
-        let state = await stateStore.state
+        let pool = try await store.pool(of: query.filter)
+        let state = await store.state
         let list = RecordLister(state: state, view: recordView(of: state))
         var zones = state.zones.zones.values.sorted { $0.apex < $1.apex }
         if let name = query.zone { zones = [try Self.zone(name, in: state)] }

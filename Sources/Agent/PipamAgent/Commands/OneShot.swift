@@ -52,7 +52,7 @@ package enum OneShot {
     private static func latecomers(_ configuration: Configuration) async -> Set<UInt32> {
         let client = ControlClient(socketPath: configuration.control.socket)
         guard let isRunning = try? client.isAgentRunning(), isRunning,
-            let answer = try? await client.answer(to: .guests)
+            let answer = try? await client.answer(to: GuestAPI.list(.init()))
         else { return [] }
         return Set(answer.guests.filter { $0.unpublished > 0 }.map(\.vmid))
     }

@@ -30,19 +30,19 @@ package enum ProviderVerbs {
         guard let client = try runningAgent(loaded) else {
             return try await runLocally(loaded, warn) { agent in
                 try await agent.collect()
-                if options.resumes { _ = try await agent.control.setPublishing(isPaused: false) }
+                if options.resumes { _ = try await agent.control.resumePublishing() }
                 return try await agent.control.reconcile(request)
             }
         }
         if options.resumes {
-            _ = try await client.answer(to: .setPublishing(isPaused: false))
+            _ = try await client.answer(to: ProviderAPI.resume())
         }
         do {
-            _ = try await client.answer(to: .collect)
+            _ = try await client.answer(to: GuestAPI.collect())
         } catch ControlError.unavailable(let problem, _) {
             warn("\(problem); going on with what the agent knows")
         }
-        return try await client.answer(to: .reconcile(request))
+        return try await client.answer(to: ProviderAPI.reconcile(request))
     }
 
     /// Removes our records from the providers, and pauses publishing.
@@ -52,7 +52,7 @@ package enum ProviderVerbs {
     ) async throws -> CleanAnswer {
         let loaded = try load(path, environment, warn)
         if let client = try runningAgent(loaded) {
-            return try await client.answer(to: .clean(request))
+            return try await client.answer(to: ProviderAPI.clean(request))
         }
         return try await runLocally(loaded, warn) { agent in
             try await agent.control.clean(request)
@@ -65,7 +65,9 @@ package enum ProviderVerbs {
         path: String?, environment: [String: String], warn: (String) -> Void
     ) async throws -> HealthAnswer {
         let loaded = try load(path, environment, warn)
-        if let client = try runningAgent(loaded) { return try await client.answer(to: .health) }
+        if let client = try runningAgent(loaded) {
+            return try await client.answer(to: StatusAPI.health())
+        }
         do {
             let answer = try await runLocally(loaded, warn, appliesSettings: false) { agent in
                 await agent.probe()

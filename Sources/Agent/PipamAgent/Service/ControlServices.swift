@@ -60,7 +60,7 @@ extension AgentControl {
         _ settings: ControlSettings, of owner: ProblemRegistry.Owner, _ logger: Logger
     ) -> any Service {
         let parts = parts
-        let server = ControlServer(service: self, settings: settings, logger: logger) {
+        let server = ControlServer(router: self.router, settings: settings, logger: logger) {
             parts.set([], of: owner)
             logger.notice("control socket open", metadata: ["socket": "\(settings.socketPath)"])
         }
@@ -82,7 +82,7 @@ extension AgentControl {
         let parts = parts
         parts.update { $0.metrics = .init() }
         let server = MetricsServer(
-            service: self, settings: settings, logger: logger,
+            metrics: self.metrics, settings: settings, logger: logger,
             holder: { PortHolder.name(ofTCPPort: $0) }
         ) { _ in
             parts.update { $0.metrics = .init(endpoints: ["\(address)"]) }

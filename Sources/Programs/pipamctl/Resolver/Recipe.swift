@@ -32,7 +32,7 @@ struct Recipe<Kind: RecipeKind>: AsyncParsableCommand {
 
     func run() async throws {
         try await common.withClient { client in
-            let call = ControlCall<ForwardingAnswer>.forwarding
+            let call = ZoneAPI.forwarding()
             let octets = try await client.octets(of: call)
             let plan = try ForwardingPlan(
                 try call.answer(from: octets),

@@ -73,10 +73,10 @@ struct Resolver: AsyncParsableCommand {
 
         func run() async throws {
             let isAttentionNeeded = try await common.withClient { client in
-                let forwarding = try await client.answer(to: .forwarding)
+                let forwarding = try await client.answer(to: ZoneAPI.forwarding())
                 let number = try await client.publishedGuest(guest)
                 let check = try ResolverCheck(
-                    try await client.answer(to: .guest(number)), forwarding)
+                    try await client.answer(to: GuestAPI.show(number)), forwarding)
                 let answer = await check.run(
                     try server.map { [$0] } ?? ResolverConfiguration.servers(),
                     router: router ?? LostReverseNames.router())

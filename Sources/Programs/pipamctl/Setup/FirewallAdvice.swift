@@ -10,7 +10,7 @@ enum FirewallAdvice {
 
     /// The problems and their commands, one in each line; empty if there is none, or no agent runs.
     static func text(from client: ControlClient) async -> String {
-        guard let status = try? await client.answer(to: .status) else { return "" }
+        guard let status = try? await client.answer(to: StatusAPI.status()) else { return "" }
         let problems = (status.problems + (status.notices ?? [])).filter(isAbout)
         guard !problems.isEmpty else { return "" }
         let commands = problems.flatMap {

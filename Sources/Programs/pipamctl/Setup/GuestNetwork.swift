@@ -38,8 +38,8 @@ struct GuestNetwork: Hashable {
     ///
     /// - `guesses`: also the /24 around an address that is in no known network.
     static func seen(by client: ControlClient, guesses: Bool = true) async -> [GuestNetwork] {
-        guard let networks = try? await client.answer(to: .networks).networks,
-            let guests = try? await client.answer(to: .guests).guests
+        guard let networks = try? await client.answer(to: NetworkAPI.list()).networks,
+            let guests = try? await client.answer(to: GuestAPI.list(.init())).guests
         else { return [] }
         return seen(guests, in: networks, guesses: guesses)
     }

@@ -48,8 +48,9 @@ struct NameCheck {
 
     private func check() async -> Outcome {
         do throws(ControlError) {
-            let status = try await client.answer(to: .status)
-            let guests = try await client.answer(to: .guests.reading(stale: true)).guests
+            let status = try await client.answer(to: StatusAPI.status())
+            let guests = try await client.answer(to: GuestAPI.list(.init()).reading(stale: true))
+                .guests
             let named = guests.filter { name(of: $0) != nil && !$0.addresses.isEmpty }
             if let guest = named.first(where: { $0.status == "running" }) ?? named.first,
                 let name = name(of: guest)
@@ -80,7 +81,7 @@ struct NameCheck {
         let running = guests.filter { $0.status == "running" }
         var lines: [String] = []
         for guest in (running.isEmpty ? guests : running).prefix(Self.maximumLines) {
-            let answer = try await client.answer(to: .guest(guest.vmid))
+            let answer = try await client.answer(to: GuestAPI.show(guest.vmid))
             let name = guest.name ?? "\(guest.vmid)"
             let reason = (answer.addresses + answer.names).first { $0.reason != nil }
             lines.append(

@@ -60,7 +60,7 @@ struct SettingsApproval {
         change = settings.domainChange
         let isFirst = (try? SetupSettings(host))?.domains.isEmpty ?? false
         initialName = isFirst ? "\(host.name.lowercased()).\(host.initialDomain)." : nil
-        let answer = try? await client.answer(to: .configDifference)
+        let answer = try? await client.answer(to: SettingsAPI.difference())
         earlier = settings.changed.isEmpty ? nil : answer.map { $0.held?.version ?? $0.version }
     }
 
@@ -74,9 +74,9 @@ struct SettingsApproval {
             let request = RecordRemoveRequest(
                 name: change.domain, type: "DNAME", data: ["\(change.former)."],
                 zone: change.domain)
-            _ = try? await client.answer(to: try .removeRecords(request))
+            _ = try? await client.answer(to: RecordAPI.remove(request))
             // Its zone would expire later; it is empty now, unless somebody added records.
-            _ = try? await client.answer(to: try .removeZone(.init(zone: change.domain)))
+            _ = try? await client.answer(to: ZoneAPI.remove(.init(zone: change.domain)))
         }
         guard let held = await waiting() else {
             try await keepFormerNames()
@@ -94,9 +94,9 @@ struct SettingsApproval {
             return false
         }
         _ = try await client.answer(
-            to: try .apply(.init(provider: PlanQuery.settingsProvider)))
+            to: ProviderAPI.apply(.init(provider: PlanQuery.settingsProvider)))
         // All addresses get other names, and the brake would hold back so many changes.
-        _ = try await client.answer(to: try .apply(.init(force: true, provider: "pipam")))
+        _ = try await client.answer(to: ProviderAPI.apply(.init(force: true, provider: "pipam")))
         try await keepFormerNames()
         return true
     }
@@ -105,7 +105,7 @@ struct SettingsApproval {
     private func waiting() async -> HeldSettings? {
         let start = ContinuousClock.now
         while .now - start < Self.timeout {
-            if let answer = try? await client.answer(to: .configDifference) {
+            if let answer = try? await client.answer(to: SettingsAPI.difference()) {
                 let hasChecked = earlier == nil || .now - start > Self.checkInterval
                 let isNew = max(answer.version, answer.held?.version ?? 0) > earlier ?? 0
                 if isNew || (hasChecked && answer.differences.isEmpty) { return answer.held }
@@ -120,10 +120,10 @@ struct SettingsApproval {
         guard let change, change.keepsNames else { return }
         do {
             _ = try await client.answer(
-                to: try .addZone(.init(zone: change.former, days: DomainChange.days)))
+                to: ZoneAPI.add(.init(zone: change.former, days: DomainChange.days)))
         } catch ControlError.unavailable {
             // A member with an older version does not support zones that expire.
-            _ = try await client.answer(to: try .addZone(.init(zone: change.former)))
+            _ = try await client.answer(to: ZoneAPI.add(.init(zone: change.former)))
             StandardStreams.complain(
                 """
                 pipamctl: a host of the cluster has an older version, so remove the names under \
@@ -132,7 +132,7 @@ struct SettingsApproval {
                 """)
         }
         _ = try await client.answer(
-            to: try .addRecord(
+            to: RecordAPI.add(
                 .init(
                     name: change.former, type: "DNAME", data: ["\(change.domain)."],
                     zone: change.former, comment: "the former domain, until \(change.end)")))

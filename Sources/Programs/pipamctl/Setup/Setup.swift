@@ -149,12 +149,12 @@ struct Setup: AsyncParsableCommand {
         let service = try AgentService()
         let program = host.isProxmox ? try Self.accountProgram() : nil
         let client = ControlClient(socketPath: CommonOptions.socketPath(socket))
-        let cluster = try? await client.answer(to: .clusterStatus)
+        let cluster = try? await client.answer(to: ClusterAPI.status())
         let questions = SetupQuestions(
             given: try given(), isAsked: isAsked && !dryRun,
             commonLevel: cluster?.standing == .member ? cluster?.highestLevel : nil)
         let seen = await GuestNetwork.seen(by: client)
-        let known = (try? await client.answer(to: .networks).networks) ?? []
+        let known = (try? await client.answer(to: NetworkAPI.list()).networks) ?? []
         let (plan, answers) = try prepare(host, program, questions, seen: seen, known: known)
         guard try isWanted(plan) else { throw ExitCode.failure }
         if dryRun { return try StandardStreams.emit(await FirewallAdvice.text(from: client)) }

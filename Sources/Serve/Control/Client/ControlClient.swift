@@ -42,7 +42,7 @@ package struct ControlClient: Sendable {
     }
 
     /// Sends a request and decodes the answer.
-    package func answer<Answer>(
+    package func answer<Answer: Decodable>(
         to call: ControlCall<Answer>
     ) async throws(ControlError) -> Answer {
         try call.answer(from: try await octets(of: call))
@@ -54,13 +54,13 @@ package struct ControlClient: Sendable {
     ) async throws(ControlError) -> [UInt8] {
         let request = Self.request(call.target, body: call.body, type: call.bodyType)
         let connection = try AgentConnection(
-            path, deadline: call.isLong ? Self.actionDeadline : readDeadline)
+            path, deadline: call.endpoint.isLong ? Self.actionDeadline : readDeadline)
         let (status, body): (Int, [UInt8])
         do {
             (status, body) = try await connection.answer(
                 to: request, maximumOctets: Self.maximumAnswerOctets)
         } catch {
-            guard call.isAction else { throw Self.failure(error) }
+            guard call.endpoint.kind == .action else { throw Self.failure(error) }
             throw .unknownOutcome(
                 "the agent did not answer (\(error)): the change may still take effect",
                 remedy: "check the current state before you try again")
@@ -87,8 +87,8 @@ package struct ControlClient: Sendable {
         var last: [UInt8] = []
         var refusal: [UInt8] = []
         do {
-            try await connection.send(
-                Self.request("/v1/events?from=\(from)&follow=\(follow)", body: nil))
+            let call = StatusAPI.events(EventQuery(from: from, follows: follow))
+            try await connection.send(Self.request(call.target, body: nil))
             while !answer.isComplete {
                 let part = try await connection.receive(&answer)
                 guard answer.isSuccess else {
@@ -125,14 +125,6 @@ package struct ControlClient: Sendable {
 
     private static func failure(_ error: BrokenExchange) -> ControlError {
         .broken("\(error)", remedy: "see the agent's log: journalctl -u pipam")
-    }
-}
-
-extension ControlCall {
-    /// Decodes an answer: JSON, or text as it is.
-    package func answer(from octets: [UInt8]) throws(ControlError) -> Answer {
-        if let text = String(decoding: octets, as: UTF8.self) as? Answer { return text }
-        return try JSONText.decode(Answer.self, from: octets)
     }
 }
 

@@ -9,9 +9,9 @@ extension ControlClient {
         let mayExist = name.utf8.count <= 255 && name.utf8.allSatisfy { (0x21...0x7E).contains($0) }
         let guests: [GuestListAnswer.GuestSummary]
         if name.contains(":") || name.allSatisfy({ "0123456789.".contains($0) }) {
-            guests = try await answer(to: .guests).guests
+            guests = try await answer(to: GuestAPI.list(.init())).guests
         } else {
-            guests = mayExist ? try await answer(to: .guests(named: name)).guests : []
+            guests = mayExist ? try await answer(to: GuestAPI.list(.init(name: name))).guests : []
         }
         let numbers = guests.filter { guest in
             guest.name?.lowercased() == name || guest.names.contains(published)
@@ -35,7 +35,7 @@ extension ControlClient {
     /// is running. Throws `notFound` if there is none.
     package func publishedGuest(_ text: String?) async throws(ControlError) -> UInt32 {
         if let text { return try await guestNumber(text) }
-        let published = try await answer(to: .guests).guests.filter { guest in
+        let published = try await answer(to: GuestAPI.list(.init())).guests.filter { guest in
             !guest.names.isEmpty && !guest.addresses.isEmpty
         }
         guard let guest = published.first(where: { $0.status == "running" }) ?? published.first

@@ -21,21 +21,23 @@ package struct MetricsServer: Service {
     private static let idleTimeout: Duration = .seconds(120)
     private static let deadline: Duration = .seconds(10)
 
-    private let service: any ControlService
+    /// Collects the metrics for one scrape.
+    package typealias Source = @Sendable () async -> [MetricFamily]
+
+    private let metrics: Source
     private let settings: Settings
     private let logger: Logger
     private let holder: @Sendable (UInt16) -> String?
     private let whenListening: @Sendable (Int) -> Void
 
-    /// - `service`: supplies the metrics.
     /// - `holder`: the name of the program that listens at a port; `nil` if it cannot be found out.
     /// - `whenListening`: called once, with the port, when clients can connect.
     package init(
-        service: any ControlService, settings: Settings = Settings(), logger: Logger,
+        metrics: @escaping Source, settings: Settings = Settings(), logger: Logger,
         holder: @escaping @Sendable (UInt16) -> String? = { _ in nil },
         whenListening: @escaping @Sendable (Int) -> Void = { _ in }
     ) {
-        self.service = service
+        self.metrics = metrics
         self.settings = settings
         self.logger = logger
         self.holder = holder
@@ -44,13 +46,13 @@ package struct MetricsServer: Service {
 
     /// Serves requests until it is stopped. Throws `ControlError.cannotListen`.
     package func run() async throws {
-        let service = service
+        let metrics = metrics
         let listener = HTTPListener(
             limits: HTTPListener.Limits(
                 connections: Self.maximumConnections, headerOctets: Self.maximumHeaderOctets,
                 idleTimeout: Self.idleTimeout, writeDeadline: Self.deadline),
             logger: logger
-        ) { await Self.respond(to: $0, service) }
+        ) { await Self.respond(to: $0, metrics) }
         do {
             try await cancelWhenGracefulShutdown {
                 try await listener.run(
@@ -66,7 +68,7 @@ package struct MetricsServer: Service {
     }
 
     private static func respond(
-        to request: ServedRequest, _ service: any ControlService
+        to request: ServedRequest, _ metrics: @escaping Source
     ) async -> ServedResponse {
         guard request.target.prefix(while: { $0 != "?" }) == "/metrics" else {
             return ServedResponse(.notFound("there is no such path", remedy: "ask for /metrics"))
@@ -78,7 +80,7 @@ package struct MetricsServer: Service {
             return response
         }
         do throws(ControlError) {
-            let families = try await withDeadline(deadline) { await service.metrics() }
+            let families = try await withDeadline(deadline) { await metrics() }
             return ServedResponse(
                 Array(MetricFamily.text(families).utf8), type: MetricFamily.contentType)
         } catch {

@@ -5,7 +5,7 @@ import Synchronization
 
 /// Answers single requests on the control socket.
 struct ControlResponder: Sendable {
-    let service: any ControlService
+    let router: Router
     let settings: ControlSettings
     let access: SocketAccess
     let logger: Logger
@@ -25,7 +25,7 @@ struct ControlResponder: Sendable {
         } catch {
             var response = ServedResponse(error)
             if case .methodNotAllowed = error {
-                let methods = RequestTarget.methods(at: request.target.prefix { $0 != "?" })
+                let methods = router.methods(at: request.target.prefix { $0 != "?" })
                 response.headers.append(("Allow", methods.joined(separator: ", ")))
             }
             return response
@@ -35,20 +35,20 @@ struct ControlResponder: Sendable {
     private func answer(
         _ request: ServedRequest, _ peer: SocketPeer
     ) async throws(ControlError) -> ServedResponse {
-        let (route, arguments, caller) = try await read(request, by: peer)
+        let (route, fields, caller) = try await read(request, by: peer)
         let user: RequestShares.User = caller.map { .remote($0.user.name) } ?? .local(peer.user)
         let place = try await withDeadline(settings.readDeadline) { () throws(ControlError) in
-            try await shares.enter(.init(route.operation), as: user)
+            try await shares.enter(.init(route.endpoint), as: user)
         }
         defer { withExtendedLifetime(place) {} }
         let author =
-            route.operation.kind == .action ? author(of: request, peer, route, caller) : nil
+            route.endpoint.kind == .action ? author(of: request, peer, route, caller) : nil
         let result = await ControlAuthor.$current.withValue(author) {
             await RemoteCaller.$current.withValue(caller) {
                 () async -> Result<Route.Reply, ControlError> in
                 do throws(ControlError) {
                     return .success(
-                        try await route.reply(to: arguments, from: service, within: settings))
+                        try await router.reply(by: route, to: fields, within: settings))
                 } catch {
                     return .failure(error)
                 }
@@ -68,7 +68,7 @@ struct ControlResponder: Sendable {
         case .text(let text, let type):
             return ServedResponse(Array(text.utf8), type: type)
         case .events(let query):
-            return try EventStream(query: query, events: service.events, place: place).response()
+            return try EventStream(query: query, events: router.events, place: place).response()
         }
     }
 
@@ -79,7 +79,7 @@ struct ControlResponder: Sendable {
         let claimed = request.header(LoginNumber.header).flatMap { UInt32($0) }
         let author = ControlAuthor(peer, claimed: claimed, route: route, for: caller?.user)
         var metadata: Logger.Metadata = [
-            "path": "\(route.operation.path)", "user": "\(peer.user)", "process": "\(peer.process)",
+            "path": "\(route.endpoint.path)", "user": "\(peer.user)", "process": "\(peer.process)",
         ]
         if let login = author.login { metadata["login"] = "\(login.number)" }
         if let caller { metadata["for"] = "\(caller.user.name)" }
@@ -91,22 +91,17 @@ struct ControlResponder: Sendable {
 
     private func read(
         _ request: ServedRequest, by peer: SocketPeer
-    ) async throws(ControlError) -> (Route, Route.Arguments, RemoteCaller?) {
-        let target = try RequestTarget(request.target)
-        let (route, values) = try target.route(for: request.method)
-        try access.check(route.operation, by: peer)
-        let caller = settings.isForWeb ? try RemoteCaller.admit(request, to: route.operation) : nil
-        if let limit = route.operation.textLimit {
-            var arguments = try Route.Arguments(path: values, query: target.query, body: [])
-            arguments.text = try await body(of: request, limit: limit)
-            return (route, arguments, caller)
-        }
-        let body = route.operation.kind == .action ? try await body(of: request) : []
-        return (route, try Route.Arguments(path: values, query: target.query, body: body), caller)
+    ) async throws(ControlError) -> (Route, RequestFields, RemoteCaller?) {
+        let (route, path, query) = try router.route(request.method, request.target)
+        try access.check(route.endpoint, by: peer)
+        let caller = settings.isForWeb ? try RemoteCaller.admit(request, to: route.endpoint) : nil
+        let limit = route.uploadLimit ?? ControlSettings.maximumBodyOctets
+        let body = route.endpoint.kind == .action ? try await body(of: request, limit: limit) : []
+        return (route, try RequestFields(path: path, query: query, body: body, for: route), caller)
     }
 
     private func body(
-        of request: ServedRequest, limit: Int = ControlSettings.maximumBodyOctets
+        of request: ServedRequest, limit: Int
     ) async throws(ControlError) -> [UInt8] {
         try await withDeadline(settings.readDeadline) { () throws(ControlError) in
             do throws(HTTPServerError) {

@@ -4,19 +4,19 @@ import ServiceLifecycle
 
 /// Serves the control API on a unix socket until it is stopped.
 package struct ControlServer: Service {
-    private let service: any ControlService
+    private let router: Router
     private let settings: ControlSettings
     private let logger: Logger
     private let whenListening: @Sendable () -> Void
 
-    /// - `service`: supplies the answers.
+    /// - `router`: supplies the answers.
     /// - `logger`: gets a line for each action, with its author.
     /// - `whenListening`: called once, when clients can connect.
     package init(
-        service: any ControlService, settings: ControlSettings = ControlSettings(),
+        router: Router, settings: ControlSettings = ControlSettings(),
         logger: Logger, whenListening: @escaping @Sendable () -> Void = {}
     ) {
-        self.service = service
+        self.router = router
         self.settings = settings
         self.logger = logger
         self.whenListening = whenListening
@@ -28,7 +28,7 @@ package struct ControlServer: Service {
         let access = try SocketAccess(groupName: settings.group)
         let socket = try ControlSocket(settings.socketPath, access: access)
         let responder = ControlResponder(
-            service: service, settings: settings, access: access, logger: logger)
+            router: router, settings: settings, access: access, logger: logger)
         let listener = HTTPListener(
             limits: HTTPListener.Limits(
                 connections: settings.connections,

@@ -14,22 +14,23 @@ struct EventStream: Sendable {
     /// The answer. Throws if the first event is not kept any more. If later ones are lost, the
     /// stream ends with a line that contains the error.
     func response() throws(ControlError) -> ServedResponse {
-        _ = try events.events(from: query.from, limit: 1)
+        let first = query.from ?? (query.isOnlyNew ? events.nextIndex : 0)
+        _ = try events.events(from: first, limit: 1)
         // Otherwise a client that left would count as a reader until the next event.
         return ServedResponse(type: "application/x-ndjson", endsWithClient: query.follows) {
             writer in
             do throws(ControlError) {
-                try await write(to: &writer)
+                try await write(from: first, to: &writer)
             } catch {
                 try await writer.write(error.octets)
             }
         }
     }
 
-    @concurrent private func write(to writer: inout ServedResponse.BodyWriter)
+    @concurrent private func write(from first: UInt64, to writer: inout ServedResponse.BodyWriter)
         async throws(ControlError)
     {
-        var next = query.from
+        var next = first
         var left = query.limit ?? .max
         while left > 0 {
             let count = Int(min(left, Self.batch))

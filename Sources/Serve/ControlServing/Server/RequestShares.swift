@@ -91,13 +91,13 @@ final class RequestShares: Sendable {
 }
 
 extension RequestShares.Kind {
-    init(_ operation: ControlOperation) {
-        if operation == .events {
+    init(_ endpoint: ControlEndpoint) {
+        if endpoint == StatusAPI.events.endpoint {
             self = .stream
-        } else if operation == .status || operation == .health {
+        } else if endpoint.isStatus {
             self = .status
         } else {
-            self = operation.kind == .action ? .change : .read
+            self = endpoint.kind == .action ? .change : .read
         }
     }
 }

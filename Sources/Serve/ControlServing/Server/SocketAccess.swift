@@ -15,8 +15,8 @@ struct SocketAccess: Hashable, Sendable {
     }
 
     /// Throws if the operation needs more rights than the use of the socket.
-    func check(_ operation: ControlOperation, by peer: SocketPeer) throws(ControlError) {
-        switch operation.access {
+    func check(_ endpoint: ControlEndpoint, by peer: SocketPeer) throws(ControlError) {
+        switch endpoint.access {
         case .everybody: return
         case .root:
             guard !isOwner(peer) else { return }

@@ -1,0 +1,49 @@
+import ClusterState
+import Control
+import Inventory
+
+extension ClaimPool {
+    /// Finds the network that a request names by its prefix or its name.
+    init(_ text: String, _ domain: String?, in state: ReplicatedState) throws(ControlError) {
+        let routingDomain = try domain.map(RoutingDomain.checked)
+        if let prefix = CIDR(text) {
+            self = routingDomain.map { ClaimPool(prefix, in: $0) } ?? state.pool(meantBy: prefix)
+            return
+        }
+        let network = state.settings.networks.first { $0.name == text }
+        guard let network, routingDomain ?? network.routingDomain == network.routingDomain else {
+            throw .notFound(
+                "no network is named \(text)",
+                remedy: "pipamctl network list shows the names; pipamctl network add declares one")
+        }
+        self = network.pool
+    }
+
+}
+
+extension ControlStore {
+    /// The network with this prefix or name.
+    func pool(_ text: String, _ domain: String?) async throws(ControlError) -> ClaimPool {
+        try await read { state throws(ControlError) in try ClaimPool(text, domain, in: state) }
+    }
+
+    /// The network that a filter names. Throws if there is none with that name.
+    func pool(of filter: ListFilter) async throws(ControlError) -> ClaimPool? {
+        guard let text = filter.network else { return nil }
+        return try await pool(text, nil)
+    }
+
+}
+
+extension RoutingDomain {
+    /// Parses the routing domain of a request.
+    static func checked(_ text: String) throws(ControlError) -> RoutingDomain {
+        guard let domain = RoutingDomain(spelled: text) else {
+            throw .invalid(
+                "routing_domain: \"\(text)\" is not a valid name",
+                remedy: "give a name of 1 to 64 characters")
+        }
+        return domain
+    }
+
+}

@@ -1,0 +1,173 @@
+/// The result of an approval.
+package struct ApplyAnswer: Codable, Hashable, Sendable {
+    /// The zones that it covered, sorted by provider and zone.
+    package let zones: [AppliedZone]
+    /// Settings that were approved; missing if there were none.
+    package let settings: AppliedSettings?
+
+    package init(zones: [AppliedZone] = [], settings: AppliedSettings? = nil) {
+        self.zones = zones
+        self.settings = settings
+    }
+}
+
+extension ApplyAnswer {
+    /// One zone after an approval.
+    package struct AppliedZone: Codable, Hashable, Sendable {
+        package let provider: String
+        /// As the provider names it.
+        package let zone: String
+        /// This approval was the one that the zone's first plan needed.
+        package let isNewlyApproved: Bool
+        /// Steps that were carried out.
+        package let done: Int
+        /// Entries that are still wrong, those that the brake holds and conflicts included.
+        package let left: Int
+        /// What prevents the rest; missing if nothing does.
+        package let problem: String?
+        /// What a person can do about it.
+        package let remedy: String?
+
+        package init(
+            provider: String, zone: String, isNewlyApproved: Bool, done: Int, left: Int,
+            problem: String? = nil, remedy: String? = nil
+        ) {
+            self.provider = provider
+            self.zone = zone
+            self.isNewlyApproved = isNewlyApproved
+            self.done = done
+            self.left = left
+            self.problem = problem
+            self.remedy = remedy
+        }
+    }
+}
+
+/// The answer of `POST /v1/adopt`: what was taken over, or would be in a dry run.
+package struct AdoptAnswer: Codable, Hashable, Sendable {
+    /// The zone, with the dot at the end.
+    package let zone: String
+    /// Nothing was written.
+    package let isDryRun: Bool
+    /// Entries that have our mark now, or would have it.
+    package let adopted: [EntryItem]
+    /// Objects that lost our mark, or would; missing unless an adoption is undone.
+    package var released: [EntryItem]?
+    /// Entries that cannot be taken over, since their content differs from ours.
+    package let conflicts: [Conflict]
+    /// Providers that could not be asked, or not about everything; missing if there are none.
+    package let problems: [ReportedProblem]?
+
+    package init(
+        zone: String, isDryRun: Bool, adopted: [EntryItem] = [], conflicts: [Conflict] = [],
+        problems: [ReportedProblem] = []
+    ) {
+        self.zone = zone
+        self.isDryRun = isDryRun
+        self.adopted = adopted
+        self.conflicts = conflicts
+        self.problems = problems.isEmpty ? nil : problems
+    }
+}
+
+/// An entry at a provider.
+package struct EntryItem: Codable, Hashable, Sendable {
+    package let provider: String
+    /// As the provider names it.
+    package let zone: String
+    /// The entry's name.
+    package let name: String
+    /// A record type, or the kind of the object.
+    package let type: String
+    /// The content, one line each.
+    package let data: [String]
+
+    package init(provider: String, zone: String, name: String, type: String, data: [String] = []) {
+        self.provider = provider
+        self.zone = zone
+        self.name = name
+        self.type = type
+        self.data = data
+    }
+}
+
+/// The answer of `GET /v1/conflicts`.
+package struct ConflictListAnswer: Codable, Hashable, Sendable {
+    /// Sorted by provider, zone and name.
+    package let conflicts: [Conflict]
+
+    package init(conflicts: [Conflict] = []) {
+        self.conflicts = conflicts
+    }
+}
+
+/// The answer of `POST /v1/collect`: the result of reading all guests.
+package struct CollectAnswer: Codable, Hashable, Sendable {
+    /// Guests that were found.
+    package let guests: Int
+    /// Guests that changed since the last collection.
+    package let changedGuests: Int
+    /// What could not be read.
+    package let problems: [ReportedProblem]
+
+    package init(guests: Int, changedGuests: Int, problems: [ReportedProblem] = []) {
+        self.guests = guests
+        self.changedGuests = changedGuests
+        self.problems = problems
+    }
+}
+
+/// The answer of `POST /v1/publishing/pause` and `.../resume`.
+package struct PublishingAnswer: Codable, Hashable, Sendable {
+    /// Nothing is written to providers.
+    package let isPaused: Bool
+
+    package init(isPaused: Bool) {
+        self.isPaused = isPaused
+    }
+}
+
+/// The answer of `POST /v1/reconcile`.
+package struct ReconcileAnswer: Codable, Hashable, Sendable {
+    /// Nothing was written.
+    package let isDryRun: Bool
+    /// The differences, sorted by provider and zone; they are corrected now unless this was a dry
+    /// run.
+    package let plans: [ZonePlan]
+    /// How many entries were written or removed.
+    package let written: Int
+    /// What could not be compared or corrected.
+    package let problems: [ReportedProblem]
+
+    package init(
+        isDryRun: Bool, plans: [ZonePlan] = [], written: Int = 0, problems: [ReportedProblem] = []
+    ) {
+        self.isDryRun = isDryRun
+        self.plans = plans
+        self.written = written
+        self.problems = problems
+    }
+}
+
+/// The answer of `POST /v1/clean`. Publishing is paused afterwards.
+package struct CleanAnswer: Codable, Hashable, Sendable {
+    /// Nothing was written.
+    package let isDryRun: Bool
+    /// Publishing to providers is paused from now on.
+    package let isPaused: Bool
+    /// Entries that were removed, or would be.
+    package let removed: [EntryItem]
+    /// Objects at IPAM servers that stay without our mark; missing if there are none.
+    package var released: [EntryItem]?
+    /// What could not be removed.
+    package let problems: [ReportedProblem]
+
+    package init(
+        isDryRun: Bool, isPaused: Bool, removed: [EntryItem] = [], problems: [ReportedProblem] = []
+    ) {
+        self.isDryRun = isDryRun
+        self.isPaused = isPaused
+        self.removed = removed
+        self.problems = problems
+    }
+}

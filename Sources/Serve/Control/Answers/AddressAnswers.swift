@@ -1,0 +1,169 @@
+/// How an address is chosen.
+package enum AddressStrategy: String, Codable, Hashable, Sendable, CaseIterable {
+    /// None is chosen: the answer is the address that the key holds already, if any.
+    case heldOnly = "none"
+    /// The lowest free address.
+    case sequential
+    /// A random free address.
+    case random
+    /// The address derived from the MAC address (RFC 4291 appendix A).
+    case eui64
+    /// The address in the request.
+    case exact
+}
+
+/// An address and the key that holds it.
+package struct AddressClaim: Codable, Hashable, Sendable {
+    /// The address, without prefix length.
+    package let address: String
+    /// The network that the address was chosen from.
+    package let subnet: String
+    /// The routing domain, "global" by default.
+    package let routingDomain: String
+    /// The key that holds the address.
+    package let key: String
+    /// Whether the claim was confirmed.
+    package let state: State
+    /// The log index at which the address was granted. Requests with another one are refused, which
+    /// protects whoever got the address since.
+    package let fence: UInt64
+    /// When it was granted, in seconds since 1970.
+    package let grantedAt: UInt64
+    /// When the address becomes free unless it is confirmed, in seconds since 1970; missing once it
+    /// was.
+    package let expiresAt: UInt64?
+    /// `true` if it ends with its guest; otherwise missing.
+    package var followsGuest: Bool?
+    /// The user of Proxmox that it belongs to; missing if it was made on a host.
+    package var user: String?
+    /// `true` if the key is an id; otherwise missing.
+    package var isId: Bool?
+    /// The name of the guest that it is for, if that was given.
+    package var name: String?
+    /// That guest's VMID, if it is known.
+    package var vmid: UInt32?
+
+    package init(
+        address: String, subnet: String, routingDomain: String = "global", key: String,
+        state: State, fence: UInt64, grantedAt: UInt64, expiresAt: UInt64? = nil
+    ) {
+        self.address = address
+        self.subnet = subnet
+        self.routingDomain = routingDomain
+        self.key = key
+        self.state = state
+        self.fence = fence
+        self.grantedAt = grantedAt
+        self.expiresAt = expiresAt
+    }
+}
+
+extension AddressClaim {
+    /// Whether a claim was confirmed.
+    package enum State: String, Codable, Hashable, Sendable, CaseIterable {
+        /// The claim expires unless it is confirmed.
+        case held
+        /// The address is kept until it is released.
+        case confirmed
+    }
+}
+
+/// The answer of `POST /v1/addresses/claim` and `.../confirm`.
+package struct AddressAnswer: Codable, Hashable, Sendable {
+    /// The log index of the state that this answer describes.
+    package let index: UInt64
+    /// The agent's clock, in seconds since 1970.
+    package let time: UInt64
+    /// The address and who holds it.
+    package let claim: AddressClaim
+    /// What to check before the address is used; missing if nothing.
+    package let warning: String?
+    /// What a new guest needs; missing from agents of earlier versions.
+    package var guest: GuestNetworkSettings?
+
+    package init(index: UInt64, time: UInt64, claim: AddressClaim, warning: String? = nil) {
+        self.index = index
+        self.time = time
+        self.claim = claim
+        self.warning = warning
+    }
+}
+
+/// The answer of `POST /v1/addresses/release`.
+package struct AddressReleaseAnswer: Codable, Hashable, Sendable {
+    /// The log index of the state that this answer describes.
+    package let index: UInt64
+    package let subnet: String
+    package let routingDomain: String
+    /// The key that held the address.
+    package let key: String
+    /// The address that is free now; missing if the key held none.
+    package let address: String?
+
+    package init(
+        index: UInt64, subnet: String, routingDomain: String = "global", key: String,
+        address: String? = nil
+    ) {
+        self.index = index
+        self.subnet = subnet
+        self.routingDomain = routingDomain
+        self.key = key
+        self.address = address
+    }
+}
+
+/// The answer of `GET /v1/addresses`.
+package struct AddressListAnswer: Codable, Hashable, Sendable {
+    /// The log index of the state that this answer describes.
+    package let index: UInt64
+    /// The agent's clock, in seconds since 1970.
+    package let time: UInt64
+    /// Sorted by routing domain, subnet and address.
+    package let claims: [AddressClaim]
+    /// Every address with a use, claimed or not; missing from agents of earlier versions.
+    package var addresses: [AddressRow]?
+
+    package init(index: UInt64, time: UInt64, claims: [AddressClaim] = []) {
+        self.index = index
+        self.time = time
+        self.claims = claims
+    }
+}
+
+/// Why a request for an address was refused.
+package struct AddressConflict: Codable, Hashable, Sendable {
+    package let reason: Reason
+    /// Who or what uses the address, a key or "guest 101"; missing if nobody does.
+    package let holder: String?
+    /// The VMID of the guest that uses it.
+    package var vmid: UInt32?
+    /// That guest's name in Proxmox.
+    package var guestName: String?
+
+    package init(_ reason: Reason, holder: String? = nil) {
+        self.reason = reason
+        self.holder = holder
+    }
+}
+
+extension AddressConflict {
+    /// The reasons for a refusal.
+    package enum Reason: String, Codable, Hashable, Sendable, CaseIterable {
+        /// Another key holds the address.
+        case held
+        /// A guest uses the address.
+        case inUse = "in_use"
+        /// The address is excluded from claims.
+        case excluded
+        /// The address is outside of the range or the network.
+        case outsideRange = "outside_range"
+        /// No address is free.
+        case subnetFull = "subnet_full"
+        /// The key holds no address there.
+        case noClaim = "no_claim"
+        /// The key holds another address, or one granted at another index.
+        case otherGrant = "other_grant"
+        /// The cluster's limit on claims is reached.
+        case claimsFull = "claims_full"
+    }
+}

@@ -1,0 +1,156 @@
+/// One change, with its author and reason: a line in the files of the history.
+package struct HistoryItem: Codable, Hashable, Sendable {
+    /// What was changed.
+    package enum Kind: String, Codable, Hashable, Sendable, CaseIterable {
+        /// A record set.
+        case record
+        /// A zone was added or removed.
+        case zone
+        /// A guest was created, moved to another host, removed or hidden.
+        case guest
+        /// An address was claimed or released, or its entry was changed.
+        case claim
+        /// A device that is no guest was first seen at an address, or was forgotten.
+        case device
+        /// A setting of the cluster.
+        case setting
+        /// Whether providers may be written to: approvals, the brake, a pause.
+        case publishing
+        /// A zone's key for DNSSEC.
+        case key
+        /// A member of the cluster, or the cluster itself.
+        case cluster
+    }
+
+    /// The log entry that made the change, which is the same on every host.
+    package let index: UInt64
+    /// When it was changed, in seconds since 1970.
+    package let time: UInt64
+    /// The host where a user asked for it, or whose agent did it by itself.
+    package let host: String
+    /// The user who asked for it; missing if an agent did it by itself.
+    package let user: String?
+    /// Who had logged in before `sudo` or `su` changed the user; missing if it is the same.
+    package let login: String?
+    /// The request, or the event that caused the change.
+    package let cause: String
+    /// The reason in the operator's words.
+    package let comment: String?
+    package let kind: Kind
+    /// The name of what was changed.
+    package let subject: String
+    /// The content before; empty if there was none.
+    package let from: [String]
+    /// The content after; empty if there is none.
+    package let to: [String]
+    /// The zone that it belongs to, with the dot at the end.
+    package let zone: String?
+    /// The domain name that it concerns.
+    package let name: String?
+    /// The address that it concerns.
+    package let address: String?
+    /// The number of the guest that it concerns.
+    package let guest: UInt32?
+
+    package init(
+        _ origin: Origin, _ kind: Kind, _ subject: String, from: [String] = [], to: [String] = [],
+        zone: String? = nil, name: String? = nil, address: String? = nil, guest: UInt32? = nil
+    ) {
+        index = origin.index
+        time = origin.time
+        host = origin.host
+        user = origin.user
+        login = origin.login
+        cause = origin.cause
+        comment = origin.comment
+        self.kind = kind
+        self.subject = subject
+        self.from = from
+        self.to = to
+        self.zone = zone
+        self.name = name
+        self.address = address
+        self.guest = guest
+    }
+
+    /// It is about the claim by which `address add` finds a network's next address. That tells
+    /// people nothing, since the entry has an item of its own.
+    package var isInterimClaim: Bool {
+        cause == "addresses add" && subject.hasPrefix("address ")
+            && (from + to).contains { $0.hasPrefix(EntryRequest.claimKeyPrefix) }
+    }
+
+    /// The time, host, author and reason that all changes of one command share.
+    package struct Origin: Hashable, Sendable {
+        package var index: UInt64
+        package var time: UInt64
+        package var host: String
+        package var user: String?
+        package var login: String?
+        package var cause: String
+        package var comment: String?
+
+        package init(
+            index: UInt64, time: UInt64, host: String, user: String? = nil, login: String? = nil,
+            cause: String, comment: String? = nil
+        ) {
+            self.index = index
+            self.time = time
+            self.host = host
+            self.user = user
+            self.login = login
+            self.cause = cause
+            self.comment = comment
+        }
+    }
+}
+
+/// A range of log entries that a host never had, since it joined later, or was away for so long
+/// that it got a snapshot instead.
+package struct HistoryGap: Codable, Hashable, Sendable {
+    /// The last entry before the gap; 0 for the beginning of the cluster.
+    package let after: UInt64
+    /// The last entry in the gap.
+    package let until: UInt64
+    /// When the gap ended, in seconds since 1970.
+    package let time: UInt64
+
+    package init(after: UInt64, until: UInt64, time: UInt64) {
+        self.after = after
+        self.until = until
+        self.time = time
+    }
+}
+
+/// The answer of `GET /v1/history`.
+package struct HistoryAnswer: Codable, Hashable, Sendable {
+    /// The last log entry that the host has recorded.
+    package let index: UInt64
+    /// Oldest first.
+    package var items: [HistoryItem]
+    /// There are more changes than were asked for.
+    package var isCut: Bool
+    /// The beginning of the history that was found, in seconds since 1970; missing if it reaches
+    /// back to the beginning of the cluster.
+    package var begins: UInt64?
+    /// Gaps after that, which no host that answered could fill.
+    package var gaps: [HistoryGap]
+    /// The other hosts that were asked to fill gaps, and answered.
+    package var hosts: [String]
+    /// If the query is about an address: who has it now, in each routing domain.
+    package var holders: [AddressRow]?
+    /// The log entries of the changes that can be undone; missing if there are none.
+    package var undoable: [UInt64]?
+
+    package init(
+        index: UInt64, items: [HistoryItem] = [], isCut: Bool = false, begins: UInt64? = nil,
+        gaps: [HistoryGap] = [], hosts: [String] = []
+    ) {
+        self.index = index
+        self.items = items
+        self.isCut = isCut
+        self.begins = begins
+        self.gaps = gaps
+        self.hosts = hosts
+    }
+}

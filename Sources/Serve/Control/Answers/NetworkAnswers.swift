@@ -1,0 +1,230 @@
+/// One reason to take an address for used.
+package struct AddressHolder: Codable, Hashable, Sendable {
+    /// The kinds of uses.
+    package enum Kind: String, Codable, Hashable, Sendable, CaseIterable {
+        case host, gateway, guest, record, claim
+        /// One of the operator's.
+        case entry
+        /// One of Foreman's.
+        case reservation
+        case nameServer = "name_server"
+        /// An entry in the IPAM of Proxmox's SDN.
+        case sdn
+        /// A range that is declared as reserved.
+        case reserved
+        /// A range that a DHCP server gives out.
+        case dhcp
+        /// A device that is no guest was seen there; its name is its MAC address.
+        case device
+    }
+
+    package let kind: Kind
+    /// The name of the host, guest or record, the key of the claim, or the range.
+    package let name: String
+    /// How it is known, as a phrase.
+    package let evidence: String
+    /// Since when, in seconds since 1970; missing if that is not kept.
+    package var since: UInt64?
+    /// Of a device: a time on the day on which it was last seen, in seconds since 1970.
+    package var lastSeen: UInt64?
+    package var vmid: UInt32?
+    /// Of a guest: "running", "stopped", "destroyed" and the like.
+    package var status: String?
+    /// The guest's interface: "net0".
+    package var interface: String?
+    package var mac: String?
+    /// The name that a guest has for the address in DNS; missing if it has none.
+    package var dnsName: String?
+    /// The note of an entry; missing if it has none.
+    package var note: String?
+
+    package init(_ kind: Kind, name: String, evidence: String) {
+        self.kind = kind
+        self.name = name
+        self.evidence = evidence
+    }
+}
+
+/// One address with its uses, or a gap: addresses that are not known to be in use.
+package struct AddressRow: Codable, Hashable, Sendable {
+    /// The address, or the first one of a gap.
+    package let address: String
+    package let routingDomain: String
+    /// The last address of a gap; missing in other rows.
+    package var last: String?
+    /// How many addresses the row stands for, at most `NetworkSummary.largestCount`.
+    package var count: UInt64 = 1
+    /// Missing in a gap outside all ranges, and if several guests have an equal right.
+    package var holder: AddressHolder?
+    /// Its other uses, at most `maximumOthers`.
+    package var others: [AddressHolder] = []
+    /// Two users cannot both have it.
+    package var isConflict = false
+
+    /// Further uses of one address are left out.
+    package static let maximumOthers = 32
+
+    package init(address: String, routingDomain: String = "global") {
+        self.address = address
+        self.routingDomain = routingDomain
+    }
+}
+
+/// A network, and how full it is.
+package struct NetworkSummary: Codable, Hashable, Sendable {
+    package let prefix: String
+    package let routingDomain: String
+    package var name: String?
+    package var description: String?
+    /// The operator declared it; otherwise mappings, hosts or guests show it.
+    package var isDeclared = false
+    /// `true` if a command declared it, and can change it; otherwise missing.
+    package var isAdded: Bool?
+    /// `true` if its guests get no names, on purpose; otherwise missing.
+    package var noNames: Bool?
+    /// The most usual one first.
+    package var bridges: [String] = []
+    /// The zone of these vnets in Proxmox's SDN; missing for plain bridges.
+    package var sdnZone: String?
+    package var vlan: Int?
+    package var domain: String?
+    package var gateway: String?
+    package var nameServers: [String] = []
+    /// The addresses to give out; empty for all.
+    package var ranges: [AddressBounds] = []
+    /// The pools of DHCP servers; missing if it has none.
+    package var dhcp: [AddressBounds]?
+    /// How many addresses hosts may have.
+    package var size: UInt64 = 0
+    /// How many are known to be in use.
+    package var used: UInt64 = 0
+    /// How many claims can still get.
+    package var available: UInt64 = 0
+    /// How many are in conflict.
+    package var conflicts = 0
+
+    /// Greater counts are given as this one, which every reader of JSON takes exactly.
+    package static let largestCount: UInt64 = (1 << 53) - 1
+
+    package init(prefix: String, routingDomain: String = "global") {
+        self.prefix = prefix
+        self.routingDomain = routingDomain
+    }
+}
+
+/// The answer of `GET /v1/networks`.
+package struct NetworkListAnswer: Codable, Hashable, Sendable {
+    /// The log index of the state that this answer describes.
+    package let index: UInt64
+    /// Sorted by routing domain and prefix.
+    package let networks: [NetworkSummary]
+
+    package init(index: UInt64, networks: [NetworkSummary]) {
+        self.index = index
+        self.networks = networks
+    }
+}
+
+/// The answer of `GET /v1/networks/addresses`.
+package struct NetworkAnswer: Codable, Hashable, Sendable {
+    /// The log index of the state that this answer describes.
+    package let index: UInt64
+    /// The agent's clock, in seconds since 1970.
+    package let time: UInt64
+    package let network: NetworkSummary
+    /// The addresses in conflict, up to the limit, wherever they are in the network.
+    package let conflicts: [AddressRow]
+    /// In the order of the addresses.
+    package let rows: [AddressRow]
+    /// Where further rows begin; missing if there are none.
+    package let next: String?
+
+    package init(
+        index: UInt64, time: UInt64, network: NetworkSummary, conflicts: [AddressRow] = [],
+        rows: [AddressRow], next: String? = nil
+    ) {
+        self.index = index
+        self.time = time
+        self.network = network
+        self.conflicts = conflicts
+        self.rows = rows
+        self.next = next
+    }
+}
+
+/// The answer of `GET /v1/search`.
+package struct SearchAnswer: Codable, Hashable, Sendable {
+    /// A kind of result.
+    package enum Section: String, Codable, Hashable, Sendable, CaseIterable {
+        case guests, addresses, hosts, records, networks
+    }
+
+    /// One of the operator's record sets, or of Foreman's.
+    package struct Record: Codable, Hashable, Sendable {
+        package let name: String
+        package let type: String
+        /// In presentation form.
+        package let data: [String]
+        /// Foreman or a key made it.
+        package var isProvisioned = false
+        /// The key whose dynamic update made it; missing for all others.
+        package var key: String?
+        /// Whose records keep a key's from being published, such as "guest 101".
+        package var coveredBy: String?
+        /// What a change of the operator's records may be conditional on.
+        package var version: UInt64?
+        /// The operator's comment; missing if there is none.
+        package var comment: String?
+
+        package init(name: String, type: String, data: [String]) {
+            self.name = name
+            self.type = type
+            self.data = data
+        }
+    }
+
+    /// The log index of the state that this answer describes.
+    package let index: UInt64
+    /// The agent's clock, in seconds since 1970.
+    package let time: UInt64
+    /// Exact matches first, then by number.
+    package var guests: [GuestListAnswer.GuestSummary] = []
+    /// An exact match first, then in order.
+    package var addresses: [AddressRow] = []
+    package var networks: [NetworkSummary] = []
+    package var records: [Record] = []
+    /// Missing if none matches.
+    package var hosts: [HostListAnswer.Host]?
+    /// Every kind of result, the one with the best match first; missing from earlier versions.
+    package var order: [Section]?
+    /// How many guests match in all.
+    package var guestCount = 0
+    /// There are more results than the limit.
+    package var isCut = false
+
+    package init(index: UInt64, time: UInt64) {
+        self.index = index
+        self.time = time
+    }
+}
+
+/// What a new guest needs beside its address.
+package struct GuestNetworkSettings: Codable, Hashable, Sendable {
+    /// The address with its prefix length: "10.0.5.50/24".
+    package let address: String
+    package let prefixLength: Int
+    package var gateway: String?
+    package var nameServers: [String] = []
+    package var domain: String?
+    package var bridge: String?
+    package var vlan: Int?
+    /// The value for `qm set --ipconfig0`.
+    package var ipconfig = ""
+    /// The value for `pct set --net0`.
+    package var net = ""
+
+    package init(address: String, prefixLength: Int) {
+        self.address = address
+        self.prefixLength = prefixLength
+    }
+}

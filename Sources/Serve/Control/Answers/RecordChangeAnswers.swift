@@ -1,0 +1,110 @@
+/// The answer to a change of static records: what was changed, or would be.
+package struct RecordChangeAnswer: Codable, Hashable, Sendable {
+    /// The log index of the state that this answer describes.
+    package let index: UInt64
+    package let zone: String
+    package let outcome: Outcome
+    /// The version of the static records that the differences are based on.
+    package let version: UInt64
+    /// How many record sets were added.
+    package let added: Int
+    /// How many record sets have other data or another TTL.
+    package let changed: Int
+    /// How many record sets were removed.
+    package let removed: Int
+    /// The first `listed` differences, in the order of their names.
+    package let differences: [RecordDifference]
+    /// Errors and warnings, errors first.
+    package let findings: [RecordRemark]
+    /// The guests that lose names, or would lose them, sorted.
+    package let guests: [UInt32]
+    /// Whether the zone itself is added or removed; missing if neither.
+    package var zoneChange: ZoneChange?
+    /// Whether `POST /v1/static-zones/undo` can undo this; missing if no whole zone was changed.
+    package var canUndo: Bool?
+
+    /// The most differences that are listed.
+    package static let listed = 1_000
+
+    package init(
+        index: UInt64, zone: String, outcome: Outcome, version: UInt64 = 0, added: Int = 0,
+        changed: Int = 0, removed: Int = 0, differences: [RecordDifference] = [],
+        findings: [RecordRemark] = [], guests: [UInt32] = []
+    ) {
+        self.index = index
+        self.zone = zone
+        self.outcome = outcome
+        self.version = version
+        self.added = added
+        self.changed = changed
+        self.removed = removed
+        self.differences = differences
+        self.findings = findings
+        self.guests = guests
+    }
+}
+
+extension RecordChangeAnswer {
+    /// What a change of its records does to a zone.
+    package enum ZoneChange: String, Codable, Hashable, Sendable, CaseIterable {
+        /// The zone is added.
+        case added
+        /// The zone is removed.
+        case removed
+    }
+
+    /// The result of a request to change records.
+    package enum Outcome: String, Codable, Hashable, Sendable, CaseIterable {
+        /// The change was made.
+        case done
+        /// Everything was as requested already.
+        case unchanged
+        /// The change was only shown, in a dry run.
+        case shown
+        /// There is an error, so nothing was changed.
+        case refused
+    }
+}
+
+/// One record set that was added, changed or removed.
+package struct RecordDifference: Codable, Hashable, Sendable {
+    /// The owner, with the dot at the end.
+    package let name: String
+    package let type: String
+    /// In seconds; missing for a set that was removed.
+    package let ttl: UInt32?
+    /// The data before.
+    package let from: [String]
+    /// The data after.
+    package let to: [String]
+
+    package init(name: String, type: String, ttl: UInt32?, from: [String], to: [String]) {
+        self.name = name
+        self.type = type
+        self.ttl = ttl
+        self.from = from
+        self.to = to
+    }
+}
+
+/// An error or a warning about records.
+package struct RecordRemark: Codable, Hashable, Sendable {
+    /// An error refuses the whole change.
+    package let severity: Severity
+    /// The line of the file, counted from 1; missing if there is none.
+    package let line: Int?
+    package let message: String
+
+    package init(_ severity: Severity, line: Int? = nil, _ message: String) {
+        self.severity = severity
+        self.line = line
+        self.message = message
+    }
+
+    /// Whether the records are refused.
+    package enum Severity: String, Codable, Hashable, Sendable, CaseIterable {
+        case error
+        /// The records are accepted all the same.
+        case warning
+    }
+}

@@ -1,0 +1,45 @@
+/// The answer of `POST /v1/networks/scan`.
+package struct NetworkScanAnswer: Codable, Hashable, Sendable {
+    /// A device that answered, and is neither a guest nor a host.
+    package struct Device: Codable, Hashable, Sendable {
+        package let address: String
+        package let mac: String
+
+        package init(address: String, mac: String) {
+            self.address = address
+            self.mac = mac
+        }
+    }
+
+    /// The log index of the state that has these devices.
+    package let index: UInt64
+    package let prefix: String
+    /// The host that asked.
+    package let host: String
+    /// Its address that it asked from.
+    package let sender: String
+    /// How many addresses were asked for, up to the end of this step.
+    package var asked = 0
+    /// How many the network has.
+    package var total = 0
+    /// Where the next step begins; missing after the last one.
+    package var next: String?
+    /// Those of this step, in the order of their addresses.
+    package var devices: [Device] = []
+    /// MAC addresses that answer for too many addresses, and are not recorded.
+    package var proxies: [String] = []
+
+    package init(index: UInt64, prefix: String, host: String, sender: String) {
+        self.index = index
+        self.prefix = prefix
+        self.host = host
+        self.sender = sender
+    }
+
+    /// This step with the devices of the steps before it.
+    package func joined(with earlier: Self?) -> Self {
+        var all = self
+        all.devices = ((earlier?.devices ?? []) + devices).filter { !proxies.contains($0.mac) }
+        return all
+    }
+}

@@ -1,0 +1,49 @@
+/// The kinds of client that a key for dynamic updates can be made for.
+package enum UpdateClient: String, Codable, Hashable, Sendable, CaseIterable {
+    case kea, traefik, certbot
+    case externalDNS = "external-dns"
+    case dnsweaver, pipam, nsupdate
+}
+
+/// A key for dynamic updates, without its secret.
+package struct UpdateKeyItem: Codable, Hashable, Sendable {
+    package let name: String
+    package let client: String
+    package let algorithm: String
+    package let zones: [String]
+    package let networks: [String]
+    package let types: [String]
+    /// How many record sets it has.
+    package let sets: Int
+
+    package init(
+        name: String, client: String, algorithm: String, zones: [String], networks: [String],
+        types: [String], sets: Int
+    ) {
+        (self.name, self.client, self.algorithm) = (name, client, algorithm)
+        (self.zones, self.networks, self.types, self.sets) = (zones, networks, types, sets)
+    }
+}
+
+/// The answer of `GET /v1/keys`.
+package struct UpdateKeyListAnswer: Codable, Hashable, Sendable {
+    /// The log index of the state that this answer describes.
+    package let index: UInt64
+    /// Sorted by name.
+    package let keys: [UpdateKeyItem]
+
+    package init(index: UInt64, keys: [UpdateKeyItem]) { (self.index, self.keys) = (index, keys) }
+}
+
+/// The answer of `POST /v1/keys/add`, `set` and `remove`.
+package struct UpdateKeyAnswer: Codable, Hashable, Sendable {
+    package let key: UpdateKeyItem
+    /// In base64; missing for a key that was removed.
+    package let secret: String?
+    /// What its client needs, with the secret; missing likewise.
+    package let settings: String?
+
+    package init(key: UpdateKeyItem, secret: String? = nil, settings: String? = nil) {
+        (self.key, self.secret, self.settings) = (key, secret, settings)
+    }
+}

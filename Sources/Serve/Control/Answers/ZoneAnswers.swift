@@ -1,0 +1,146 @@
+/// The answer of `GET /v1/zones`.
+package struct ZoneListAnswer: Codable, Hashable, Sendable {
+    /// The log index of the state that this answer describes.
+    package let index: UInt64
+    /// Sorted by name.
+    package let zones: [ZoneSummary]
+
+    package init(index: UInt64, zones: [ZoneSummary] = []) {
+        self.index = index
+        self.zones = zones
+    }
+}
+
+extension ZoneListAnswer {
+    /// One zone in a list.
+    package struct ZoneSummary: Codable, Hashable, Sendable {
+        /// The apex, with the dot at the end.
+        package let name: String
+        /// The serial of the version that is served.
+        package let serial: UInt32
+        /// How many records the zone has, its SOA and NS records included.
+        package let records: Int
+        /// The zone is below in-addr.arpa or ip6.arpa.
+        package let isReverse: Bool
+        /// The zone has static records only, and none of guests.
+        package let isStatic: Bool
+        /// When the zone is removed by itself, in seconds since 1970; missing if it stays.
+        package let until: UInt64?
+        /// The state of its records as a whole at the providers.
+        package let providers: [EntryState]
+
+        package init(
+            name: String, serial: UInt32, records: Int, isReverse: Bool,
+            isStatic: Bool = false, until: UInt64? = nil, providers: [EntryState] = []
+        ) {
+            self.name = name
+            self.serial = serial
+            self.records = records
+            self.isReverse = isReverse
+            self.isStatic = isStatic
+            self.until = until
+            self.providers = providers
+        }
+    }
+}
+
+/// The answer of `GET /v1/zones/{zone}`.
+package struct ZoneAnswer: Codable, Hashable, Sendable {
+    /// The log index of the state that this answer describes.
+    package let index: UInt64
+    /// The apex, with the dot at the end.
+    package let name: String
+    /// The serial of the version that is served.
+    package let serial: UInt32
+    /// All records of the zone, in the order of their names.
+    package let records: [RecordItem]
+
+    package init(index: UInt64, name: String, serial: UInt32, records: [RecordItem] = []) {
+        self.index = index
+        self.name = name
+        self.serial = serial
+        self.records = records
+    }
+}
+
+/// The answer of `GET /v1/records`.
+package struct RecordListAnswer: Codable, Hashable, Sendable {
+    /// The log index of the state that this answer describes.
+    package let index: UInt64
+    /// In the order of their names.
+    package let records: [RecordItem]
+
+    package init(index: UInt64, records: [RecordItem] = []) {
+        self.index = index
+        self.records = records
+    }
+}
+
+/// One record, with its origin and its state at the providers.
+package struct RecordItem: Codable, Hashable, Sendable {
+    /// The zone that the record is in.
+    package let zone: String
+    /// The owner, with the dot at the end.
+    package let name: String
+    /// "A", "AAAA", "CNAME", "PTR" and so on.
+    package let type: String
+    /// In seconds.
+    package let ttl: UInt32
+    /// The data in presentation form.
+    package let data: String
+    /// The number of the guest that it belongs to; missing for records of the zone itself and of
+    /// hosts.
+    package let guest: UInt32?
+    /// If not given, `guest` for a record of a guest, else `zone`.
+    package let origin: Origin
+    /// The operator's comment on a static record; missing if there is none.
+    package let comment: String?
+    /// The version of a static record, which a request to change it may name.
+    package let version: UInt64?
+    /// When a static record, or one of a provisioned host, was made, in seconds since 1970.
+    package let since: UInt64?
+    /// For a provisioned host's record, the name in the client certificate of the request.
+    package let requester: String?
+    /// For a provisioned host's record, the host's hardware address, if it is known.
+    package let mac: String?
+    /// The key whose dynamic update made it; missing for all others.
+    package var key: String?
+    /// Whose records keep a key's from being published, such as "guest 101".
+    package var coveredBy: String?
+    /// The record's state at the providers; empty if none of them gets it.
+    package let providers: [EntryState]
+
+    package init(
+        zone: String, name: String, type: String, ttl: UInt32, data: String, guest: UInt32? = nil,
+        origin: Origin? = nil, comment: String? = nil, version: UInt64? = nil,
+        since: UInt64? = nil, requester: String? = nil, mac: String? = nil,
+        providers: [EntryState] = []
+    ) {
+        self.zone = zone
+        self.name = name
+        self.type = type
+        self.ttl = ttl
+        self.data = data
+        self.guest = guest
+        self.origin = origin ?? (guest == nil ? .zone : .guest)
+        self.comment = comment
+        self.version = version
+        self.since = since
+        self.requester = requester
+        self.mac = mac
+        self.providers = providers
+    }
+}
+
+extension RecordItem {
+    /// What a record was made for.
+    package enum Origin: String, Codable, Hashable, Sendable, CaseIterable {
+        case guest
+        /// A host that is provisioned, for example by Foreman, or the client of a key.
+        case provisioned
+        /// Given by the operator.
+        case `static`
+        /// The zone itself, or a host.
+        case zone
+    }
+}

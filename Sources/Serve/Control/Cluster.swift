@@ -1,0 +1,154 @@
+/// The operations on the cluster of agents and its members.
+package enum ClusterAPI {
+    /// The state of the cluster as this node sees it.
+    package static let status = ControlOperation<Void, ClusterStatusAnswer>(
+        .get("/v1/cluster", reading: .stale, remote: .readOnly))
+
+    /// The members of the cluster.
+    package static let members = ControlOperation<Void, ClusterMembersAnswer>(
+        .get(
+            "/v1/cluster/members", reading: .linearizable, membersMayAsk: true,
+            answeredBy: .leaderIfAny))
+
+    /// Make a token that lets one host join.
+    package static let makeToken = ControlOperation<ClusterTokenRequest, ClusterTokenAnswer>(
+        .post("/v1/cluster/token", membersMayAsk: true), defaults: .init(),
+        fields: [
+            Field(
+                "expires_seconds", \.expiresSeconds,
+                .number(ClusterTokenRequest.expirySecondsBounds)),
+            Field("witness", \.witness, .flag),
+        ])
+
+    /// Make this host join a cluster.
+    package static let join = ControlOperation<ClusterJoinRequest, ClusterJoinAnswer>(
+        .post("/v1/cluster/join"), defaults: .init(token: ""),
+        fields: [
+            Field("token", \.token, .text(ClusterTokenAnswer.maximumOctets)).required(),
+            Field("address", \.address, .text(ClusterJoinRequest.maximumAddressOctets)),
+        ])
+
+    /// Transfer leadership if necessary, and make this host leave.
+    package static let leave = ControlOperation<ClusterLeaveRequest, MembershipAnswer>(
+        .post("/v1/cluster/leave"), defaults: .init(),
+        fields: [Field("force", \.force, .flag)])
+
+    /// Remove another member.
+    package static let remove = ControlOperation<ClusterRemoveRequest, MembershipAnswer>(
+        .post("/v1/cluster/remove", membersMayAsk: true, answeredBy: .leader),
+        defaults: .init(node: ""),
+        fields: [
+            Field("node", \.node, .node).required(),
+            Field("force", \.force, .flag),
+        ])
+
+    /// Let a reinstalled host join in place of its earlier node.
+    package static let replace = ControlOperation<ClusterReplaceRequest, ClusterReplaceAnswer>(
+        .post("/v1/cluster/replace", membersMayAsk: true), defaults: .init(node: ""),
+        fields: [Field("node", \.node, .node).required()])
+
+    /// Make another voter the leader.
+    package static let transfer = ControlOperation<ClusterTransferRequest, ClusterTransferAnswer>(
+        .post("/v1/cluster/transfer", membersMayAsk: true, answeredBy: .leader), defaults: .init(),
+        fields: [Field("node", \.node, .node)])
+
+    /// Make this node a cluster of one, when the majority is lost for good.
+    package static let recover = ControlOperation<ClusterRecoverRequest, ClusterRecoverAnswer>(
+        .post("/v1/cluster/recover"), defaults: .init(majorityIsLost: false),
+        fields: [
+            Field("majority_is_lost", \.majorityIsLost, .flag).required(else: unconfirmed).checked {
+                request throws(ControlError) in if !request.majorityIsLost { throw unconfirmed }
+            }
+        ])
+
+    private static let unconfirmed = ControlError.invalid(
+        "majority_is_lost is not true",
+        remedy: "read pipamctl cluster recover --help, and set it if the majority is lost for good")
+}
+
+/// The body of `POST /v1/cluster/token`.
+package struct ClusterTokenRequest: Hashable, Sendable {
+    /// How long the token is valid, 60...86,400 seconds.
+    package var expiresSeconds: UInt64
+    /// Whether the host that joins becomes a witness.
+    package var witness: Bool
+
+    /// Fifteen minutes, enough for a person to copy the token to the other host.
+    package static let defaultExpirySeconds: UInt64 = 900
+    /// A shorter life could end before the token is used; a longer one is a risk.
+    package static let expirySecondsBounds: ClosedRange<UInt64> = 60...86_400
+
+    package init(expiresSeconds: UInt64 = defaultExpirySeconds, witness: Bool = false) {
+        self.expiresSeconds = expiresSeconds
+        self.witness = witness
+    }
+}
+
+/// The body of `POST /v1/cluster/join`, on the host that is to join.
+package struct ClusterJoinRequest: Hashable, Sendable {
+    /// The token that `POST /v1/cluster/token` made on a member.
+    package var token: String
+    /// The member to connect to, as host or host:port; `nil` for those that the token names.
+    package var address: String?
+
+    /// The longest address, in octets: a host name and a port.
+    package static let maximumAddressOctets = 261
+
+    package init(token: String, address: String? = nil) {
+        self.token = token
+        self.address = address
+    }
+}
+
+/// The body of `POST /v1/cluster/leave`.
+package struct ClusterLeaveRequest: Hashable, Sendable {
+    /// Leave even if too few of the other voters answer to be a majority.
+    package var force: Bool
+
+    package init(force: Bool = false) {
+        self.force = force
+    }
+}
+
+/// The body of `POST /v1/cluster/remove`.
+package struct ClusterRemoveRequest: Hashable, Sendable {
+    /// The member's name or id; the beginning of an id is enough if it is unique.
+    package var node: String
+    /// Remove it even if it answers, or if the remaining voters that answer would be no majority.
+    package var force: Bool
+
+    package init(node: String, force: Bool = false) {
+        self.node = node
+        self.force = force
+    }
+}
+
+/// The body of `POST /v1/cluster/replace`.
+package struct ClusterReplaceRequest: Hashable, Sendable {
+    /// The name of both the old and the reinstalled host.
+    package var node: String
+
+    package init(node: String) {
+        self.node = node
+    }
+}
+
+/// The body of `POST /v1/cluster/transfer`.
+package struct ClusterTransferRequest: Hashable, Sendable {
+    /// The new leader's name or id; missing for the voter that is most up to date.
+    package var node: String?
+
+    package init(node: String? = nil) {
+        self.node = node
+    }
+}
+
+/// The body of `POST /v1/cluster/recover`, which is refused unless a person confirms the loss.
+package struct ClusterRecoverRequest: Hashable, Sendable {
+    /// A person confirms that the majority is lost for good.
+    package var majorityIsLost: Bool
+
+    package init(majorityIsLost: Bool) {
+        self.majorityIsLost = majorityIsLost
+    }
+}

@@ -1,0 +1,49 @@
+/// Selects guests, addresses or records; a missing field selects all. An address or a record has
+/// the host, tags, pool and state of its guest.
+package struct ListFilter: Hashable, Sendable {
+    /// The states of a guest, and those of an address.
+    package enum State: String, Hashable, Sendable, CaseIterable {
+        case running, stopped, paused, unknown, destroyed, hidden
+        /// The guest is not back yet after a restore.
+        case missing
+        /// The address is claimed until some time, or for good.
+        case held, confirmed
+        case conflict
+    }
+
+    /// A host of Proxmox.
+    package var host: String?
+    /// A network's name or prefix.
+    package var network: String?
+    package var vlan: Int?
+    package var tag: String?
+    /// A pool, with those below it.
+    package var pool: String?
+    package var state: State?
+
+    /// The longest host, tag or pool, in bytes.
+    package static let maximumOctets = 255
+
+    package init() {}
+
+    /// It selects everything.
+    package var isEmpty: Bool { self == ListFilter() }
+}
+
+/// A query for guests, addresses or records that a `ListFilter` narrows.
+package protocol FilteredQuery: Hashable, Sendable {
+    var filter: ListFilter { get set }
+}
+
+extension FilteredQuery {
+    static var filterFields: [Field<Self>] {
+        [
+            Field("host", \.filter.host, .text(ListFilter.maximumOctets)),
+            Field("network", \.filter.network, .network),
+            Field("vlan", \.filter.vlan, .number(1...4_094)),
+            Field("tag", \.filter.tag, .text(ListFilter.maximumOctets)),
+            Field("pool", \.filter.pool, .text(ListFilter.maximumOctets)),
+            Field("state", \.filter.state, .word),
+        ]
+    }
+}

@@ -1,0 +1,81 @@
+/// The operations on the operator's entries for addresses.
+package enum EntryAPI {
+    /// Add an entry for an address.
+    package static let add = ControlOperation<EntryRequest, EditAnswer>(
+        .post("/v1/addresses/add", remote: .changing), defaults: .init(address: ""),
+        fields: subject + properties)
+
+    /// Change an entry.
+    package static let set = ControlOperation<EntryRequest, EditAnswer>(
+        .post("/v1/addresses/set", remote: .changing), defaults: .init(address: ""),
+        fields: subject + properties + [
+            Field("new_address", \.newAddress, .text(FieldRule.maximumNetworkOctets))
+        ])
+
+    /// Remove an entry.
+    package static let remove = ControlOperation<EntryRequest, EditAnswer>(
+        .post("/v1/addresses/remove", remote: .changing), defaults: .init(address: ""),
+        fields: subject)
+
+    /// Add and update entries from a table.
+    package static let importFile = ControlOperation<EntryImportRequest, EditAnswer>(
+        .post("/v1/addresses/import", remote: .changing), defaults: .init(text: [], dryRun: false),
+        fields: [Field("dry_run", \.dryRun, .flag)],
+        upload: .init(
+            content: \.text, maximumOctets: EntryRequest.maximumFileOctets,
+            ifEmpty: .invalid(
+                "the file is empty", remedy: "give a table with a column of addresses")))
+
+    /// The entries as CSV.
+    package static let export = ControlOperation<Void, String>(
+        .get("/v1/addresses/export", reading: .stale, remote: .readOnly))
+
+    private static let subject: [Field<EntryRequest>] = [
+        Field("address", \.address, .text(FieldRule.maximumNetworkOctets)).required(),
+        Field("routing_domain", \.routingDomain, .routingDomain),
+        Field("dry_run", \.dryRun, .flag),
+    ]
+    private static let properties: [Field<EntryRequest>] = [
+        Field("name", \.name, .typedName),
+        Field("mac", \.mac, .phrase(FieldRule.maximumAddressOctets)),
+        Field("note", \.note, .phrase(EntryRequest.maximumNoteOctets)),
+        Field("replace", \.replace, .flag),
+    ]
+}
+
+/// The body of `POST /v1/addresses/add`, `.../set` and `.../remove`. A field that is missing stays
+/// as it is, and an empty one is taken away.
+package struct EntryRequest: Hashable, Sendable {
+    /// The entry's address. To add one, a network's name or prefix stands for its next address.
+    package var address: String
+    package var routingDomain: String?
+    /// Where the entry is moved to.
+    package var newAddress: String?
+    /// With or without domain.
+    package var name: String?
+    package var mac: String?
+    package var note: String?
+    /// Take the name from a guest or another address that has it; missing for no.
+    package var replace: Bool?
+    package var dryRun = false
+
+    /// The beginning of the key of the claim that finds a network's next address for an entry.
+    package static let claimKeyPrefix = "new entry "
+    /// The longest note, in bytes.
+    package static let maximumNoteOctets = 1_000
+    /// The largest file to import, in bytes.
+    package static let maximumFileOctets = 4 << 20
+
+    package init(address: String) {
+        self.address = address
+    }
+}
+
+/// A table or hosts file from which entries are added and updated.
+package struct EntryImportRequest: Hashable, Sendable {
+    /// The content of the file.
+    package var text: [UInt8]
+    package var dryRun: Bool
+
+    package init(text: [UInt8], dryRun: Bool) { (self.text, self.dryRun) = (text, dryRun) }
+}

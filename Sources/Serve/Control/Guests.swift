@@ -1,0 +1,159 @@
+/// The operations on guests.
+package enum GuestAPI {
+    /// The guests, with their names and addresses.
+    package static let list = ControlOperation<GuestQuery, GuestListAnswer>(
+        .get("/v1/guests", reading: .stale, remote: .readOnly), defaults: .init(),
+        fields: [Field("name", \.name, .text(255))] + GuestQuery.filterFields)
+
+    /// One guest with all its names and addresses.
+    package static let show = ControlOperation<UInt32, GuestAnswer>(
+        .get("/v1/guests/{vmid}", reading: .stale, remote: .readOnly), defaults: 0,
+        fields: [Field("vmid", \.self, .number).required()])
+
+    /// The guests as Ansible's inventory.
+    package static let inventory = ControlOperation<GuestChoice, AnsibleInventory>(
+        .get("/v1/inventory", reading: .stale, remote: .readOnly), defaults: .init(),
+        fields: choice)
+
+    /// The running guests as targets of Prometheus.
+    package static let targets = ControlOperation<GuestChoice, [PrometheusTarget]>(
+        .get("/v1/targets", reading: .stale, remote: .readOnly), defaults: .init(),
+        fields: [
+            Field("port", \.port, .number(1...65_535)).required(
+                remedy: "give that of the exporter: ?port=9100")
+        ] + choice)
+
+    /// Read all guests of the cluster once.
+    package static let collect = ControlOperation<Void, CollectAnswer>(
+        .post("/v1/collect", membersMayAsk: true))
+
+    /// Set a guest's name, aliases or addresses.
+    package static let set = ControlOperation<GuestSetRequest, EditAnswer>(
+        .post("/v1/guests/{vmid}/set", remote: .changing), defaults: .init(),
+        fields: [
+            Field("vmid", \.vmid, .number).required(),
+            Field("name", \.name, .name),
+            Field("aliases", \.aliases, .names(64, length: 255)),
+            Field("addresses", \.addresses, .texts(64, length: 255)),
+            Field("interface", \.interface, .text(255)),
+            Field("replace", \.replace, .flag),
+            Field("dry_run", \.dryRun, .flag),
+        ])
+
+    /// Remove the name, aliases or addresses that were set for a guest.
+    package static let unset = ControlOperation<GuestUnsetRequest, EditAnswer>(
+        .post("/v1/guests/{vmid}/unset", remote: .changing), defaults: .init(),
+        fields: [
+            Field("vmid", \.vmid, .number).required(),
+            Field("name", \.name, .flag),
+            Field("addresses", \.addresses, .flag),
+            Field("aliases", \.aliases, .flag),
+            Field("only_aliases", \.onlyAliases, .names(64, length: 255)),
+            Field("dry_run", \.dryRun, .flag),
+        ])
+
+    /// Stop publishing a guest.
+    package static let hide = ControlOperation<GuestHideRequest, GuestHideAnswer>(
+        .post("/v1/guests/{vmid}/hide", remote: .changing), defaults: .init(vmid: 0),
+        fields: [
+            Field("vmid", \.vmid, .number).required(),
+            Field("comment", \.comment, .phrase(RecordAddRequest.maximumCommentOctets)),
+        ])
+
+    /// Publish a guest again.
+    package static let unhide = ControlOperation<GuestHideRequest, GuestHideAnswer>(
+        .post("/v1/guests/{vmid}/unhide", remote: .changing), defaults: .init(vmid: 0),
+        fields: [Field("vmid", \.vmid, .number).required()])
+
+    /// Give up guests that are not back after a restore.
+    package static let forget = ControlOperation<ForgetRequest, EditAnswer>(
+        .post("/v1/missing-guests/forget", remote: .changing), defaults: .init(),
+        fields: [Field("vmid", \.vmid, .number), Field("dry_run", \.dryRun, .flag)])
+
+    private static let choice: [Field<GuestChoice>] = [
+        Field("tag", \.tag, .text(255)),
+        Field("pool", \.pool, .text(255)),
+        Field("unnamed", \.includesUnnamed, .flag),
+    ]
+}
+
+/// Selects guests; a missing field selects all.
+package struct GuestChoice: Hashable, Sendable {
+    /// A tag in Proxmox.
+    package var tag: String?
+    /// A pool, with those below it.
+    package var pool: String?
+    /// Guests without a name in DNS are wanted too.
+    package var includesUnnamed: Bool
+    /// The port of the guests' exporter, for Prometheus's targets.
+    package var port: UInt16 = 0
+
+    package init(tag: String? = nil, pool: String? = nil, includesUnnamed: Bool = false) {
+        self.includesUnnamed = includesUnnamed
+        self.tag = tag
+        self.pool = pool
+    }
+}
+
+/// The body of `POST /v1/guests/{vmid}/set`. What it does not name stays as it is.
+package struct GuestSetRequest: Hashable, Sendable {
+    package var vmid: UInt32 = 0
+    /// With or without domain.
+    package var name: String?
+    /// They are added to those that are set; each may begin with "*.".
+    package var aliases: [String] = []
+    /// They replace the set ones of their family; each may have a prefix length.
+    package var addresses: [String] = []
+    /// The interface of the addresses, such as "net1"; missing for the one in their network.
+    package var interface: String?
+    /// Take names and addresses from those who have them.
+    package var replace = false
+    package var dryRun = false
+
+    package init() {}
+}
+
+/// The body of `POST /v1/guests/{vmid}/unset`. If it names nothing, everything is unset.
+package struct GuestUnsetRequest: Hashable, Sendable {
+    package var vmid: UInt32 = 0
+    package var name = false
+    package var addresses = false
+    /// All aliases.
+    package var aliases = false
+    package var onlyAliases: [String] = []
+    package var dryRun = false
+
+    package init() {}
+}
+
+/// The body of `POST /v1/guests/{vmid}/hide`.
+package struct GuestHideRequest: Hashable, Sendable {
+    package var vmid: UInt32
+    package var comment: String?
+
+    package init(vmid: UInt32, comment: String? = nil) {
+        self.vmid = vmid
+        self.comment = comment
+    }
+}
+
+/// The body of `POST /v1/missing-guests/forget`.
+package struct ForgetRequest: Hashable, Sendable {
+    /// Missing for all guests that are not back.
+    package var vmid: UInt32?
+    package var dryRun: Bool
+
+    package init(vmid: UInt32? = nil, dryRun: Bool = false) {
+        self.vmid = vmid
+        self.dryRun = dryRun
+    }
+}
+
+/// Selects guests for a list.
+package struct GuestQuery: FilteredQuery {
+    /// Only guests with this name in Proxmox, and those that claim it in DNS.
+    package var name: String?
+    package var filter = ListFilter()
+
+    package init(name: String? = nil) { self.name = name }
+}

@@ -1,0 +1,155 @@
+import Inventory
+
+/// The operations on networks.
+package enum NetworkAPI {
+    /// The networks, and how full each is.
+    package static let list = ControlOperation<Void, NetworkListAnswer>(
+        .get("/v1/networks", reading: .stale, remote: .readOnly))
+
+    /// One network with its addresses and gaps.
+    package static let show = ControlOperation<NetworkQuery, NetworkAnswer>(
+        .get("/v1/networks/addresses", reading: .stale, remote: .readOnly),
+        defaults: .init(network: ""),
+        fields: [
+            Field("network", \.network, .network).required(),
+            Field("routing_domain", \.routingDomain, .routingDomain),
+            Field("from", \.from, .address).checked { request throws(ControlError) in
+                try check("from", request.from, isIn: request.network)
+            },
+            Field("limit", \.limit, .number(1...NetworkQuery.maximumLimit)),
+        ])
+
+    /// Declare a network that is in no settings file.
+    package static let add = ControlOperation<NetworkRequest, NetworkChangeAnswer>(
+        .post("/v1/networks/add", remote: .changing), defaults: .init(network: ""),
+        fields: subject + [prefix.required()] + properties)
+
+    /// Change a network that was declared by `add`.
+    package static let set = ControlOperation<NetworkRequest, NetworkChangeAnswer>(
+        .post("/v1/networks/set", remote: .changing), defaults: .init(network: ""),
+        fields: subject + [prefix] + properties)
+
+    /// Remove a network that was declared by `add`.
+    package static let remove = ControlOperation<NetworkRequest, NetworkChangeAnswer>(
+        .post("/v1/networks/remove", remote: .changing), defaults: .init(network: ""),
+        fields: subject)
+
+    /// Ask for some addresses of a network by ARP, and record the devices that answer.
+    package static let scan = ControlOperation<NetworkScanRequest, NetworkScanAnswer>(
+        .post("/v1/networks/scan", remote: .changing, membersMayAsk: true),
+        defaults: .init(network: ""),
+        fields: [
+            Field("network", \.network, .network).required(),
+            Field("routing_domain", \.routingDomain, .routingDomain),
+            Field("from", \.from, .address).checked { request throws(ControlError) in
+                try check("from", request.from, isIn: request.network)
+            },
+        ])
+
+    private static let subject: [Field<NetworkRequest>] = [
+        Field("network", \.network, .network).required(),
+        Field("routing_domain", \.routingDomain, .routingDomain),
+    ]
+    private static let prefix = Field<NetworkRequest>(
+        "prefix", \.prefix, .text(FieldRule.maximumNetworkOctets))
+    private static let items = FieldFormat.texts(
+        NetworkRequest.maximumItems, length: NetworkRequest.maximumItemLength)
+    private static let properties: [Field<NetworkRequest>] = [
+        Field("gateways", \.gateways, items),
+        Field("name_servers", \.nameServers, items),
+        Field("ranges", \.ranges, items),
+        Field("dhcp", \.dhcp, items),
+        Field("bridges", \.bridges, items),
+        Field("vlan", \.vlan, .number(0...4_094)),
+        Field("domain", \.domain, .phrase(FieldRule.maximumNameOctets)),
+        Field("no_names", \.noNames, .flag),
+    ]
+
+    /// Throws if a field's address is outside a prefix. Only the agent can look a name up.
+    static func check(_ field: String, _ address: String?, isIn network: String)
+        throws(ControlError)
+    {
+        guard let address = address.flatMap({ IPAddress($0) }), let prefix = CIDR(network),
+            !prefix.contains(address)
+        else { return }
+        throw .invalid("\(field) is not in \(network)", remedy: "correct that value and try again")
+    }
+}
+
+/// Selects rows of one network.
+package struct NetworkQuery: Hashable, Sendable {
+    /// Its name or prefix.
+    package var network: String
+    package var routingDomain: String?
+    /// The address to begin at; `nil` for the first.
+    package var from: String?
+    /// The most rows.
+    package var limit: Int
+
+    /// Enough for every row of a /22.
+    package static let defaultLimit = 1_024
+    /// The highest limit.
+    package static let maximumLimit = 65_536
+
+    package init(
+        network: String, routingDomain: String? = nil, from: String? = nil,
+        limit: Int = defaultLimit
+    ) {
+        self.network = network
+        self.routingDomain = routingDomain
+        self.from = from
+        self.limit = limit
+    }
+}
+
+/// The request of `POST /v1/networks/add` and `POST /v1/networks/set`. `set` leaves what is missing
+/// here as it is, and takes away what is empty or 0.
+package struct NetworkRequest: Hashable, Sendable {
+    /// The network's name; for `set` also its prefix.
+    package var network: String
+    /// Its addresses: "10.0.5.0/24".
+    package var prefix: String?
+    package var routingDomain: String?
+    /// The first one is given to new guests.
+    package var gateways: [String]?
+    package var nameServers: [String]?
+    /// The addresses to give out: "10.0.5.50-10.0.5.99".
+    package var ranges: [String]?
+    /// The pools of DHCP servers.
+    package var dhcp: [String]?
+    package var bridges: [String]?
+    package var vlan: Int?
+    /// The domain in which its guests get their names.
+    package var domain: String?
+    /// Its guests get no names, on purpose.
+    package var noNames: Bool?
+
+    /// The most items of each list.
+    package static let maximumItems = 64
+    /// The most characters of an item.
+    package static let maximumItemLength = 100
+
+    package init(network: String) {
+        self.network = network
+    }
+}
+
+/// The request of `POST /v1/networks/scan`: one step of a scan.
+package struct NetworkScanRequest: Hashable, Sendable {
+    /// The network's name or prefix.
+    package var network: String
+    package var routingDomain: String?
+    /// The `next` of the step before; missing in the first.
+    package var from: String?
+
+    /// How many addresses one step asks for.
+    package static let step = 128
+    /// The most addresses of a network that is scanned: a /22.
+    package static let addressLimit = 1_024
+
+    package init(network: String, routingDomain: String? = nil, from: String? = nil) {
+        self.network = network
+        self.routingDomain = routingDomain
+        self.from = from
+    }
+}

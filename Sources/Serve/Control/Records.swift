@@ -1,0 +1,166 @@
+/// The operations on single records.
+package enum RecordAPI {
+    /// Records, and their state at the providers.
+    package static let list = ControlOperation<RecordQuery, RecordListAnswer>(
+        .get("/v1/records", reading: .stale, remote: .readOnly), defaults: .init(),
+        fields: [
+            Field("zone", \.zone, .domainName),
+            Field("name", \.name, .domainName),
+            Field("type", \.type, .recordType),
+        ] + RecordQuery.filterFields)
+
+    /// The records and addresses of hosts that are provisioned through the Smart Proxies.
+    package static let provisioned = ControlOperation<Void, ProvisionedAnswer>(
+        .get("/v1/provisioned", reading: .linearizable, remote: .readOnly))
+
+    /// Add a static record.
+    package static let add = ControlOperation<RecordAddRequest, RecordChangeAnswer>(
+        .post("/v1/records/add", remote: .changing), defaults: .init(name: "", type: "", data: []),
+        fields: record + [Field("if_absent", \.ifAbsent, .flag)])
+
+    /// Replace the static records of a name and type, or one of them.
+    package static let set = ControlOperation<RecordAddRequest, RecordChangeAnswer>(
+        .post("/v1/records/set", remote: .changing), defaults: .init(name: "", type: "", data: []),
+        fields: record + [Field("old", \.old, words).checked(by: checkLists)])
+
+    /// Remove static records.
+    package static let remove = ControlOperation<RecordRemoveRequest, RecordChangeAnswer>(
+        .post("/v1/records/remove", remote: .changing), defaults: .init(name: ""),
+        fields: [
+            Field("name", \.name, .name).required(),
+            Field("type", \.type, .recordType),
+            Field("data", \.data, words),
+            Field("zone", \.zone, .domainName),
+            Field("version", \.version, .number),
+            Field("dry_run", \.dryRun, .flag),
+        ])
+
+    private static let words = FieldFormat.texts(
+        RecordAddRequest.maximumWords, length: RecordAddRequest.maximumWordLength)
+    private static let record: [Field<RecordAddRequest>] = [
+        Field("name", \.name, .name).required(),
+        Field("type", \.type, .recordType).required(),
+        Field("data", \.data, words).required().checked(by: checkLists),
+        Field("ttl", \.ttl, .number(0...RecordAddRequest.maximumTTLSeconds)),
+        Field("zone", \.zone, .domainName),
+        Field("comment", \.comment, .phrase(RecordAddRequest.maximumCommentOctets)),
+        Field("version", \.version, .number),
+        Field("replace", \.replace, .flag),
+        Field("dry_run", \.dryRun, .flag),
+    ]
+
+    private static func checkLists(_ request: RecordAddRequest) throws(ControlError) {
+        if request.data.isEmpty { throw .invalid("data is missing", remedy: "give it") }
+        if request.old == [] { throw .invalid("old is empty", remedy: "leave it out") }
+    }
+}
+
+/// Selects records; a missing field selects all.
+package struct RecordQuery: FilteredQuery {
+    /// The apex, with the dot at the end.
+    package var zone: String?
+    /// The owner, with the dot at the end.
+    package var name: String?
+    /// In upper case.
+    package var type: String?
+    package var filter = ListFilter()
+
+    package init(zone: String? = nil, name: String? = nil, type: String? = nil) {
+        self.zone = zone
+        self.name = name
+        self.type = type
+    }
+}
+
+/// The body of `POST /v1/records/add`: a static record, to be added to those that exist with the
+/// same name and type.
+package struct RecordAddRequest: Hashable, Sendable {
+    /// The owner; relative to `zone` if that is given and the name does not end in it.
+    package var name: String
+    package var type: String
+    /// The data as in a zone file, one element for each word. A name of one label is relative to
+    /// the zone, any other one is absolute. In a TXT record each word is one string.
+    package var data: [String]
+    /// The zone; missing for the one that the name belongs to.
+    package var zone: String?
+    /// In seconds, for all records of the name and type; missing to keep theirs, or for the
+    /// default.
+    package var ttl: UInt32?
+    /// The reason; missing to keep the present comment.
+    package var comment: String?
+    /// Refuse the request if there are static records of this name and type already.
+    package var ifAbsent: Bool
+    /// For `set`: the data of the one record to replace; `nil` for all of the name and type.
+    package var old: [String]?
+    /// Refuse the request unless these records have this version.
+    package var version: UInt64?
+    /// Take the name from guests that have it.
+    package var replace: Bool
+    package var dryRun: Bool
+
+    /// The most words in `data`.
+    package static let maximumWords = 300
+    /// The longest word, in characters of Unicode.
+    package static let maximumWordLength = 4096
+    /// The longest comment, in octets.
+    package static let maximumCommentOctets = 200
+    /// Joins the words of a text that was given to a shell without quotes; other words are returned
+    /// unchanged.
+    package static func textWords(_ words: [String], type: String) -> [String] {
+        let text = words.joined(separator: " ")
+        let isQuoted = words.contains { $0.contains(" ") || $0.hasPrefix("\"") }
+        guard ["TXT", "SPF", "TYPE16", "TYPE99"].contains(type.uppercased()), !isQuoted,
+            text.utf8.count <= maximumStringOctets
+        else { return words }
+        return [text]
+    }
+
+    /// The longest string in a TXT record, in octets (RFC 1035 section 3.3).
+    private static let maximumStringOctets = 255
+    /// The longest time to live, in seconds (RFC 2181 section 8).
+    package static let maximumTTLSeconds: UInt64 = 1 << 31 - 1
+
+    package init(
+        name: String, type: String, data: [String], zone: String? = nil, ttl: UInt32? = nil,
+        comment: String? = nil, ifAbsent: Bool = false, version: UInt64? = nil,
+        replace: Bool = false, dryRun: Bool = false
+    ) {
+        self.name = name
+        self.type = type
+        self.data = data
+        self.zone = zone
+        self.ttl = ttl
+        self.comment = comment
+        self.ifAbsent = ifAbsent
+        self.version = version
+        self.replace = replace
+        self.dryRun = dryRun
+    }
+}
+
+/// The body of `POST /v1/records/remove`: selects static records.
+package struct RecordRemoveRequest: Hashable, Sendable {
+    /// The owner; as in `RecordAddRequest`.
+    package var name: String
+    /// The type's mnemonic; missing for all types.
+    package var type: String?
+    /// The data of one record; empty for all records of the type.
+    package var data: [String]
+    /// The zone; missing for the one that the name belongs to.
+    package var zone: String?
+    /// Refuse the request unless the records of the type have this version.
+    package var version: UInt64?
+    package var dryRun: Bool
+
+    package init(
+        name: String, type: String? = nil, data: [String] = [], zone: String? = nil,
+        version: UInt64? = nil, dryRun: Bool = false
+    ) {
+        self.name = name
+        self.type = type
+        self.data = data
+        self.zone = zone
+        self.version = version
+        self.dryRun = dryRun
+    }
+}

@@ -1,0 +1,32 @@
+/// The search through everything that pipam knows.
+package enum SearchAPI {
+    /// Guests, addresses, networks and records that match a text.
+    package static let search = ControlOperation<SearchQuery, SearchAnswer>(
+        .get("/v1/search", reading: .stale, remote: .readOnly), defaults: .init(""),
+        fields: [
+            Field("text", \.text, .phrase(255)),
+            Field("limit", \.limit, .number(1...SearchQuery.maximumLimit)),
+            Field("records", \.isForRecords, .flag),
+        ])
+}
+
+/// What to search for.
+package struct SearchQuery: Hashable, Sendable {
+    /// Part of a name, address or comment, a network, a MAC address, a VMID, a tag or a pool.
+    package var text: String
+    /// The most results of each kind.
+    package var limit: Int
+    /// Only records are wanted, the reverse ones too.
+    package var isForRecords: Bool
+
+    /// The limit unless another one is given.
+    package static let defaultLimit = 100
+    /// The highest limit.
+    package static let maximumLimit = 10_000
+
+    package init(_ text: String, limit: Int = defaultLimit, isForRecords: Bool = false) {
+        self.isForRecords = isForRecords
+        self.text = text
+        self.limit = limit
+    }
+}
