@@ -13,11 +13,10 @@ enum WordRules {
         "octet": "byte", "octets": "bytes", "mend": "fix", "mends": "fixes", "mended": "fixed",
     ]
     private static let longestPhrase = 3
-    /// Their texts cannot change. Refusals are part of the replicated state, and `Refusal` rewords
-    /// them for people; Foreman gets the words of its own proxy.
+    /// Their texts cannot change. Levels 1 to 4 store those of refusals in the replicated state;
+    /// Foreman gets the words of its own proxy.
     private static let fixed: Set<Substring> = [
-        "Outcome.swift", "ReplicatedState+Choosing.swift", "BackupStage.swift",
-        "SigningOrder.swift", "SnapshotReader.swift", "RecordFinding.swift", "DHCPRoutes.swift",
+        "Refusal+Legacy.swift", "SnapshotReader.swift", "RecordFinding.swift", "DHCPRoutes.swift",
     ]
 
     /// The places where a message, the page or the manual has one of these words.

@@ -37,7 +37,7 @@ extension AddressClaims {
             else { return receipt }
             try await giveUp(claim)
         }
-        return Self.refused(.subnetFull, "\(request().pool), where unknown devices answer,")
+        return Self.refused(.subnetFull(.poolWithUnknownDevices(request().pool)))
     }
 
     /// Transfers the claim to the device that answers, so that nobody else gets the address.

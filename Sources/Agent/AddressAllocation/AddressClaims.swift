@@ -63,7 +63,7 @@ package struct AddressClaims: Sendable {
             try await withdraw(claim)
             request = request.with(excluded: request.excluded + [AddressRange(claim.address)])
         }
-        return Self.refused(.subnetFull, "\(request.pool)")
+        return Self.refused(.subnetFull(.pool(request.pool)))
     }
 
     /// Makes sure that nobody else holds the claimed address at an IPAM server. Where a server
@@ -81,7 +81,7 @@ package struct AddressClaims: Sendable {
         }
         let receipt = try await claim(
             ClaimRequest(pool: pool, key: key, strategy: .exactly(address)))
-        return receipt.outcomes.first?.refusal?.detail != Self.others
+        return receipt.outcomes.first?.refusal != .held(.othersAtServer)
     }
 
     /// Whether others hold the address at an IPAM server.
@@ -98,16 +98,14 @@ package struct AddressClaims: Sendable {
     ) async throws(ClaimFailure) -> (receipt: Receipt, isNew: Bool) {
         if let receipt = try await holding(request) { return (receipt, false) }
         let held = try await held(in: request.pool, entries)
-        var last = Self.refused(.subnetFull, "\(request.pool)")
+        var last = Self.refused(.subnetFull(.pool(request.pool)))
         for part in await parts(of: request, sparing: held) {
             last = try await submit(.claim(part))
             switch last.outcomes.first {
             case .claimed(let claim): return (last, claim.grantedAtIndex == last.index)
             case .refused(let refusal) where refusal.reason == .excluded:
-                let isOthers = held.contains { range in
-                    IPAddress(refusal.detail.prefix { $0 != "," }).map(range.contains) ?? false
-                }
-                return (isOthers ? Self.refused(.held, Self.others) : last, false)
+                let isOthers = held.contains { refusal.excludedAddress.map($0.contains) ?? false }
+                return (isOthers ? Self.refused(.held(.othersAtServer)) : last, false)
             case .refused(let refusal)
             where [.subnetFull, .outsideRange].contains(refusal.reason):
                 continue
@@ -190,7 +188,7 @@ package struct AddressClaims: Sendable {
         switch try await make(nil, for: request, giver) {
         case .kept(let receipt): return receipt.outcomes.first?.refusal == nil ? receipt : nil
         case .refused(let receipt): return receipt
-        case .taken: return Self.refused(.subnetFull, "\(request.pool)")
+        case .taken: return Self.refused(.subnetFull(.pool(request.pool)))
         }
     }
 
@@ -338,11 +336,8 @@ package struct AddressClaims: Sendable {
                 remedy: "pipamctl publish resume"))
     }
 
-    /// The detail of a refusal where others hold the address at an IPAM server.
-    private static let others = "others at an IPAM server"
-
-    static func refused(_ reason: Refusal.Reason, _ detail: String) -> Receipt {
-        Receipt(index: 0, outcomes: [.refused(Refusal(reason, detail))])
+    static func refused(_ refusal: Refusal) -> Receipt {
+        Receipt(index: 0, outcomes: [.refused(refusal)])
     }
 }
 

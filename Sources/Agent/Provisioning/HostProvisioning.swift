@@ -80,7 +80,7 @@ extension HostProvisioning {
         let data = record.data
         let outcome = try await submit(
             .provisionRecord(RecordProvision(key, data: data, requester: requester)))
-        if let refusal = outcome.refusal { throw Self.error(refusal) }
+        if let refusal = outcome.refusal { throw Self.error(refusal, at: key) }
         // A signed zone serves the record only after the leader has signed it. A guest's own set
         // goes first, until the guest has the new name or address.
         let isSeen = await stateStore.wait(within: Self.timeout) { state in
@@ -96,7 +96,7 @@ extension HostProvisioning {
         let key = try await key(of: kind, subject)
         let outcome = try await submit(
             .provisionRecord(RecordProvision(key, data: nil, requester: requester)))
-        if let refusal = outcome.refusal { throw Self.error(refusal) }
+        if let refusal = outcome.refusal { throw Self.error(refusal, at: key) }
     }
 
     /// The record set of a request. For an address, it is in the reverse zone that has its name.
@@ -113,12 +113,15 @@ extension HostProvisioning {
         }
     }
 
+    private static func error(_ refusal: Refusal, at key: RecordSetKey) -> ProvisioningError {
+        refusal.reason == .unknownZone ? .unknownZone("\(key.owner)") : error(refusal)
+    }
+
     static func error(_ refusal: Refusal) -> ProvisioningError {
         switch refusal.reason {
         case .held, .inUse, .excluded: .taken("\(refusal)")
         case .recordsExist: .interfaceTaken("\(refusal)")
         case .noRecord, .noClaim: .notFound("\(refusal)")
-        case .unknownZone: .unknownZone(refusal.detail)
         case .levelUnsupported:
             .unavailable("a member of the cluster runs an earlier version; upgrade it first")
         case .claimsFull, .recordsFull: .unavailable("\(refusal)")

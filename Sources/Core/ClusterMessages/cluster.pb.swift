@@ -3598,9 +3598,36 @@ package nonisolated struct MessageOutcome: Sendable {
 
     package var reason: UInt32 = 0
 
+    /// Levels 1 to 4 only.
     package var detail: String = String()
 
+    /// From level 5 on: the address that is never given out, or the guest that uses one.
+    package var value: MessageOutcome.Refusal.OneOf_Value? = nil
+
+    package var excludedAddress: String {
+      get {
+        if case .excludedAddress(let v)? = value {return v}
+        return String()
+      }
+      set {value = .excludedAddress(newValue)}
+    }
+
+    package var inUseByVmid: UInt32 {
+      get {
+        if case .inUseByVmid(let v)? = value {return v}
+        return 0
+      }
+      set {value = .inUseByVmid(newValue)}
+    }
+
     package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    /// From level 5 on: the address that is never given out, or the guest that uses one.
+    package nonisolated enum OneOf_Value: Equatable, Sendable {
+      case excludedAddress(String)
+      case inUseByVmid(UInt32)
+
+    }
 
     package init() {}
   }
@@ -12397,7 +12424,7 @@ nonisolated extension MessageOutcome: SwiftProtobuf.Message, SwiftProtobuf._Mess
 
 nonisolated extension MessageOutcome.Refusal: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = MessageOutcome.protoMessageName + ".Refusal"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}reason\0\u{1}detail\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}reason\0\u{1}detail\0\u{3}excluded_address\0\u{3}in_use_by_vmid\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -12407,17 +12434,48 @@ nonisolated extension MessageOutcome.Refusal: SwiftProtobuf.Message, SwiftProtob
       switch fieldNumber {
       case 1: try { try decoder.decodeSingularUInt32Field(value: &self.reason) }()
       case 2: try { try decoder.decodeSingularStringField(value: &self.detail) }()
+      case 3: try {
+        var v: String?
+        try decoder.decodeSingularStringField(value: &v)
+        if let v = v {
+          if self.value != nil {try decoder.handleConflictingOneOf()}
+          self.value = .excludedAddress(v)
+        }
+      }()
+      case 4: try {
+        var v: UInt32?
+        try decoder.decodeSingularUInt32Field(value: &v)
+        if let v = v {
+          if self.value != nil {try decoder.handleConflictingOneOf()}
+          self.value = .inUseByVmid(v)
+        }
+      }()
       default: break
       }
     }
   }
 
   package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
     if self.reason != 0 {
       try visitor.visitSingularUInt32Field(value: self.reason, fieldNumber: 1)
     }
     if !self.detail.isEmpty {
       try visitor.visitSingularStringField(value: self.detail, fieldNumber: 2)
+    }
+    switch self.value {
+    case .excludedAddress?: try {
+      guard case .excludedAddress(let v)? = self.value else { preconditionFailure() }
+      try visitor.visitSingularStringField(value: v, fieldNumber: 3)
+    }()
+    case .inUseByVmid?: try {
+      guard case .inUseByVmid(let v)? = self.value else { preconditionFailure() }
+      try visitor.visitSingularUInt32Field(value: v, fieldNumber: 4)
+    }()
+    case nil: break
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -12425,6 +12483,7 @@ nonisolated extension MessageOutcome.Refusal: SwiftProtobuf.Message, SwiftProtob
   package static func ==(lhs: MessageOutcome.Refusal, rhs: MessageOutcome.Refusal) -> Bool {
     if lhs.reason != rhs.reason {return false}
     if lhs.detail != rhs.detail {return false}
+    if lhs.value != rhs.value {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

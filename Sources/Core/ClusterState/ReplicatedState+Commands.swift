@@ -172,9 +172,9 @@ extension ReplicatedState {
 extension ReplicatedState {
     /// Why a command is refused for its term, its proposer or its level; `nil` if it is not.
     private func objection(to command: Command, by node: NodeID?) -> Refusal? {
-        if let term = command.term, term < leaderTerm { return Refusal(.deposed, "\(leaderTerm)") }
+        if let term = command.term, term < leaderTerm { return .deposed(term: leaderTerm) }
         if command.body.isLeaders, command.term == nil, node != nil, !members.isEmpty {
-            return Refusal(.notLeader)
+            return .notLeader
         }
         if case .raiseLevel(let level) = command.body { return objection(toLevel: level) }
         return nil
@@ -182,9 +182,9 @@ extension ReplicatedState {
 
     /// Why the level cannot become this one: it is not higher, or a member does not know it.
     private func objection(toLevel level: UInt32) -> Refusal? {
-        guard level > self.level else { return Refusal(.levelNotHigher, "\(self.level)") }
+        guard level > self.level else { return .levelNotHigher(current: self.level) }
         let weakest = memberList.filter { $0.successor == nil && $0.level < level }.first
-        return weakest.map { Refusal(.levelUnsupported, $0.name) }
+        return weakest.map { .levelUnsupported(.member($0.name)) }
     }
 }
 

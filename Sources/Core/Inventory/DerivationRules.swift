@@ -174,6 +174,9 @@ package struct DerivationRules: Hashable, Sendable {
     /// TSIG keys can be added, and can write records by dynamic updates (RFC 2136).
     package var acceptsUpdates: Bool { level >= 4 }
 
+    /// Snapshots keep the reason of a refusal and the values that callers decide by, and no text.
+    package var storesRefusalValues: Bool { level >= 5 }
+
     /// NS records name only the hosts that have pipam, and a member can say that it is uninstalled.
     package var delegatesToMembers: Bool { level >= 5 }
 }

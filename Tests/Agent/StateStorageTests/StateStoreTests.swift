@@ -112,7 +112,7 @@ import Zones
 
     @Test func whatIsRefusedIsReported() async throws {
         let alone = try await alone()
-        await #expect(throws: StateStoreError.refused(Refusal(.unknownMember, "nobody"))) {
+        await #expect(throws: StateStoreError.refused(.unknownMember(.member("nobody")))) {
             try await alone.stateStore.propose(
                 [.allowReplacement(name: "nobody")], atSeconds: cluster.seconds)
         }

@@ -60,7 +60,7 @@ import Testing
         #expect(idle(after: 3_600) == [1])
         try lab.apply(.allocate(.end([1])))
         // The server's answer comes too late.
-        #expect(throws: ClusterStateError.refused(Refusal(.allocationLost))) {
+        #expect(throws: ClusterStateError.refused(.allocationLost)) {
             try keep(1, "10.0.5.7")
         }
         #expect(lab.state.claims.isEmpty)

@@ -40,7 +40,7 @@ import Testing
     private func text(_ outcome: Outcome) -> String {
         switch outcome {
         case .claimed(let claim): "\(claim.address)"
-        case .refused(let refusal): "\(refusal.reason) \(refusal.detail)"
+        case .refused(let refusal): "\(refusal.reason) \(refusal.legacyDetail)"
         default: "\(outcome)"
         }
     }
@@ -157,7 +157,7 @@ import Testing
         }
         // A late release, for the former grant.
         let late = try settle(.release, .token("a"), at: first.grantedAtIndex)
-        #expect(late.refusal == Refusal(.otherGrant, "\(second.grantedAtIndex)"))
+        #expect(late.refusal == .otherGrant(index: second.grantedAtIndex))
         let confirmed = try settle(.confirm, .token("a"), at: first.grantedAtIndex)
         #expect(confirmed.refusal?.reason == .otherGrant)
         #expect(try settle(.confirm, .token("z")).refusal?.reason == .noClaim)

@@ -23,7 +23,7 @@ import Testing
                     _ = try state.apply(command)
                 } catch {
                     guard case .refused(let refusal) = error else { throw error }
-                    sum += Array("\(refusal.reason) \(refusal.detail)".utf8)
+                    sum += Array("\(refusal.reason) \(refusal.legacyDetail)".utf8)
                 }
                 sum = Digest128(hashing: sum + state.digest.octets).octets
                 granted = max(granted, state.claims.count)

@@ -46,12 +46,11 @@ import Zones
 
     @Test mutating func aSetAddressIsTakenFromAnotherGuestOnlyIfThatIsSaid() throws {
         let taken = try address("10.0.0.102")
-        #expect(
-            throws: ClusterStateError.refused(
-                Refusal(.heldByOther, "10.0.0.102 belongs to guest 101"))
-        ) {
+        let error = #expect(throws: ClusterStateError.self) {
             try set(100) { $0.addresses = [taken] }
         }
+        #expect(error?.refusal?.reason == .heldByOther)
+        #expect(error?.description == "10.0.0.102 belongs to guest 101")
         try set(100, replaces: true) { $0.addresses = [taken] }
         #expect(try cluster.lookUp("web100.example.com") == ["10.0.0.102"])
         #expect(try cluster.lookUp("102.0.0.10.in-addr.arpa", .ptr) == ["web100.example.com."])
@@ -74,12 +73,11 @@ import Zones
     @Test mutating func anUndoLeavesANameToItsNewHolder() throws {
         try set(100) { $0.name = "shop" }
         try cluster.apply(.reportGuests([try cluster.report(200, "web100")]))
-        #expect(
-            throws: ClusterStateError.refused(
-                Refusal(.heldSince, "web100.example.com. is a name of guest 200"))
-        ) {
+        let error = #expect(throws: ClusterStateError.self) {
             try undo()
         }
+        #expect(error?.refusal?.reason == .heldSince)
+        #expect(error?.description == "web100.example.com. is a name of guest 200 by now")
         try cluster.destroy(200..<201)
         try undo()
         try undo()
@@ -160,5 +158,11 @@ import Zones
             let former = cluster.state.givenSettings.addedNetworks.first
             return .changeNetwork(NetworkChange(from: former, to: former == nil ? added : nil))
         }
+    }
+}
+
+extension ClusterStateError {
+    fileprivate var refusal: Refusal? {
+        if case .refused(let refusal) = self { refusal } else { nil }
     }
 }

@@ -150,7 +150,7 @@ import Zones
             try test.apply(.editRecords(RecordEdit([.init(text.key, text)], in: outer)))
         } throws: { error in
             guard case ClusterStateError.refused(let refusal) = error else { return false }
-            return refusal.reason == .unusableRecord && refusal.detail.hasPrefix(reason)
+            return refusal.reason == .unusableRecord && refusal.legacyDetail.hasPrefix(reason)
         }
     }
 

@@ -18,7 +18,7 @@ import Zones
         try cluster.apply(report(1, 2), by: 1)
         try cluster.apply(report(2, 2), by: 2)
         let early = try cluster.apply(.raiseLevel(2), by: 1, term: 1)
-        #expect(early.refusal == Refusal(.levelUnsupported, "pve3"))
+        #expect(early.refusal == .levelUnsupported(.member("pve3")))
         #expect(cluster.state.level == 1 && cluster.state.zones.rules.level == 1)
         try cluster.apply(report(3, 2), by: 3)
         #expect(try cluster.apply(.raiseLevel(2), by: 1, term: 1) == .done)
@@ -26,7 +26,7 @@ import Zones
         try cluster.restart()
         #expect(cluster.state.level == 2 && cluster.state.zones.rules.level == 2)
         let again = try cluster.apply(.raiseLevel(2), by: 1, term: 1)
-        #expect(again.refusal == Refusal(.levelNotHigher, "2"))
+        #expect(again.refusal == .levelNotHigher(current: 2))
     }
 
     @Test func fromLevelFiveOnOnlyMembersAreNameServers() throws {
@@ -182,7 +182,7 @@ import Zones
         let done = Command.Body.recordWrites(report)
         try cluster.apply(.advance, by: 2, term: 8)
         for body in [done, .markPending(provider: "powerdns", keys: [key]), .advance] {
-            #expect(try cluster.apply(body, by: 1, term: 7).refusal == Refusal(.deposed, "8"))
+            #expect(try cluster.apply(body, by: 1, term: 7).refusal == .deposed(term: 8))
             #expect(try cluster.apply(body, by: 1).refusal?.reason == .notLeader)
         }
         try cluster.restart()

@@ -45,7 +45,7 @@ import Testing
         let new = ClusterUnderTest.node(4)
         let request = JoinRequest(node: new, name: "pve2", addresses: ["pve2:8553"])
         let refused = try cluster.apply(.requestJoin(request), by: 1)
-        #expect(refused.refusal == Refusal(.nameHeld, "\(ClusterUnderTest.node(2))"))
+        #expect(refused.refusal == .nameHeld(ClusterUnderTest.node(2)))
         try cluster.restart()
         #expect(cluster.state.pendingJoins[new]?.request == request)
         let nobody = try cluster.apply(.allowReplacement(name: "pve7"), by: 1)

@@ -164,7 +164,7 @@ import Zones
         let commands = commands(restoring: lost.state)
         for body in commands.dropLast() { _ = try state.apply(Command(body, atSeconds: lost.time)) }
         _ = try state.apply(Command(.advance, atSeconds: lost.time + BackupStage.lifeSeconds))
-        #expect(throws: ClusterStateError.refused(Refusal(.backupLost))) {
+        #expect(throws: ClusterStateError.refused(.backupLost)) {
             try state.apply(Command(commands[commands.count - 1], atSeconds: lost.time))
         }
         #expect(state.guests.isEmpty && state.backupStage == nil)

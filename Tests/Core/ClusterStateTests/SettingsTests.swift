@@ -171,11 +171,11 @@ import Zones
         try cluster.apply(.configure(settings, ConfigureTerms(base: 1)), by: 1)
         settings.zones.times.guest = 90
         let late = try cluster.apply(.configure(settings, ConfigureTerms(base: 1)), by: 2)
-        #expect(late.refusal == Refusal(.settingsConflict, "2"))
+        #expect(late.refusal == .settingsConflict(version: 2))
         // Waiting settings count as a version too.
         try cluster.apply(.configure(withoutNetworks()), by: 1)
         let unseen = try cluster.apply(.configure(settings, ConfigureTerms(base: 2)), by: 2)
-        #expect(unseen.refusal == Refusal(.settingsConflict, "3"))
+        #expect(unseen.refusal == .settingsConflict(version: 3))
         #expect(cluster.state.settings.zones.times.guest == 120)
     }
 

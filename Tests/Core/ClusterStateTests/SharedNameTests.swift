@@ -31,7 +31,7 @@ import Zones
     }
 
     private mutating func expectNameOfGuest(_ set: RecordSet) {
-        #expect(throws: ClusterStateError.refused(Refusal(.nameOfGuest, "1"))) {
+        #expect(throws: ClusterStateError.refused(.nameOfGuest(.guests(vmids: [1])))) {
             try put(set)
         }
     }

@@ -127,12 +127,13 @@ import Zones
     }
 
     @Test mutating func whatIsNotKeptIsRefused() throws {
-        #expect(throws: ClusterStateError.refused(Refusal(.nothingToUndo, "example.org."))) {
+        let zone = try StateUnderTest.name("example.org")
+        #expect(throws: ClusterStateError.refused(.nothingToUndo(zone))) {
             try undo()
         }
         test = try StateUnderTest(level: 1)
         try load([])
-        #expect(throws: ClusterStateError.refused(Refusal(.nothingToUndo, "example.org."))) {
+        #expect(throws: ClusterStateError.refused(.nothingToUndo(zone))) {
             try undo()
         }
         #expect(test.state.zones.zones[apex] != nil)

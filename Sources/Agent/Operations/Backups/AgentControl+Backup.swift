@@ -143,12 +143,12 @@ extension AgentControl {
 
     private static func restoreError(_ refusal: Refusal) -> ControlError {
         let remedy =
-            switch refusal.reason {
+            switch refusal {
             case .ownRecords:
                 "restore into an empty cluster; pipamctl record remove removes records"
             case .ownZone: "restore into an empty cluster; pipamctl zone remove removes zones"
-            case .otherKeys:
-                "run pipamctl zone dnssec disable \(refusal.detail), then the same with "
+            case .otherKeys(let apex):
+                "run pipamctl zone dnssec disable \(apex), then the same with "
                     + "--parent-removed, then restore"
             default: "nothing was changed; restore again"
             }

@@ -43,11 +43,12 @@ extension AgentControl {
     /// - `address`: the one that was asked for by number.
     func taken(_ refusal: Refusal, at address: ScopedAddress?) async -> ControlError {
         let isClaimed = refusal.reason == .held
-        var conflict = AddressConflict(isClaimed ? .held : .inUse, holder: refusal.detail)
+        var conflict = AddressConflict(isClaimed ? .held : .inUse, holder: refusal.holder)
         let guest = await store.read { state in
-            let vmid =
-                isClaimed
-                ? address.flatMap { state.guests(using: $0).first }?.vmid : UInt32(refusal.detail)
+            let vmid: UInt32? =
+                if case .inUse(let vmid) = refusal { vmid } else {
+                    address.flatMap { state.guests(using: $0).first }?.vmid
+                }
             return vmid.flatMap { state.guest(numbered: $0) }?.guest
         }
         (conflict.vmid, conflict.guestName) = (guest?.id.vmid, guest?.name)

@@ -63,7 +63,7 @@ extension AgentControl {
         var answer = try Self.preview(edit, in: state, warnings: warnings)
         guard answer.outcome == .shown, !isDryRun else { return answer }
         let receipt = try await store.submit(.edit(edit))
-        if let refusal = receipt.outcomes.first?.refusal { throw Self.editError(refusal) }
+        if let refusal = receipt.outcomes.first?.refusal { throw ControlError(refusal) }
         (answer.index, answer.outcome) = (receipt.index, .done)
         return answer
     }
@@ -80,7 +80,7 @@ extension AgentControl {
                 remedy: "split the file, and import its parts one after the other")
         }
         let preview = CommandPreview(of: command, in: state)
-        if let refusal = preview.refusal { throw editError(refusal) }
+        if let refusal = preview.refusal { throw ControlError(refusal) }
         let isChange = !preview.items.isEmpty || !preview.state.lastSteps.isEmpty
         var answer = EditAnswer(
             index: preview.state.index - 1, outcome: isChange ? .shown : .unchanged,
@@ -89,29 +89,4 @@ extension AgentControl {
         return answer
     }
 
-    private static func editError(_ refusal: Refusal) -> ControlError {
-        switch refusal.reason {
-        case .heldByOther, .nameOfGuest: .conflict("\(refusal)", remedy: "use --replace to take it")
-        case .addressTaken:
-            .conflict(
-                "\(refusal)",
-                remedy: """
-                    choose another address; pipamctl address set changes an entry that is there
-                    """)
-        case .nameTaken:
-            .conflict(
-                "\(refusal)",
-                remedy: """
-                    choose another name; pipamctl address set moves an entry to another address
-                    """)
-        case .changedSince, .heldSince, .networkChanged:
-            .conflict(
-                "\(refusal), so nothing was changed", remedy: "pipamctl history shows what happened"
-            )
-        case .noEntry: .notFound("\(refusal)", remedy: "pipamctl address list shows the entries")
-        case .unknownGuest:
-            .notFound("\(refusal)", remedy: "pipamctl guest list shows the guests and their VMIDs")
-        default: .invalid("\(refusal)", remedy: "nothing was changed")
-        }
-    }
 }

@@ -52,7 +52,7 @@ extension AgentControl {
                 return plan.review.answer(.done, index: receipt.index)
             }
             guard plan.mayRepeat, refusal.isRace, attempt < Self.changeAttempts else {
-                throw Self.error(of: refusal)
+                throw ControlError(refusal)
             }
         }
         throw .broken("the edit was not applied", remedy: "")
@@ -225,19 +225,4 @@ extension AgentControl {
         return items.prefix(shown).joined(separator: ", ") + rest
     }
 
-    /// The error for a refusal of static records by the cluster.
-    static func error(of refusal: Refusal) -> ControlError {
-        switch refusal.reason {
-        case .nameOfGuest, .recordsExist, .recordsChanged, .importLost:
-            .conflict(
-                "\(refusal)",
-                remedy: "check the current records with pipamctl record list; then try again")
-        case .nothingToUndo:
-            .notFound(
-                "\(refusal)",
-                remedy: "change the zone with pipamctl zone import or pipamctl record add instead")
-        case .unknownZone: .notFound("\(refusal)", remedy: "pipamctl zone list shows them")
-        default: .invalid("\(refusal)", remedy: "nothing was changed")
-        }
-    }
 }

@@ -62,11 +62,11 @@ struct StaticPlan: Sendable {
         case .any: break
         case .absent:
             if version != nil {
-                throw AgentControl.error(of: Refusal(.recordsExist, "\(change.key)"))
+                throw ControlError(Refusal.recordsExist(.recordSet(change.key)))
             }
         case .version(let expected):
             guard version == expected else {
-                throw AgentControl.error(of: Refusal(.recordsChanged, "\(version ?? 0)"))
+                throw ControlError(Refusal.recordsChanged(version: version ?? 0))
             }
         }
     }

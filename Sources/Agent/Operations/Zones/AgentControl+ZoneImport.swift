@@ -34,7 +34,7 @@ extension AgentControl {
             }
             // Records of any zone may have changed meanwhile, which also changes the version.
             guard request.version == nil, refusal.isRace, attempt < Self.changeAttempts else {
-                throw Self.error(of: refusal)
+                throw ControlError(refusal)
             }
         }
         throw .broken("the file was not imported", remedy: "")
@@ -131,7 +131,7 @@ extension AgentControl {
             }
             try Self.check(request.version, state)
             guard let plan = state.reversal(of: apex, takesNames: request.replace) else {
-                throw Self.error(of: Refusal(.nothingToUndo, "\(apex)"))
+                throw ControlError(Refusal.nothingToUndo(apex))
             }
             // The request is repeated, or asks to redo what was not undone.
             if state.rules.marksUndoing, plan.isRedo != request.redo {
@@ -247,6 +247,6 @@ extension AgentControl {
     private func settle(_ body: Command.Body) async throws(ControlError) -> UInt64 {
         let receipt = try await store.submit(body)
         guard let refusal = receipt.outcomes.first?.refusal else { return receipt.index }
-        throw Self.error(of: refusal)
+        throw ControlError(refusal)
     }
 }

@@ -119,14 +119,14 @@ extension ReplicatedState {
 
 extension ReplicatedState {
     mutating func apply(_ step: AllocationStep) -> Outcome {
-        guard rules.allocatesOutside else { return .refused(Refusal(.levelUnsupported, "level 1")) }
+        guard rules.allocatesOutside else { return .refused(.levelUnsupported(.level(1))) }
         switch step {
         case .begin(let allocation): return begin(allocation)
         case .keep(let number, let made, let request):
             guard var allocation = allocationTable[number], !allocation.isEnding,
                 allocation.key == request.key, allocation.pool == request.pool,
                 made.object.utf8.count <= Allocation.objectLimitOctets
-            else { return .refused(Refusal(.allocationLost)) }
+            else { return .refused(.allocationLost) }
             allocation.made = made
             allocationTable.put(allocation)
             return apply(request)
@@ -152,10 +152,10 @@ extension ReplicatedState {
             pool: allocation.pool, key: allocation.key, strategy: .onlyHeld)
         if let refusal = objection(to: request) { return .refused(refusal) }
         guard allocationTable.allocations.count < ClaimTable.limit else {
-            return .refused(Refusal(.claimsFull, "\(ClaimTable.limit)"))
+            return .refused(.claimsFull(limit: ClaimTable.limit))
         }
         guard allocationTable[allocation.number] == nil else {
-            return .refused(Refusal(.unusableClaim, "the number of an allocation stands twice"))
+            return .refused(.unusableClaim(.duplicateAllocation))
         }
         allocationTable.put(allocation)
         return .done

@@ -13,29 +13,29 @@ extension ReplicatedState {
         let subnet = request.pool.subnet
         let texts = [request.key.text, request.user].compactMap(\.self)
         guard texts.allSatisfy({ (1...ClaimKey.tokenLimitOctets).contains($0.utf8.count) }) else {
-            return Refusal(.unusableClaim, "a token has 1 to 128 octets")
+            return .unusableClaim(.tokenLength)
         }
         if case .mac(let mac) = request.key, mac.isMulticast || mac.bits == 0 {
-            return Refusal(.unusableClaim, "\(mac) is not a hardware address of one interface")
+            return .unusableClaim(.notUnicast(mac))
         }
         guard (1...ClaimRequest.lifeLimitSeconds).contains(request.lifeSeconds) else {
-            return Refusal(.unusableClaim, "a claim lives 1 second to 30 days")
+            return .unusableClaim(.claimLifetime)
         }
         guard request.excluded.count <= ClaimRequest.excludedLimit else {
-            return Refusal(.unusableClaim, "too many ranges are left out")
+            return .unusableClaim(.tooManyExclusions)
         }
         if case .outside(let candidates) = request.strategy,
             candidates.count > ClaimRequest.excludedLimit
         {
-            return Refusal(.unusableClaim, "too many addresses are named")
+            return .unusableClaim(.tooManyCandidates)
         }
         if let range = request.range, !subnet.contains(range.first) || !subnet.contains(range.last)
         {
-            return Refusal(.unusableClaim, "the range does not lie in \(subnet)")
+            return .unusableClaim(.rangeOutside(subnet))
         }
         if settings.restrictsClaims, !settings.networks.contains(where: { $0.pool == request.pool })
         {
-            return Refusal(.unknownSubnet, "\(request.pool)")
+            return .unknownSubnet(request.pool)
         }
         return nil
     }
@@ -43,15 +43,14 @@ extension ReplicatedState {
     /// Chooses an address for a request.
     func choice(for request: ClaimRequest) -> Choice {
         switch request.strategy {
-        case .onlyHeld: return .failure(Refusal(.noClaim, "\(request.key)"))
+        case .onlyHeld: return .failure(.noClaim(.key(request.key)))
         case .exactly(let address): return choice(of: [address], for: request)
         case .outside(let candidates): return choice(of: candidates, for: request, isChosen: true)
         case .interfaceIdentifier:
             guard let mac = request.key.mac, case .v6(let network) = request.pool.subnet.network,
                 request.pool.subnet.prefixLength == 64
             else {
-                return .failure(
-                    Refusal(.unusableClaim, "needs a hardware address and an IPv6 /64"))
+                return .failure(.unusableClaim(.unfitForEUI64))
             }
             let address = IPv6Address(high: network.high, low: mac.modifiedEUI64)
             return choice(of: [.v6(address)], for: request)
@@ -67,7 +66,7 @@ extension ReplicatedState {
     private func choice(
         of candidates: [IPAddress], for request: ClaimRequest, isChosen: Bool = false
     ) -> Choice {
-        var refusal = Refusal(.subnetFull, "\(request.pool)")
+        var refusal = Refusal.subnetFull(.pool(request.pool))
         for candidate in candidates {
             guard let objection = objection(to: candidate, for: request, isChosen: isChosen) else {
                 return .success(candidate)
@@ -95,14 +94,14 @@ extension ReplicatedState {
     /// Why the request itself rules an address out.
     private func objection(toPlaceOf address: IPAddress, for request: ClaimRequest) -> Refusal? {
         guard request.pool.subnet.contains(address) else {
-            return Refusal(.outsideRange, "\(address)")
+            return .outsideRange(address)
         }
         if let range = request.range, !range.contains(address) {
-            return Refusal(.outsideRange, "\(address)")
+            return .outsideRange(address)
         }
         let isExcluded = excluded(for: request).contains { $0.contains(address.number) }
         guard !isExcluded, request.pool.subnet.hostNumbers.contains(address.number) else {
-            return Refusal(.excluded, "\(address)")
+            return .excluded(address, use: nil)
         }
         return nil
     }
@@ -161,9 +160,8 @@ extension ReplicatedState {
             found =
                 longestUnused(for: request) ?? free(for: request, seed: seed, isLastResort: true)
         }
-        let range = request.range.map { ", \($0.first) to \($0.last)" } ?? ""
         return found.map(Choice.success)
-            ?? .failure(Refusal(.subnetFull, "\(request.pool)\(range)"))
+            ?? .failure(.subnetFull(.pool(request.pool, range: request.range)))
     }
 
     private func longestUnused(for request: ClaimRequest) -> IPAddress? {

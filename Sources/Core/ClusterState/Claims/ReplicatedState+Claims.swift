@@ -43,7 +43,7 @@ extension ReplicatedState {
         }
         if let held, request.accepts(held.address) { return renew(held, by: request) }
         if let held, held.expiresAtSeconds == nil {
-            return .refused(Refusal(.held, "\(held.holder) at \(held.address)"))
+            return .refused(.held(.ownClaim(held)))
         }
         switch choice(for: request) {
         case .failure(let refusal): return .refused(refusal)
@@ -56,12 +56,12 @@ extension ReplicatedState {
     /// Why there can be no further claim; `nil` if there can.
     private func objection(toAnother request: ClaimRequest) -> Refusal? {
         guard claimTable.claims.count < ClaimTable.limit else {
-            return Refusal(.claimsFull, "\(ClaimTable.limit)")
+            return .claimsFull(limit: ClaimTable.limit)
         }
         guard let user = request.user, claimTable.userCounts[user] ?? 0 >= Claim.userLimit else {
             return nil
         }
-        return Refusal(.claimsFull, "\(Claim.userLimit) of \(user)'s")
+        return .claimsFull(limit: Claim.userLimit, user: user)
     }
 
     private mutating func grant(_ address: IPAddress, to request: ClaimRequest) -> Claim {
@@ -87,7 +87,7 @@ extension ReplicatedState {
         kept.pool = request.pool
         kept.guest = request.guest(after: held.guest)
         if let foreignHolder = addressTable.foreignHolder(at: kept) {
-            return .refused(Refusal(.inUse, "\(foreignHolder)"))
+            return .refused(.inUse(vmid: foreignHolder.vmid))
         }
         kept.isOffer = held.isOffer && request.isOffer
         if let expiry = held.expiresAtSeconds {
@@ -132,10 +132,10 @@ extension ReplicatedState {
     /// Confirms or releases what a key holds.
     mutating func apply(_ settlement: ClaimSettlement) -> Outcome {
         guard var claim = claim(of: settlement.key, in: settlement.pool) else {
-            return .refused(Refusal(.noClaim, "\(settlement.key)"))
+            return .refused(.noClaim(.key(settlement.key)))
         }
         if let index = settlement.grantedAtIndex, index != claim.grantedAtIndex {
-            return .refused(Refusal(.otherGrant, "\(claim.grantedAtIndex)"))
+            return .refused(.otherGrant(index: claim.grantedAtIndex))
         }
         switch settlement.action {
         case .release, .withdraw:

@@ -91,14 +91,14 @@ package enum EditStep: Hashable, Sendable {
         if case .zone = self { false } else { self == reversed }
     }
 
-    /// What it is about, for people.
-    var subject: String {
+    /// What the step changes.
+    var subject: Refusal.Subject {
         switch self {
-        case .record(let place, _, _): "the record \(place)"
-        case .entry(let address, _, _): "the entry for \(address)"
-        case .overrides(let id, _, _), .hiding(let id, _, _): "guest \(id)"
-        case .network(let change): "network \(change.name)"
-        case .zone(let apex): "zone \(apex)"
+        case .record(let place, _, _): .record(place)
+        case .entry(let address, _, _): .entry(address)
+        case .overrides(let id, _, _), .hiding(let id, _, _): .guest(vmid: id.vmid)
+        case .network(let change): .network(change.name)
+        case .zone(let apex): .zone(apex)
         }
     }
 }

@@ -9,11 +9,11 @@ extension EditPlan {
             state.entries.all.count + edit.changes.count(where: { $0.former == nil })
                 <= OwnEntry.limit
         else {
-            throw Refusal(.tooMany, "entries: there can be \(OwnEntry.limit)")
+            throw .tooMany(.entries)
         }
         for change in edit.changes {
             let former = change.former.flatMap(state.editableEntry)
-            if let address = change.former, former == nil { throw Refusal(.noEntry, "\(address)") }
+            if let address = change.former, former == nil { throw .noEntry(address) }
             if let new = change.new { try check(new, after: former, edit) }
             if let former { remove(former) }
             if let new = change.new { add(new) }
@@ -28,10 +28,10 @@ extension EditPlan {
         throws(Refusal)
     {
         guard new.note.utf8.count <= OwnEntry.noteLimitOctets, entries[new.address] == nil else {
-            throw Refusal(.unusableEdit, "\(new.address) is given twice, or its note is too long")
+            throw .unusableEdit(.duplicateOrLongEntry(new.address))
         }
         if let use = state.objection(to: new, after: former, claim: edit.claim) {
-            throw Refusal(.addressTaken, "\(new.address) \(use.phrase)")
+            throw .addressTaken(.address(new.address, use: use))
         }
         guard let key = new.recordKey, key != former?.recordKey else { return }
         if let refusal = state.objection(toName: key.owner, of: new.address) {
@@ -39,7 +39,7 @@ extension EditPlan {
             clear(key)
         }
         if let taken = records[key] ?? nil, !taken.data.contains(new.address.address.octets) {
-            throw Refusal(.unusableEdit, "\(key.owner) is given twice")
+            throw .unusableEdit(.duplicateName(key.owner))
         }
     }
 }
@@ -62,7 +62,7 @@ extension ReplicatedState {
     /// Why an entry cannot have a name; `nil` if it can, or if only a guest has it.
     package func objection(toName name: DomainName, of address: ScopedAddress) -> Refusal? {
         guard zones.apex(of: name) != nil else {
-            return Refusal(.unusableEdit, "\(name) is in none of the zones")
+            return .unusableEdit(.outsideZones(name))
         }
         let own = zones.staticSets(at: name).filter {
             $0.key.type == .cname || $0.key.type == address.address.recordType
@@ -71,14 +71,12 @@ extension ReplicatedState {
             guard set.key.type == .cname || !set.data.contains(address.address.octets) else {
                 return nil
             }
-            return Refusal(
-                .nameTaken,
-                "\(name) has the \(set.key.type) record \(set.presentations.first ?? "")")
+            return .nameTaken(.otherData(set))
         }
         switch zones.obstacle(at: name, to: address.address.recordType) {
-        case .reserved?: return Refusal(.nameTaken, "\(name) is the name of a host or a zone")
+        case .reserved?: return .nameTaken(.hostOrZone(name))
         case .delegated(_, let cut)?:
-            return Refusal(.unusableEdit, "\(name) is under \(cut), which is delegated")
+            return .unusableEdit(.delegated(name, cut: cut))
         default: return nil
         }
     }

@@ -6,14 +6,13 @@ extension EditPlan {
     init(_ edit: GuestEdit, in state: ReplicatedState) throws(Refusal) {
         self.init(state)
         guard let entry = state.guests[edit.guest] else {
-            throw Refusal(.unknownGuest, "\(edit.guest.vmid)")
+            throw .unknownGuest(vmid: edit.guest.vmid)
         }
         guard entry.guest.overrides == edit.former else {
-            throw Refusal(.changedSince, "guest \(edit.guest)")
+            throw .changedSince(.guest(vmid: edit.guest.vmid))
         }
         guard max(edit.new.aliases.count, edit.new.addresses.count) <= GuestOverrides.limit else {
-            throw Refusal(
-                .tooMany, "aliases or addresses: a guest can have \(GuestOverrides.limit)")
+            throw .tooMany(.overrides)
         }
         overrides[edit.guest] = edit.new
         var changed = entry
@@ -34,9 +33,8 @@ extension EditPlan {
     ) throws(Refusal) {
         let table = state.addressTable
         for use in table.objections(to: address, for: .assigned(to: guest)) {
-            let text = "\(address) \(use.phrase)"
-            guard !table.isFixed(use) else { throw Refusal(.addressTaken, text) }
-            guard replaces else { throw Refusal(.heldByOther, text) }
+            guard !table.isFixed(use) else { throw .addressTaken(.address(address, use: use)) }
+            guard replaces else { throw .heldByOther(.address(address, use: use)) }
             if let entry = use.entry { remove(entry) }
             if let other = use.guest {
                 change(other) { $0.addresses.removeAll { $0.address.address == address.address } }
@@ -48,20 +46,20 @@ extension EditPlan {
     private func check(_ name: DomainName, isAlias: Bool) throws(Refusal) {
         let policy = state.settings.naming
         guard policy.zone(of: name) != nil else {
-            throw Refusal(.unusableEdit, "\(name) is in none of the guests' zones")
+            throw .unusableEdit(.outsideGuestZones(name))
         }
         let isWildcard = "\(name)".hasPrefix("*.")
         let base = (isWildcard ? name.parent : nil) ?? name
         if isWildcard, policy.zones.contains(base) || policy.mapping(holding: base)?.domain == base
         {
-            throw Refusal(.unusableEdit, "\(name) would answer for every guest that does not exist")
+            throw .unusableEdit(.zoneWildcard(name))
         }
         if policy.reservedNames.contains(base) || policy.isDeclaredService(base) {
-            throw Refusal(.nameTaken, "\(base) is reserved in the settings")
+            throw .nameTaken(.reservedInSettings(base))
         }
         switch state.zones.obstacle(at: name, to: .a) {
         case .staticName?, nil: break
-        case let obstacle?: throw Refusal(.nameTaken, "\(obstacle)")
+        case let obstacle?: throw .nameTaken(.withheld(obstacle))
         }
     }
 
@@ -73,7 +71,7 @@ extension EditPlan {
         }
         for key in sets.map(\.key) where set(key) != nil {
             guard replaces else {
-                throw Refusal(.heldByOther, "\(name) has a \(key.type) record of yours")
+                throw .heldByOther(.staticRecord(key))
             }
             clear(key)
         }
@@ -83,7 +81,7 @@ extension EditPlan {
             let texts = state.assignedNames(of: entry).filter { $0.name == name }.map(\.text)
             let isHolder = state.zones.occupants(of: name).contains(other) || !texts.isEmpty
             guard replaces || !isHolder else {
-                throw Refusal(.heldByOther, "\(name) is a name of guest \(other)")
+                throw .heldByOther(.name(name, of: .guest(vmid: other.vmid)))
             }
             change(other) { overrides in
                 if overrides.name.map(texts.contains) ?? false { overrides.name = nil }

@@ -2,8 +2,6 @@ import Inventory
 import Records
 import Zones
 
-extension Refusal: Error {}
-
 /// Collects the steps of an edit. Nothing changes before all of them are known to be possible.
 struct EditPlan {
     let state: ReplicatedState

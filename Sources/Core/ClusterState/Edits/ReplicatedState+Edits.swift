@@ -7,7 +7,7 @@ extension ReplicatedState {
         _ edit: Edit, of command: Command, by node: NodeID?
     ) -> (outcome: Outcome, changes: [ZoneChange]) {
         guard rules.acceptsEdits else {
-            return (.refused(Refusal(.levelUnsupported, "a member")), [])
+            return (.refused(.levelUnsupported(.someMember)), [])
         }
         lastSteps = []
         do throws(Refusal) {

@@ -65,13 +65,13 @@ extension ReplicatedState {
         _ order: UInt64, by node: NodeID?
     ) throws(Refusal) -> (outcome: Outcome, changes: [ZoneChange]) {
         guard let place = revisions.lastIndex(where: { $0.order == order }) else {
-            throw Refusal(.unusableEdit, "that change is no longer kept")
+            throw .unusableEdit(.revisionExpired)
         }
         let revision = revisions[place]
         guard !revision.isUndone else { return (.done, []) }
         let steps = revision.steps.map(\.reversed)
         for step in steps {
-            guard isAsLeft(step, by: revision) else { throw Refusal(.changedSince, step.subject) }
+            guard isAsLeft(step, by: revision) else { throw .changedSince(step.subject) }
         }
         try checkHolders(of: steps, since: order)
         let result: (outcome: Outcome, changes: [ZoneChange]) =
@@ -108,11 +108,11 @@ extension ReplicatedState {
             let (names, addresses) = regained(by: step)
             for address in addresses.sorted() {
                 guard let use = addressTable.newcomer(at: address, since: order) else { continue }
-                throw Refusal(.heldSince, "\(address) \(use.phrase)")
+                throw .heldSince(.address(address, use: use))
             }
             for name in names.sorted() {
                 guard let holder = newcomer(at: name, since: order, besides: step) else { continue }
-                throw Refusal(.heldSince, "\(name) is a name of \(holder)")
+                throw .heldSince(.name(name, of: holder))
             }
             if case .record(let place, _, let new) = step {
                 changes[place.outer, default: [:]][place.key] = .some(new?.set)
@@ -120,7 +120,7 @@ extension ReplicatedState {
         }
         for (zone, sets) in changes.sorted(by: { $0.key ?? .root < $1.key ?? .root }) {
             let isGone = sets.contains { $0.value != nil && zones.apex(of: $0.key.owner) == nil }
-            if isGone { throw Refusal(.changedSince, "the zone of its records") }
+            if isGone { throw .changedSince(.zoneOfRecords) }
             if let refusal = objection(to: sets, ZoneAudit.Scope(zone: zone), takesNames: true) {
                 throw refusal
             }
@@ -157,20 +157,20 @@ extension ReplicatedState {
         )
     }
 
-    /// Who has got a name since a command of this order, in words.
+    /// Who has got a name since a command of this order.
     private func newcomer(at name: DomainName, since order: UInt64, besides step: EditStep)
-        -> String?
+        -> Refusal.Subject?
     {
         let guest = zones.occupants(of: name).sorted().first { id in
             guests[id].map { $0.goneAtSeconds == nil && $0.nameStamps[name]?.order ?? 0 > order }
                 ?? false
         }
-        if let guest { return "guest \(guest)" }
+        if let guest { return .guest(vmid: guest.vmid) }
         if case .record = step { return nil }
         let isNew = zones.staticSets(at: name).contains { set in
             RecordType.published.contains(set.key.type)
                 && (staticIndex.notes[StaticKey(set.key)]?.version ?? 0) + orderOffset > order
         }
-        return isNew ? "a record of yours" : nil
+        return isNew ? .someRecord : nil
     }
 }

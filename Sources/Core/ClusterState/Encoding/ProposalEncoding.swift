@@ -49,7 +49,7 @@ extension ProposalLedger {
         }
     }
 
-    func message(for node: NodeID) -> MessageProposalLedger {
+    func message(for node: NodeID, by rules: DerivationRules) -> MessageProposalLedger {
         var message = MessageProposalLedger()
         message.node = node.message
         message.incarnation = incarnation
@@ -58,7 +58,7 @@ extension ProposalLedger {
             var message = MessageProposalLedger.Entry()
             message.sequence = sequence
             message.index = entry.index
-            message.outcomes = entry.outcomes.map(\.message)
+            message.outcomes = entry.outcomes.map { $0.message(by: rules) }
             return message
         }
         return message
@@ -81,11 +81,11 @@ extension Outcome {
         }
     }
 
-    var message: MessageOutcome {
+    func message(by rules: DerivationRules) -> MessageOutcome {
         var message = MessageOutcome()
         switch self {
         case .done: message.done = MessageOutcome.Done()
-        case .refused(let refusal): message.refused = refusal.message
+        case .refused(let refusal): message.refused = refusal.message(by: rules)
         case .claimed(let claim): message.claimed = claim.message
         case .settings(let version, let heldNames):
             message.settings.version = version
@@ -105,13 +105,27 @@ extension Refusal {
         guard let reason = Reason(rawValue: message.reason) else {
             throw .meaningless(field: "refusal.reason")
         }
-        self.init(reason, message.detail)
+        switch (reason, message.value) {
+        case (_, nil): self.init(reason, legacyDetail: message.detail)
+        case (.excluded, .excludedAddress(let text)?):
+            self = .excluded(try FieldReading.address(text, "refusal.excluded_address"), use: nil)
+        case (.inUse, .inUseByVmid(let vmid)?): self = .inUse(vmid: vmid)
+        default: throw .meaningless(field: "refusal.value")
+        }
     }
 
-    fileprivate var message: MessageOutcome.Refusal {
+    /// The present level decides the form, also for earlier refusals. So a value can be stored only
+    /// if a member that has read the refusal from a snapshot of an earlier level has it too.
+    fileprivate func message(by rules: DerivationRules) -> MessageOutcome.Refusal {
         var message = MessageOutcome.Refusal()
         message.reason = reason.rawValue
-        message.detail = detail
+        if !rules.storesRefusalValues {
+            message.detail = legacyDetail
+        } else if let excludedAddress {
+            message.excludedAddress = excludedAddress.description
+        } else if case .inUse(let vmid) = self {
+            message.inUseByVmid = vmid
+        }
         return message
     }
 }

@@ -20,7 +20,7 @@ extension ReplicatedState {
     /// Hides a guest or shows it again. The brake lets it through: a person asked for it.
     mutating func apply(_ hiding: GuestHiding) -> Outcome {
         guard var entry = guests[hiding.guest] else {
-            return .refused(Refusal(.unknownGuest, "\(hiding.guest.vmid)"))
+            return .refused(.unknownGuest(vmid: hiding.guest.vmid))
         }
         entry.hiding =
             hiding.isHidden

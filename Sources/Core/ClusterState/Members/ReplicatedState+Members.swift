@@ -110,14 +110,14 @@ extension ReplicatedState {
 
     private mutating func join(_ new: Member, replacing replaced: NodeID?) -> Refusal? {
         guard !formerMembers.contains(new.node) else {
-            return Refusal(.formerMember, "\(new.node)")
+            return .formerMember(new.node)
         }
         if let known = members[new.node] {
             // The change that promotes a learner may carry the learner's whole record.
-            return known.replica == new.replica ? nil : Refusal(.alreadyMember, "\(known.node)")
+            return known.replica == new.replica ? nil : .alreadyMember(known.node)
         }
         if let holder = member(named: new.name) {
-            guard holder.node == replaced else { return Refusal(.nameHeld, "\(holder.node)") }
+            guard holder.node == replaced else { return .nameHeld(holder.node) }
             members[holder.node]?.successor = new.node
         }
         members[new.node] = new
@@ -142,7 +142,7 @@ extension ReplicatedState {
     /// Stores what a member reported about itself.
     mutating func apply(_ report: MemberReport, by node: NodeID?) -> Outcome {
         guard members[report.node] != nil else {
-            return .refused(Refusal(.unknownMember, "\(report.node)"))
+            return .refused(.unknownMember(.node(report.node)))
         }
         members[report.node]?.version = report.version
         members[report.node]?.level = report.level
@@ -159,28 +159,28 @@ extension ReplicatedState {
     /// that people see it.
     mutating func apply(_ request: JoinRequest) -> Outcome {
         if members[request.node] != nil {
-            return .refused(Refusal(.alreadyMember, "\(request.node)"))
+            return .refused(.alreadyMember(request.node))
         }
         guard !formerMembers.contains(request.node) else {
-            return .refused(Refusal(.formerMember, "\(request.node)"))
+            return .refused(.formerMember(request.node))
         }
         guard let holder = member(named: request.name) else { return .admitted(replacing: nil) }
         guard !replaceable.contains(request.name) else {
             return .admitted(replacing: holder.node)
         }
         if pendingJoins[request.node] == nil, pendingJoins.count >= Self.pendingJoinLimit {
-            return .refused(Refusal(.tooMany, "nodes that wait to join"))
+            return .refused(.tooMany(.pendingJoins))
         }
         let since = pendingJoins[request.node]?.sinceSeconds ?? clockSeconds
         pendingJoins[request.node] = PendingJoin(
             request: request, sinceSeconds: since, heardSeconds: clockSeconds)
-        return .refused(Refusal(.nameHeld, "\(holder.node)"))
+        return .refused(.nameHeld(holder.node))
     }
 
     /// The next node of this name takes the place of the one that has it.
     mutating func allowReplacement(of name: String) -> Outcome {
         guard member(named: name) != nil else {
-            return .refused(Refusal(.unknownMember, name))
+            return .refused(.unknownMember(.member(name)))
         }
         replaceable.insert(name)
         return .done

@@ -14,14 +14,14 @@ extension ReplicatedState {
 extension ReplicatedState {
     /// Makes a record, or removes those of its name and type that were made this way.
     mutating func apply(_ provision: RecordProvision) -> Outcome {
-        guard rules.provisionsHosts else { return .refused(Refusal(.levelUnsupported, "level 1")) }
+        guard rules.provisionsHosts else { return .refused(.levelUnsupported(.level(1))) }
         guard ProvisionedRecords.types.contains(provision.key.type),
             provision.data.map({ !$0.isEmpty && $0.count <= RecordProvision.dataLimitOctets })
                 ?? true,
             provision.requester.utf8.count <= RecordProvision.requesterLimitOctets
-        else { return .refused(Refusal(.unusableRecord, "\(provision.key) cannot be made")) }
+        else { return .refused(.unusableRecord(.notProvisionable(provision.key))) }
         guard zones.holds(provision.key.owner) else {
-            return .refused(Refusal(.unknownZone, "\(provision.key.owner)"))
+            return .refused(.unknownZone(provision.key.owner))
         }
         guard let data = provision.data else { return removeProvisioned(provision.key) }
         if let refusal = objection(to: data, at: provision.key) { return .refused(refusal) }
@@ -42,22 +42,24 @@ extension ReplicatedState {
         if key.type == .srv {
             let count = zones.provisioned[key]?.count ?? 0
             guard count < RecordProvision.recordLimit else {
-                return Refusal(.recordsFull, "\(RecordProvision.recordLimit)")
+                return .recordsFull(limit: RecordProvision.recordLimit)
             }
         } else if zones.set(key) != nil, !isLeft(key), !isOfSameHost(data, at: key) {
-            return Refusal(.recordsExist, "\(key)")
+            return .recordsExist(.recordSet(key))
         }
         if zones.provisioningObstacle(at: key.owner, to: key.type) != nil {
-            return Refusal(.recordsExist, "\(key)")
+            return .recordsExist(.recordSet(key))
         }
         let excluding = ProvisionedRecords.types.first { type in
             let other = RecordSetKey(owner: key.owner, type: type)
             return key.excludes(other) && zones.set(other) != nil && !isLeft(other)
         }
-        if let excluding { return Refusal(.recordsExist, "\(key.owner) \(excluding)") }
+        if let excluding {
+            return .recordsExist(.recordSet(RecordSetKey(owner: key.owner, type: excluding)))
+        }
         let isFull =
             zones.provisioned[key] == nil && zones.provisioned.count >= RecordProvision.setLimit
-        return isFull ? Refusal(.recordsFull, "\(RecordProvision.setLimit)") : nil
+        return isFull ? .recordsFull(limit: RecordProvision.setLimit) : nil
     }
 
     /// The record is there, and not only until a destroyed guest is forgotten.
@@ -83,7 +85,7 @@ extension ReplicatedState {
     private mutating func removeProvisioned(_ key: RecordSetKey) -> Outcome {
         guard provisionNotes[key] != nil else {
             // Records that were not made this way stay.
-            return zones.set(key) == nil ? .refused(Refusal(.noRecord, "\(key)")) : .done
+            return zones.set(key) == nil ? .refused(.noRecord(key)) : .done
         }
         forgetProvisioned(key, isRequested: true)
         return .done

@@ -31,7 +31,7 @@ extension ReplicatedState {
     ///
     /// - `acceptsOffer`: a claim on the address that was not confirmed counts as the host's.
     mutating func reserve(_ wanted: Reservation, acceptsOffer: Bool) -> Outcome {
-        guard rules.provisionsHosts else { return .refused(Refusal(.levelUnsupported, "level 1")) }
+        guard rules.provisionsHosts else { return .refused(.levelUnsupported(.level(1))) }
         let request = ClaimRequest(
             pool: wanted.pool, key: wanted.key, strategy: .exactly(wanted.address))
         if let refusal = wanted.objection ?? objection(to: request) { return .refused(refusal) }
@@ -39,7 +39,7 @@ extension ReplicatedState {
             // A reservation under a token is refused the second time: the first may be somebody
             // else's.
             return wanted.key.mac != nil && former.isRepeated(by: wanted)
-                ? .done : .refused(Refusal(.recordsExist, "\(wanted.key) at \(former.address)"))
+                ? .done : .refused(.recordsExist(.key(wanted.key, at: former.address)))
         }
         if let refusal = objection(to: wanted) { return .refused(refusal) }
         if let refusal = secure(wanted, request, acceptsOffer: acceptsOffer) {
@@ -56,13 +56,13 @@ extension ReplicatedState {
     /// Why an address cannot be reserved: another host has it, or there are too many reservations.
     private func objection(to wanted: Reservation) -> Refusal? {
         guard reservationTable.reservations.count < ClaimTable.limit else {
-            return Refusal(.claimsFull, "\(ClaimTable.limit)")
+            return .claimsFull(limit: ClaimTable.limit)
         }
         let other = reservationTable.reservations(of: wanted.scopedAddress).first { other in
             guard let mac = wanted.key.mac else { return other.key.mac == nil }
             return other.key.mac.map { !wanted.relatedMACs.contains($0) && $0 != mac } ?? false
         }
-        return other.map { Refusal(.held, "\($0.key)") }
+        return other.map { .held(.key($0.key)) }
     }
 
     /// Makes sure that a confirmed claim of the host holds the address.
@@ -72,7 +72,7 @@ extension ReplicatedState {
         if let own = claimTable.claims[wanted.slot], own.address != wanted.address,
             own.expiresAtSeconds == nil
         {
-            return Refusal(.recordsExist, "\(own.key) at \(own.address)")
+            return .recordsExist(.key(own.key, at: own.address))
         }
         let held = claimTable.claim(on: wanted.scopedAddress)
         let offer = held.flatMap { isOpen($0, to: wanted) ? $0 : nil }
@@ -80,7 +80,7 @@ extension ReplicatedState {
             claimTable.remove(offer.slot)
         } else if var claim = held {
             guard isOfHost(claim, wanted, acceptsOffer: acceptsOffer) else {
-                return Refusal(.held, claim.holder)
+                return .held(.claim(claim))
             }
             (claim.expiresAtSeconds, claim.followsGuest) = (nil, false)
             claimTable.put(claim)
@@ -122,7 +122,7 @@ extension ReplicatedState {
             let scoped = ScopedAddress(address, in: end.pool.routingDomain)
             ended = reservationTable.reservations(of: scoped).filter { $0.key.mac != nil }
         }
-        guard !ended.isEmpty else { return .refused(Refusal(.noClaim, "\(end.subject)")) }
+        guard !ended.isEmpty else { return .refused(.noClaim(.reservations(end.subject))) }
         for reservation in ended {
             reservationTable.remove(reservation.slot)
             claimTable.touched.insert(reservation.scopedAddress)

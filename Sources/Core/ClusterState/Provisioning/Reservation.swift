@@ -71,9 +71,9 @@ package struct Reservation: Hashable, Sendable {
         }
         guard options.count <= Self.itemLimit, relatedMACs.count <= Self.itemLimit,
             octets <= Self.octetsLimit
-        else { return Refusal(.unusableClaim, "a reservation says too much") }
+        else { return .unusableClaim(.reservationTooLarge) }
         guard Set(options.map(\.name)).count == options.count else {
-            return Refusal(.unusableClaim, "an option stands twice")
+            return .unusableClaim(.duplicateOption)
         }
         return nil
     }

@@ -44,11 +44,11 @@ extension ReplicatedState {
 
     mutating func stage(_ part: BackupPart) -> Outcome {
         guard part.place < BackupStage.partLimit, part.octets.count <= SnapshotWriter.chunkOctets
-        else { return .refused(Refusal(.tooMany, "octets in the backup")) }
+        else { return .refused(.tooMany(.backupBytes)) }
         if part.place == 0 {
             backupStage = BackupStage(sinceSeconds: clockSeconds)
         } else if backupStage?.has(part.place, of: part.number) != true {
-            return .refused(Refusal(.backupLost))
+            return .refused(.backupLost)
         }
         backupStage?.parts.append(part)
         return .done
@@ -59,7 +59,7 @@ extension ReplicatedState {
         _ number: UInt64, parts: UInt32
     ) -> (outcome: Outcome, changes: [ZoneChange]) {
         guard let stage = backupStage, stage.has(parts, of: number) else {
-            return (.refused(Refusal(.backupLost)), [])
+            return (.refused(.backupLost), [])
         }
         backupStage = nil
         var reader = SnapshotReader(knownLevels: knownLevels.lowerBound...level)
@@ -68,11 +68,11 @@ extension ReplicatedState {
             for part in stage.parts { try reader.append(part.octets) }
             backup = try reader.finish()
         } catch {
-            return (.refused(Refusal(.unusableBackup, "\(error)")), [])
+            return (.refused(.unusableBackup(.unreadable(error))), [])
         }
         if let refusal = objection(toRestoring: backup) { return (.refused(refusal), []) }
         guard backup.cluster == cluster else {
-            return (.refused(Refusal(.unusableBackup, "it is meant for another cluster")), [])
+            return (.refused(.unusableBackup(.otherCluster)), [])
         }
         return (.done, resume(from: backup))
     }

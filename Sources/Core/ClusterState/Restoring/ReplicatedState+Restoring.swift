@@ -34,14 +34,14 @@ extension ReplicatedState {
     package func objection(toRestoring backup: ReplicatedState) -> Refusal? {
         let statics = backup.zones.statics
         let strange = zones.statics.sets.filter { statics.sets[$0.key] != $0.value }
-        if let key = strange.keys.min() { return Refusal(.ownRecords, "\(key)") }
+        if let key = strange.keys.min() { return .ownRecords(key) }
         if let apex = zones.statics.zones.keys.filter({ statics.zones[$0] == nil }).min() {
-            return Refusal(.ownZone, "\(apex)")
+            return .ownZone(apex)
         }
         let otherKeys = zones.signed.filter { apex, zone in
             zone.keys.map(\.publicKey) != backup.zones.signed[apex]?.keys.map(\.publicKey)
         }
-        return otherKeys.keys.min().map { Refusal(.otherKeys, "\($0)") }
+        return otherKeys.keys.min().map { .otherKeys($0) }
     }
 
     /// The claims in a backup whose address or key this cluster has given out otherwise, sorted.

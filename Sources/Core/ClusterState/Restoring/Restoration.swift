@@ -45,7 +45,7 @@ extension ReplicatedState {
             && self.claim(on: claim.scopedAddress) == nil
         {
             guard claimTable.claims.count < ClaimTable.limit else {
-                return (.refused(Refusal(.claimsFull, "\(ClaimTable.limit)")), [])
+                return (.refused(.claimsFull(limit: ClaimTable.limit)), [])
             }
             claimTable.put(claim)
         }

@@ -24,18 +24,18 @@ extension ReplicatedState {
     /// Adds a secret, if the latest one is no longer good.
     mutating func keep(_ offer: SecretOffer) -> Outcome {
         let latest = secret?.id ?? 0
-        guard needsSecret else { return .refused(Refusal(.secretGood, "\(latest)")) }
+        guard needsSecret else { return .refused(.secretGood(id: latest)) }
         guard offer.id == latest + 1 else {
-            return .refused(Refusal(.unknownSecret, "\(offer.id)"))
+            return .refused(.unknownSecret(id: offer.id))
         }
         var kept = KeptSecret(id: offer.id, madeAtSeconds: clockSeconds)
         for copy in offer.copies where isUsable(copy) { kept.copies[copy.node] = copy }
         guard !kept.copies.isEmpty else {
-            return .refused(Refusal(.unusableSecret, "\(offer.id)"))
+            return .refused(.unusableSecret(id: offer.id))
         }
         if secrets.count >= Self.secretLimit {
             guard let spare = spareSecret else {
-                return .refused(Refusal(.tooMany, "secrets that something is sealed with"))
+                return .refused(.tooMany(.secrets))
             }
             secrets.remove(at: spare)
         }
@@ -59,7 +59,7 @@ extension ReplicatedState {
     /// Adds copies for members that have none. A member that has one keeps it.
     mutating func share(_ offer: SecretOffer) -> Outcome {
         guard let place = secrets.firstIndex(where: { $0.id == offer.id }) else {
-            return .refused(Refusal(.unknownSecret, "\(offer.id)"))
+            return .refused(.unknownSecret(id: offer.id))
         }
         for copy in offer.copies where isUsable(copy) && secrets[place].copies[copy.node] == nil {
             secrets[place].copies[copy.node] = copy

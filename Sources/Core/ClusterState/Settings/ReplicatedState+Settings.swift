@@ -17,7 +17,7 @@ extension ReplicatedState {
     ) -> (outcome: Outcome, changes: [ZoneChange]) {
         let latest = pendingSettings?.version ?? settingsVersion
         if let base = terms.base, base != latest {
-            return (.refused(Refusal(.settingsConflict, "\(latest)")), [])
+            return (.refused(.settingsConflict(version: latest)), [])
         }
         var new = file
         new.addedNetworks = latestSettings.addedNetworks
@@ -41,14 +41,14 @@ extension ReplicatedState {
     private func objection(to change: NetworkChange) -> Refusal? {
         let added = givenSettings.addedNetworks
         guard rules.addsNetworks, added.first(where: { $0.name == change.name }) == change.former
-        else { return Refusal(.networkChanged, change.name) }
+        else { return .networkChanged(name: change.name) }
         guard let new = change.new else { return nil }
         if let other = added.first(where: { $0.name != new.name && new.clashes(with: $0.network) })
         {
-            return Refusal(.networkChanged, other.name)
+            return .networkChanged(name: other.name)
         }
         let isFull = change.former == nil && added.count >= Network.limit
-        return isFull ? Refusal(.tooMany, "networks") : nil
+        return isFull ? .tooMany(.networks) : nil
     }
 
     /// - `new`: as `givenSettings`.
@@ -80,7 +80,7 @@ extension ReplicatedState {
         version: UInt64, isApproved: Bool
     ) -> (outcome: Outcome, changes: [ZoneChange]) {
         guard let pending = pendingSettings, pending.version == version else {
-            return (.refused(Refusal(.nothingPending, "\(version)")), [])
+            return (.refused(.nothingPending(version: version)), [])
         }
         pendingSettings = nil
         guard isApproved else { return (.done, []) }
@@ -225,7 +225,7 @@ extension ReplicatedState {
         do {
             return .zones(try settings.resolvedZones(by: rules))
         } catch {
-            return .refused(Refusal(.settingsUnusable, error.description))
+            return .refused(.settingsUnusable(error))
         }
     }
 }

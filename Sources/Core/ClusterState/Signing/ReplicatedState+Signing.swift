@@ -5,7 +5,7 @@ extension ReplicatedState {
     /// Signs a zone from now on, or changes its policy or keys.
     mutating func apply(_ order: SigningOrder) -> Outcome {
         if let refusal = objection(to: order.apex, base: order.base) { return .refused(refusal) }
-        if let reason = order.objection { return .refused(Refusal(.unusableSigning, reason)) }
+        if let flaw = order.objection { return .refused(.unusableSigning(flaw)) }
         zones.sign(order.apex, order.policy, by: order.keys)
         return .done
     }
@@ -16,17 +16,17 @@ extension ReplicatedState {
     ) -> (outcome: Outcome, changes: [ZoneChange]) {
         if let refusal = objection(to: apex, base: base) { return (.refused(refusal), []) }
         guard zones.signed[apex] != nil else {
-            return (.refused(Refusal(.notSigned, "\(apex)")), [])
+            return (.refused(.notSigned(apex)), [])
         }
         return (.done, zones.unsign(apex, atSeconds: clockSeconds))
     }
 
     private func objection(to apex: DomainName, base: UInt64) -> Refusal? {
         guard zones.zones[apex] != nil || zones.signed[apex] != nil else {
-            return Refusal(.noSuchZone, "\(apex)")
+            return .noSuchZone(apex)
         }
         let version = zones.signed[apex]?.version ?? 0
-        return version == base ? nil : Refusal(.signingChanged, "\(version)")
+        return version == base ? nil : .signingChanged(version: version)
     }
 
     /// Publishes record sets of a zone with the signatures that the leader made.
@@ -36,11 +36,14 @@ extension ReplicatedState {
         do {
             return (.done, try zones.publish(publication))
         } catch {
-            let refusal =
+            let refusal: Refusal =
                 switch error {
-                case .notSigned: Refusal(.notSigned, "\(publication.apex)")
-                case .stale(let round): Refusal(.signingChanged, "\(round)")
-                case .unusable(let reason): Refusal(.unusableSigning, reason)
+                case .notSigned: .notSigned(publication.apex)
+                case .stale(let round): .signingChanged(version: round)
+                case .missingSOA: .unusableSigning(.missingSOA(publication.serial))
+                case .duplicateSet: .unusableSigning(.duplicateSignedSet)
+                case .outsideZone(let name):
+                    .unusableSigning(.foreignSignedSet(name, zone: publication.apex))
                 }
             return (.refused(refusal), [])
         }

@@ -22,22 +22,18 @@ package struct SigningOrder: Hashable, Sendable {
     }
 
     /// Why a zone cannot be signed this way; `nil` if it can.
-    var objection: String? {
-        if keys.isEmpty || keys.count > Self.keyLimit {
-            return "a zone has 1 to \(Self.keyLimit) keys"
-        }
-        if Set(keys.map(\.tag)).count != keys.count { return "two keys have one tag" }
+    var objection: Refusal.Flaw? {
+        if keys.isEmpty || keys.count > Self.keyLimit { return .keyCount }
+        if Set(keys.map(\.tag)).count != keys.count { return .duplicateKeyTag }
         let isSmall = keys.allSatisfy {
             $0.publicKey.count <= Self.keyLimitOctets
                 && $0.sealedPrivateKey.count <= Self.keyLimitOctets
         }
-        if !isSmall { return "a key is longer than \(Self.keyLimitOctets) octets" }
+        if !isSmall { return .keyTooLong }
         guard keys.contains(where: { $0.role.signsKeys && $0.stage.isListed }),
             keys.contains(where: { $0.role.signsZone && $0.stage == .active })
-        else { return "no key signs the keys, or none the zone" }
-        guard policy.refreshSeconds < policy.signatureSeconds else {
-            return "signatures are to be made anew before they are made"
-        }
+        else { return .missingKeyRole }
+        guard policy.refreshSeconds < policy.signatureSeconds else { return .refreshTooLong }
         return nil
     }
 }

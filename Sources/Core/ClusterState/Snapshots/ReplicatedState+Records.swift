@@ -23,7 +23,7 @@ extension ReplicatedState {
             }
             + ledgers.sorted { $0.key < $1.key }.map { node, ledger in
                 var record = MessageSnapshotRecord()
-                record.proposals = ledger.message(for: node)
+                record.proposals = ledger.message(for: node, by: rules)
                 return record
             }
             + secrets.map { secret in

@@ -139,10 +139,10 @@ extension ReplicatedState {
     ) -> (outcome: Outcome, changes: [ZoneChange]) {
         let apex = reversal.apex
         guard let plan = self.reversal(of: apex, takesNames: reversal.takesNames) else {
-            return (.refused(Refusal(.nothingToUndo, "\(apex)")), [])
+            return (.refused(.nothingToUndo(apex)), [])
         }
         if let version = reversal.version, version != plan.version {
-            return (.refused(Refusal(.recordsChanged, "\(staticIndex.version)")), [])
+            return (.refused(.recordsChanged(version: staticIndex.version)), [])
         }
         if let refusal = objection(
             to: plan.changes, plan.scope, takesNames: reversal.takesNames)

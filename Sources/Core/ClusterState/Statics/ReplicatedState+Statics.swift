@@ -87,7 +87,7 @@ extension ReplicatedState {
     /// Puts or removes static sets.
     mutating func apply(_ edit: RecordEdit, by node: NodeID?) -> Outcome {
         if let zone = edit.zone, rules.separatesZones, zones.zones[zone] == nil {
-            return .refused(Refusal(.unknownZone, "\(zone)"))
+            return .refused(.unknownZone(zone))
         }
         for change in edit.changes {
             let place = zones.place(of: change.key, in: edit.zone)
@@ -96,7 +96,7 @@ extension ReplicatedState {
         let changes = Dictionary(
             edit.changes.map { ($0.key, $0.set) }, uniquingKeysWith: { $1 })
         guard changes.count == edit.changes.count else {
-            return .refused(Refusal(.unusableRecord, "a record set stands twice"))
+            return .refused(.unusableRecord(.duplicateSet))
         }
         let scope = ZoneAudit.Scope(zone: edit.zone)
         if let refusal = objection(to: changes, scope, takesNames: edit.takesNames) {
@@ -116,14 +116,14 @@ extension ReplicatedState {
         let version = staticIndex.notes[place]?.version
         switch change.expectation {
         case .any: break
-        case .absent where version != nil: return Refusal(.recordsExist, "\(change.key)")
+        case .absent where version != nil: return .recordsExist(.recordSet(change.key))
         case .absent: break
         case .version(let expected) where version != expected:
-            return Refusal(.recordsChanged, "\(version ?? 0)")
+            return .recordsChanged(version: version ?? 0)
         case .version: break
         }
         guard change.comment.utf8.count <= StaticNote.commentLimitOctets else {
-            return Refusal(.unusableRecord, "the comment is too long")
+            return .unusableRecord(.commentTooLong)
         }
         return nil
     }
@@ -134,27 +134,19 @@ extension ReplicatedState {
     ) -> Refusal? {
         let audit = ZoneAudit(changes, in: zones, scope: scope)
         if let error = audit.errors().first {
-            return Refusal(.unusableRecord, error.description)
+            return .unusableRecord(.finding(error))
         }
         let growth = changes.reduce(0) { sum, change in
             let former = zones.statics[zones.place(of: change.key, in: scope.zone)]
             return sum + (change.value == nil ? 0 : 1) - (former == nil ? 0 : 1)
         }
         guard zones.statics.count + growth <= StaticIndex.setLimit else {
-            return Refusal(.recordsFull, "\(StaticIndex.setLimit)")
+            return .recordsFull(limit: StaticIndex.setLimit)
         }
         guard !takesNames else { return nil }
         var guests = displaced(by: changes, in: scope.zone)
         if let newApex = scope.newApex { guests += displaced(byZone: newApex) }
-        return guests.isEmpty ? nil : Refusal(.nameOfGuest, Self.list(guests))
-    }
-
-    /// "101, 102 and 3 more"
-    private static func list(_ guests: [GuestID]) -> String {
-        let shown = 5
-        let names = Set(guests).sorted().map { "\($0.vmid)" }
-        let rest = names.count - shown
-        return names.prefix(shown).joined(separator: ", ") + (rest > 0 ? " and \(rest) more" : "")
+        return guests.isEmpty ? nil : .nameOfGuest(.guests(vmids: Set(guests).sorted().map(\.vmid)))
     }
 
     /// Puts a set in its place, or removes the one that is there.
@@ -188,7 +180,7 @@ extension ReplicatedState {
         }
         guard stage.octets <= RecordStage.octetsLimit,
             stage.sets.count + sets.count <= StaticIndex.setLimit
-        else { return .refused(Refusal(.recordsFull, "\(StaticIndex.setLimit)")) }
+        else { return .refused(.recordsFull(limit: StaticIndex.setLimit)) }
         stage.sets += sets
         staticIndex.stages[number] = stage
         return .done
@@ -201,25 +193,25 @@ extension ReplicatedState {
         var sets = zoneImport.sets
         if let number = zoneImport.stage {
             guard let stage = staticIndex.stages.removeValue(forKey: number) else {
-                return (.refused(Refusal(.importLost)), [])
+                return (.refused(.importLost), [])
             }
             sets = stage.sets + sets
         }
         if let base = zoneImport.base, base < staticIndex.version {
-            return (.refused(Refusal(.recordsChanged, "\(staticIndex.version)")), [])
+            return (.refused(.recordsChanged(version: staticIndex.version)), [])
         }
         let apex = zoneImport.apex
         guard apex != .root || !rules.refusesRootZone else {
-            return (.refused(Refusal(.unusableRecord, "a root zone cannot be made")), [])
+            return (.refused(.unusableRecord(.rootZone)), [])
         }
         let isNew = zones.zones[apex] == nil
         guard !isNew || zoneImport.zone != nil else {
-            return (.refused(Refusal(.unknownZone, "\(apex)")), [])
+            return (.refused(.unknownZone(apex)), [])
         }
         guard sets.allSatisfy({ $0.key.owner.isAtOrBelow(apex) }),
             Set(sets.map(\.key)).count == sets.count
         else {
-            return (.refused(Refusal(.unusableRecord, "sets outside \(apex)")), [])
+            return (.refused(.unusableRecord(.setsOutside(apex))), [])
         }
         let changes = difference(of: sets, in: apex)
         let scope = ZoneAudit.Scope(
@@ -257,15 +249,15 @@ extension ReplicatedState {
         _ removal: ZoneRemoval, by node: NodeID?
     ) -> (outcome: Outcome, changes: [ZoneChange]) {
         if let base = removal.base, base < staticIndex.version {
-            return (.refused(Refusal(.recordsChanged, "\(staticIndex.version)")), [])
+            return (.refused(.recordsChanged(version: staticIndex.version)), [])
         }
         let sets = staticSets(in: removal.apex)
         let isOurs = zones.statics.zones[removal.apex] != nil
         guard isOurs || !sets.isEmpty else {
-            return (.refused(Refusal(.unknownZone, "\(removal.apex)")), [])
+            return (.refused(.unknownZone(removal.apex)), [])
         }
         guard removal.withRecords || sets.isEmpty else {
-            return (.refused(Refusal(.recordsExist, "\(sets.count) in \(removal.apex)")), [])
+            return (.refused(.recordsExist(.recordSets(count: sets.count, zone: removal.apex))), [])
         }
         let gone = sets.reduce(into: ZoneAudit.Changes()) { $0[$1.key] = .some(nil) }
         remember(gone, in: removal.apex, leaving: nil)

@@ -5,17 +5,17 @@ import Zones
 extension ReplicatedState {
     mutating func apply(_ change: KeyedChange) -> Outcome {
         guard rules.acceptsUpdates else {
-            return .refused(Refusal(.levelUnsupported, "level \(level)"))
+            return .refused(.levelUnsupported(.level(level)))
         }
         let name = change.keyName
         switch (change, updateKeys[name]) {
-        case (.add, .some): return .refused(Refusal(.keyExists, name))
+        case (.add, .some): return .refused(.keyExists(name: name))
         case (.add(let key), nil):
             guard updateKeys.count < UpdateKey.limit else {
-                return .refused(Refusal(.tooMany, "keys: there can be \(UpdateKey.limit)"))
+                return .refused(.tooMany(.keys))
             }
             updateKeys[name] = key
-        case (_, nil): return .refused(Refusal(.unknownKey, name))
+        case (_, nil): return .refused(.unknownKey(name: name))
         case (.setRights(var key), let former?):
             key.sealedSecret = former.sealedSecret
             updateKeys[name] = key

@@ -64,30 +64,29 @@ extension ReplicatedState {
     /// What is outside the zone or the key's rights, or is no record.
     private func objection(to update: ZoneUpdate, with key: UpdateKey) -> Refusal? {
         guard zones.apex(of: update.zone) == update.zone else {
-            return Refusal(.noSuchZone, "\(update.zone)")
+            return .noSuchZone(update.zone)
         }
         guard key.apexes(in: zones).contains(update.zone) else {
-            return Refusal(.beyondRights, "the key has no rights in \(update.zone)")
+            return .beyondRights(.zoneNotGranted(update.zone))
         }
         for step in update.steps {
             let name = step.key.owner
             guard zones.apex(of: name) == update.zone else {
-                return Refusal(.outsideZone, "\(name) is not in the zone \(update.zone)")
+                return .outsideZone(.foreignName(name, zone: update.zone))
             }
             guard step.isChange else { continue }
             let type = step.kind == .deleteName ? nil : step.key.type
             guard key.mayWrite(type, at: name, in: update.zone) else {
-                let what = type.map { "\($0) records at " } ?? ""
-                return Refusal(.beyondRights, "the key may not write \(what)\(name)")
+                return .beyondRights(.nameNotGranted(name, type: type))
             }
             guard step.kind == .add else { continue }
             let isProxys = name.labels.first?.elementsEqual("wpad".utf8) ?? false
             if isProxys || settings.naming.reservedNames.contains(name) {
-                return Refusal(.beyondRights, "the name \(name) is reserved")
+                return .beyondRights(.reservedName(name))
             }
             // Only what does not fit its type is written in the generic form.
             if step.record.presentations.contains(where: { $0.hasPrefix("\\#") }) {
-                return Refusal(.unusableRecord, "the data of \(step.key) does not fit its type")
+                return .unusableRecord(.malformedData(step.key))
             }
         }
         return nil
@@ -103,16 +102,16 @@ extension ReplicatedState {
         for step in update.steps {
             let key = step.key
             switch step.kind {
-            case .nameInUse where !isInUse(key.owner): return Refusal(.nameMissing, "\(key.owner)")
-            case .nameNotInUse where isInUse(key.owner): return Refusal(.nameInUse, "\(key.owner)")
-            case .setExists where seen(key).isEmpty: return Refusal(.noRecord, "\(key)")
-            case .setMissing where !seen(key).isEmpty: return Refusal(.recordsExist, "\(key)")
+            case .nameInUse where !isInUse(key.owner): return .nameMissing(key.owner)
+            case .nameNotInUse where isInUse(key.owner): return .nameInUse(key.owner)
+            case .setExists where seen(key).isEmpty: return .noRecord(key)
+            case .setMissing where !seen(key).isEmpty: return .recordsExist(.recordSet(key))
             case .setHas: values[key, default: []].insert(step.data)
             default: break
             }
         }
         let unmet = values.filter { key, data in !seen(key).contains { Set($0.data) == data } }
-        return unmet.keys.min().map { Refusal(.noRecord, "\($0)") }
+        return unmet.keys.min().map { .noRecord($0) }
     }
 
     /// RFC 2136 section 3.4.2: a CNAME beside other records is ignored, and they beside it. The
@@ -147,16 +146,15 @@ extension ReplicatedState {
             // In an answer, twelve octets stand before each record's data.
             let octets = change.new?.data.reduce(0) { $0 + 12 + $1.count } ?? 0
             guard octets <= UpdateKey.setLimitOctets else {
-                return Refusal(
-                    .beyondRights, "\(change.key) would exceed \(UpdateKey.setLimitOctets) bytes")
+                return .beyondRights(.setTooLarge(change.key))
             }
             usage.count(change.old, sign: -1)
             usage.count(change.new, sign: 1)
         }
         if usage.sets > max(before.sets, UpdateKey.setLimit) {
-            return Refusal(.beyondRights, "a key can have \(UpdateKey.setLimit) record sets")
+            return .beyondRights(.setQuota)
         }
         guard usage.octets > max(before.octets, UpdateKey.dataLimitOctets) else { return nil }
-        return Refusal(.beyondRights, "a key can have \(UpdateKey.dataLimitOctets) bytes of data")
+        return .beyondRights(.dataQuota)
     }
 }

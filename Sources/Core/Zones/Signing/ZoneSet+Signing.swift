@@ -51,8 +51,10 @@ extension ZoneSet {
         case notSigned
         /// The publication is for another state of the zone, which has had `round` publications.
         case stale(round: UInt64)
-        /// The publication contradicts itself.
-        case unusable(reason: String)
+        /// The publication has no SOA record with its serial.
+        case missingSOA
+        case duplicateSet
+        case outsideZone(DomainName)
     }
 
     /// Applies a publication. A zone that is served signed shows the change at once; any other is
@@ -70,9 +72,7 @@ extension ZoneSet {
         let wasServed = isServedSigned(apex)
         if wasServed || publication.isComplete {
             guard publication.serial.isLater(than: serial) else { throw .stale(round: round) }
-            guard publication.holdsAuthority else {
-                throw .unusable(reason: "no SOA record with serial \(publication.serial)")
-            }
+            guard publication.holdsAuthority else { throw .missingSOA }
         }
         if wasServed { setSerial(publication.serial, of: apex) }
         let changes = carryOut(publication)
@@ -132,11 +132,9 @@ extension ZonePublication {
     /// Throws unless each set is named once and lies in the zone.
     fileprivate func check() throws(ZoneSet.PublicationError) {
         let keys = changed.map(\.key) + removed
-        guard Set(keys).count == keys.count else {
-            throw .unusable(reason: "a record set stands in it twice")
-        }
+        guard Set(keys).count == keys.count else { throw .duplicateSet }
         if let foreign = keys.first(where: { !$0.owner.isAtOrBelow(apex) }) {
-            throw .unusable(reason: "\(foreign.owner) is not in \(apex)")
+            throw .outsideZone(foreign.owner)
         }
     }
 

@@ -27,15 +27,15 @@ extension AddressTable {
         objections(to: address, for: applicant).first
     }
 
-    /// The same for a claim, in the words of the log. Another claim is named before a guest, and a
+    /// Why a claim cannot have an address, if so. Another claim is named before a guest, and a
     /// guest before the rest.
     func refusal(of address: ScopedAddress, for applicant: Applicant) -> Refusal? {
         let uses = objections(to: address, for: applicant)
         if let claim = uses.first(where: { $0.useKind == .claim })?.claim {
-            return Refusal(.held, claim.holder)
+            return .held(.claim(claim))
         }
-        if let guest = uses.compactMap(\.guest).min() { return Refusal(.inUse, "\(guest)") }
-        return uses.first.map { Refusal(.excluded, "\(address.address), \($0),") }
+        if let guest = uses.compactMap(\.guest).min() { return .inUse(vmid: guest.vmid) }
+        return uses.first.map { .excluded(address.address, use: $0) }
     }
 
     /// Only the memory of a claim speaks against choosing the address.

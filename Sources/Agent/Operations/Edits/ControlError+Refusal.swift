@@ -1,0 +1,88 @@
+import ClusterState
+import Control
+import Inventory
+
+extension ControlError {
+    /// The error for a refused edit of guests, entries, records, zones, networks or keys.
+    init(_ refusal: Refusal) {
+        let remedy = refusal.remedy
+        switch (refusal.reason, refusal) {
+        case (.changedSince, _), (.heldSince, _):
+            self = .conflict("\(refusal), so nothing was changed", remedy: remedy)
+        case (.noEntry, _), (.unknownGuest, _), (.nothingToUndo, _), (.unknownZone, _):
+            self = .notFound("\(refusal)", remedy: remedy)
+        case (.heldByOther, _), (.nameOfGuest, _), (.addressTaken, _), (.nameTaken, _),
+            (.recordsExist, _), (.recordsChanged, _), (.importLost, _), (.networkChanged, _),
+            (.settingsUnusable, _), (.settingsConflict, _), (.keyExists, _), (.unknownKey, _),
+            (_, .tooMany(.keys)), (_, .tooMany(.networks)), (_, .levelUnsupported(.level)):
+            self = .conflict("\(refusal)", remedy: remedy)
+        default: self = .invalid("\(refusal)", remedy: remedy)
+        }
+    }
+}
+
+extension Refusal {
+    fileprivate var remedy: String {
+        switch self {
+        case .heldByOther, .nameOfGuest: "use --replace to take it"
+        case .addressTaken(.address(_, let use)): "choose another address; \(use.remedy)"
+        case .nameTaken(.otherData):
+            "choose another name; pipamctl address set moves an entry to another address, and "
+                + "pipamctl record remove removes a record"
+        case .nameTaken: "choose another name"
+        case .changedSince, .heldSince: "pipamctl history shows what happened"
+        case .noEntry: "pipamctl address list shows the entries"
+        case .unknownGuest: "pipamctl guest list shows the guests and their VMIDs"
+        case .recordsExist, .recordsChanged:
+            "check the current records with pipamctl record list; then try again"
+        case .importLost: "run pipamctl zone import again"
+        case .nothingToUndo:
+            "change the zone with pipamctl zone import or pipamctl record add instead"
+        case .unknownZone: "pipamctl zone list shows them"
+        case .networkChanged, .settingsConflict: "see pipamctl network list, and try again"
+        case .settingsUnusable: "check the prefix against those in pipamctl network list"
+        case .keyExists(let name):
+            "pipamctl key set \(name) changes it, and prints its settings again"
+        case .unknownKey: "pipamctl key list shows the keys"
+        case .recordsFull: "remove some with pipamctl record remove"
+        case .tooMany(.entries): "remove some with pipamctl address remove"
+        case .tooMany(.overrides): "give fewer, or remove some with pipamctl guest unset"
+        case .tooMany(.networks): "remove one with pipamctl network remove"
+        case .tooMany(.keys): "remove one with pipamctl key remove"
+        case .levelUnsupported: "pipamctl cluster members shows each host's version"
+        case .unusableEdit(let flaw), .unusableRecord(let flaw): flaw.remedy
+        default: "nothing was changed"
+        }
+    }
+}
+
+extension Refusal.Flaw {
+    fileprivate var remedy: String {
+        switch self {
+        case .outsideZones: "pipamctl zone list shows the zones, and pipamctl zone add adds one"
+        case .outsideGuestZones: "choose a name in a network's domain; see pipamctl network list"
+        case .delegated(_, let cut): "choose another name, or add it at the name servers of \(cut)"
+        case .zoneWildcard: "put the wildcard below the guest's own name"
+        case .duplicateOrLongEntry:
+            "give each address once, with a note of at most \(OwnEntry.noteLimitOctets) bytes"
+        case .duplicateName, .duplicateSet: "give it only once"
+        case .commentTooLong: "shorten the comment"
+        case .revisionExpired: "pipamctl history names the changes that can be undone"
+        case .rootZone: "name a domain, such as example.com"
+        default: "correct the records; pipamctl record list shows those that are there"
+        }
+    }
+}
+
+extension AddressUse {
+    fileprivate var remedy: String {
+        switch usedBy {
+        case .entry: "pipamctl address set changes an entry that is there"
+        case .claim, .reservation: "pipamctl address release frees this one"
+        case .record(_, isProvisioned: false): "pipamctl record remove frees this one"
+        case .guest(let id, _, _, _), .behind(let id, _):
+            "pipamctl guest show \(id) shows that guest's addresses"
+        default: "pipamctl network show shows the free ones"
+        }
+    }
+}
