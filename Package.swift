@@ -234,7 +234,7 @@ let agent: [Target] = [
     part(
         "Agent/Operations", "Problems", "ConfigurationFiles", "NodeEnrolment", "StateStorage",
         "AddressAllocation", "AgentStatus", "ClusterMembership", "ZonePublishing", "GuardedFiles",
-        "Inventory", "Planning", "Records", "Zones", "ClusterState", "Proxmox", "Consensus",
+        "Inventory", "Planning", "Records", "Zones", "ClusterState", "Consensus",
         "PeerConnections", "Nameserver", "Signing", "Webhook", "Control", "ControlServing",
         "InternationalNames", "OpenSSL", "TerminalText", "Threads", "DNSWire", "Imports",
         "SmartProxy", log),

@@ -170,16 +170,15 @@ enum CodeRules {
         return before.contains("])") || after.contains("let cases")
     }
 
-    /// Functions that the control API and the Smart Proxy require of the agent: their protocols
-    /// have the documentation.
+    /// Functions that the Smart Proxy requires of the agent: their protocol has the documentation.
     private static let serviceFunctions: Set<Substring> = {
-        let protocols = ["ControlServing/ControlService", "SmartProxy/ProvisioningService"]
-        let lines = protocols.flatMap { SourceTree.read("Sources/Serve/\($0).swift")?.code ?? [] }
+        let lines =
+            SourceTree.read("Sources/Serve/SmartProxy/ProvisioningService.swift")?.code ?? []
         return Set(lines.compactMap { $0.firstMatch(of: #/func (\w+)\(/#)?.1 })
     }()
 
     private static func isServiceFunction(_ line: String, in path: String) -> Bool {
-        guard path.contains("/AgentControl+") || path.contains("/HostProvisioning") else {
+        guard path.contains("/HostProvisioning") else {
             return false
         }
         return line.firstMatch(of: #/package func (\w+)\(/#).map {

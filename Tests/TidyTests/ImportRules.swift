@@ -208,9 +208,9 @@ enum ImportRules {
                 "Problems", "ConfigurationFiles", "NodeEnrolment", "StateStorage",
                 "AddressAllocation", "AgentStatus", "ClusterMembership", "ZonePublishing",
                 "GuardedFiles", "Inventory", "Planning", "Records", "Zones", "ClusterState",
-                "Proxmox", "Consensus", "PeerConnections", "Nameserver", "Signing", "Webhook",
-                "Control", "ControlServing", "InternationalNames", "OpenSSL", "TerminalText",
-                "Threads", "DNSWire", "Imports", "SmartProxy", "Logging",
+                "Consensus", "PeerConnections", "Nameserver", "Signing", "Webhook", "Control",
+                "ControlServing", "InternationalNames", "OpenSSL", "TerminalText", "Threads",
+                "DNSWire", "Imports", "SmartProxy", "Logging",
             ]),
         Target(
             .agent, "PipamAgent",

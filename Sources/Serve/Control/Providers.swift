@@ -66,6 +66,8 @@ package struct PlanQuery: Hashable, Sendable {
     /// The provider name for settings that wait. They belong to no zone, so a query that names a
     /// zone leaves them out.
     package static let settingsProvider = "settings"
+    /// The name for our own zones where a provider is expected.
+    package static let ownProvider = "pipam"
 
     /// A provider's name; "pipam" for our own zones, "settings" for settings that wait.
     package var provider: String?

@@ -38,11 +38,13 @@ import Testing
     }
 
     private var names: [String] {
-        get async throws { try await agent.control.guests(GuestQuery()).guests.flatMap(\.names) }
+        get async throws {
+            try await agent.control.guests.list(GuestQuery()).guests.flatMap(\.names)
+        }
     }
 
     private var remedies: [String] {
-        get async throws { try await agent.control.status().notices?.map(\.remedy) ?? [] }
+        get async throws { try await agent.control.status.status().notices?.map(\.remedy) ?? [] }
     }
 
     @Test func theNoticeHasTheCommandThatNamesTheGuests() async throws {
@@ -52,19 +54,19 @@ import Testing
                 "to name them, run \(command) --domain example.com; to leave them out, run "
                     + "\(command) --no-names"
             ])
-        _ = try await agent.control.addNetwork(request())
+        _ = try await agent.control.networkEdits.add(request())
         #expect(try await remedies.first?.contains("pipamctl network set iot --domain") == true)
-        let answer = try await agent.control.setNetwork(
+        let answer = try await agent.control.networkEdits.set(
             request("iot", nil) { $0.domain = "IoT.test" })
         #expect(answer.outcome == .changed && answer.namedGuests == 1)
         #expect(try await names == ["web.example.com.", "camera.iot.test."])
-        let zones = try await agent.control.zones().zones.map(\.name)
+        let zones = try await agent.control.zones.list().zones.map(\.name)
         #expect(try await remedies == [] && zones.contains("30.168.192.in-addr.arpa."))
     }
 
     @Test func withoutNamesItsGuestsAreLeftOutOnPurpose() async throws {
-        _ = try await agent.control.addNetwork(request { $0.noNames = true })
-        let text = try await agent.control.status().text
+        _ = try await agent.control.networkEdits.add(request { $0.noNames = true })
+        let text = try await agent.control.status.status().text
         #expect(text.hasPrefix("1 of 2 running guests have a name; 1 is left out on purpose."))
         #expect(try await remedies == [])
     }
@@ -73,44 +75,46 @@ import Testing
         let requested = request {
             ($0.domain, $0.dhcp) = ("example.com", ["192.168.30.100-192.168.30.199"])
         }
-        _ = try await agent.control.addNetwork(requested)
-        #expect(try await agent.control.addNetwork(requested).outcome == .unchanged)
+        _ = try await agent.control.networkEdits.add(requested)
+        #expect(try await agent.control.networkEdits.add(requested).outcome == .unchanged)
         var changed = file
         changed.graceSeconds = 5
         try await agent.apply(.configure(changed))
-        let state = try ReplicatedState(snapshot: await agent.control.stateStore.state.snapshot())
+        let state = try ReplicatedState(
+            snapshot: await agent.control.store.stateStore.state.snapshot())
         #expect(state.fileSettings == changed && state.settings.networks.count == 2)
         #expect(try await names == ["web.example.com.", "camera.example.com."])
     }
 
     @Test func whatWouldRemoveNamesWaitsAndHoldsUpNothingElse() async throws {
-        _ = try await agent.control.addNetwork(request { $0.domain = "example.com" })
-        let held = try await agent.control.removeNetwork(NetworkRequest(network: "iot"))
+        _ = try await agent.control.networkEdits.add(request { $0.domain = "example.com" })
+        let held = try await agent.control.networkEdits.remove(NetworkRequest(network: "iot"))
         #expect(
             held.held?.first.map(\.name) == ["5.30.168.192.in-addr.arpa.", "camera.example.com."])
         #expect(held.held?.addresses == nil)
         #expect(
-            try await agent.control.addNetwork(request("dmz", "172.16.0.0/24")).outcome == .added)
+            try await agent.control.networkEdits.add(request("dmz", "172.16.0.0/24")).outcome
+                == .added)
         #expect(try await names.count == 2)
-        _ = try await agent.control.settle(isApproved: true)
+        _ = try await agent.control.settings.settle(isApproved: true)
         #expect(try await names == ["web.example.com."])
-        let declared = try await agent.control.networks().networks.compactMap(\.name)
+        let declared = try await agent.control.networks.list().networks.compactMap(\.name)
         #expect(declared == ["filed", "dmz"])
     }
 
     @Test func anAddressThatANameWouldLoseIsSaidFirst() async throws {
         let report = try agent.cluster.report(102, "shop", ["10.0.0.2/24", "fd00:30::2/64"])
         try await agent.apply(.reportGuests([report]))
-        _ = try await agent.control.addNetwork(
+        _ = try await agent.control.networkEdits.add(
             request("six", "fd00:30::/64") { $0.domain = "example.com" })
-        let answer = try await agent.control.removeNetwork(NetworkRequest(network: "six"))
+        let answer = try await agent.control.networkEdits.remove(NetworkRequest(network: "six"))
         let held = try #require(answer.held)
         #expect(held.names == 1)
         #expect(held.addressText == "  shop.example.com. stays, and loses fd00:30::2\n")
     }
 
     @Test func whatStandsInTheFileOrMakesNoSenseIsRefused() async throws {
-        _ = try await agent.control.addNetwork(request())
+        _ = try await agent.control.networkEdits.add(request())
         let refused: [(NetworkRequest, String)] = [
             (request("filed", "10.0.8.0/24"), "[network.filed]"),
             (request("other", "10.0.9.0/24"), "[network.filed]"),
@@ -130,7 +134,7 @@ import Testing
         ]
         for (requested, words) in refused {
             let error = await #expect(throws: ControlError.self) {
-                try await agent.control.addNetwork(requested)
+                try await agent.control.networkEdits.add(requested)
             }
             #expect("\(error.map(\.description) ?? "")".contains(words))
         }

@@ -13,11 +13,11 @@ import Testing
         _ subnet: String, key: String = "a", routers: [String] = [],
         strategy: AddressStrategy = .sequential, address: String? = nil
     ) async throws -> AddressAnswer {
-        var (control, alone) = try await AgentControl.sample()
+        var (control, alone) = try await Subjects.sample()
         defer { withExtendedLifetime(alone) {} }
         let known = routers.compactMap { IPAddress($0) }
-        control.routers = { known }
-        return try await control.claimAddress(
+        control.network.routers = { known }
+        return try await control.claims.claim(
             .init(subnet: subnet, key: key, strategy: strategy, address: address))
     }
 
@@ -31,13 +31,13 @@ import Testing
     }
 
     @Test func aSubnetOfSDNNeedsItsRangeInProxmox() async throws {
-        let (control, alone) = try await AgentControl.sample()
+        let (control, alone) = try await Subjects.sample()
         let subnet = SDNLayout.Subnet(
             vnet: "vnet1", prefix: try #require(CIDR("10.0.5.0/24")), gateway: nil, dhcpRanges: [])
         let layout = SDNLayout(vnets: ["vnet1": .init(zone: "lab", vlan: nil)], subnets: [subnet])
         try await alone.stateStore.propose(
             [.changeSDN(SDNChange(layout: layout))], atSeconds: SampleCluster().seconds)
-        let answer = try await control.claimAddress(.init(subnet: "10.0.5.0/24", key: "a"))
+        let answer = try await control.claims.claim(.init(subnet: "10.0.5.0/24", key: "a"))
         #expect(answer.warning?.hasSuffix("give the subnet a DHCP range in Proxmox") == true)
         withExtendedLifetime(alone) {}
     }

@@ -1,6 +1,5 @@
 import AgentStatus
 import Control
-import Operations
 import Inventory
 import Planning
 import Records
@@ -9,11 +8,13 @@ import Testing
 import Threads
 import ZonePublishing
 
+@testable import Operations
+
 @testable import AgentTestSupport
 
 @Suite struct CleaningTests {
     @Test func whatAServerRefusedToRemoveIsReported() async throws {
-        let (control, alone) = try await AgentControl.sample()
+        let (control, alone) = try await Subjects.sample()
         defer { withExtendedLifetime(alone) {} }
         var zone = PublishingReport.ZoneReport("example.com.")
         let key = RecordSetKey(owner: try #require(DomainName("web1.example.com")), type: .a)
@@ -21,46 +22,52 @@ import ZonePublishing
         var report = PublishingReport(provider: "powerdns")
         report.zones = [zone]
         control.reconcilers.replace(with: [ModelReconciler.running(report)])
-        let answer = try await control.clean(CleanRequest(provider: "powerdns"))
+        let answer = try await control.providers.clean(CleanRequest(provider: "powerdns"))
         #expect(answer.problems.map(\.message) == ["it is locked"])
     }
 
     @Test(arguments: 0...3) func anEntryThatChangedMeanwhileIsRemoved(skips: Int) async throws {
         let server = BusyServer(skips: skips)
-        let answer = try await ask(server) { try await $0.clean(CleanRequest()) }
+        let answer = try await ask(server) { try await $0.providers.clean(CleanRequest()) }
         #expect(await server.names.isEmpty)
         #expect(answer.removed.count == 2 && answer.problems.isEmpty)
     }
 
     @Test func anEntryThatArrivesLateIsRemoved() async throws {
         let server = BusyServer(late: ["web3.example.com"])
-        let answer = try await ask(server) { try await $0.clean(CleanRequest()) }
+        let answer = try await ask(server) { try await $0.providers.clean(CleanRequest()) }
         #expect(await server.names.isEmpty)
         #expect(answer.removed.count == 3 && answer.problems.isEmpty)
     }
 
     @Test func whatStaysIsNamed() async throws {
-        let answer = try await ask(BusyServer(skips: .max)) { try await $0.clean(CleanRequest()) }
+        let answer = try await ask(BusyServer(skips: .max)) {
+            try await $0.providers.clean(CleanRequest())
+        }
         #expect(answer.removed.count == 1)
         #expect(answer.problems.map(\.message) == ["1 entry not removed: web1.example.com. A"])
     }
 
     @Test func aDryRunListsEachEntryOnce() async throws {
         let server = BusyServer()
-        let answer = try await ask(server) { try await $0.clean(CleanRequest(dryRun: true)) }
+        let answer = try await ask(server) {
+            try await $0.providers.clean(CleanRequest(dryRun: true))
+        }
         #expect(await server.names.count == 2)
         #expect(answer.removed.count == 2 && answer.problems.isEmpty)
     }
 
     @Test func reconcileNamesWhatWasSkipped() async throws {
-        let answer = try await ask(BusyServer(skips: 1)) { try await $0.reconcile(.init()) }
+        let answer = try await ask(BusyServer(skips: 1)) {
+            try await $0.providers.reconcile(.init())
+        }
         #expect(answer.problems.map(\.message) == ["1 entry not written: web1.example.com. A"])
     }
 
     private func ask<Answer>(
-        _ server: BusyServer, _ command: (AgentControl) async throws -> Answer
+        _ server: BusyServer, _ command: (Subjects) async throws -> Answer
     ) async throws -> Answer {
-        let (control, alone) = try await AgentControl.sample()
+        let (control, alone) = try await Subjects.sample()
         defer { withExtendedLifetime(alone) {} }
         control.reconcilers.replace(with: [(server, Signal())])
         return try await command(control)

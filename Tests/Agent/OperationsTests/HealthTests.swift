@@ -56,7 +56,7 @@ import Testing
 
     /// The only error, which also has to fail this check and no other.
     func onlyError(failing check: String) async throws -> ReportedProblem {
-        let health = try await agent.control.health()
+        let health = try await agent.control.health.health()
         #expect(health.checks.filter { !$0.isHealthy }.map(\.name) == [check])
         let problems = try await agent.problems
         try #require(problems.count == 1, "\(problems)")
@@ -67,14 +67,14 @@ import Testing
 
     @Test func nothingHasToBeDone() async throws {
         #expect(try await agent.problems.isEmpty)
-        let health = try await agent.control.health()
+        let health = try await agent.control.health.health()
         let names = ["cluster", "proxmox", "state", "name_server", "brake", "clock"]
         #expect(health.checks.map(\.name) == names && health.isHealthy)
     }
 
     @Test func whatIsOffIsNotChecked() async throws {
         agent.parts.update { $0.nameserver = nil }
-        let names = try await agent.control.health().checks.map(\.name)
+        let names = try await agent.control.health.health().checks.map(\.name)
         #expect(names == ["cluster", "proxmox", "state", "brake", "clock"])
     }
 
@@ -95,7 +95,7 @@ import Testing
         agent.parts.updateSource { $0.failure = Problem(failure: .tokenRefused(token: token)) }
         let problem = try await onlyError(failing: "proxmox")
         #expect(problem.about == "proxmox" && problem.remedy.hasPrefix(remedy))
-        #expect(try await agent.control.status().sources.map(\.state) == [.failing])
+        #expect(try await agent.control.status.status().sources.map(\.state) == [.failing])
     }
 
     @Test func aSourceThatWasNeverReadIsNotWell() async throws {
@@ -144,7 +144,7 @@ import Testing
         agent.parts.updateSource { $0.failure = Problem(failure: .tokenRefused(token: "a@pve!b")) }
         agent.parts.set([Problem(.nameServerDown, .agent, "in use")], of: .nameServer)
         #expect(try await agent.problems.map(\.about) == ["name server", "proxmox"])
-        #expect(await agent.control.statusLine() == "name server: in use")
+        #expect(await agent.control.status.statusLine() == "name server: in use")
     }
 
     // MARK: Providers

@@ -32,7 +32,7 @@ import Testing
             agent.cluster.report(107, "web", ["10.0.0.7/24"]),
         ]
         try await agent.apply(.reportGuests(reports))
-        let status = try await agent.control.status()
+        let status = try await agent.control.status.status()
         #expect(status.text.hasPrefix("1 of 8 running guests have a name.\n"))
         #expect(!status.needsAttention && !status.text.contains("Nothing needs to be done"))
         let notices = try #require(status.notices)
@@ -43,9 +43,11 @@ import Testing
             ])
         #expect(notices[0].message == "2 without a name, no guest agent: 101 (g101), 102 (g102)")
         #expect(notices.allSatisfy { $0.remedy.hasSuffix("pipamctl guest hide VMID") })
-        #expect(try await agent.control.guest(104).text.hasSuffix("pipamctl guest hide 104\n"))
-        #expect(try await agent.control.guest(104).text.contains("qm unlock 104"))
-        #expect(try await agent.control.guests(GuestQuery()).text.contains("  no guest agent\n"))
+        #expect(
+            try await agent.control.guests.show(104).text.hasSuffix("pipamctl guest hide 104\n"))
+        #expect(try await agent.control.guests.show(104).text.contains("qm unlock 104"))
+        #expect(
+            try await agent.control.guests.list(GuestQuery()).text.contains("  no guest agent\n"))
     }
 
     @Test func whatSomebodyChoseIsNoNotice() async throws {
@@ -60,7 +62,7 @@ import Testing
             .configure(settings),
             .reportGuests([ignored, stopped, hidden, outside]),
             .hideGuest(GuestHiding(hidden.guest.id, isHidden: true)))
-        let text = try await agent.control.status().text
+        let text = try await agent.control.status.status().text
         #expect(text.hasPrefix("1 of 4 running guests have a name; 3 are left out on purpose.\n"))
         #expect(text.hasSuffix("Nothing needs to be done.\n"))
     }
@@ -71,7 +73,7 @@ import Testing
             let reports = try (start..<start + 2_000).map { try silent($0, reasons[Int($0 % 4)]) }
             try await agent.apply(.reportGuests(reports))
         }
-        let text = try await agent.control.status().text
+        let text = try await agent.control.status.status().text
         #expect(text.hasPrefix("1 of 10001 running guests have a name."))
         let lines = text.split(separator: "\n", omittingEmptySubsequences: false)
         #expect(lines.map { 1 + $0.count / 80 }.reduce(0, +) <= 24, "\(text)")
@@ -81,7 +83,7 @@ import Testing
         let name = String(repeating: "n", count: 60)
         try await agent.apply(
             .reportGuests([try agent.cluster.report(101, name, ["10.200.200.200/8"])]))
-        let answer = try await agent.control.guests(GuestQuery())
+        let answer = try await agent.control.guests.list(GuestQuery())
         let text = TableLayout.$current.withValue(TableLayout(width: 60)) { answer.text }
         #expect(text.contains("\(name).example.com.") && text.contains(" 10.200.200.200\n"))
     }

@@ -1,9 +1,10 @@
 import ClusterState
 import Consensus
 import Control
-import Operations
 import StateStorage
 import Testing
+
+@testable import Operations
 
 /// The error for a change that was not made.
 @Suite struct OutcomeTests {

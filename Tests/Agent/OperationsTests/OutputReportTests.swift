@@ -1,10 +1,11 @@
 import ClusterState
-import Operations
 import Foundation
 import Inventory
 import Problems
 import Proxmox
 import Testing
+
+@testable import Operations
 
 @testable import AgentTestSupport
 

@@ -15,7 +15,7 @@ import Testing
         let blocked = Problem(.providerZoneBlocked, .provider("powerdns", zone: "a."), "no zone")
         let own = Problem(.metricsDown, .agent, "taken")
         leader.parts.set([dead, blocked, own], of: .configuration)
-        let reported = try await leader.control.status().problemsKnownToLeader(named: "pve1")
+        let reported = try await leader.control.status.status().problemsKnownToLeader(named: "pve1")
         #expect(reported.map(\.code) == [dead.code, blocked.code])
         #expect(reported.map(\.subject) == [dead.subject, blocked.subject])
         #expect(reported.allSatisfy { $0.sinceSeconds != nil })

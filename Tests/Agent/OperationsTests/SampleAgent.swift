@@ -16,7 +16,7 @@ import ZonePublishing
 struct SampleAgent {
     let cluster = SampleCluster()
     let now = WallClock.nowSeconds()
-    var control: AgentControl
+    var control: Subjects
     private let alone: AloneKeeper
 
     init() async throws {
@@ -25,10 +25,8 @@ struct SampleAgent {
         let parts = PartStatus(startedSeconds: now) { feed.record($0, of: $1) }
         parts.updateSource { [now] in $0.lastSuccessSeconds = now }
         parts.update { $0.nameserver = .init(endpoints: ["192.0.2.1:53"]) }
-        control = AgentControl(
-            events: feed.events, stateStore: alone.stateStore, parts: parts, collectNow: { nil },
-            reconcilers: Reconcilers(), statistics: { nil },
-            signing: SigningServices(secrets: SecretStore()), host: "pve1")
+        control = Subjects(stateStore: alone.stateStore, parts: parts, host: "pve1")
+        control.events = feed.events
     }
 
     var parts: PartStatus { control.parts }
@@ -40,10 +38,10 @@ struct SampleAgent {
     }
 
     var problems: [ReportedProblem] {
-        get async throws { try await control.status().problems }
+        get async throws { try await control.status.status().problems }
     }
 
     func check(_ name: String) async throws -> HealthAnswer.Check? {
-        try await control.health().checks.first { $0.name == name }
+        try await control.health.health().checks.first { $0.name == name }
     }
 }

@@ -24,7 +24,7 @@ import Zones
     private final class Lab: Sendable {
         let alone: AloneKeeper
         let signing: SigningServices
-        let control: AgentControl
+        let control: Subjects
         private let clock = Clock()
         private let work: Task<Void, any Error>
 
@@ -46,10 +46,11 @@ import Zones
             self.signing = signing
             let start = max(cluster.seconds, WallClock.nowSeconds())
             clock.seconds.withLock { $0 = start }
-            control = AgentControl(
-                events: EventBuffer(), stateStore: alone.stateStore,
-                parts: PartStatus(startedSeconds: cluster.seconds), collectNow: { nil },
-                reconcilers: Reconcilers(), statistics: { nil }, signing: signing, host: "pve1")
+            var subjects = Subjects(
+                stateStore: alone.stateStore, parts: PartStatus(startedSeconds: cluster.seconds),
+                host: "pve1")
+            subjects.signing = signing
+            control = subjects
             let clock = clock
             await alone.stateStore.listen { applied in
                 for command in applied.commands { signing.results.count(command.body) }
@@ -90,7 +91,7 @@ import Zones
         func metric(_ name: String) async -> [Double] {
             let time = now
             let signingHealth = await alone.stateStore.read { SigningHealth($0, nowSeconds: time) }
-            return control.signingMetrics(signingHealth).filter { $0.name == name }
+            return control.metrics.signingMetrics(signingHealth).filter { $0.name == name }
                 .flatMap(\.samples).map(\.value)
         }
 
@@ -132,7 +133,7 @@ import Zones
 
     @Test func whatChangesIsSigned() async throws {
         let lab = try await Lab()
-        _ = try await lab.control.enableSigning(.init(zone: "example.com."))
+        _ = try await lab.control.dnssec.enable(.init(zone: "example.com."))
         let first = try await sees("signed", lab, isSigned)
         let serial = await lab.alone.stateStore.read { $0.zones.zones[apex]?.serial }
         #expect(first.sets.values.allSatisfy { $0.signatures.count == 1 })
@@ -148,7 +149,7 @@ import Zones
 
     @Test func signaturesAreMadeAnewBeforeTheyEnd() async throws {
         let lab = try await Lab()
-        _ = try await lab.control.enableSigning(.init(zone: "example.com."))
+        _ = try await lab.control.dnssec.enable(.init(zone: "example.com."))
         let first = try await sees("signed", lab, isSigned)
         try await lab.pass(8 * 86_400)
         let all = try await sees("renewed", lab) { zone in
@@ -163,11 +164,11 @@ import Zones
 
     @Test func aKeyIsReplacedOnceTheParentKnows() async throws {
         let lab = try await Lab()
-        _ = try await lab.control.enableSigning(.init(zone: "example.com."))
+        _ = try await lab.control.dnssec.enable(.init(zone: "example.com."))
         let first = try await sees("signed", lab, isSigned)
         let old = try #require(first.keys.first)
-        _ = try await lab.control.confirmParent(.init(zone: "example.com."))
-        _ = try await lab.control.rollKey(.init(zone: "example.com."))
+        _ = try await lab.control.dnssec.confirmParent(.init(zone: "example.com."))
+        _ = try await lab.control.dnssec.roll(.init(zone: "example.com."))
         let two = try await sees("published", lab) { zone in
             zone.sets[RecordSetKey(owner: apex, type: .dnskey)]?.data.count == 2
         }
@@ -175,7 +176,7 @@ import Zones
         #expect(new.stage == .published)
         #expect(two.sets[RecordSetKey(owner: apex, type: .dnskey)]?.signatures.count == 2)
         await #expect(throws: ControlError.self) {
-            try await lab.control.rollKey(.init(zone: "example.com."))
+            try await lab.control.dnssec.roll(.init(zone: "example.com."))
         }
         // The rollover waits until the parent's new DS record is confirmed, however long.
         try await lab.pass(5 * 86_400)
@@ -185,7 +186,7 @@ import Zones
         #expect(
             await lab.zone(apex)?.keys.map(\.stage).sorted { $0.rawValue < $1.rawValue }
                 == [.published, .active])
-        _ = try await lab.control.confirmParent(.init(zone: "example.com.", tag: new.tag))
+        _ = try await lab.control.dnssec.confirmParent(.init(zone: "example.com.", tag: new.tag))
         try await lab.pass(2 * 86_400)
         _ = try await sees("the new key signs", lab) { zone in
             zone.keys.contains { $0.tag == new.tag && $0.stage == .active }
@@ -208,21 +209,22 @@ import Zones
         let lab = try await Lab()
         let web = RecordSetKey(owner: try #require(DomainName("web1.example.com")), type: .a)
         let keys = RecordSetKey(owner: apex, type: .dnskey)
-        _ = try await lab.control.enableSigning(.init(zone: "example.com.", separateKeys: true))
+        _ = try await lab.control.dnssec.enable(.init(zone: "example.com.", separateKeys: true))
         _ = try await sees("signed", lab, isSigned)
         await #expect(throws: ControlError.self) {
-            try await lab.control.rollKey(
+            try await lab.control.dnssec.roll(
                 .init(zone: "example.com.", algorithm: .ecdsap256sha256))
         }
         await #expect(throws: ControlError.self) {
-            try await lab.control.rollKey(.init(zone: "example.com.", tag: 1, algorithm: .ed25519))
+            try await lab.control.dnssec.roll(
+                .init(zone: "example.com.", tag: 1, algorithm: .ed25519))
         }
-        _ = try await lab.control.confirmParent(.init(zone: "example.com."))
-        let begun = try await lab.control.rollKey(
+        _ = try await lab.control.dnssec.confirmParent(.init(zone: "example.com."))
+        let begun = try await lab.control.dnssec.roll(
             .init(zone: "example.com.", algorithm: .ed25519))
         // The parent has the DS record of the old key, and that of the new one is too early.
         await #expect(throws: ControlError.self) {
-            try await lab.control.confirmParent(.init(zone: "example.com."))
+            try await lab.control.dnssec.confirmParent(.init(zone: "example.com."))
         }
         let items = try #require(begun.zones.first).keys
         #expect(items.count { $0.algorithm == .ed25519 && $0.stage == .presigning } == 2)
@@ -231,7 +233,7 @@ import Zones
         }
         #expect(both.sets[keys]?.data.count == 2 && both.sets[keys]?.signatures.count == 1)
         await #expect(throws: ControlError.self) {
-            try await lab.control.rollKey(.init(zone: "example.com."))
+            try await lab.control.dnssec.roll(.init(zone: "example.com."))
         }
         try await lab.pass(3 * 3_600)
         _ = try await sees("published", lab) { $0.sets[keys]?.data.count == 4 }
@@ -242,7 +244,7 @@ import Zones
         #expect(problems.map(\.code) == [.keyWaitsForParent], "\(problems)")
         #expect(problems.first?.remedy == lab.signing.results.current[apex]?.task)
         #expect(await lab.metric("pipam_zone_key_rollover") == [2])
-        _ = try await lab.control.confirmParent(.init(zone: "example.com."))
+        _ = try await lab.control.dnssec.confirmParent(.init(zone: "example.com."))
         try await lab.pass(2 * 86_400)
         let alone = try await sees("the old keys are out", lab) { zone in
             isSigned(zone) && zone.sets[keys]?.data.count == 2
@@ -262,7 +264,7 @@ import Zones
     /// Every node can tell from the signatures in the zone, without the one that signs.
     @Test func signaturesThatNobodyRenewsAreReported() async throws {
         let lab = try await Lab()
-        _ = try await lab.control.enableSigning(.init(zone: "example.com."))
+        _ = try await lab.control.dnssec.enable(.init(zone: "example.com."))
         let zone = try await sees("signed", lab, isSigned)
         #expect(await lab.problems().isEmpty)
         let day: UInt64 = 86_400
@@ -289,7 +291,7 @@ import Zones
 
     @Test func keysAreClosedAnewWithTheNextSecret() async throws {
         let lab = try await Lab()
-        _ = try await lab.control.enableSigning(.init(zone: "example.com."))
+        _ = try await lab.control.dnssec.enable(.init(zone: "example.com."))
         let first = try await sees("signed", lab, isSigned)
         lab.signing.keys.secrets.add(
             try ClusterSecret(id: 2, octets: Array(repeating: 9, count: 32)))
@@ -307,7 +309,7 @@ import Zones
 
     @Test func aWrongClockSignsNothing() async throws {
         let lab = try await Lab()
-        _ = try await lab.control.enableSigning(.init(zone: "example.com."))
+        _ = try await lab.control.dnssec.enable(.init(zone: "example.com."))
         _ = try await sees("signed", lab, isSigned)
         // Only this host's clock is advanced.
         let start = ContinuousClock.now

@@ -1,19 +1,20 @@
 import AgentStatus
 import Control
-import Operations
 import ControlText
 import Planning
 import StateStorage
 import Testing
 import ZonePublishing
 
+@testable import Operations
+
 @testable import AgentTestSupport
 
 /// Requests that concern several providers, of which one does not answer.
 @Suite struct SilentProviderTests {
     /// An agent with two providers: `netbox` does not answer, `powerdns` has written two steps.
-    private func agent() async throws -> (control: AgentControl, stateStore: AloneKeeper) {
-        let (control, alone) = try await AgentControl.sample()
+    private func agent() async throws -> (control: Subjects, stateStore: AloneKeeper) {
+        let (control, alone) = try await Subjects.sample()
         var silent = PublishingReport(provider: "netbox")
         silent.failure = ProviderError(
             .transient, reason: "it does not answer", remedy: "start it")
@@ -29,7 +30,7 @@ import ZonePublishing
     @Test func theOthersPlansAreApproved() async throws {
         let (control, alone) = try await agent()
         defer { withExtendedLifetime(alone) {} }
-        let answer = try await control.apply(.init())
+        let answer = try await control.plans.apply(.init())
         #expect(answer.needsAttention)
         #expect(
             answer.text == """
@@ -43,7 +44,7 @@ import ZonePublishing
     @Test func recordsOfTheOthersAreAdopted() async throws {
         let (control, alone) = try await agent()
         defer { withExtendedLifetime(alone) {} }
-        let answer = try await control.adopt(.init(zone: "example.com.", dryRun: true))
+        let answer = try await control.providers.adopt(.init(zone: "example.com.", dryRun: true))
         #expect(answer.needsAttention)
         #expect(
             answer.text == """
@@ -59,7 +60,7 @@ import ZonePublishing
         let (control, alone) = try await agent()
         defer { withExtendedLifetime(alone) {} }
         await #expect(throws: ControlError.unavailable("it does not answer", remedy: "start it")) {
-            try await control.apply(.init(provider: "netbox"))
+            try await control.plans.apply(.init(provider: "netbox"))
         }
     }
 }

@@ -1,6 +1,5 @@
 import ClusterState
 import Control
-import Operations
 import ControlText
 import Foundation
 import Inventory
@@ -10,12 +9,14 @@ import TestServers
 import Testing
 import Zones
 
+@testable import Operations
+
 @testable import AgentTestSupport
 
 /// Static records and zones in the control API.
 @Suite struct StaticRecordControlTests {
-    private func agent() async throws -> (control: AgentControl, stateStore: AloneKeeper) {
-        try await AgentControl.sample()
+    private func agent() async throws -> (control: Subjects, stateStore: AloneKeeper) {
+        try await Subjects.sample()
     }
 
     private func text(_ text: String) -> [UInt8] { Array(text.utf8) }
@@ -25,28 +26,29 @@ import Zones
     @Test func recordsOfANameAndTypeComeTogetherAndGoOneByOne() async throws {
         let (control, alone) = try await agent()
         defer { withExtendedLifetime(alone) {} }
-        let first = try await control.addRecord(
+        let first = try await control.records.add(
             .init(name: "example.com", type: "MX", data: ["10", "mail.elsewhere.test"]))
         #expect(first.outcome == .done && first.added == 1 && first.findings.isEmpty)
-        let second = try await control.addRecord(
+        let second = try await control.records.add(
             .init(
                 name: "@", type: "MX", data: ["20", "web1.example.com."], zone: "example.com.",
                 ttl: 60, comment: "second"))
         #expect(second.changed == 1 && second.findings.isEmpty)
-        let same = try await control.addRecord(
+        let same = try await control.records.add(
             .init(name: "example.com", type: "MX", data: ["20", "web1.example.com"]))
         #expect(same.outcome == .unchanged)
-        let listed = try await control.records(.init(name: "example.com.", type: "MX")).records
+        let listed = try await control.zones.records(.init(name: "example.com.", type: "MX"))
+            .records
         #expect(listed.map(\.data) == ["10 mail.elsewhere.test.", "20 web1.example.com."])
         #expect(listed.allSatisfy { $0.ttl == 60 && $0.origin == .static })
         #expect(listed.allSatisfy { $0.comment == "second" && $0.guest == nil })
-        let gone = try await control.removeRecords(
+        let gone = try await control.records.remove(
             .init(name: "example.com", type: "MX", data: ["10", "mail.elsewhere.test"]))
         #expect(gone.changed == 1)
-        let all = try await control.removeRecords(.init(name: "example.com"))
+        let all = try await control.records.remove(.init(name: "example.com"))
         #expect(all.removed == 1)
         await #expect(throws: ControlError.self) {
-            try await control.removeRecords(.init(name: "example.com"))
+            try await control.records.remove(.init(name: "example.com"))
         }
     }
 
@@ -54,18 +56,18 @@ import Zones
         let (control, alone) = try await agent()
         defer { withExtendedLifetime(alone) {} }
         let name = "wiki.example.com"
-        _ = try await control.addRecord(.init(name: name, type: "A", data: ["10.0.0.60"]))
-        _ = try await control.addRecord(.init(name: name, type: "TXT", data: ["ours"]))
+        _ = try await control.records.add(.init(name: name, type: "A", data: ["10.0.0.60"]))
+        _ = try await control.records.add(.init(name: name, type: "TXT", data: ["ours"]))
         for (type, data, removed) in [("CNAME", "web1.example.com.", 2), ("A", "10.0.0.61", 1)] {
             let refusal = await #expect(throws: ControlError.self) {
-                try await control.addRecord(.init(name: name, type: type, data: [data]))
+                try await control.records.add(.init(name: name, type: type, data: [data]))
             }
             #expect(refusal?.status == 400)
             #expect(refusal?.remedy.contains("--replace") == true)
-            let answer = try await control.addRecord(
+            let answer = try await control.records.add(
                 .init(name: name, type: type, data: [data], replace: true))
             #expect(answer.outcome == .done && answer.removed == removed)
-            let listed = try await control.records(.init(name: "wiki.example.com.")).records
+            let listed = try await control.zones.records(.init(name: "wiki.example.com.")).records
             #expect(listed.map(\.data) == [data])
         }
     }
@@ -81,7 +83,7 @@ import Zones
         let (control, alone) = try await agent()
         defer { withExtendedLifetime(alone) {} }
         do {
-            _ = try await control.addRecord(
+            _ = try await control.records.add(
                 .init(name: "www.example.com", type: type, data: [data]))
             Issue.record("\(data) was taken")
         } catch {
@@ -92,7 +94,7 @@ import Zones
     @Test func theMarkOfAZoneMayStandBeforeItsName() async throws {
         let (control, alone) = try await agent()
         defer { withExtendedLifetime(alone) {} }
-        let added = try await control.addRecord(
+        let added = try await control.records.add(
             .init(name: "@.example.com", type: "TXT", data: ["text"]))
         #expect(added.differences.map(\.name) == ["example.com."])
     }
@@ -102,7 +104,7 @@ import Zones
         let (control, alone) = try await agent()
         defer { withExtendedLifetime(alone) {} }
         do {
-            _ = try await control.addZone(.init(zone: text))
+            _ = try await control.zoneEdits.add(.init(zone: text))
             Issue.record("\(text) was taken")
         } catch {
             #expect("\(error)".contains("7.168.192.in-addr.arpa."), "\(error)")
@@ -126,7 +128,7 @@ import Zones
                         RecordSetKey(owner: name, type: .a), data: address.octets,
                         requester: "foreman.example")),
             ], atSeconds: seconds)
-        let answer = try await control.records(.init(name: "node7.example.com."))
+        let answer = try await control.zones.records(.init(name: "node7.example.com."))
         let record = try #require(answer.records.first)
         #expect(record.origin == .provisioned && record.guest == nil)
         #expect(record.requester == "foreman.example" && record.mac != nil)
@@ -137,9 +139,9 @@ import Zones
         let (control, alone) = try await agent()
         defer { withExtendedLifetime(alone) {} }
         let long = String(repeating: "k", count: 300)
-        _ = try await control.addRecord(
+        _ = try await control.records.add(
             .init(name: "t.example.com", type: "TXT", data: ["a \"b\" \\ ; c", long]))
-        let listed = try await control.records(.init(name: "t.example.com.")).records
+        let listed = try await control.zones.records(.init(name: "t.example.com.")).records
         let parts = ["k", "k"].enumerated().map {
             "\"\(String(repeating: $1, count: $0 == 0 ? 255 : 45))\""
         }
@@ -150,12 +152,13 @@ import Zones
     @Test(arguments: ["MX", "TYPE15"]) func aTypeIsFoundByItsNumber(_ type: String) async throws {
         let (control, alone) = try await agent()
         defer { withExtendedLifetime(alone) {} }
-        _ = try await control.addRecord(
+        _ = try await control.records.add(
             .init(name: "example.com", type: type, data: ["10", "mail.elsewhere.test"]))
         for asked in ["MX", "TYPE15"] {
-            #expect(try await control.records(.init(type: asked)).records.map(\.type) == ["MX"])
+            #expect(
+                try await control.zones.records(.init(type: asked)).records.map(\.type) == ["MX"])
         }
-        let gone = try await control.removeRecords(.init(name: "example.com", type: type))
+        let gone = try await control.records.remove(.init(name: "example.com", type: type))
         #expect(gone.removed == 1)
     }
 
@@ -165,14 +168,15 @@ import Zones
         let (control, alone) = try await agent()
         defer { withExtendedLifetime(alone) {} }
         let head = ZoneCorpusCase.head.replacing("example.com", with: "text.test")
-        _ = try await control.importZone(.init(text: text(head)))
-        _ = try await control.addRecord(.init(name: "t.text.test", type: "TXT", data: [word]))
+        _ = try await control.zoneEdits.importFile(.init(text: text(head)))
+        _ = try await control.records.add(.init(name: "t.text.test", type: "TXT", data: [word]))
         let key = RecordSetKey(owner: try #require(DomainName("t.text.test")), type: .txt)
         #expect(await alone.stateStore.state.zones.set(key)?.data == [[2, 0xC3, 0xA9]])
-        let file = try await control.zoneFile("text.test.")
+        let file = try await control.zones.file("text.test.")
         #expect(file.contains("t.text.test.\t300\tIN\tTXT\t\"\\195\\169\"\n"))
-        #expect(try await control.importZone(.init(text: text(file))).outcome == .unchanged)
-        let gone = try await control.removeRecords(
+        #expect(
+            try await control.zoneEdits.importFile(.init(text: text(file))).outcome == .unchanged)
+        let gone = try await control.records.remove(
             .init(name: "t.text.test", type: "TXT", data: [word]))
         #expect(gone.removed == 1)
     }
@@ -190,7 +194,7 @@ import Zones
         let (control, alone) = try await agent()
         defer { withExtendedLifetime(alone) {} }
         await #expect(throws: ControlError.self) {
-            try await control.addRecord(.init(name: name, type: type, data: data))
+            try await control.records.add(.init(name: name, type: type, data: data))
         }
         #expect(await alone.stateStore.state.zones.statics.sets.isEmpty)
     }
@@ -200,15 +204,15 @@ import Zones
         defer { withExtendedLifetime(alone) {} }
         let request = RecordAddRequest(name: "web1.example.com", type: "A", data: ["10.0.0.9"])
         do {
-            _ = try await control.addRecord(request)
+            _ = try await control.records.add(request)
             Issue.record("the guest lost its name")
         } catch {
             #expect("\(error)".contains("101") && "\(error)".contains("--replace"))
         }
-        let answer = try await control.addRecord(
+        let answer = try await control.records.add(
             .init(name: "web1.example.com", type: "A", data: ["10.0.0.9"], replace: true))
         #expect(answer.guests == [101])
-        let guest = try await control.guest(101)
+        let guest = try await control.guests.show(101)
         let items = guest.names + guest.addresses
         #expect(items.contains { $0.reason?.contains("your own") == true })
     }
@@ -217,20 +221,21 @@ import Zones
         let (control, alone) = try await agent()
         defer { withExtendedLifetime(alone) {} }
         let add = { (ifAbsent: Bool, version: UInt64?, last: Int) in
-            try await control.addRecord(
+            try await control.records.add(
                 .init(
                     name: "v.example.com", type: "A", data: ["10.1.1.\(last)"],
                     ifAbsent: ifAbsent, version: version))
         }
         _ = try await add(true, nil, 1)
         await #expect(throws: ControlError.self) { try await add(true, nil, 2) }
-        let version = try await control.records(.init(name: "v.example.com.")).records[0].version
+        let version = try await control.zones.records(.init(name: "v.example.com.")).records[0]
+            .version
         await #expect(throws: ControlError.self) { try await add(false, 1, 2) }
         _ = try await add(false, version, 2)
-        let shown = try await control.addRecord(
+        let shown = try await control.records.add(
             .init(name: "w.example.com", type: "A", data: ["10.1.1.1"], dryRun: true))
         #expect(shown.outcome == .shown && shown.added == 1)
-        #expect(try await control.records(.init(name: "w.example.com.")).records.isEmpty)
+        #expect(try await control.zones.records(.init(name: "w.example.com.")).records.isEmpty)
     }
 
     // MARK: Zones
@@ -239,32 +244,35 @@ import Zones
         let (control, alone) = try await agent()
         defer { withExtendedLifetime(alone) {} }
         let file = ZoneCorpusCase.head.replacing("example.com", with: "static.test")
-        let shown = try await control.importZone(.init(text: text(file), dryRun: true))
+        let shown = try await control.zoneEdits.importFile(.init(text: text(file), dryRun: true))
         #expect(shown.outcome == .shown && shown.added == 2 && shown.zone == "static.test.")
-        #expect(try await control.zones().zones.count == 2)
-        let made = try await control.importZone(.init(text: text(file), version: shown.version))
+        #expect(try await control.zones.list().zones.count == 2)
+        let made = try await control.zoneEdits.importFile(
+            .init(text: text(file), version: shown.version))
         #expect(made.outcome == .done)
-        let zones = try await control.zones().zones
+        let zones = try await control.zones.list().zones
         #expect(zones.first { $0.name == "static.test." }?.isStatic == true)
         // The serial is later than that of the file.
         #expect(zones.first { $0.name == "static.test." }?.serial ?? 0 > 1)
-        let again = try await control.importZone(.init(text: text(file)))
+        let again = try await control.zoneEdits.importFile(.init(text: text(file)))
         #expect(again.outcome == .unchanged)
-        let more = try await control.importZone(
+        let more = try await control.zoneEdits.importFile(
             .init(text: text(file + "www A 192.0.2.80\n")))
         #expect(more.added == 1 && more.removed == 0)
         // A file with an error removes nothing.
-        let broken = try await control.importZone(.init(text: text(file + "www A 192.0\n")))
+        let broken = try await control.zoneEdits.importFile(
+            .init(text: text(file + "www A 192.0\n")))
         #expect(broken.outcome == .refused && broken.removed == 0)
         #expect(broken.findings.first?.line == 6 && broken.findings.first?.severity == .error)
         await #expect(throws: ControlError.self) {
-            try await control.removeZone(.init(zone: "static.test."))
+            try await control.zoneEdits.remove(.init(zone: "static.test."))
         }
-        let gone = try await control.removeZone(.init(zone: "static.test.", withRecords: true))
+        let gone = try await control.zoneEdits.remove(
+            .init(zone: "static.test.", withRecords: true))
         #expect(gone.removed == 3)
-        #expect(try await control.zones().zones.count == 2)
+        #expect(try await control.zones.list().zones.count == 2)
         await #expect(throws: ControlError.self) {
-            try await control.removeZone(.init(zone: "example.com."))
+            try await control.zoneEdits.remove(.init(zone: "example.com."))
         }
     }
 
@@ -272,18 +280,18 @@ import Zones
         let (control, alone) = try await agent()
         defer { withExtendedLifetime(alone) {} }
         let file = ZoneCorpusCase.head + "@ MX 10 web1\nwww CNAME web1\n"
-        let answer = try await control.importZone(.init(text: text(file)))
+        let answer = try await control.zoneEdits.importFile(.init(text: text(file)))
         #expect(answer.outcome == .done)
         #expect(answer.findings.map(\.severity) == [.warning])
-        let listed = try await control.zone("example.com.").records
+        let listed = try await control.zones.show("example.com.").records
         #expect(listed.contains { $0.guest == 101 && $0.type == "A" })
         #expect(listed.contains { $0.name == "www.example.com." && $0.origin == .static })
-        let nothing = try await control.importZone(.init(text: [], zone: "example.com."))
+        let nothing = try await control.zoneEdits.importFile(.init(text: [], zone: "example.com."))
         #expect(nothing.outcome == .refused && nothing.removed == 0)
         let authority = ZoneCorpusCase.head.split(separator: "\n").prefix(3).joined(separator: "\n")
-        let emptied = try await control.importZone(.init(text: text(authority)))
+        let emptied = try await control.zoneEdits.importFile(.init(text: text(authority)))
         #expect(emptied.removed == answer.added)
-        let left = try await control.zone("example.com.").records
+        let left = try await control.zones.show("example.com.").records
         #expect(left.contains { $0.guest == 101 } && !left.contains { $0.origin == .static })
     }
 
@@ -293,7 +301,7 @@ import Zones
         defer { withExtendedLifetime(alone) {} }
         let lines = (0..<4_000).map { "n\($0) A 10.9.\($0 >> 8).\($0 & 255)\n" }.joined()
         let file = ZoneCorpusCase.head.replacing("example.com", with: "big.test") + lines
-        let answer = try await control.importZone(.init(text: text(file)))
+        let answer = try await control.zoneEdits.importFile(.init(text: text(file)))
         #expect(answer.added == 4_002 && answer.differences.count == RecordChangeAnswer.listed)
         let state = await alone.stateStore.state
         let apex = try #require(DomainName("big.test"))
@@ -307,7 +315,7 @@ import Zones
     private func verdict(_ file: String) async throws -> ZoneCorpusCase.Verdict {
         let (control, alone) = try await agent()
         defer { withExtendedLifetime(alone) {} }
-        let answer = try await control.importZone(
+        let answer = try await control.zoneEdits.importFile(
             .init(
                 text: text(file.replacing("example.com", with: "check.test")), zone: "check.test.",
                 dryRun: true))
@@ -350,9 +358,9 @@ import Zones
                 i DSYNC CDS NOTIFY 5359 ns
 
                 """
-        #expect(try await control.importZone(.init(text: text(file))).outcome == .done)
-        let shown = try await control.zoneFile("back.test.")
-        let again = try await control.importZone(.init(text: text(shown)))
+        #expect(try await control.zoneEdits.importFile(.init(text: text(file))).outcome == .done)
+        let shown = try await control.zones.file("back.test.")
+        let again = try await control.zoneEdits.importFile(.init(text: text(shown)))
         #expect(again.outcome == .unchanged, "\(again.differences) \(again.findings)")
     }
 
@@ -364,7 +372,7 @@ import Zones
         let files = ZoneCorpusCase.all.map { Array($0.text.utf8) }
         for file in files {
             for length in stride(from: 0, to: file.count, by: 7) {
-                _ = try? await control.importZone(
+                _ = try? await control.zoneEdits.importFile(
                     .init(text: Array(file[..<length]), zone: "example.com.", dryRun: true))
             }
             for _ in 0..<20 {
@@ -373,7 +381,7 @@ import Zones
                     file[Int.random(in: file.indices, using: &random)] =
                         UInt8.random(in: 0...255, using: &random)
                 }
-                _ = try? await control.importZone(
+                _ = try? await control.zoneEdits.importFile(
                     .init(text: file, zone: "example.com.", dryRun: true))
             }
         }

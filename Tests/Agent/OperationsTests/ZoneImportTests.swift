@@ -1,24 +1,25 @@
 import ClusterState
 import Control
-import Operations
 import StateStorage
 import Testing
 import Zones
+
+@testable import Operations
 
 @testable import AgentTestSupport
 
 /// Imports of the zone files that people have, and other requests about zones.
 @Suite struct ZoneImportTests {
     private func importFile(
-        _ text: String, into control: AgentControl, _ request: ZoneImportRequest = .init()
+        _ text: String, into control: Subjects, _ request: ZoneImportRequest = .init()
     ) async throws -> RecordChangeAnswer {
         var request = request
         request.text = Array(text.utf8)
-        return try await control.importZone(request)
+        return try await control.zoneEdits.importFile(request)
     }
 
     @Test func anOldFileWithTheGuestsInIt() async throws {
-        let (control, alone) = try await AgentControl.sample()
+        let (control, alone) = try await Subjects.sample()
         defer { withExtendedLifetime(alone) {} }
         let file =
             ZoneCorpusCase.head + """
@@ -32,7 +33,7 @@ import Zones
         let left = answer.findings.filter { $0.line != nil }
         let message = "web1.example.com. A: left to guest 101, which has it already"
         #expect(left == [RecordRemark(.warning, line: 7, message)])
-        let records = try await control.records(.init(name: "web1.example.com.")).records
+        let records = try await control.zones.records(.init(name: "web1.example.com.")).records
         #expect(records.map(\.type) == ["A", "SSHFP"])
         #expect(records.map(\.guest) == [101, nil])
         #expect(records.map(\.origin) == [.guest, .static])
@@ -41,7 +42,7 @@ import Zones
     }
 
     @Test func anAddressThatIsNotTheGuestsIsAcceptedOnlyIfAsked() async throws {
-        let (control, alone) = try await AgentControl.sample()
+        let (control, alone) = try await Subjects.sample()
         defer { withExtendedLifetime(alone) {} }
         let file = ZoneCorpusCase.head + "web1 A 10.0.0.99\nprinter A 10.20.0.200\n"
         do {
@@ -58,7 +59,7 @@ import Zones
     /// As BIND answers such a zone: a DNAME record counts for all names below it, unless its own
     /// name is delegated.
     @Test func whatADNAMERecordHidesIsLeftOut() async throws {
-        let (control, alone) = try await AgentControl.sample()
+        let (control, alone) = try await Subjects.sample()
         defer { withExtendedLifetime(alone) {} }
         let file =
             ZoneCorpusCase.head.replacing("example.com", with: "old.test") + """
@@ -74,7 +75,7 @@ import Zones
         let answer = try await importFile(file, into: control)
         #expect(answer.outcome == .done)
         #expect(answer.findings.compactMap(\.line) == [10, 8, 9])
-        let records = try await control.records(.init(zone: "old.test.")).records
+        let records = try await control.zones.records(.init(zone: "old.test.")).records
         let kept = records.filter { $0.origin == .static }.map { "\($0.name) \($0.type)" }
         #expect(
             Set(kept) == [
@@ -85,7 +86,7 @@ import Zones
 
     /// Cloudflare answers with the addresses of the target there.
     @Test func anAliasOfTheZonesOwnNameIsLeftOutWithItsRemedy() async throws {
-        let (control, alone) = try await AgentControl.sample()
+        let (control, alone) = try await Subjects.sample()
         defer { withExtendedLifetime(alone) {} }
         let file = ZoneCorpusCase.head + "@ CNAME site.pages.test.\n@ MX 10 mx.test.\n"
         let answer = try await importFile(file, into: control)
@@ -95,18 +96,18 @@ import Zones
         #expect(message.hasPrefix("example.com. CNAME: left out, "))
         #expect(message.contains("addresses of site.pages.test. instead: pipamctl record add "))
         #expect(
-            try await control.records(.init(name: "example.com.")).records.contains {
+            try await control.zones.records(.init(name: "example.com.")).records.contains {
                 $0.type == "MX"
             })
     }
 
-    private func serial(_ zone: String, _ control: AgentControl) async throws -> UInt32 {
-        try await control.zone(zone).serial
+    private func serial(_ zone: String, _ control: Subjects) async throws -> UInt32 {
+        try await control.zones.show(zone).serial
     }
 
     /// Secondaries of the former server copy no zone with an earlier serial than theirs.
     @Test func aZoneGoesOnFromTheSerialOfItsFile() async throws {
-        let (control, alone) = try await AgentControl.sample()
+        let (control, alone) = try await Subjects.sample()
         defer { withExtendedLifetime(alone) {} }
         let file = { (zone: String, serial: UInt32) in
             ZoneCorpusCase.head.replacing("example.com", with: zone)
@@ -125,14 +126,14 @@ import Zones
             #expect(present > last + 50)
             _ = try await importFile(file(name, 7), into: control)
             #expect(try await serial(zone, control) == present)
-            _ = try await control.removeZone(.init(zone: zone, withRecords: true))
+            _ = try await control.zoneEdits.remove(.init(zone: zone, withRecords: true))
         }
     }
 
     /// In BIND's tutorials and Debian's templates only named.conf names the zone.
     @Test(arguments: [false, true])
     func aFileWithoutAnOriginMakesNoRootZone(replace: Bool) async throws {
-        let (control, alone) = try await AgentControl.sample()
+        let (control, alone) = try await Subjects.sample()
         defer { withExtendedLifetime(alone) {} }
         let file = """
             $TTL 604800
@@ -153,11 +154,11 @@ import Zones
 
     /// The outer zone's file has records of an inner zone that pipam has too.
     @Test func theFileOfAZoneAroundAnotherOneLeavesThatAlone() async throws {
-        let (control, alone) = try await AgentControl.sample()
+        let (control, alone) = try await Subjects.sample()
         defer { withExtendedLifetime(alone) {} }
         let inner = ZoneCorpusCase.head.replacing("example.com", with: "lab.example.org")
         _ = try await importFile(inner + "www A 192.0.2.81\n", into: control)
-        let before = try await control.zone("lab.example.org.").records
+        let before = try await control.zones.show("lab.example.org.").records
         let file =
             ZoneCorpusCase.head.replacing("example.com", with: "example.org") + """
                 lab NS ns.lab
@@ -170,92 +171,97 @@ import Zones
         #expect(answer.outcome == .done && answer.added == 5)
         #expect(answer.findings.map(\.line) == [9])
         #expect(answer.findings.first?.message.contains("lab.example.org.") == true)
-        #expect(try await control.zone("lab.example.org.").records == before)
+        #expect(try await control.zones.show("lab.example.org.").records == before)
         #expect(try await importFile(file, into: control).outcome == .unchanged)
-        let glue = try await control.zone("example.org.").records.filter {
+        let glue = try await control.zones.show("example.org.").records.filter {
             $0.name == "ns.lab.example.org."
         }
         #expect(glue.map(\.data) == ["198.51.100.1"] && glue.map(\.origin) == [.static])
     }
 
     @Test func aSignerIsGivenAndTakenInTheZoneAround() async throws {
-        let (control, alone) = try await AgentControl.sample()
+        let (control, alone) = try await Subjects.sample()
         defer { withExtendedLifetime(alone) {} }
-        _ = try await control.addZone(.init(zone: "lab.example.com."))
+        _ = try await control.zoneEdits.add(.init(zone: "lab.example.com."))
         let signer = ["1", "13", "2", String(repeating: "0", count: 64)]
-        let added = try await control.addRecord(
+        let added = try await control.records.add(
             .init(name: "lab.example.com", type: "DS", data: signer))
         #expect(added.zone == "example.com." && added.outcome == .done)
-        let glue = try await control.addRecord(
+        let glue = try await control.records.add(
             .init(
                 name: "ns.lab.example.com.", type: "A", data: ["192.0.2.1"],
                 zone: "example.com."))
         #expect(glue.zone == "example.com.")
-        let listed = try await control.records(.init(type: "DS")).records
+        let listed = try await control.zones.records(.init(type: "DS")).records
         #expect(listed.map(\.zone) == ["example.com."] && listed.map(\.origin) == [.static])
-        let gone = try await control.removeRecords(.init(name: "lab.example.com", type: "DS"))
+        let gone = try await control.records.remove(.init(name: "lab.example.com", type: "DS"))
         #expect(gone.removed == 1)
     }
 
     // MARK: Zones
 
     @Test func aZoneAroundAMappingNeedsNoForce() async throws {
-        let (control, alone) = try await AgentControl.sample()
+        let (control, alone) = try await Subjects.sample()
         defer { withExtendedLifetime(alone) {} }
-        let answer = try await control.addZone(.init(zone: "com."))
+        let answer = try await control.zoneEdits.add(.init(zone: "com."))
         #expect(answer.outcome == .done && answer.guests.isEmpty)
-        #expect(try await control.records(.init(name: "web1.example.com.")).records.count == 1)
+        #expect(
+            try await control.zones.records(.init(name: "web1.example.com.")).records.count == 1)
     }
 
     /// The NS records of the new zone are no delegation of the zone below it.
     @Test func theFileOfANewZoneAroundAMappingNeedsNoForce() async throws {
-        let (control, alone) = try await AgentControl.sample()
+        let (control, alone) = try await Subjects.sample()
         defer { withExtendedLifetime(alone) {} }
         let file =
             ZoneCorpusCase.head.replacing("example.com", with: "com") + "www A 192.0.2.80\n"
         let answer = try await importFile(file, into: control)
         #expect(answer.outcome == .done && answer.zoneChange == .added && answer.guests.isEmpty)
-        #expect(try await control.records(.init(name: "web1.example.com.")).records.count == 1)
+        #expect(
+            try await control.zones.records(.init(name: "web1.example.com.")).records.count == 1)
     }
 
     @Test func oneCommandUndoesAnImport() async throws {
-        let (control, alone) = try await AgentControl.sample()
+        let (control, alone) = try await Subjects.sample()
         defer { withExtendedLifetime(alone) {} }
-        _ = try await control.addRecord(
+        _ = try await control.records.add(
             .init(name: "printer.example.com", type: "A", data: ["10.20.0.200"]))
         let imported = try await importFile(
             ZoneCorpusCase.head + "fax A 10.20.0.201\n", into: control)
         #expect(imported.canUndo == true && imported.removed == 1)
-        _ = try await control.addRecord(
+        _ = try await control.records.add(
             .init(name: "fax.example.com", type: "A", data: ["10.20.0.202"]))
-        let shown = try await control.undoZone(.init(zone: "example.com.", dryRun: true))
+        let shown = try await control.zoneEdits.undo(.init(zone: "example.com.", dryRun: true))
         #expect(shown.outcome == .shown && shown.added == 1)
         #expect(shown.findings.count == 1)
         #expect(
             shown.findings.first?.message
                 == "fax.example.com. A: not undone, since it was changed later")
-        let done = try await control.undoZone(.init(zone: "example.com.", version: shown.version))
+        let done = try await control.zoneEdits.undo(
+            .init(zone: "example.com.", version: shown.version))
         #expect(done.outcome == .done && done.canUndo == false)
         // Somebody who got no answer tries again.
-        #expect(try await control.undoZone(.init(zone: "example.com.")).outcome == .unchanged)
-        let records = try await control.zone("example.com.").records.filter { $0.type == "A" }
+        #expect(try await control.zoneEdits.undo(.init(zone: "example.com.")).outcome == .unchanged)
+        let records = try await control.zones.show("example.com.").records.filter { $0.type == "A" }
         #expect(
             records.map(\.data).sorted() == [
                 "10.0.0.1", "10.20.0.200", "10.20.0.201", "10.20.0.202",
             ])
-        await #expect(throws: ControlError.self) { try await control.undoZone(.init(zone: "com.")) }
+        await #expect(throws: ControlError.self) {
+            try await control.zoneEdits.undo(.init(zone: "com."))
+        }
         let redo = ZoneUndoRequest(zone: "example.com.", redo: true)
-        #expect(try await control.undoZone(redo).removed == 1)
-        #expect(try await control.undoZone(redo).outcome == .unchanged)
-        #expect(try await control.undoZone(.init(zone: "example.com.")).added == 1)
+        #expect(try await control.zoneEdits.undo(redo).removed == 1)
+        #expect(try await control.zoneEdits.undo(redo).outcome == .unchanged)
+        #expect(try await control.zoneEdits.undo(.init(zone: "example.com.")).added == 1)
     }
 
     /// Clients never ask a name server for `local`, and would miss all other names in `org`.
     @Test(arguments: [("home.local.", "multicast"), ("org.", "top-level")])
     func aZoneThatClientsSufferFromIsReported(zone: String, word: String) async throws {
-        let (control, alone) = try await AgentControl.sample()
+        let (control, alone) = try await Subjects.sample()
         defer { withExtendedLifetime(alone) {} }
-        let answer = try await control.addZone(.init(zone: zone))
+        let answer = try await control.zoneEdits.add(.init(zone: zone))
         #expect(answer.outcome == .done)
         #expect(answer.findings.map(\.severity) == [.warning])
         #expect(answer.findings.first?.message.contains(word) == true)
@@ -266,10 +272,10 @@ import Zones
         ("https://lab.example.org", ""),
     ])
     func aNetworkOrLinkIsNoZone(text: String, remedy: String) async throws {
-        let (control, alone) = try await AgentControl.sample()
+        let (control, alone) = try await Subjects.sample()
         defer { withExtendedLifetime(alone) {} }
         do {
-            _ = try await control.addZone(.init(zone: text))
+            _ = try await control.zoneEdits.add(.init(zone: text))
             Issue.record("it was added")
         } catch {
             #expect(error.remedy.contains(remedy), "\(error)")
@@ -279,7 +285,7 @@ import Zones
     // MARK: Data
 
     @Test func aNameOfOneLabelLiesInTheZone() async throws {
-        let (control, alone) = try await AgentControl.sample()
+        let (control, alone) = try await Subjects.sample()
         defer { withExtendedLifetime(alone) {} }
         let cases: [(String, [String], String)] = [
             ("MX", ["20", "mail"], "20 mail.example.com."),
@@ -293,9 +299,9 @@ import Zones
         ]
         for (index, (type, data, wanted)) in cases.enumerated() {
             let name = "n\(index).example.com"
-            let answer = try await control.addRecord(.init(name: name, type: type, data: data))
+            let answer = try await control.records.add(.init(name: name, type: type, data: data))
             #expect(answer.differences.map(\.to) == [[wanted]])
-            let gone = try await control.removeRecords(.init(name: name, type: type, data: data))
+            let gone = try await control.records.remove(.init(name: name, type: type, data: data))
             #expect(gone.removed == 1)
         }
     }
@@ -308,10 +314,10 @@ import Zones
         ("a.example.com", "AA", "such as MX"),
     ])
     func aRecordInAnotherOrderIsPutRight(name: String, type: String, remedy: String) async throws {
-        let (control, alone) = try await AgentControl.sample()
+        let (control, alone) = try await Subjects.sample()
         defer { withExtendedLifetime(alone) {} }
         do {
-            _ = try await control.addRecord(.init(name: name, type: type, data: ["192.0.2.1"]))
+            _ = try await control.records.add(.init(name: name, type: type, data: ["192.0.2.1"]))
             Issue.record("it was added")
         } catch {
             #expect(error.remedy.contains(remedy), "\(error)")
@@ -319,19 +325,19 @@ import Zones
     }
 
     @Test func thePointerOfAnAddressIsGivenAtTheAddress() async throws {
-        let (control, alone) = try await AgentControl.sample()
+        let (control, alone) = try await Subjects.sample()
         defer { withExtendedLifetime(alone) {} }
-        let answer = try await control.addRecord(
+        let answer = try await control.records.add(
             .init(name: "10.0.0.77", type: "PTR", data: ["printer.example.com."]))
         #expect(answer.differences.map(\.name) == ["77.0.0.10.in-addr.arpa."])
-        let gone = try await control.removeRecords(.init(name: "10.0.0.77", type: "PTR"))
+        let gone = try await control.records.remove(.init(name: "10.0.0.77", type: "PTR"))
         #expect(gone.removed == 1)
     }
 
     @Test func whatAGuestHasStaysTheGuests() async throws {
-        let (control, alone) = try await AgentControl.sample()
+        let (control, alone) = try await Subjects.sample()
         defer { withExtendedLifetime(alone) {} }
-        let answer = try await control.addRecord(
+        let answer = try await control.records.add(
             .init(name: "web1.example.com", type: "A", data: ["10.0.0.1"]))
         #expect(answer.outcome == .unchanged && answer.findings.count == 1)
         #expect(await alone.stateStore.state.zones.statics.sets.isEmpty)

@@ -1,8 +1,6 @@
 import ClusterState
-package import Control
+import Control
 import Inventory
-import Records
-import StateStorage
 import Zones
 
 /// Decides which guests, addresses and records a `ListFilter` selects in one state.
@@ -130,35 +128,6 @@ extension ListSelection {
             // Several guests answer for a service, each with its own addresses.
             guests.removeAll { !$0.addressStamps.keys.contains { $0.address == address } }
             return admits([ScopedAddress(address)], of: guests)
-        }
-    }
-}
-
-extension AgentControl {
-    /// The part of a list of addresses that a filter selects. A list of claims alone is for a
-    /// caller who may not see guests, and so selects none by its guest.
-    package func select(
-        from list: AddressListAnswer, by filter: ListFilter
-    ) async throws(ControlError) -> AddressListAnswer {
-        guard !filter.isEmpty else { return list }
-        let pool = try await store.pool(of: filter)
-        return await store.read { state in
-            let selection = ListSelection(filter, pool: pool, in: state)
-            func admits(_ text: String, in domain: String) -> Bool {
-                guard let number = IPAddress(text), let domain = RoutingDomain(domain) else {
-                    return false
-                }
-                let address = ScopedAddress(number, in: domain)
-                let entry = state.addressTable.entry(of: address)
-                let uses = list.addresses == nil ? [] : [entry.holder] + entry.others
-                let guests = uses.compactMap { $0?.guest.flatMap { state.guests[$0] } }
-                return selection.admits([address], of: guests)
-            }
-            var selected = AddressListAnswer(
-                index: list.index, time: list.time,
-                claims: list.claims.filter { admits($0.address, in: $0.routingDomain) })
-            selected.addresses = list.addresses?.filter { admits($0.address, in: $0.routingDomain) }
-            return selected
         }
     }
 }

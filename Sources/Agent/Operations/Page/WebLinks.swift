@@ -1,5 +1,4 @@
-package import Control
-import ControlServing
+import Control
 import OpenSSL
 import Synchronization
 import Threads
@@ -25,7 +24,7 @@ package final class WebLinks: Sendable {
         self.page = page
     }
 
-    fileprivate func make(for user: String) -> LinkAnswer {
+    func make(for user: String) -> LinkAnswer {
         let code = RandomOctets.text(24)
         let link = Link(
             digest: SHA256Digest.of(Array(code.utf8)), user: user,
@@ -36,32 +35,11 @@ package final class WebLinks: Sendable {
             url: "\(page())#link=\(code)", expiresAt: WallClock.nowSeconds() + Self.lifeSeconds)
     }
 
-    fileprivate func redeem(_ code: String) -> String? {
+    func redeem(_ code: String) -> String? {
         let digest = SHA256Digest.of(Array(code.utf8))
         return links.withLock { links in
             links.removeAll { $0.end <= .now }
             return links.firstIndex { $0.digest == digest }.map { links.remove(at: $0).user }
         }
-    }
-}
-
-extension AgentControl {
-    /// A link to the page for the user who asks on the socket.
-    package func makeLink() async throws(ControlError) -> LinkAnswer {
-        guard let webLinks else {
-            throw .conflict(
-                "the web page is not enabled on this host", remedy: "run pipamctl setup --web")
-        }
-        let user = ControlAuthor.current.map { $0.login ?? $0.user }
-        return webLinks.make(for: user.map { $0.name.isEmpty ? "\($0.number)" : $0.name } ?? "root")
-    }
-
-    /// Uses a link up, and says whose it was.
-    package func redeemLink(_ code: String) async throws(ControlError) -> LinkOwner {
-        guard let user = webLinks?.redeem(code) else {
-            throw .notFound(
-                "the link was used or has expired", remedy: "pipamctl web prints a new one")
-        }
-        return LinkOwner(user: user)
     }
 }

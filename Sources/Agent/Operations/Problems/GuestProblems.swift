@@ -1,7 +1,4 @@
-import AgentStatus
-import ClusterMembership
 import ClusterState
-import ConfigurationFiles
 import Control
 import Inventory
 import Problems
@@ -64,35 +61,6 @@ enum ListeningChoice: Sendable {
             return "listening on their ports would name \(vms): "
                 + "run pipamctl setup --listen-to-guests; or "
         }
-    }
-}
-
-extension AgentControl {
-    /// Without an observer there is nothing to choose.
-    var listening: ListeningChoice {
-        guard parts.current.host != nil else { return .declined }
-        return files?.loaded.configuration.listensToGuests.map { $0 ? .chosen : .declined }
-            ?? .undecided
-    }
-
-    /// Whether hosts may ask VMs for their address; `nil` if nobody has decided.
-    var asksGuests: Bool? { files?.loaded.configuration.asksGuests }
-
-    /// What is wrong with a guest's name or address; `nil` if nothing is, or somebody chose it.
-    func problem(of guest: Guest, in state: ReplicatedState) -> Problem? {
-        var judge = HearingJudge(state)
-        if let heard = HearingProblems(state: state, asks: asksGuests).notice(about: guest, &judge)
-        {
-            return heard
-        }
-        guard let network = state.namelessness(of: guest.id)?.network else {
-            return Problem(nameless: guest, in: state, listening: listening)
-        }
-        let name = network.proposedName(besides: Set(state.settings.networks.compactMap(\.name)))
-        return Problem(
-            .networkUnmapped, .guest(guest.id.vmid), "its network \(network.pool) has no domain",
-            remedy: state.remedy(forUnmapped: network, as: name, path: settingsPath),
-            action: state.action(forUnmapped: network, as: name))
     }
 }
 

@@ -1,6 +1,4 @@
-import ClusterMembership
 import ClusterState
-import ConfigurationFiles
 import Inventory
 import Problems
 import TerminalText
@@ -97,12 +95,5 @@ extension Network {
             !taken.contains(place)
         else { return String(fallBack.prefix(64)) }
         return place
-    }
-}
-
-extension AgentControl {
-    /// The file with the settings of names and networks.
-    package var settingsPath: String {
-        files.map { $0.loaded.shared?.file.path ?? $0.path } ?? "the settings file"
     }
 }

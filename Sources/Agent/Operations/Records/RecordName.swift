@@ -73,3 +73,16 @@ struct RecordName {
         return DomainName(wire: name.wire.dropLast() + zone.wire)
     }
 }
+
+extension RecordType {
+    /// Parses a record type by mnemonic or number: `MX` and `TYPE15` are the same.
+    static func checked(_ text: String) throws(ControlError) -> RecordType {
+        guard let type = RecordType(mnemonic: text) else {
+            throw .invalid(
+                "\(text) is not a record type",
+                remedy: "ask for A, AAAA, CNAME, PTR and the like, or TYPE65280")
+        }
+        return type
+    }
+
+}

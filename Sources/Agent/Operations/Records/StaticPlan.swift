@@ -48,7 +48,7 @@ struct StaticPlan: Sendable {
         } else {
             outcome = nil
             guard edit.takesNames || review.guests.isEmpty else {
-                throw AgentControl.heldByGuests(review)
+                throw .heldByGuests(review)
             }
         }
     }

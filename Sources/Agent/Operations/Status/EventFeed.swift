@@ -4,7 +4,6 @@ import Control
 package import ControlServing
 import Inventory
 package import Logging
-import Planning
 package import Problems
 package import StateStorage
 import TerminalText
@@ -76,7 +75,7 @@ package struct EventFeed: Sendable {
             Event.Draft(
                 time: WallClock.nowSeconds(), kind: .problem, message: message, remedy: remedy,
                 guest: subject.guest,
-                provider: problem.code == .zoneBrake ? AgentControl.ownName : subject.provider,
+                provider: problem.code == .zoneBrake ? PlanQuery.ownProvider : subject.provider,
                 zone: subject.zone, code: problem.code.name))
     }
 

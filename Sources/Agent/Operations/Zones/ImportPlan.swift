@@ -72,7 +72,7 @@ struct ImportPlan: Sendable {
         } else {
             outcome = nil
             guard request.replace || review.guests.isEmpty else {
-                throw AgentControl.heldByGuests(review)
+                throw .heldByGuests(review)
             }
         }
     }

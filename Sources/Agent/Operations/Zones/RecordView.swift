@@ -75,11 +75,9 @@ extension ProviderStatus.OpenEntry {
     }
 }
 
-extension AgentControl {
-    /// The state of record sets according to `state`.
-    func recordView(of state: ReplicatedState) -> RecordView {
-        let statuses = parts.current.providers
-        return RecordView(
+extension RecordView {
+    init(_ state: ReplicatedState, _ statuses: [String: ProviderStatus]) {
+        self.init(
             providers: state.providers.keys.sorted().map { name in
                 let hasView = state.settings.providers[name]?.view != nil
                 return RecordView.Provider(

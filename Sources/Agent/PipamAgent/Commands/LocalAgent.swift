@@ -17,7 +17,7 @@ import ZonePublishing
 /// that is the only member, reads guests on request and writes to providers.
 struct LocalAgent: Sendable {
     /// Carries out the commands.
-    let control: AgentControl
+    let control: Subjects
     /// Which settings count, if those of the file were not in force before; otherwise `nil`.
     let settingsNote: String?
     private let source: ProxmoxSource
@@ -44,7 +44,7 @@ struct LocalAgent: Sendable {
             group.addTask {
                 guard await runtime.isReady() else { return nil }
                 let note = try await settle(runtime, loaded, applies: appliesSettings)
-                return try await verb(try await LocalAgent(runtime, loaded, logger, note))
+                return try await verb(try await LocalAgent(runtime, loaded, note))
             }
             defer { group.cancelAll() }
             while let answer = try await group.next() {
@@ -96,7 +96,7 @@ struct LocalAgent: Sendable {
     }
 
     private init(
-        _ runtime: ClusterRuntime, _ loaded: ConfigurationFile.Loaded, _ logger: Logger,
+        _ runtime: ClusterRuntime, _ loaded: ConfigurationFile.Loaded,
         _ settingsNote: String?
     ) async throws {
         guard let cluster = runtime.current?.cluster else {
@@ -118,7 +118,6 @@ struct LocalAgent: Sendable {
                         .record(report, for: request, atSeconds: WallClock.nowSeconds())
                 }
             }.map { ($0.0, Signal()) })
-        let feed = EventFeed(logger: logger)
         let source = try loaded.makeSource(cluster: cluster)
         let proposer = GuestProposer(
             GuestMerge(loaded.configuration, cluster: cluster, isOnce: true), stateStore: stateStore
@@ -127,12 +126,10 @@ struct LocalAgent: Sendable {
         self.source = source
         self.stateStore = stateStore
         self.parts = parts
-        control = AgentControl(
-            events: feed.events, stateStore: stateStore, cluster: runtime, parts: parts,
-            collectNow: { await Self.collect(source, proposer, stateStore, parts) },
-            reconcilers: reconcilers,
-            statistics: { nil }, signing: SigningServices(secrets: SecretStore()),
-            host: LocalHost.name())
+        var control = Subjects(stateStore: stateStore, parts: parts, host: LocalHost.name())
+        (control.cluster, control.reconcilers) = (runtime, reconcilers)
+        control.collectNow = { await Self.collect(source, proposer, stateStore, parts) }
+        self.control = control
     }
 
     /// Reads all guests once.

@@ -30,8 +30,8 @@ package enum ProviderVerbs {
         guard let client = try runningAgent(loaded) else {
             return try await runLocally(loaded, warn) { agent in
                 try await agent.collect()
-                if options.resumes { _ = try await agent.control.resumePublishing() }
-                return try await agent.control.reconcile(request)
+                if options.resumes { _ = try await agent.control.providers.resume() }
+                return try await agent.control.providers.reconcile(request)
             }
         }
         if options.resumes {
@@ -55,7 +55,7 @@ package enum ProviderVerbs {
             return try await client.answer(to: ProviderAPI.clean(request))
         }
         return try await runLocally(loaded, warn) { agent in
-            try await agent.control.clean(request)
+            try await agent.control.providers.clean(request)
         }
     }
 
@@ -71,7 +71,7 @@ package enum ProviderVerbs {
         do {
             let answer = try await runLocally(loaded, warn, appliesSettings: false) { agent in
                 await agent.probe()
-                return try await agent.control.health()
+                return try await agent.control.health.health()
             }
             return HealthAnswer(withoutAgent: answer)
         } catch {

@@ -38,29 +38,31 @@ struct PersistentService: Service {
     }
 }
 
-extension AgentControl {
-    /// The services for the control socket, for that of the page, and for metrics.
-    func services(_ configuration: Configuration, logger: Logger) -> [any Service] {
-        var control = self
-        control.webLinks = configuration.web.map { web in WebLinks { web.url } }
+/// Makes the listeners of the control socket, of that of the page, and of the metrics.
+struct ControlServices {
+    let router: Router
+    let metrics: AgentMetrics
+    let parts: PartStatus
+    let logger: Logger
+
+    func services(_ configuration: Configuration) -> [any Service] {
         var settings = ControlSettings()
         settings.socketPath = configuration.control.socket
         settings.group = configuration.control.group ?? ControlSettings.packageGroup
-        var services = [control.socketService(settings, of: .controlSocket, logger)]
+        var services = [socketService(settings, of: .controlSocket)]
         if let web = configuration.web {
             (settings.socketPath, settings.isForWeb) = (web.socket, true)
             let isPackaged = web.socket == Configuration.Web().socket
             settings.group = isPackaged ? WebPreparation.user : nil
-            services.append(control.socketService(settings, of: .webSocket, logger))
+            services.append(socketService(settings, of: .webSocket))
         }
-        return services + (configuration.metrics.map { [metricsService($0, logger)] } ?? [])
+        return services + (configuration.metrics.map { [metricsService($0)] } ?? [])
     }
 
     private func socketService(
-        _ settings: ControlSettings, of owner: ProblemRegistry.Owner, _ logger: Logger
+        _ settings: ControlSettings, of owner: ProblemRegistry.Owner
     ) -> any Service {
-        let parts = parts
-        let server = ControlServer(router: self.router, settings: settings, logger: logger) {
+        let server = ControlServer(router: router, settings: settings, logger: logger) {
             parts.set([], of: owner)
             logger.notice("control socket open", metadata: ["socket": "\(settings.socketPath)"])
         }
@@ -74,15 +76,14 @@ extension AgentControl {
     }
 
     private func metricsService(
-        _ address: Endpoint, _ logger: Logger
+        _ address: Endpoint
     ) -> any Service {
         var settings = MetricsServer.Settings()
         settings.host = address.address.description
         settings.port = address.port
-        let parts = parts
         parts.update { $0.metrics = .init() }
         let server = MetricsServer(
-            metrics: self.metrics, settings: settings, logger: logger,
+            metrics: metrics.metrics, settings: settings, logger: logger,
             holder: { PortHolder.name(ofTCPPort: $0) }
         ) { _ in
             parts.update { $0.metrics = .init(endpoints: ["\(address)"]) }

@@ -9,7 +9,7 @@ struct ProblemWatch: Service {
     /// The least time between two looks, however often something happens.
     private static let rest = Duration.milliseconds(250)
 
-    let control: AgentControl
+    let survey: ProblemSurvey
     /// Sent when problems may have begun or ended.
     let changed: Signal
 
@@ -22,11 +22,11 @@ struct ProblemWatch: Service {
                 if .now < restEnd { try? await Task.sleep(until: restEnd) }
                 guard !Task.isCancelled else { return }
                 if .now >= nextRound {
-                    await control.repeatProbes()
+                    await survey.repeatProbes()
                     nextRound = Beat.next(every: Self.interval)
                 }
                 let woken = ContinuousClock.now
-                await control.reviewProblems()
+                await survey.reviewProblems()
                 restEnd = .now + max(Self.rest, (.now - woken) * 4)
             }
         }

@@ -1,0 +1,67 @@
+import ClusterState
+import Control
+import ControlServing
+import Inventory
+
+/// Lists the addresses in use and the claims.
+struct AddressListOperations: Sendable {
+    let store: ControlStore
+
+    var routes: [Route] { [Route(ClaimAPI.list, list)] }
+
+    func list(_ query: AddressQuery) async throws(ControlError) -> AddressListAnswer {
+        var pool: ClaimPool?
+        if let text = query.subnet { pool = try await store.pool(text, query.routingDomain) }
+        let subnet = pool?.subnet
+        let isNamed = query.subnet.map { CIDR($0) == nil } ?? false
+        let domain =
+            try isNamed ? pool?.routingDomain : query.routingDomain.map(RoutingDomain.checked)
+        // A token that may not look sees its user's claims, and nothing else.
+        let owner = RemoteCaller.current.flatMap { $0.user.right == .nothing ? $0.user.name : nil }
+        let all = await store.read { state in
+            let claims = state.claims.filter { claim in
+                (owner == nil || claim.user == owner)
+                    && subnet?.contains(claim.address) ?? true
+                    && (domain == nil || claim.pool.routingDomain == domain)
+            }
+            var answer = AddressListAnswer(
+                index: state.index, time: store.clock(),
+                claims: claims.sorted { ($0.pool, $0.address) < ($1.pool, $1.address) }
+                    .map(AddressClaim.init))
+            guard owner == nil else { return answer }
+            answer.addresses = state.usedAddresses { address in
+                subnet?.contains(address.address) ?? true
+                    && address.routingDomain == domain ?? address.routingDomain
+            }.map { AddressRow(state.addressTable.entry(of: $0), in: state) }
+            return answer
+        }
+        return try await select(from: all, by: query.filter)
+    }
+
+    /// The part of a list of addresses that a filter selects. A list of claims alone is for a
+    /// caller who may not see guests, and so selects none by its guest.
+    private func select(
+        from list: AddressListAnswer, by filter: ListFilter
+    ) async throws(ControlError) -> AddressListAnswer {
+        guard !filter.isEmpty else { return list }
+        let pool = try await store.pool(of: filter)
+        return await store.read { state in
+            let selection = ListSelection(filter, pool: pool, in: state)
+            func admits(_ text: String, in domain: String) -> Bool {
+                guard let number = IPAddress(text), let domain = RoutingDomain(domain) else {
+                    return false
+                }
+                let address = ScopedAddress(number, in: domain)
+                let entry = state.addressTable.entry(of: address)
+                let uses = list.addresses == nil ? [] : [entry.holder] + entry.others
+                let guests = uses.compactMap { $0?.guest.flatMap { state.guests[$0] } }
+                return selection.admits([address], of: guests)
+            }
+            var selected = AddressListAnswer(
+                index: list.index, time: list.time,
+                claims: list.claims.filter { admits($0.address, in: $0.routingDomain) })
+            selected.addresses = list.addresses?.filter { admits($0.address, in: $0.routingDomain) }
+            return selected
+        }
+    }
+}

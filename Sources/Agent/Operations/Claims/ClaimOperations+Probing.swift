@@ -1,0 +1,45 @@
+import AddressAllocation
+import ClusterMembership
+import ClusterState
+import ConfigurationFiles
+import Control
+import ControlServing
+import Inventory
+
+extension ClaimOperations {
+    /// How this host asks whether a device has the address of a claim; `nil` if it shall not.
+    func deviceProbe(for request: ClaimRequest) -> (@Sendable (IPAddress) async -> ProbeResult)? {
+        let pool = request.pool
+        let unprobed = files?.loaded.configuration.unprobedNetworks ?? []
+        guard let askNeighbour = network.askNeighbour,
+            !unprobed.contains(where: { $0.pool.overlaps(pool) })
+        else {
+            return nil
+        }
+        guard pool.routingDomain == .global else {
+            return { _ in .impossible(reason: "the hosts are not in its routing domain") }
+        }
+        let throughRouters = request.isChosenHere ? network.probe : nil
+        return { address in
+            let result = await askNeighbour(address, pool.subnet)
+            guard case .impossible = result, let throughRouters else { return result }
+            return await throughRouters(address) ? .answered(nil) : .silent
+        }
+    }
+}
+
+extension DeviceWarning {
+    /// A token that may not look learns no MAC address.
+    func text(about address: IPAddress) -> String {
+        let mayRead = RemoteCaller.current?.user.right != .nothing
+        let name = { (mac: MACAddress?) in
+            mac.flatMap { mayRead ? "the device \($0)" : nil } ?? "a device"
+        }
+        return switch self {
+        case .answers(let mac): "\(name(mac)) answers at \(address), so it may be in use"
+        case .seen(let device):
+            "\(name(device.mac)) was seen at \(address) on \(device.lastDay), so it may be in use"
+        case .notProbed(let reason): "\(address) was not probed for devices, since \(reason)"
+        }
+    }
+}

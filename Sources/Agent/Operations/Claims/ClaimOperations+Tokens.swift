@@ -1,0 +1,64 @@
+import ClusterState
+import Control
+import ControlServing
+import Inventory
+
+/// What holders of Proxmox's API tokens may claim.
+extension ClaimOperations {
+    /// The user whose claim a request is about; `nil` for one of those that are made on hosts. A
+    /// token has its own user's claims, and only somebody on a host can name another user.
+    func owner(named user: String?) async throws(ControlError) -> String? {
+        let caller = RemoteCaller.current?.user
+        if let caller, let user, user != caller.name {
+            throw .notPermitted(
+                "\(caller.name) may not change the claims of \(user)",
+                remedy: "as root on a host, run pipamctl address release NETWORK --key KEY "
+                    + "--user \(user)")
+        }
+        guard let owner = caller?.hasToken ?? false ? caller?.name : user else { return nil }
+        try await store.requireAddressTable(for: "a claim that belongs to a user")
+        return owner
+    }
+
+    /// Throws for a token that may not attach guests to the network.
+    func admitToken(to pool: ClaimPool) async throws(ControlError) {
+        guard RemoteCaller.current?.user.hasToken ?? false else { return }
+        let network = await store.read { $0.declaredNetwork(pool) }
+        guard let network, !network.bridges.isEmpty else {
+            throw .notPermitted(
+                "no bridge is declared for \(pool), so no token may claim there",
+                remedy: "set prefix and bridge in [network.NAME]")
+        }
+        let tag = network.vlan.map { "/\($0.number)" } ?? ""
+        try RemoteCaller.current?.requireUse(
+            ofOne: network.bridges.map { bridge in
+                "/sdn/zones/\(network.zone ?? self.network.zoneOfVNet(bridge) ?? "localnetwork")/\(bridge)\(tag)"
+            })
+    }
+
+    /// Throws if a token asks for something outside the network's ranges that its key has not had.
+    func requireRanges(of request: ClaimRequest) async throws(ControlError) {
+        guard RemoteCaller.current?.user.hasToken ?? false else { return }
+        let pool = request.pool
+        let (ranges, wanted) = await store.read { state in
+            let ranges = state.settings.networks.first { $0.pool == pool }?.ranges ?? []
+            guard case .exactly(let address) = request.strategy else {
+                return (ranges, request.range)
+            }
+            let last =
+                state.claim(of: request.key, in: pool)
+                ?? state.endedClaim(of: request.key, in: pool)
+            let scoped = ScopedAddress(address, in: pool.routingDomain)
+            // The cluster refuses it, and names the holder.
+            let isTaken = state.claim(on: scoped) != nil || !state.guests(using: scoped).isEmpty
+            return (ranges, last?.address == address || isTaken ? nil : AddressRange(address))
+        }
+        guard let wanted, !ranges.isEmpty,
+            !ranges.contains(where: { $0.contains(wanted.first) && $0.contains(wanted.last) })
+        else { return }
+        throw .addressConflict(
+            "\(wanted) is outside the ranges of \(pool)",
+            remedy: "stay within \(ranges.map(\.description).joined(separator: " or "))",
+            AddressConflict(.outsideRange))
+    }
+}

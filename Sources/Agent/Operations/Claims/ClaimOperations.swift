@@ -1,0 +1,284 @@
+import AddressAllocation
+import ClusterMembership
+import ClusterState
+import Control
+import ControlServing
+import Inventory
+import Planning
+import StateStorage
+
+/// Gives out addresses, and confirms and releases their claims.
+struct ClaimOperations: Sendable {
+    let store: ControlStore
+    let files: SettingsProposer?
+    let addressServers: AddressServers
+    let network: LocalNetwork
+
+    var routes: [Route] {
+        [
+            Route(ClaimAPI.claim, claim),
+            Route(ClaimAPI.confirm, confirm),
+            Route(ClaimAPI.release, release),
+        ]
+    }
+
+    func claim(
+        _ request: AddressClaimRequest
+    ) async throws(ControlError) -> AddressAnswer {
+        let named = try await store.pool(request.subnet, request.routingDomain)
+        let (strategy, range) = (try Self.strategy(request), try Self.range(request.range))
+        let key = try await key(request.holder, isID: request.id != nil, of: nil)
+        let pool = await present(named, for: key)
+        let user = RemoteCaller.current.flatMap { $0.user.hasToken ? $0.user.name : nil }
+        let guest = try await claimedGuest(of: request)
+        let follows = request.followGuest ?? (user != nil || request.id != nil || guest != nil)
+        try await admitToken(to: pool)
+        if follows { try await store.requireAddressTable(for: "a claim that follows its guest") }
+        var claim = ClaimRequest(
+            pool: pool, key: key, range: range, strategy: strategy, lifeSeconds: request.ttlSeconds,
+            followsGuest: follows)
+        (claim.guest, claim.maker) = (guest, request.id != nil ? user : nil)
+        // Which guest's address it gets depends on the key's last claim, made on any host.
+        if guest != nil { try await store.catchUp() }
+        return try await grant(try await admitted(claim))
+    }
+
+    /// Claims an address that the caller may ask for.
+    func grant(_ wanted: ClaimRequest) async throws(ControlError) -> AddressAnswer {
+        let advice = await advice(in: wanted.pool)
+        let former = await store.read { $0.endedClaim(of: wanted.key, in: wanted.pool) }
+        let request = advice.narrowing(wanted)
+        let (receipt, device): (Receipt, DeviceWarning?)
+        do throws(ClaimFailure) {
+            (receipt, device) =
+                try await AddressClaims(stateStore: store.stateStore, servers: addressServers)
+                .claim(request, asking: deviceProbe(for: request))
+        } catch {
+            throw ControlError(error)
+        }
+        let claim = try await claim(in: receipt, at: wanted.namedAddress)
+        var warnings = await store.read { $0.warnings(about: claim, wanted, former: former) }
+        if let device { warnings.append(device.text(about: claim.address)) }
+        if wanted.isChosenHere,
+            let warning = advice.warning(of: claim, hasRange: wanted.range != nil)
+        {
+            warnings.append(warning)
+        }
+        return AddressAnswer(
+            claim, index: receipt.index, time: store.clock(), advice, warnings: warnings)
+    }
+
+    /// The address that a claim would get, unless an IPAM server or a probe says otherwise.
+    func likelyAddress(for wanted: ClaimRequest) async throws(ControlError) -> ScopedAddress {
+        let command = Command(
+            .claim(await advice(in: wanted.pool).narrowing(wanted)),
+            atSeconds: store.clock())
+        let outcome = await store.read { $0.trying(command).step.outcome }
+        return try await claim(in: Receipt(index: 0, outcomes: [outcome])).scopedAddress
+    }
+
+    private func advice(in pool: ClaimPool) async -> AddressAdvice {
+        await store.read { [routers = network.routers(), ownNetworks = network.ownNetworks] state in
+            AddressAdvice(pool, knowing: routers, own: ownNetworks, in: state)
+        }
+    }
+
+    func confirm(
+        _ request: AddressSettleRequest
+    ) async throws(ControlError) -> AddressAnswer {
+        let settlement = try await settlement(.confirm, request)
+        let receipt = try await store.submit(.settleClaim(settlement))
+        return AddressAnswer(
+            try await claim(in: receipt), index: receipt.index, time: store.clock(),
+            await advice(in: settlement.pool))
+    }
+
+    func release(
+        _ request: AddressSettleRequest
+    ) async throws(ControlError) -> AddressReleaseAnswer {
+        let settlement = try await settlement(.release, request)
+        let receipt = try await store.submit(.settleClaim(settlement))
+        let released: Claim?
+        switch receipt.outcomes.first {
+        case .claimed(let claim): released = claim
+        // The claim is gone already, as when a request is repeated because the answer was lost.
+        case .refused(let refusal) where refusal.reason == .noClaim: released = nil
+        case .refused(let refusal): throw await error(refusal)
+        default: throw .broken("the address was not released", remedy: "")
+        }
+        return AddressReleaseAnswer(
+            index: receipt.index, subnet: "\(settlement.pool.subnet)",
+            routingDomain: "\(settlement.pool.routingDomain)", key: request.holder,
+            address: released?.address.description)
+    }
+
+    // MARK: Commands
+
+    private func claim(in receipt: Receipt, at address: ScopedAddress? = nil)
+        async throws(ControlError) -> Claim
+    {
+        switch receipt.outcomes.first {
+        case .claimed(let claim): return claim
+        case .refused(let refusal): throw await error(refusal, at: address)
+        default: throw .broken("the address was not claimed", remedy: "")
+        }
+    }
+
+    private func settlement(
+        _ action: ClaimSettlement.Action, _ request: AddressSettleRequest
+    ) async throws(ControlError) -> ClaimSettlement {
+        let named = try await store.pool(request.subnet, request.routingDomain)
+        let key = try await key(request.holder, isID: request.id != nil, of: request.user)
+        let pool = await present(named, for: key)
+        try await admitToken(to: pool)
+        var fence = request.fence
+        if let text = request.address {
+            guard let address = IPAddress(text) else { throw Self.invalid("address", text) }
+            // Settles only the grant of this address, and none that the key got later.
+            try await store.catchUp()
+            let held = await store.read { $0.claim(of: key, in: pool) }
+            if let held, held.address != address {
+                throw .addressConflict(
+                    "\(key) holds \(held.address) there",
+                    remedy: "give that address, or leave out --address",
+                    AddressConflict(.otherGrant))
+            }
+            fence = fence ?? held?.grantedAtIndex
+        }
+        return ClaimSettlement(action, pool: pool, key: key, grantedAtIndex: fence)
+    }
+
+    // MARK: Parsing requests
+
+    private static func invalid(_ field: String, _ text: String) -> ControlError {
+        .invalid(
+            "\(field): \"\(text)\" is not valid",
+            remedy: "pipamctl address claim --help shows what is accepted")
+    }
+
+    /// - `user`: the user whose key the request names, if any.
+    private func key(
+        _ text: String, isID: Bool, of user: String?
+    ) async throws(ControlError) -> ClaimKey {
+        guard (1...ClaimKey.tokenLimitOctets).contains(text.utf8.count) else {
+            throw Self.invalid("key", text)
+        }
+        if isID {
+            try await store.require("a claim with an id")
+            return .id(text)
+        }
+        guard let owner = try await owner(named: user) else {
+            // Claims exist whose keys, such as 1-2-3-4-5-6, only look like a short MAC address.
+            let mac = text.count(where: \.isHexDigit) == 12 ? MACAddress(text) : nil
+            return mac.map(ClaimKey.mac) ?? .token(text)
+        }
+        return .owned(text, by: owner)
+    }
+
+    private static func range(
+        _ bounds: AddressBounds?
+    ) throws(ControlError) -> AddressRange? {
+        guard let bounds else { return nil }
+        guard let first = IPAddress(bounds.first), let last = IPAddress(bounds.last),
+            let range = AddressRange(first: first, last: last)
+        else { throw invalid("range", "\(bounds.first)-\(bounds.last)") }
+        return range
+    }
+
+    private static func strategy(
+        _ request: AddressClaimRequest
+    ) throws(ControlError) -> ClaimStrategy {
+        switch request.strategy {
+        case .heldOnly: return .onlyHeld
+        case .sequential: return .sequential
+        case .random: return .random(seed: .random(in: .min ... .max))
+        case .eui64: return .interfaceIdentifier
+        case .exact:
+            guard let address = request.address.flatMap({ IPAddress($0) }) else {
+                throw invalid("address", request.address ?? "")
+            }
+            return .exactly(address)
+        }
+    }
+
+    private func error(_ refusal: Refusal, at address: ScopedAddress? = nil) async -> ControlError {
+        let kind: AddressConflict.Reason
+        switch refusal.reason {
+        case .held: kind = .held
+        case .inUse: kind = .inUse
+        case .excluded: kind = .excluded
+        case .outsideRange: kind = .outsideRange
+        case .subnetFull: kind = .subnetFull
+        case .noClaim: kind = .noClaim
+        case .otherGrant: kind = .otherGrant
+        case .claimsFull: kind = .claimsFull
+        case .unknownSubnet:
+            return .notFound(
+                "\(refusal)", remedy: "declare the network first; see pipamctl network add --help")
+        default:
+            return .invalid(
+                "\(refusal)",
+                remedy: "no claim was changed; pipamctl address claim --help shows the options and "
+                    + "their limits")
+        }
+        if RemoteCaller.current?.user.right == .nothing, [.held, .inUse, .excluded].contains(kind) {
+            return .addressConflict(
+                "the address is in use, or the key already has another one",
+                remedy: "ask for any address",
+                AddressConflict(kind))
+        }
+        if kind == .subnetFull {
+            return .addressConflict(
+                "\(refusal)",
+                remedy: """
+                    release some addresses, or widen the network's ranges; see pipamctl network \
+                    show
+                    """,
+                AddressConflict(kind))
+        }
+        if kind == .inUse || kind == .held { return await taken(refusal, at: address) }
+        return .addressConflict(
+            "\(refusal)",
+            remedy: kind == .excluded
+                ? "network and broadcast addresses, gateways and reserved or excluded ranges "
+                    + "cannot be claimed; choose another address"
+                : "pipamctl address list shows who holds which address", AddressConflict(kind))
+    }
+}
+
+extension ControlError {
+    fileprivate init(_ failure: ClaimFailure) {
+        switch failure {
+        case .cluster(let error): self.init(error)
+        case .server(let error): self = .unavailable(error.reason, remedy: error.remedy)
+        }
+    }
+}
+
+extension AddressAnswer {
+    fileprivate init(
+        _ claim: Claim, index: UInt64, time: UInt64, _ advice: AddressAdvice,
+        warnings: [String] = []
+    ) {
+        self.init(
+            index: index, time: time, claim: AddressClaim(claim),
+            warning: warnings.isEmpty ? nil : warnings.joined(separator: "; "))
+        guest = advice.settings(for: claim)
+    }
+}
+
+extension AddressClaim {
+    /// The claim as the API shows it.
+    init(_ claim: Claim) {
+        self.init(
+            address: claim.address.description, subnet: claim.pool.subnet.description,
+            routingDomain: claim.pool.routingDomain.description, key: claim.shownKey ?? "",
+            state: claim.expiresAtSeconds == nil ? .confirmed : .held,
+            fence: claim.grantedAtIndex, grantedAt: claim.grantedAtSeconds,
+            expiresAt: claim.expiresAtSeconds)
+        followsGuest = claim.followsGuest ? true : nil
+        user = claim.user
+        if case .id = claim.key { isId = true }
+        (name, vmid) = (claim.guest?.name, claim.guest.flatMap { $0.vmid ?? $0.matchedVMID })
+    }
+}

@@ -1,0 +1,54 @@
+import ClusterState
+import Control
+import Inventory
+
+/// What the answers about the cluster need of the state.
+struct ClusterFacts: Sendable {
+    /// The index of the last entry that this node has applied.
+    let index: UInt64
+    let level: UInt32
+    /// The members, sorted by name.
+    let list: [Member]
+    /// The members by node id.
+    let members: [NodeID: Member]
+    /// The names of Proxmox's hosts.
+    let hosts: Set<String>
+    let pendingJoins: [PendingJoin]
+    let heldSettings: PendingSettings?
+
+    /// Copies these values, since the state is only borrowed.
+    init(_ state: borrowing ReplicatedState) {
+        index = state.index
+        level = state.level
+        list = state.memberList
+        members = state.members
+        hosts = Set(state.hosts.map(\.name))
+        pendingJoins = state.pendingJoins.values.sorted { $0.request.node < $1.request.node }
+        heldSettings = state.pendingSettings
+    }
+
+    /// The highest level that every member supports.
+    var commonLevel: UInt32 {
+        list.filter { $0.successor == nil }.map(\.level).min() ?? level
+    }
+
+    /// The member with this replica number; `nil` if there is none.
+    func node(of replica: UInt64) -> ClusterNode? {
+        list.first { $0.replica == replica }.map { ClusterNode($0) }
+    }
+
+    /// The members that a person may mean by a name, an id, or the beginning of an id.
+    func members(called text: String) -> [Member] {
+        let named = list.filter { $0.name == text }
+        guard named.isEmpty else { return named }
+        guard text.utf8.count >= 4 else { return [] }
+        return list.filter { $0.node.description.hasPrefix(text.lowercased()) }
+    }
+}
+
+extension ClusterNode {
+    /// The member's name and id, as the API shows them.
+    init(_ member: Member) {
+        self.init(name: member.name, id: "\(member.node)")
+    }
+}

@@ -1,0 +1,263 @@
+import AddressAllocation
+import ClusterState
+import Control
+import ControlServing
+import Imports
+import Inventory
+
+/// Edits the operator's entries for addresses of whatever is no guest.
+struct EntryOperations: Sendable {
+    /// How long the address of a new entry is claimed, in case this agent ends before the entry is
+    /// made.
+    private static let findingSeconds: UInt64 = 60
+
+    let store: ControlStore
+    let editor: Editor
+    let claims: ClaimOperations
+    let addressServers: AddressServers
+
+    var routes: [Route] {
+        [
+            Route(EntryAPI.add, add),
+            Route(EntryAPI.set, set),
+            Route(EntryAPI.remove, remove),
+            Route(EntryAPI.importFile, importFile),
+            Route(EntryAPI.export, export, type: "text/csv"),
+        ]
+    }
+
+    func add(_ request: EntryRequest) async throws(ControlError) -> EditAnswer {
+        let state = try await editor.editableState(for: "address add")
+        let isAddress =
+            IPAddress(request.address) != nil || InterfaceAddress(request.address)?.isEdge == false
+        guard isAddress || request.address.allSatisfy({ "0123456789.".contains($0) }) else {
+            return try await addNextEntry(request, in: state)
+        }
+        let address = try state.entryAddress(request.address, request.routingDomain)
+        // The same command again changes nothing, and a note may be given a name.
+        let former = state.editableEntry(at: address)
+        var start = former ?? OwnEntry(address)
+        if state.guests(using: address).isEmpty, state.claim(on: address) == nil {
+            start.mac = start.mac ?? state.devices.at(address).first?.mac
+        }
+        let new = try state.entry(start, changedBy: request)
+        if let former, !former.isKept(in: new) {
+            throw .conflict(
+                "\(address) has an entry already: \(former.phrases.joined(separator: ", "))",
+                remedy: "change it with pipamctl address set \(address.address)")
+        }
+        try state.checkPlace(of: new, after: former, writtenAs: request.address)
+        return try await change(.init(from: former?.address, to: new), request, in: state)
+    }
+
+    /// Finds the address as a claim does, so that IPAM servers are asked and devices are avoided.
+    private func addNextEntry(
+        _ request: EntryRequest, in state: consuming ReplicatedState
+    ) async throws(ControlError) -> EditAnswer {
+        let pool = try await store.pool(request.address, request.routingDomain)
+        let key = ClaimKey.token(
+            "\(EntryRequest.claimKeyPrefix)\(UInt32.random(in: .min ... .max))")
+        let wanted = ClaimRequest(
+            pool: pool, key: key, strategy: .sequential, lifeSeconds: Self.findingSeconds)
+        let likely = try await claims.likelyAddress(for: wanted)
+        var trial = request
+        trial.dryRun = true
+        let entry = try state.entry(OwnEntry(likely), changedBy: request)
+        let shown = try await change(.init(from: nil, to: entry), trial, in: state)
+        guard !request.dryRun else { return shown }
+        let granted = try await claims.grant(wanted)
+        let state = await store.state
+        guard let claim = state.claim(of: key, in: pool) else {
+            throw .unavailable(
+                "the address was lost before its entry was made", remedy: "try again")
+        }
+        do throws(ControlError) {
+            let entry = try state.entry(OwnEntry(claim.scopedAddress), changedBy: request)
+            var answer = try await change(
+                .init(from: nil, to: entry), request, claim: key, in: state)
+            answer.warnings += [granted.warning].compactMap(\.self)
+            return answer
+        } catch {
+            try? await AddressClaims(stateStore: store.stateStore, servers: addressServers)
+                .withdraw(
+                    claim)
+            throw error
+        }
+    }
+
+    func set(_ request: EntryRequest) async throws(ControlError) -> EditAnswer {
+        let state = try await editor.editableState(for: "address set")
+        let former = try state.existingEntry(request)
+        var moved = former
+        if let text = request.newAddress {
+            moved.address = try state.entryAddress(text, former.address.routingDomain.name)
+        }
+        let new = try state.entry(moved, changedBy: request)
+        try state.checkPlace(
+            of: new, after: former, writtenAs: request.newAddress ?? request.address)
+        return try await change(.init(from: former.address, to: new), request, in: state)
+    }
+
+    func remove(_ request: EntryRequest) async throws(ControlError) -> EditAnswer {
+        let state = try await editor.editableState(for: "address remove")
+        let former = try state.existingEntry(request)
+        return try await change(.init(from: former.address, to: nil), request, in: state)
+    }
+
+    func importFile(_ request: EntryImportRequest) async throws(ControlError)
+        -> EditAnswer
+    {
+        let sheet = try AddressSheet(request.text)
+        let state = try await editor.editableState(for: "address import")
+        let plan = try EntryImport(sheet, into: state)
+        return try await editor.make(
+            .entries(EntryEdit(plan.changes)), in: state, isDryRun: request.dryRun
+        ) { _ in
+            plan.warnings
+        }
+    }
+
+    func export() async throws(ControlError) -> String {
+        AddressSheet.text(of: await store.read { $0.ownEntries })
+    }
+
+    private func change(
+        _ change: EntryEdit.Change, _ request: EntryRequest, claim: ClaimKey? = nil,
+        in state: consuming ReplicatedState
+    ) async throws(ControlError) -> EditAnswer {
+        let edit = EntryEdit([change], replaces: request.replace ?? false, claim: claim)
+        var answer = try await editor.make(.entries(edit), in: state, isDryRun: request.dryRun) {
+            $0.warnings(after: change)
+        }
+        answer.address = change.new?.address.address.description
+        return answer
+    }
+}
+
+extension OwnEntry {
+    /// The other entry has all that this one has.
+    fileprivate func isKept(in other: OwnEntry) -> Bool {
+        name ?? other.name == other.name && mac ?? other.mac == other.mac
+            && (note.isEmpty || note == other.note)
+    }
+}
+
+extension ReplicatedState {
+    /// Without a routing domain: the global one, unless only networks of one other have the
+    /// address.
+    func scoped(_ address: IPAddress, in domain: RoutingDomain?) -> ScopedAddress {
+        if let domain { return ScopedAddress(address, in: domain) }
+        let pools = settings.networks.map(\.pool) + mappedPools
+        let domains = Set(pools.filter { $0.subnet.contains(address) }.map(\.routingDomain))
+        return ScopedAddress(address, in: domains.count == 1 ? domains.first ?? .global : .global)
+    }
+
+    fileprivate func entryAddress(_ text: String, _ domain: String?) throws(ControlError)
+        -> ScopedAddress
+    {
+        scoped(try IPAddress.checked(text).address, in: try domain.map(RoutingDomain.checked))
+    }
+
+    /// Throws if an entry comes to a network's own or broadcast address. A note can be put on any
+    /// address, and a prefix length in the text goes before what hosts and guests show.
+    fileprivate func checkPlace(
+        of new: OwnEntry, after former: OwnEntry?, writtenAs text: String
+    ) throws(ControlError) {
+        let stays = former?.address == new.address && former?.isNote == false
+        guard !new.isNote, !stays, InterfaceAddress(text) == nil else { return }
+        try refuseEdge(new.address)
+    }
+
+    /// The entry that a request names, by its address or its name.
+    fileprivate func existingEntry(_ request: EntryRequest) throws(ControlError) -> OwnEntry {
+        let text = request.address.lowercased()
+        let named = ownEntries.filter { entry in
+            entry.name.map { $0 == DomainName(text) || "\($0)".hasPrefix("\(text).") } ?? false
+        }
+        if IPAddress(text) == nil, let first = named.first {
+            guard named.count > 1 else { return first }
+            let addresses = named.map(\.address).sorted().map { "\($0)" }.joined(separator: ", ")
+            throw .invalid(
+                "\(named.count) entries have the name \(text): \(addresses)",
+                remedy: "give the address of the one that you mean")
+        }
+        if text.contains(where: \.isLetter), !text.contains(where: { $0 == ":" }) {
+            throw .notFound(
+                "no entry has the name \(text)", remedy: "pipamctl address list shows the entries")
+        }
+        let address = try entryAddress(text, request.routingDomain)
+        guard let entry = editableEntry(at: address) else {
+            throw .notFound(
+                "there is no entry for \(address)",
+                remedy:
+                    "pipamctl address add makes one; "
+                    + "pipamctl search \(address.address) shows who has the address"
+            )
+        }
+        return entry
+    }
+
+    /// An entry with the fields that a request names.
+    fileprivate func entry(_ former: OwnEntry, changedBy request: EntryRequest) throws(ControlError)
+        -> OwnEntry
+    {
+        var entry = former
+        if let name = request.name {
+            entry.name = name.isEmpty ? nil : try fullName(name, at: entry.address)
+        }
+        if let text = request.mac {
+            entry.mac = MACAddress(text)
+            guard text.isEmpty || entry.mac.map({ !$0.isMulticast && $0.bits != 0 }) ?? false else {
+                throw .invalid(
+                    "\"\(text)\" is not the MAC address of an interface",
+                    remedy: "give one such as 00:00:5e:00:53:01")
+            }
+        }
+        entry.note = request.note ?? entry.note
+        return entry
+    }
+
+    private func fullName(_ text: String, at address: ScopedAddress) throws(ControlError)
+        -> DomainName
+    {
+        let name = try GivenName.checked(text)
+        let full =
+            name.contains(".")
+            ? DomainName(name) : domain(of: address).flatMap { HostLabel(name)?.name(in: $0) }
+        guard let full else {
+            throw .invalid(
+                """
+                \(address) is in no network with a domain, so pipam cannot complete the name \
+                \(name)
+                """,
+                remedy:
+                    "give the whole name, or give the network a domain with "
+                    + "pipamctl network add or network set"
+            )
+        }
+        return full
+    }
+
+    /// Who else has the addresses that an entry has left and got.
+    fileprivate func warnings(after change: EntryEdit.Change) -> [String] {
+        var warnings: [String] = []
+        if let left = change.former, left != change.new?.address,
+            let other = editableEntry(at: left)?.name
+        {
+            warnings.append("\(other) still points to \(left); pipamctl record set changes it")
+        }
+        guard let new = change.new, new.address != change.former else { return warnings }
+        let row = addressTable.entry(of: new.address)
+        if let holder = row.holder, holder.entry == nil {
+            warnings.append("\(new.address) \(holder.phrase), and the entry does not change that")
+        }
+        let pools = settings.networks.filter { $0.contains(new.address) }.flatMap(\.dhcpRanges)
+        if let pool = pools.first(where: { $0.contains(new.address.address) }),
+            row.holder?.entry != nil
+        {
+            warnings.append(
+                "\(new.address) is in the DHCP range \(pool): reserve it at the DHCP server too")
+        }
+        return warnings
+    }
+}

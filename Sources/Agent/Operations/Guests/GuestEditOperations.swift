@@ -1,0 +1,257 @@
+import ClusterState
+import Control
+import ControlServing
+import Inventory
+import StateStorage
+
+/// Sets guests' names and addresses, and hides and forgets guests.
+struct GuestEditOperations: Sendable {
+    let store: ControlStore
+    let editor: Editor
+
+    var routes: [Route] {
+        [
+            Route(GuestAPI.set, set),
+            Route(GuestAPI.unset, unset),
+            Route(GuestAPI.hide, hide),
+            Route(GuestAPI.unhide, unhide),
+            Route(GuestAPI.forget, forget),
+        ]
+    }
+
+    func set(_ request: GuestSetRequest) async throws(ControlError) -> EditAnswer {
+        guard request.name != nil || !request.aliases.isEmpty || !request.addresses.isEmpty else {
+            throw .invalid("no change was given", remedy: "give a name, an alias or an address")
+        }
+        let state = try await editor.editableState(for: "guest set")
+        let entry = try state.editableGuest(request.vmid)
+        var new = entry.guest.overrides
+        if let name = request.name { new.name = try GivenName.checked(name) }
+        for alias in request.aliases {
+            let isWildcard = alias.hasPrefix("*.")
+            let text =
+                (isWildcard ? "*." : "")
+                + (try GivenName.checked(isWildcard ? String(alias.dropFirst(2)) : alias))
+            if !new.aliases.contains(text) { new.aliases.append(text) }
+        }
+        var addresses: [GuestOverrides.Address] = []
+        for text in request.addresses {
+            let address = try state.assignment(text, on: request.interface, of: entry.reported)
+            if !addresses.contains(address) { addresses.append(address) }
+        }
+        let families = Set(addresses.map(\.address.address.bitWidth))
+        new.addresses =
+            new.addresses.filter { !families.contains($0.address.address.bitWidth) } + addresses
+        return try await change(
+            entry, to: new, replaces: request.replace, isDryRun: request.dryRun, in: state)
+    }
+
+    func unset(_ request: GuestUnsetRequest) async throws(ControlError) -> EditAnswer {
+        let state = try await editor.editableState(for: "guest unset")
+        let entry = try state.editableGuest(request.vmid)
+        var new = entry.guest.overrides
+        let isAll =
+            !request.name && !request.addresses && !request.aliases && request.onlyAliases.isEmpty
+        if isAll || request.name { new.name = nil }
+        if isAll || request.addresses { new.addresses = [] }
+        if isAll || request.aliases { new.aliases = [] }
+        // An alias may be given as it was set, or as it is published.
+        let published = state.assignedNames(of: entry)
+        for alias in request.onlyAliases {
+            let texts =
+                [alias.lowercased()] + published.filter { $0.name == DomainName(alias) }.map(\.text)
+            guard entry.guest.overrides.aliases.contains(where: texts.contains) else {
+                throw .notFound(
+                    "no alias \(alias) is set for guest \(request.vmid)",
+                    remedy: "pipamctl guest show \(request.vmid) says where each name is from")
+            }
+            new.aliases.removeAll(where: texts.contains)
+        }
+        return try await change(
+            entry, to: new, replaces: false, isDryRun: request.dryRun, in: state)
+    }
+
+    private func change(
+        _ entry: GuestEntry, to new: GuestOverrides, replaces: Bool, isDryRun: Bool,
+        in state: consuming ReplicatedState
+    ) async throws(ControlError) -> EditAnswer {
+        let id = entry.guest.id
+        let edit = GuestEdit(id, from: entry.guest.overrides, to: new, replaces: replaces)
+        return try await editor.make(.guest(edit), in: state, isDryRun: isDryRun) {
+            $0.warnings(aboutOverridesOf: id)
+        }
+    }
+
+    func hide(_ request: GuestHideRequest) async throws(ControlError)
+        -> GuestHideAnswer
+    {
+        try await setHiding(of: request.vmid, isHidden: true, comment: request.comment ?? "")
+    }
+
+    func unhide(_ request: GuestHideRequest) async throws(ControlError)
+        -> GuestHideAnswer
+    {
+        try await setHiding(of: request.vmid, isHidden: false, comment: "")
+    }
+
+    private func setHiding(
+        of vmid: UInt32, isHidden: Bool, comment: String
+    ) async throws(ControlError) -> GuestHideAnswer {
+        try await store.catchUp()
+        let (id, keepsHistory, before) = await store.read { state in
+            let id = state.guests.keys.filter { $0.vmid == vmid }.max()
+            return (id, state.rules.keepsHistory, id.map { Self.names(of: $0, in: state) } ?? [])
+        }
+        guard keepsHistory else {
+            throw .unavailable(
+                "this cluster cannot hide guests yet, since a member runs an older version",
+                remedy: "upgrade every member: pipamctl cluster members shows them")
+        }
+        guard let id else {
+            throw .notFound(
+                "no guest \(vmid) is known",
+                remedy: "pipamctl guest list shows the guests and their VMIDs")
+        }
+        let receipt = try await store.submit(
+            .hideGuest(GuestHiding(id, isHidden: isHidden, comment: comment)))
+        if let refusal = receipt.outcomes.first?.refusal {
+            throw .notFound(
+                "\(refusal)", remedy: "pipamctl guest list shows the guests and their VMIDs")
+        }
+        let after = await store.read { Self.names(of: id, in: $0) }
+        return GuestHideAnswer(
+            index: receipt.index, vmid: vmid, isHidden: isHidden, names: isHidden ? before : after)
+    }
+
+    private static func names(of id: GuestID, in state: ReplicatedState) -> [String] {
+        Set((state.publicationStatus(of: id)?.published ?? []).map(\.name)).sorted()
+            .map(\.description)
+    }
+
+    func forget(_ request: ForgetRequest) async throws(ControlError) -> EditAnswer {
+        let state = try await editor.editableState(for: "guest forget")
+        let missing = state.guests.filter { id, entry in
+            entry.isMissing && request.vmid ?? id.vmid == id.vmid
+        }
+        if let vmid = request.vmid, missing.isEmpty {
+            throw .notFound(
+                "pipam does not wait for a guest \(vmid)",
+                remedy: """
+                    pipamctl guest list shows the guests that are still missing after a restore
+                    """)
+        }
+        return try await editor.make(
+            .forget(missing.keys.sorted()), in: state, isDryRun: request.dryRun)
+    }
+}
+
+extension GivenName {
+    /// A host name in lower case and without a dot at its end; throws for other texts.
+    static func checked(_ text: String) throws(ControlError) -> String {
+        if case .failure(let reason) = read(text) {
+            throw .invalid("\(reason)", remedy: "use only letters, digits and hyphens in a name")
+        }
+        return (text.hasSuffix(".") ? String(text.dropLast()) : text).lowercased()
+    }
+}
+
+extension IPAddress {
+    /// An address that a machine can have, with the prefix length if the text has one.
+    static func checked(_ text: String) throws(ControlError) -> (address: IPAddress, length: Int?) {
+        let prefixed = InterfaceAddress(text)
+        guard let address = prefixed?.address ?? IPAddress(text) else {
+            throw .invalid("\"\(text)\" is not an IP address", remedy: "give one such as 10.0.5.30")
+        }
+        guard address.isUsable, !(prefixed?.isEdge ?? false) else {
+            throw .invalid(
+                "\(text) is a loopback, link-local, multicast, broadcast or network address",
+                remedy: "give the address of a host")
+        }
+        return (address, prefixed?.prefixLength)
+    }
+
+}
+
+extension ReplicatedState {
+    fileprivate func editableGuest(_ vmid: UInt32) throws(ControlError) -> GuestEntry {
+        guard let entry = guest(numbered: vmid), entry.goneAtSeconds == nil || entry.isMissing
+        else {
+            throw .notFound(
+                "no guest \(vmid) is known",
+                remedy: "pipamctl guest list shows the guests and their VMIDs")
+        }
+        return entry
+    }
+
+    /// Throws for the own or the broadcast address of a network that hosts or guests show.
+    func refuseEdge(_ scoped: ScopedAddress) throws(ControlError) {
+        guard let prefix = shownNetwork(withEdge: scoped) else { return }
+        let address = scoped.address
+        let wider = (0..<prefix.prefixLength).last { length in
+            InterfaceAddress(address, prefixLength: length)?.isEdge == false
+        }
+        let kind = address == prefix.network ? "network" : "broadcast"
+        throw .invalid(
+            "\(address) is the \(kind) address of \(prefix)",
+            remedy: "choose another address; if its network is another, give the prefix length "
+                + "too, as in \(address)/\(wider ?? address.bitWidth)")
+    }
+
+    /// An address with its prefix length, on the interface that is in its network.
+    fileprivate func assignment(
+        _ text: String, on key: String?, of guest: Guest
+    ) throws(ControlError) -> GuestOverrides.Address {
+        let (address, length) = try IPAddress.checked(text)
+        let own = guest.interfaces.filter { !$0.isOtherNIC && key ?? $0.key == $0.key }
+        let networks = knownNetworks().filter {
+            $0.network.prefix.contains(address) && $0.network.prefix.isOneNetwork
+        }
+        let fitting =
+            own.first { $0.addresses.contains { $0.address.network.contains(address) } }
+            ?? own.first { interface in
+                let port = KnownNetwork.Port(bridge: interface.bridge ?? "", vlan: interface.vlan)
+                return networks.contains { $0.ports.contains(port) }
+            }
+        guard let interface = fitting ?? own.first else {
+            throw .invalid(
+                "guest \(guest.id.vmid) has no network interface \(key ?? "in Proxmox")",
+                remedy: "pipamctl guest show \(guest.id.vmid) lists its interfaces")
+        }
+        let around = networks.filter { $0.network.routingDomain == interface.routingDomain }
+        let known = (around.contains(where: \.isDeclared) ? around.filter(\.isDeclared) : around)
+            .map(\.network.prefix.prefixLength).max()
+        let usual = address.bitWidth == 32 ? 24 : 64
+        if length == nil { try refuseEdge(ScopedAddress(address, in: interface.routingDomain)) }
+        // A length that was only guessed rules no address out.
+        let lengths: [Int] = [length ?? known ?? usual, address.bitWidth]
+        let choices = lengths.compactMap { InterfaceAddress(address, prefixLength: $0) }
+        guard let prefixed = choices.first(where: { !$0.isEdge }) else {
+            preconditionFailure("a network of one address has no edge: \(address)")
+        }
+        return GuestOverrides.Address(prefixed, on: interface.key)
+    }
+
+    /// What was set and is not published, and conflicts of the addresses.
+    fileprivate func warnings(aboutOverridesOf id: GuestID) -> [String] {
+        guard let entry = guests[id], let status = publicationStatus(of: id) else { return [] }
+        let set = entry.guest.overrides
+        let addresses = entry.usedAddresses.filter { used in
+            set.addresses.contains { $0.address.address == used.address }
+        }
+        let subjects = Set(
+            set.aliases + [set.name ?? "", "guest"] + addresses.map { "\(published($0))" }
+                + assignedNames(of: entry).map(\.name.description))
+        let findings = status.findings.filter { subjects.contains($0.subject) && !set.isEmpty }
+        let conflicts = addresses.sorted().compactMap(addressTable.conflict)
+        return findings.map {
+            ($0.subject == "guest" ? "guest \(id.vmid)" : $0.subject)
+                + " is not published: \($0.reason)"
+        }
+            + conflicts.map { conflict in
+                let others =
+                    conflict.guests.filter { $0.guest != id } + [conflict.other].compactMap(\.self)
+                return
+                    "\(conflict.address) also \(others.first?.phrase ?? "belongs to somebody else")"
+            }
+    }
+}

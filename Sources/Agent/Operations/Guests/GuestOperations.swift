@@ -1,0 +1,149 @@
+import AgentStatus
+import ClusterState
+import Control
+import ControlServing
+import Inventory
+import Problems
+import Zones
+
+/// Lists and shows guests, also for Ansible and Prometheus.
+struct GuestOperations: Sendable {
+    let store: ControlStore
+    let parts: PartStatus
+    let diagnosis: GuestDiagnosis
+
+    var routes: [Route] {
+        [
+            Route(GuestAPI.list, list),
+            Route(GuestAPI.show, show),
+            Route(GuestAPI.inventory, inventory),
+            Route(GuestAPI.targets, targets),
+        ]
+    }
+
+    func list(_ query: GuestQuery) async throws(ControlError) -> GuestListAnswer {
+        let pool = try await store.pool(of: query.filter)
+        let state = await store.state
+        let (selection, aliases) = (
+            ListSelection(query.filter, pool: pool, in: state), AliasIndex(state)
+        )
+        let ids = query.name.map { state.guests(named: $0) } ?? Array(state.guests.keys)
+        return GuestListAnswer(
+            index: state.index,
+            guests: ids.sorted().compactMap { id in
+                guard let entry = state.guests[id], selection.admits(entry) else { return nil }
+                return .init(entry, in: state, aliases: aliases)
+            })
+    }
+
+    func show(_ vmid: UInt32) async throws(ControlError) -> GuestAnswer {
+        let state = await store.state
+        guard let id = state.guests.keys.filter({ $0.vmid == vmid }).max(),
+            let entry = state.guests[id], let status = state.publicationStatus(of: id)
+        else {
+            throw .notFound(
+                "no guest \(vmid) is known",
+                remedy: "pipamctl guest list shows the known guests; pipamctl collect reads them "
+                    + "again")
+        }
+        let view = GuestView(
+            entry: entry, status: status, state: state,
+            providers: RecordView(state, parts.current.providers),
+            nowSeconds: store.clock(), problem: diagnosis.problem(of: entry.guest, in: state))
+        var answer = view.answer
+        answer.isHidden = entry.hiding == nil ? nil : true
+        return answer
+    }
+
+    func inventory(_ choice: GuestChoice) async -> AnsibleInventory {
+        AnsibleInventory(await namedGuests(choice))
+    }
+
+    func targets(_ choice: GuestChoice) async -> [PrometheusTarget] {
+        await namedGuests(choice).filter { $0.status == "running" }.map {
+            PrometheusTarget($0, port: choice.port)
+        }
+    }
+
+    /// The guests that have a name, sorted by VMID.
+    private func namedGuests(_ choice: GuestChoice) async -> [NamedGuest] {
+        let filter = GuestFilter(
+            onlyTags: choice.tag.map { [$0] } ?? [], onlyPools: choice.pool.map { [$0] } ?? [])
+        return await store.read { state in
+            let labels = choice.includesUnnamed ? state.singleLabels : []
+            return state.guests.values.compactMap { entry -> NamedGuest? in
+                let guest = entry.guest
+                guard filter.objection(to: guest) == nil,
+                    let (address, name) = state.primaryAddress(of: guest.id),
+                    name != nil || choice.includesUnnamed
+                else { return nil }
+                let label = guest.name.flatMap { HostLabel($0) }.flatMap {
+                    labels.contains($0) ? $0.text : nil
+                }
+                var shown = NamedGuest(
+                    vmid: guest.id.vmid,
+                    name: name.map { String("\($0)".dropLast()) } ?? label
+                        ?? "guest_\(guest.id.vmid)", address: "\(address)")
+                (shown.type, shown.node, shown.status) = (
+                    guest.kind.rawValue, guest.node, guest.runState.rawValue
+                )
+                (shown.tags, shown.pool) = (guest.tags, guest.pool)
+                return shown
+            }.sorted { $0.vmid < $1.vmid }
+        }
+    }
+}
+
+extension ReplicatedState {
+    /// The guests with this name in Proxmox, and those that claim it in DNS.
+    fileprivate func guests(named text: String) -> [GuestID] {
+        let name = text.lowercased()
+        let claimants = DomainName(name).map(zones.guests) ?? []
+        return guests.filter { id, entry in
+            claimants.contains(id) || entry.guest.name?.lowercased() == name
+        }.map(\.key)
+    }
+}
+
+extension GuestListAnswer.GuestSummary {
+    init?(_ entry: GuestEntry, in state: ReplicatedState, aliases index: AliasIndex) {
+        let guest = entry.guest
+        guard let status = state.publicationStatus(of: guest.id) else { return nil }
+        let nameless = state.namelessness(of: guest.id)
+        let findings = status.findings.filter { $0.reason != .notRoutable }
+        self.init(
+            vmid: guest.id.vmid, type: guest.kind.rawValue, node: guest.node,
+            status: guest.runState.rawValue, name: guest.name, isGone: entry.goneAtSeconds != nil,
+            names: Set(status.published.map(\.name)).sorted().map(\.description),
+            addresses: Set(status.published.compactMap { $0.address?.address }).sorted()
+                .map(\.description),
+            unpublished: findings.count,
+            reason: nameless?.words ?? findings.first.map { "\($0.subject): \($0.reason)" },
+            code: guest.runState == .running ? nameless?.cause.code?.name : nil)
+        (tags, pool) = (guest.tags, guest.pool)
+        isMissing = entry.isMissing ? true : nil
+        macs = guest.interfaces.compactMap { $0.mac?.description }
+        vlans = Set(guest.interfaces.compactMap { $0.vlan.map { Int($0.number) } }).sorted()
+        isHidden = entry.hiding == nil ? nil : true
+        let others = index.aliases(of: status.published)
+        aliases = others.isEmpty ? nil : others.map(\.description)
+        let published = Set(status.published.compactMap(\.address))
+        unpublishedAddresses = entry.usedAddresses.sorted().filter {
+            !$0.address.isLinkLocal && !published.contains(state.published($0))
+        }.map(\.address.description)
+    }
+}
+
+extension ReplicatedState {
+    /// The names in Proxmox that one guest alone has, and that mean nothing else to Ansible.
+    fileprivate var singleLabels: Set<HostLabel> {
+        let living = guests.values.filter { $0.goneAtSeconds == nil }
+        let labels = living.compactMap { $0.guest.name.flatMap { HostLabel($0) } }
+        let taken: Set = [
+            "localhost", "all", "ungrouped", "running", "stopped", "paused", "unknown",
+        ]
+        return Set(
+            Dictionary(grouping: labels, by: \.self)
+                .filter { $0.value.count == 1 && !taken.contains($0.key.text) }.keys)
+    }
+}

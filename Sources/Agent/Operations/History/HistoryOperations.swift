@@ -1,0 +1,146 @@
+import ClusterMembership
+import ClusterState
+import Control
+import ControlServing
+import Inventory
+import NodeEnrolment
+import StateStorage
+import Threads
+
+/// Reads the history: who changed what, and when.
+struct HistoryOperations: Sendable {
+    /// How long a request that waits for the next change may take.
+    private static let timeout = Duration.seconds(20)
+    /// How long another member may take to answer.
+    private static let memberTimeout = Duration.seconds(5)
+
+    let store: ControlStore
+    let peers: Peers
+    let cluster: ClusterRuntime?
+
+    var routes: [Route] { [Route(HistoryAPI.list, list)] }
+
+    func list(_ query: HistoryQuery) async throws(ControlError) -> HistoryAnswer {
+        guard let log = cluster?.history, log.segments != nil else {
+            throw .unavailable(
+                "this host has no history yet",
+                remedy: "try again once it has joined a pipam cluster; pipamctl status says "
+                    + "what it waits for")
+        }
+        let ends = ContinuousClock.now + Self.timeout
+        while true {
+            let answer = try await ownHistory(query, log)
+            let mayWait = query.waits && !ControlForwarding.isUnderWay && !Task.isCancelled
+            guard answer.items.isEmpty, mayWait, ContinuousClock.now < ends else {
+                guard !query.isOwn, !ControlForwarding.isUnderWay else { return answer }
+                var whole = await completed(answer, query)
+                if let address = query.about.flatMap({ IPAddress($0) }) {
+                    whole.holders = await holders(of: address)
+                }
+                let listed = Set(whole.items.map(\.index))
+                let undoable = await store.read { state in
+                    state.revisions.filter { !$0.isUndone }.compactMap(\.index).filter(
+                        listed.contains)
+                }
+                whole.undoable = undoable.isEmpty ? nil : undoable
+                return whole
+            }
+            await log.wait(until: ends, beyond: answer.index)
+        }
+    }
+
+    /// Who has an address now. Not every use began with a change, such as that of a gateway.
+    private func holders(of address: IPAddress) async -> [AddressRow] {
+        await store.read { state in
+            let used = state.usedAddresses { $0.address == address }
+            return (used.isEmpty ? [ScopedAddress(address)] : used).map {
+                AddressRow(state.addressTable.entry(of: $0), in: state)
+            }
+        }
+    }
+
+    private func ownHistory(
+        _ query: HistoryQuery, _ log: HistoryLog
+    ) async throws(ControlError) -> HistoryAnswer {
+        // First, so that the files have everything up to this index.
+        let seen = log.seen
+        let segments = log.segments ?? []
+        var subject: HistorySubject?
+        if let about = query.about {
+            let guests = await store.read { state in
+                state.guests.values.filter { $0.guest.name?.lowercased() == about.lowercased() }
+                    .map(\.guest.id.vmid)
+            }
+            subject = HistorySubject(about, guests: guests)
+        }
+        let reader = HistoryReader(segments: segments, query: query, subject: subject)
+        let found = try await Self.onOwnThread { reader.read() }
+        let first = segments.first
+        return HistoryAnswer(
+            index: seen, items: found.items, isCut: found.isCut,
+            begins: first.flatMap { $0.after == 0 ? nil : $0.time }, gaps: found.gaps)
+    }
+
+    /// Reads on a thread of its own: many files on a slow disk would block Swift's few threads.
+    private static func onOwnThread<Value: Sendable>(
+        _ body: @escaping @Sendable () -> Value
+    ) async throws(ControlError) -> Value {
+        let result: Result<Value, OwnThreadError> = await withCheckedContinuation { continuation in
+            do throws(OwnThreadError) {
+                try OwnThread("pipam-read") { continuation.resume(returning: .success(body())) }
+                    .detach()
+            } catch {
+                continuation.resume(returning: .failure(error))
+            }
+        }
+        do { return try result.get() } catch {
+            throw .unavailable("the history cannot be read: \(error.reason)", remedy: "try again")
+        }
+    }
+
+    /// Asks other members for the parts of the requested period that this one has no history of.
+    private func completed(_ own: HistoryAnswer, _ query: HistoryQuery) async -> HistoryAnswer {
+        guard let cluster, !own.isComplete(for: query), query.after == nil else { return own }
+        var (answer, request) = (own, query)
+        (request.isOwn, request.waits) = (true, false)
+        let call = HistoryAPI.list(request)
+        for member in await others(cluster) where !answer.isComplete(for: query) {
+            // Another member may have it. If none has, the answer lists the gap.
+            guard let theirs = try? await peers.ask(member, call, within: Self.memberTimeout)
+            else { continue }
+            answer.add(theirs, from: member.name)
+        }
+        return answer
+    }
+
+    private func others(_ cluster: ClusterRuntime) async -> [Member] {
+        let own = cluster.identity.node
+        // The members that joined first have the longest history.
+        return await store.read { state in
+            state.memberList.filter { $0.node != own && $0.successor == nil }
+        }.sorted { $0.joinedAtSeconds < $1.joinedAtSeconds }
+    }
+
+}
+
+extension HistoryAnswer {
+    /// Other members could add nothing.
+    fileprivate func isComplete(for query: HistoryQuery) -> Bool {
+        let reachesBack = begins.map { query.since ?? 0 >= $0 } ?? true
+        return gaps.isEmpty && (reachesBack || isCut)
+    }
+
+    /// Adds what the other host has and this one has not.
+    fileprivate mutating func add(_ others: HistoryAnswer, from host: String) {
+        hosts.append(host)
+        let known = Set(items.map(\.index))
+        items = (items + others.items.filter { !known.contains($0.index) })
+            .sorted { $0.index < $1.index }
+        gaps = gaps.filter { gap in
+            others.gaps.contains { $0.after < gap.until && gap.after < $0.until }
+                || others.begins.map { $0 > gap.time } ?? false
+        }
+        if let mine = begins, others.begins.map({ $0 < mine }) ?? true { begins = others.begins }
+        isCut = isCut || others.isCut
+    }
+}

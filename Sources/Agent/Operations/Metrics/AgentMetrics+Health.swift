@@ -1,0 +1,60 @@
+import AgentStatus
+import ClusterMembership
+import Control
+import ControlServing
+import Problems
+import StateStorage
+
+extension AgentMetrics {
+    /// The problems, and the checks of `pipam health`, from what is known: no provider is asked.
+    func healthMetrics(_ overview: Overview) async -> [MetricFamily] {
+        let counts = Dictionary(grouping: overview.parts.problems.all, by: \.code).mapValues(
+            \.count)
+        let problems = ProblemCode.all.compactMap { code in
+            counts[code].map { count in
+                MetricFamily.Sample(
+                    Double(count),
+                    labels: [.init("code", code.name), .init("severity", code.severity.rawValue)])
+            }
+        }
+        let guests = overview.parts.guests?.count ?? .init()
+        return [
+            MetricFamily(
+                "pipam_problems", help: "The problems that pipamctl status lists, by their code.",
+                kind: .gauge, samples: problems),
+            MetricFamily(
+                "pipam_check_healthy",
+                help: "1 if this check of pipam health passes.",
+                kind: .gauge,
+                samples: health.checks(overview).map {
+                    .init($0.isHealthy ? 1 : 0, labels: [.init("check", $0.name)])
+                }),
+            .gauge(
+                "pipam_guests_without_name",
+                "Running guests that should have a name, and have none.",
+                Double(guests.running - guests.named - guests.leftOut)),
+        ] + (await clusterMetrics())
+    }
+
+    /// This host's state in the cluster; empty for a host without one.
+    private func clusterMetrics() async -> [MetricFamily] {
+        guard let cluster, cluster.current != nil else { return [] }
+        var families: [MetricFamily] = [
+            .gauge(
+                "pipam_cluster_leader_known",
+                "1 if a majority of the voters answers, so that something can be changed.",
+                await store.lead.leader == nil ? 0 : 1),
+            .gauge(
+                "pipam_log_writable", "1 if the log can be written to the disk.",
+                cluster.diskProblem == nil ? 1 : 0),
+        ]
+        if let expiry = cluster.certificateExpirySeconds {
+            families.append(
+                .gauge(
+                    "pipam_cluster_certificate_expiry_timestamp_seconds",
+                    "When this host's member certificate expires, in seconds since 1970.",
+                    Double(expiry)))
+        }
+        return families
+    }
+}

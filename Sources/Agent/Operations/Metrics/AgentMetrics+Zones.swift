@@ -1,0 +1,114 @@
+import ClusterState
+import Control
+import ControlServing
+import SmartProxy
+import ZonePublishing
+import Zones
+
+extension AgentMetrics {
+    /// Metrics of signed zones. They are the same on every node, except for the signatures, which
+    /// are counted since the agent's start.
+    func signingMetrics(_ signingHealth: SigningHealth) -> [MetricFamily] {
+        let made = signing.results.signaturesPublished.sorted { $0.key < $1.key }
+        return [
+            .gauge(
+                "pipam_signed_zones", "Zones that are served signed.",
+                Double(signingHealth.zones.count(where: \.isServed))),
+            Self.family(
+                "pipam_zone_signatures", "Signatures that a zone has.", signingHealth.zones
+            ) { Double($0.signatures) },
+            Self.family(
+                "pipam_zone_unsigned_sets", "Record sets that changed and are not signed yet.",
+                signingHealth.zones
+            ) { Double($0.waiting) },
+            Self.family(
+                "pipam_zone_signature_expiry_timestamp_seconds",
+                "When a zone's first signature expires, to the hour, in seconds since 1970.",
+                signingHealth.zones
+            ) { $0.expiresSeconds.map { Double($0) } },
+            Self.family(
+                "pipam_zone_key_rollover",
+                "1 while a key of a zone is replaced, 2 while that waits for the parent zone.",
+                signingHealth.zones
+            ) { $0.parentTag != nil ? 2 : $0.isChangingKeys ? 1 : 0 },
+            Self.keyFamily(signingHealth.zones),
+            MetricFamily(
+                "pipam_zone_signatures_made_total",
+                help: "Signatures that were made of a zone, on whichever host, since the start.",
+                kind: .counter,
+                samples: made.map {
+                    .init(Double($0.value), labels: [.init("zone", "\($0.key)")])
+                }),
+        ]
+    }
+
+    /// The comparison of this node's zones with those of the other members.
+    func comparisonMetrics() -> [MetricFamily] {
+        let results = comparison.current.values
+        return [
+            .gauge(
+                "pipam_zones_confirmed",
+                "Zones that matched those of most voters at the last comparison.",
+                Double(comparison.confirmed)),
+            .gauge(
+                "pipam_zones_withheld",
+                "Zones kept from secondaries here, since most voters have something else.",
+                Double(results.count { $0.withheldSerial != nil })),
+            .gauge(
+                "pipam_zones_disputed",
+                "Zones that differ between hosts without a majority for either.",
+                Double(results.count { $0.disputedSerial != nil })),
+        ]
+    }
+
+    private static func family(
+        _ name: String, _ help: String, _ zones: [SigningHealth.Zone],
+        _ value: (SigningHealth.Zone) -> Double?
+    ) -> MetricFamily {
+        MetricFamily(
+            name, help: help, kind: .gauge,
+            samples: zones.compactMap { zone in
+                value(zone).map { .init($0, labels: [.init("zone", "\(zone.apex)")]) }
+            })
+    }
+
+    private static func keyFamily(_ zones: [SigningHealth.Zone]) -> MetricFamily {
+        MetricFamily(
+            "pipam_zone_keys", help: "Keys of a zone.", kind: .gauge,
+            samples: zones.flatMap { zone in
+                zone.keys.map { SigningKeyItem($0, of: zone.apex) }.map { key in
+                    .init(
+                        1,
+                        labels: [
+                            .init("zone", "\(zone.apex)"), .init("tag", "\(key.tag)"),
+                            .init("role", key.role.rawValue),
+                            .init("algorithm", key.algorithm.rawValue),
+                            .init("stage", key.stage.rawValue),
+                        ])
+                }
+            })
+    }
+
+    /// The cluster's provisioned records and addresses, and the requests to this host.
+    func provisioningMetrics() async -> [MetricFamily] {
+        let (records, reservations) = await store.read { state in
+            (state.zones.provisioned.count, state.reservations.count)
+        }
+        return [
+            .gauge(
+                "pipam_provisioned_record_sets", "Record sets that Foreman's hosts were given.",
+                Double(records)),
+            .gauge(
+                "pipam_reserved_addresses", "Addresses reserved for Foreman's hosts.",
+                Double(reservations)),
+            MetricFamily(
+                "pipam_smart_proxy_requests_total",
+                help: "Requests to the Smart Proxy, by module and status.", kind: .counter,
+                samples: proxyLog.counts.sorted { $0.key < $1.key }.map { kind, count in
+                    .init(
+                        Double(count),
+                        labels: [.init("module", kind.module), .init("status", "\(kind.status)")])
+                }),
+        ]
+    }
+}

@@ -1,0 +1,23 @@
+package import AddressAllocation
+import AgentStatus
+package import ClusterState
+package import Inventory
+
+/// What only this host knows of its networks, and how it asks them for devices.
+package struct LocalNetwork: Sendable {
+    /// The routers that this host uses.
+    package var routers: @Sendable () -> [IPAddress] = KernelRoutes.routers
+    /// The networks that only this host's `[smart_proxy]` declares.
+    package var ownNetworks: [Network] = []
+    /// `nil` unless the Smart Proxy probes addresses.
+    package var probe: DeviceProbe?
+    /// Asks on this host's own link in a network whether a device has an address; `nil` in a
+    /// command that runs without an agent.
+    package var askNeighbour: (@Sendable (IPAddress, CIDR) async -> ProbeResult)?
+    /// Scans a range of a network from this host, and records the devices.
+    package var scan: @Sendable (AddressRange, ClaimPool) async -> ScanResult = { _, _ in
+        .noAddress
+    }
+    /// The SDN zone of a vnet, as this host's files have it.
+    package var zoneOfVNet: @Sendable (String) -> String? = { _ in nil }
+}

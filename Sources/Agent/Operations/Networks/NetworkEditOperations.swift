@@ -1,0 +1,197 @@
+import ClusterMembership
+import ClusterState
+import Control
+import ControlServing
+import Inventory
+import StateStorage
+import Zones
+
+/// Edits the networks that are declared by command, beside those of the settings file.
+struct NetworkEditOperations: Sendable {
+    let store: ControlStore
+    let files: SettingsProposer?
+
+    var routes: [Route] {
+        [
+            Route(NetworkAPI.add, add),
+            Route(NetworkAPI.set, set),
+            Route(NetworkAPI.remove, remove),
+        ]
+    }
+
+    func add(
+        _ request: NetworkRequest
+    ) async throws(ControlError) -> NetworkChangeAnswer {
+        guard CIDR(request.network) == nil else {
+            throw .invalid(
+                "\(request.network) is not a name",
+                remedy: "give a name such as lan, then the prefix")
+        }
+        var network = Network(
+            try AddedNetwork.prefix(request.prefix ?? ""),
+            in: try request.routingDomain.map(RoutingDomain.checked) ?? .global)
+        network.name = request.network
+        var new = AddedNetwork(network)
+        try new.apply(request)
+        let given = try await givenSettings()
+        if request.routingDomain == nil {
+            new.network.routingDomain = await placement(of: new.network)
+        }
+        // The same command again changes nothing.
+        let same = given.addedNetworks.first { $0 == new }
+        try check(new, replacing: same, given)
+        return try await change(NetworkChange(from: same, to: new))
+    }
+
+    func set(
+        _ request: NetworkRequest
+    ) async throws(ControlError) -> NetworkChangeAnswer {
+        let given = try await givenSettings()
+        let former = try added(request.network, request.routingDomain, given)
+        var new = former
+        if CIDR(request.network) == nil, let text = request.routingDomain {
+            new.network.routingDomain = try RoutingDomain.checked(text)
+        }
+        try new.apply(request)
+        let domain = former.network.routingDomain
+        let placed = await placement(of: former.network)
+        if request.routingDomain == nil, [.global, placed].contains(domain) {
+            new.network.routingDomain = await placement(of: new.network)
+        }
+        try check(new, replacing: former, given)
+        return try await change(NetworkChange(from: former, to: new))
+    }
+
+    func remove(
+        _ request: NetworkRequest
+    ) async throws(ControlError) -> NetworkChangeAnswer {
+        let former = try added(request.network, request.routingDomain, try await givenSettings())
+        return try await change(NetworkChange(from: former, to: nil))
+    }
+
+    /// The routing domain of a network's bridge and VLAN.
+    private func placement(of network: Network) async -> RoutingDomain {
+        await store.read { $0.sdn.layout.routingDomain(of: network) }
+    }
+
+    /// The settings as they were given, with the file's networks in their routing domains.
+    private func givenSettings() async throws(ControlError) -> ClusterSettings {
+        try await store.catchUp()
+        let (settings, isReady) = await store.read {
+            ($0.givenSettings.placed(by: $0.sdn.layout), $0.rules.addsNetworks)
+        }
+        guard isReady else {
+            throw .unavailable(
+                "networks can be added by command once every host runs version 0.4.0",
+                remedy: "upgrade the hosts that pipamctl cluster members shows with an older one, "
+                    + "or declare the network in \(files.settingsPath)")
+        }
+        return settings
+    }
+
+    /// The added network with this name or prefix.
+    private func added(
+        _ text: String, _ routingDomain: String?, _ given: ClusterSettings
+    ) throws(ControlError) -> AddedNetwork {
+        let domain = try routingDomain.map(RoutingDomain.checked) ?? .global
+        let pool = CIDR(text).map { ClaimPool($0, in: domain) }
+        let isMeant = { (network: Network) in network.name == text || network.pool == pool }
+        if let added = given.addedNetworks.first(where: { isMeant($0.network) }) { return added }
+        let same = given.addedNetworks.filter { $0.network.prefix == pool?.subnet }
+        if routingDomain == nil, same.count == 1 { return same[0] }
+        if let network = given.networks.first(where: isMeant) { throw standsInFile(network) }
+        if let pool, let mapping = given.mapping(of: Network(pool.subnet, in: domain)) {
+            throw isMapped(pool.subnet, by: mapping)
+        }
+        throw .notFound(
+            "no network \(text) was added",
+            remedy: "pipamctl network list shows the networks; pipamctl network add declares one")
+    }
+
+    /// Throws if the file or another added network says otherwise.
+    private func check(
+        _ new: AddedNetwork, replacing former: AddedNetwork?, _ given: ClusterSettings
+    ) throws(ControlError) {
+        if let network = given.networks.first(where: new.clashes) { throw standsInFile(network) }
+        if let other = given.addedNetworks.first(where: {
+            $0 != former && new.clashes(with: $0.network)
+        }) {
+            throw .conflict(
+                "network \(other.name) (\(other.network.pool)) is there already",
+                remedy: "change it with pipamctl network set \(other.name)")
+        }
+        let prefix = new.network.prefix
+        if let mapping = given.mapping(of: new.network),
+            ![.unsaid, .inDomain(mapping.domain)].contains(new.names)
+        {
+            throw isMapped(prefix, by: mapping)
+        }
+        guard case .inDomain(let domain) = new.names else { return }
+        if let skipped = given.naming.selection.skipped.first(where: { $0.contains(prefix) }) {
+            throw .conflict(
+                "\(prefix) gets no names, since skip_cidrs in \(files.settingsPath) has \(skipped)",
+                remedy: "remove it from skip_cidrs there")
+        }
+        if let catalog = given.zones.catalog,
+            catalog.isAtOrBelow(domain) || domain.isAtOrBelow(catalog)
+        {
+            throw .conflict(
+                "\(domain) overlaps the catalog zone \(catalog)",
+                remedy: "give another domain")
+        }
+    }
+
+    private func standsInFile(_ network: Network) -> ControlError {
+        let section = network.name ?? "\"\(network.prefix)\""
+        return .conflict(
+            "\(network.pool) is declared as network \(section) in \(files.settingsPath)",
+            remedy: "change [network.\(section)] there; [mapping] in the same file gives its "
+                + "guests names")
+    }
+
+    private func isMapped(_ prefix: CIDR, by mapping: NamingPolicy.Mapping) -> ControlError {
+        let domain = "\(mapping.domain)".dropLast()
+        return .conflict(
+            "\(prefix) is mapped to \(domain) in \(files.settingsPath)",
+            remedy: "change networks in [mapping.\"\(domain)\"] there")
+    }
+
+    private func change(_ change: NetworkChange) async throws(ControlError) -> NetworkChangeAnswer {
+        var outcome: NetworkChangeAnswer.Outcome =
+            change.former == nil ? .added : change.new == nil ? .removed : .changed
+        if change.former == change.new {
+            outcome = .unchanged
+        } else {
+            switch try await store.submit(.changeNetwork(change)).outcomes.first {
+            case .refused(let refusal)?:
+                throw .conflict("\(refusal)", remedy: "see pipamctl network list, and try again")
+            case .settings(_, let heldNames)? where heldNames > 0: outcome = .held
+            default: break
+            }
+        }
+        return await store.read { [outcome] in
+            NetworkChangeAnswer(change, outcome, in: $0)
+        }
+    }
+}
+
+extension NetworkChangeAnswer {
+    fileprivate init(_ change: NetworkChange, _ outcome: Outcome, in state: ReplicatedState) {
+        let subject = (change.new ?? change.former)?.network
+        self.init(
+            index: state.index, outcome: outcome, name: change.name,
+            prefix: subject.map { "\($0.prefix)" } ?? "")
+        guard outcome != .held else {
+            held = HeldSettings(in: state)
+            return
+        }
+        guard let new = change.new?.network else { return }
+        network = state.summaries(of: [state.knownNetwork(new.pool)]).first
+        namedGuests = state.guests.count { id, entry in
+            entry.usedAddresses.contains { address in
+                new.contains(state.published(address))
+                    && state.zones.name(of: state.published(address), for: id) != nil
+            }
+        }
+    }
+}

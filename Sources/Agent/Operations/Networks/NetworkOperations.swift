@@ -1,0 +1,56 @@
+import ClusterState
+import Control
+import ControlServing
+import Inventory
+
+/// Lists networks and their addresses.
+struct NetworkOperations: Sendable {
+    let store: ControlStore
+    let ownNetworks: [Network]
+
+    var routes: [Route] { [Route(NetworkAPI.list, list), Route(NetworkAPI.show, show)] }
+
+    func list() async throws(ControlError) -> NetworkListAnswer {
+        await store.read { [ownNetworks] state in
+            NetworkListAnswer(
+                index: state.index,
+                networks: state.summaries(of: state.knownNetworks(besides: ownNetworks)))
+        }
+    }
+
+    func show(_ query: NetworkQuery) async throws(ControlError) -> NetworkAnswer {
+        let pool = try await store.pool(query.network, query.routingDomain)
+        let from = query.from.flatMap { IPAddress($0) }
+        guard from.map(pool.subnet.contains) ?? true else {
+            throw .invalid(
+                "the start address (from) is not in \(pool.subnet)",
+                remedy: "give an address in that network")
+        }
+        return await store.read { [ownNetworks] state in
+            let known = state.knownNetwork(pool, besides: ownNetworks)
+            let usage = NetworkUsage(of: known.network, in: state)
+            let table = state.addressTable
+            let conflicts = table.conflicts.filter { known.network.contains($0.address) }
+            let (rows, next) = usage.rows(from: from, limit: query.limit)
+            return NetworkAnswer(
+                index: state.index, time: store.clock(),
+                network: NetworkSummary(known, usage, conflicts: conflicts),
+                conflicts: conflicts.prefix(query.limit).map {
+                    AddressRow(table.entry(of: $0.address), in: state)
+                },
+                rows: rows.map { AddressRow($0, of: known.network, in: state) },
+                next: next?.description)
+        }
+    }
+
+}
+
+extension ReplicatedState {
+    /// How full each of these networks is.
+    func summaries(of networks: some Collection<KnownNetwork>) -> [NetworkSummary] {
+        let conflicts = networks.isEmpty ? [] : addressTable.conflicts
+        return networks.map {
+            NetworkSummary($0, NetworkUsage(of: $0.network, in: self), conflicts: conflicts)
+        }
+    }
+}

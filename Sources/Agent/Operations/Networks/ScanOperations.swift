@@ -1,0 +1,127 @@
+import ClusterState
+import Control
+import ControlServing
+import Inventory
+
+/// Scans networks for devices in steps, so that the caller can show the progress and no host has to
+/// remember a scan.
+struct ScanOperations: Sendable {
+    /// How long another member may take for one step.
+    private static let scanTimeout = Duration.seconds(45)
+
+    let store: ControlStore
+    let peers: Peers
+    let network: LocalNetwork
+
+    var routes: [Route] { [Route(NetworkAPI.scan, scan)] }
+
+    func scan(
+        _ request: NetworkScanRequest
+    ) async throws(ControlError) -> NetworkScanAnswer {
+        let pool = try await store.pool(request.network, request.routingDomain)
+        let range = try Self.step(from: request.from, in: pool)
+        guard await store.read(\.rules.keepsDevices) else {
+            throw .unavailable(
+                "a scan needs level 4, and a member runs an earlier version",
+                remedy: "upgrade all hosts; pipamctl cluster members shows their versions")
+        }
+        switch pool.routingDomain == .global ? await network.scan(range, pool) : .noAddress {
+        case .answers(let devices, let sender):
+            return await answer(devices, from: sender, in: range, of: pool)
+        case .noAddress: return try await scanElsewhere(request, pool)
+        case .busy:
+            throw .conflict(
+                "\(peers.nodeName) is scanning already", remedy: "try again when that is over")
+        case .failed(let reason):
+            throw .unavailable(
+                "\(peers.nodeName) cannot scan \(pool): \(reason)",
+                remedy: "run pipamctl status on that host, and fix what it reports")
+        }
+    }
+
+    private static func step(from text: String?, in pool: ClaimPool) throws(ControlError)
+        -> AddressRange
+    {
+        let (all, hosts) = (pool.subnet.numbers, pool.subnet.hostNumbers)
+        guard pool.space.bitWidth == 32 else {
+            throw .invalid(
+                "\(pool) is an IPv6 network, and a scan uses ARP", remedy: "name an IPv4 network")
+        }
+        guard all.upperBound - all.lowerBound < NetworkScanRequest.addressLimit else {
+            throw .invalid(
+                "\(pool) is too large for a scan", remedy: "name a network that is a /22 or smaller"
+            )
+        }
+        let from = text.flatMap { IPAddress($0) } ?? pool.subnet.network
+        let first = max(from.number, hosts.lowerBound)
+        let last = min(first + UInt128(NetworkScanRequest.step - 1), hosts.upperBound)
+        guard pool.subnet.contains(from),
+            let range = AddressRange(
+                first: pool.space.address(first), last: pool.space.address(last))
+        else {
+            throw .invalid(
+                "the scan's start address (from) is not in \(pool.subnet)",
+                remedy: "give an address of that network")
+        }
+        return range
+    }
+
+    private func answer(
+        _ devices: [Device], from sender: IPAddress, in range: AddressRange, of pool: ClaimPool
+    ) async -> NetworkScanAnswer {
+        let (index, proxies) = await store.read { state in
+            let overflows = state.devices.overflows(atSeconds: state.clockSeconds)
+            return (state.index, overflows.first { $0.pool == pool }?.proxies ?? [])
+        }
+        let hosts = pool.subnet.hostNumbers
+        var answer = NetworkScanAnswer(
+            index: index, prefix: "\(pool.subnet)", host: peers.nodeName, sender: "\(sender)")
+        answer.asked = Int(range.last.number - hosts.lowerBound) + 1
+        answer.total = Int(hosts.upperBound - hosts.lowerBound) + 1
+        if answer.asked < answer.total {
+            answer.next = "\(pool.space.address(range.last.number + 1))"
+        }
+        answer.devices = devices.filter { !proxies.contains($0.mac) }
+            .map { .init(address: "\($0.address)", mac: "\($0.mac)") }
+        answer.proxies = proxies.map(\.description)
+        return answer
+    }
+
+    /// Passes the step to the first member that has an address in the network and can scan.
+    private func scanElsewhere(
+        _ request: NetworkScanRequest, _ pool: ClaimPool
+    ) async throws(ControlError) -> NetworkScanAnswer {
+        var failure = ControlError.conflict(
+            "no host has an address in \(pool) and all of that network on its link",
+            remedy: """
+                give a host an address in that network: a scan from any other address can do harm
+                """)
+        guard !ControlForwarding.isUnderWay, pool.routingDomain == .global else {
+            throw failure
+        }
+        let members = await store.read { [own = peers.nodeName] state in
+            let links = state.links
+            return state.memberList.filter { member in
+                member.name != own && member.successor == nil
+                    && (links[member.name]?.links ?? []).flatMap(\.addresses).contains {
+                        pool.subnet.contains($0.address) && $0.network.contains(pool.subnet)
+                    }
+            }
+        }
+        let call = NetworkAPI.scan(request)
+        for member in members.sorted(by: { $0.name < $1.name }) {
+            do throws(ControlError) {
+                if let answer = try await peers.ask(member, call, within: Self.scanTimeout) {
+                    return answer
+                }
+                failure = .unavailable(
+                    "\(member.name), which has an address in \(pool), does not answer",
+                    remedy: "pipamctl cluster members shows the hosts, and which are down")
+            } catch {
+                guard case .unavailable = error else { throw error }
+                failure = error
+            }
+        }
+        throw failure
+    }
+}

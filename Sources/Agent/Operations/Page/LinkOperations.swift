@@ -1,0 +1,28 @@
+import Control
+import ControlServing
+
+/// Makes and redeems one-time links that log in to the page.
+struct LinkOperations: Sendable {
+    let webLinks: WebLinks?
+
+    var routes: [Route] { [Route(LinkAPI.make, make), Route(LinkAPI.redeem, redeem)] }
+
+    /// A link to the page for the user who asks on the socket.
+    func make() async throws(ControlError) -> LinkAnswer {
+        guard let webLinks else {
+            throw .conflict(
+                "the web page is not enabled on this host", remedy: "run pipamctl setup --web")
+        }
+        let user = ControlAuthor.current.map { $0.login ?? $0.user }
+        return webLinks.make(for: user.map { $0.name.isEmpty ? "\($0.number)" : $0.name } ?? "root")
+    }
+
+    /// Uses a link up, and says whose it was.
+    func redeem(_ code: String) async throws(ControlError) -> LinkOwner {
+        guard let user = webLinks?.redeem(code) else {
+            throw .notFound(
+                "the link was used or has expired", remedy: "pipamctl web prints a new one")
+        }
+        return LinkOwner(user: user)
+    }
+}

@@ -1,0 +1,53 @@
+import AgentStatus
+import ClusterMembership
+import ClusterState
+import Consensus
+import Control
+import NodeEnrolment
+import Problems
+
+extension ProblemSurvey {
+    /// How long the other members may take to answer.
+    private static let digestTimeout = Duration.seconds(2)
+
+    /// Asks every member for the digest of its state, and compares those at the same index as this
+    /// node; a difference is a problem. `nil` if there is no other member.
+    func compareDigests(_ view: ClusterFacts) async -> ClusterStatusAnswer.DigestComparison? {
+        guard let cluster, let own = view.members[cluster.identity.node], view.list.count > 1 else {
+            parts.set([], of: .digests)
+            return nil
+        }
+        let others = view.list.filter { $0.node != own.node }
+        let answers = await withTaskGroup(of: (NodeID, StateReply?).self) { group in
+            for member in others {
+                group.addTask { (member.node, await Self.ask(member, cluster)) }
+            }
+            return await group.reduce(into: [NodeID: StateReply]()) { $0[$1.0] = $1.1 }
+        }
+        let mine = await store.read { StateReply($0) }
+        let nodes = view.list.map { member in
+            let reported = member.node == own.node ? mine : answers[member.node]
+            return ClusterStatusAnswer.NodeDigest(
+                node: ClusterNode(member),
+                digest: reported?.index == mine.index ? reported?.digest : nil)
+        }
+        let digests = nodes.compactMap(\.digest)
+        let isEqual = Set(digests).count <= 1
+        // A member that was not compared may be the one that differs.
+        if !isEqual || digests.count == nodes.count {
+            let problem = Problem(
+                .statesDiffer, .agent, "the members' copies of the cluster's data differ")
+            parts.set(isEqual ? [] : [problem], of: .digests)
+        }
+        return ClusterStatusAnswer.DigestComparison(
+            index: mine.index, isEqual: isEqual, nodes: nodes)
+    }
+
+    private static func ask(_ member: Member, _ cluster: ClusterRuntime) async -> StateReply? {
+        guard let replica = ReplicaID(member.replica) else { return nil }
+        // A member that does not answer is not compared.
+        let octets = try? await cluster.ask(
+            replica, PeerRequest.stateDigest.octets, within: digestTimeout)
+        return octets.flatMap { PeerJSON.decode(StateReply.self, $0) }
+    }
+}

@@ -1,0 +1,51 @@
+import AgentStatus
+import ClusterMembership
+import ClusterState
+import ConfigurationFiles
+import NodeEnrolment
+import Problems
+import StateStorage
+import Threads
+
+/// Finds hosts that would write to providers in another way than the leader.
+extension ProblemSurvey {
+    /// Within this time all hosts have read a change of the shared file.
+    private static let settingsLag = Duration.seconds(8)
+    /// A host that has been silent for so long is not asked.
+    private static let doubt = Duration.seconds(3)
+
+    /// On the leader: asks the other hosts what their configurations say of providers.
+    func compareProviderSettings() async {
+        var problems = await differingHosts()
+        if !problems.isEmpty, parts.current.problems.problems(of: .providerSettings).isEmpty {
+            await Task.pause(for: Self.settingsLag)
+            problems = await differingHosts()
+        }
+        parts.set(problems, of: .providerSettings)
+    }
+
+    private func differingHosts() async -> [Problem] {
+        guard let cluster, let own = files?.loaded.providers, await store.lead.isOurs else {
+            return []
+        }
+        let silent = cluster.silentMembers.filter { $0.value >= Self.doubt }
+        let others = await store.read(\.memberList).filter {
+            $0.kind == .full && $0.node != cluster.identity.node && silent[$0.node] == nil
+        }
+        return await withTaskGroup(of: Problem?.self) { group in
+            for member in others {
+                group.addTask {
+                    let keys = await cluster.answer(of: member, to: PeerRequest.providers.octets)
+                        .flatMap { PeerJSON.decode(ProviderDigests.self, $0) }?
+                        .differences(from: own)
+                    guard let keys, !keys.isEmpty else { return nil }
+                    return Problem(
+                        .providersDiffer, .host(member.name),
+                        "\(member.name) and the leader \(cluster.nodeName) differ in the settings "
+                            + keys.prefix(3).joined(separator: ", "))
+                }
+            }
+            return await group.reduce(into: [Problem]()) { $0 += [$1].compactMap(\.self) }.sorted()
+        }
+    }
+}

@@ -1,0 +1,295 @@
+import AgentStatus
+import ClusterMembership
+import ClusterState
+import Consensus
+import Control
+import ControlServing
+import Nameserver
+import NodeEnrolment
+import Planning
+import Problems
+import StateStorage
+import Threads
+import ZonePublishing
+
+/// The registry of problems and what its views need beside it, at one moment.
+struct Overview: Sendable {
+    let parts: PartStatus.Values
+    let state: StateView
+    let signing: SigningHealth
+    /// As the leader knows them; empty if it does not answer.
+    let providers: [StatusAnswer.Provider]
+    let nowSeconds: UInt64
+    /// Errors that only this view has found.
+    var findings: [Problem] = []
+
+    var errors: [Problem] {
+        let known = parts.problems.all.filter(\.isError)
+        return known
+            + findings.filter { found in
+                !known.contains { $0.code == found.code && $0.subject == found.subject }
+            }
+    }
+    var reportedErrors: [ReportedProblem] { errors.map { ReportedProblem($0) } }
+    var reportedNotices: [ReportedProblem] {
+        parts.problems.all.filter { !$0.isError }.map { ReportedProblem($0) }
+    }
+}
+
+/// Finds the problems that follow from the state and the time: before each view, and regularly for
+/// the events. Parts that run set their own problems when they meet them.
+package struct ProblemSurvey: Sendable {
+    /// Other hosts hand over a secret within seconds; until then, a missing one is no problem.
+    private static let secretTimeoutSeconds: UInt64 = 60
+    /// While Proxmox starts or changes a guest, its host differs from the configuration for some
+    /// seconds.
+    private static let driftTimeoutSeconds: UInt64 = 8
+    /// How long the leader may take to tell its problems.
+    private static let leaderTimeout = Duration.seconds(2)
+    /// A provider that takes longer is failing. The caller of `health` has a time-out too.
+    private static let providerTimeoutSeconds = 10
+
+    /// Within this time after a change of the leader, every voter has reported its time.
+    private static let reportTimeout = Duration.seconds(30)
+
+    let store: ControlStore
+    let peers: Peers
+    let cluster: ClusterRuntime?
+    let files: SettingsProposer?
+    let parts: PartStatus
+    let reconcilers: Reconcilers
+    let counters: NameServerCounters
+    let signing: SigningServices
+    let comparison: ComparisonResults
+    let diagnosis: GuestDiagnosis
+    let clusterCheck: ClusterCheck
+
+    /// Brings the registry up to date, and returns it.
+    ///
+    /// - `thrift`: the last look at all guests is used again, although the state has changed, for
+    ///   so many times as long as it took. That is less than a millisecond in a small cluster.
+    func overview(thrift: Int = 2) async -> Overview {
+        let now = store.clock()
+        let view = await stateView(parts.current)
+        let (facts, signing) = await store.read {
+            (ClusterFacts($0), SigningHealth($0, nowSeconds: now))
+        }
+        async let providers = setLeadersProblems(view, facts, nowSeconds: now)
+        parts.set(
+            await clusterCheck.clusterProblems(facts, nowSeconds: now)
+                + view.problems(parts.current)
+                + zoneProblems(signing, nowSeconds: now) + hostProblems(nowSeconds: now),
+            of: .state)
+        parts.set(
+            await store.read { DeviceProblems(state: $0, nowSeconds: now).notices },
+            of: .devices)
+        await surveyGuests(at: view.index, thrift: thrift)
+        let reported = await providers
+        return Overview(
+            parts: parts.current, state: view, signing: signing, providers: reported,
+            nowSeconds: now)
+    }
+
+    /// Looks for problems that nobody asks about.
+    package func reviewProblems() async {
+        _ = await overview(thrift: 200)
+    }
+
+    /// Looks for the problems that take questions to others: compares the hosts' providers, and
+    /// sees whether those are over that were found on request.
+    package func repeatProbes() async {
+        await compareProviderSettings()
+        if !parts.current.problems.problems(of: .digests).isEmpty {
+            _ = await compareDigests(await store.read { ClusterFacts($0) })
+        }
+    }
+
+    /// Asks every provider now, with this host's configuration, and returns those that fail. The
+    /// registry gets none of this, but the leader's status of a provider says whether it answered.
+    func probeProviders() async -> [Problem] {
+        guard cluster?.wasRemoved != true else { return [] }
+        return await withTaskGroup(of: Problem?.self) { group in
+            for reconciler in reconcilers.current {
+                group.addTask { await probe(reconciler) }
+            }
+            return await group.reduce(into: [Problem]()) { $0 += [$1].compactMap(\.self) }.sorted()
+        }
+    }
+
+    private func probe(_ reconciler: any Reconciler) async -> Problem? {
+        let subject = Problem.Subject.provider(reconciler.name)
+        let outcome = await firstOf(within: .seconds(Self.providerTimeoutSeconds)) {
+            await reconciler.probe()
+        }
+        guard let outcome else {
+            let message = "does not answer within \(Self.providerTimeoutSeconds) s"
+            return Problem(.providerFailing, subject, message)
+        }
+        guard let report = outcome, report.failure?.kind != .cancelled else { return nil }
+        if await isLeading {
+            let now = store.clock()
+            parts.update {
+                $0.providers[report.provider]?
+                    .record(report, for: PublishingRequest(.show, .pending), atSeconds: now)
+            }
+            // So that the provider's loop sees when the failure is over.
+            if report.failure != nil { reconcilers.wake() }
+        }
+        return report.failure.map { Problem(.providerFailing, subject, error: $0) }
+    }
+
+    // MARK: This host
+
+    private func hostProblems(nowSeconds: UInt64) async -> [Problem] {
+        let parts = parts.current
+        var problems = (counters.transfers()?.secondaries ?? []).map(\.problem)
+        problems.append(
+            parts.certificate?.dates?.problem(of: "its certificate", atSeconds: Int64(nowSeconds)))
+        guard !peers.isWitness else { return problems.compactMap(\.self) }
+        problems.append(SDNGatewayCheck.problem(listeningAt: parts.nameserver?.endpoints ?? []))
+        let source = parts.source
+        if !source.isOff, source.lastSuccessSeconds == nil, source.failure == nil {
+            problems.append(Problem(.apiNotReadYet, .agent, "the guests were not read yet"))
+        }
+        if let cluster {
+            let (configuration, node) = (cluster.configuration, cluster.nodeName)
+            problems.append(
+                await store.read { NameServerCheck.problem($0, configuration, node: node) })
+        }
+        return problems.compactMap(\.self)
+    }
+
+    private func zoneProblems(_ health: SigningHealth, nowSeconds: UInt64) -> [Problem] {
+        let isYoung = nowSeconds < parts.current.startedSeconds + Self.secretTimeoutSeconds
+        let secrets = signing.keys.secrets
+        return health.problems(
+            knows: { peers.isWitness || isYoung || secrets.knows($0) }, nowSeconds: nowSeconds)
+            + comparison.current.sorted { $0.key < $1.key }.flatMap { $1.problems(of: $0) }
+    }
+
+    /// Fewer guests than this are surveyed again after every change.
+    private static let cheapGuests = 500
+
+    private func surveyGuests(at index: UInt64, thrift: Int) async {
+        let start = ContinuousClock.now
+        if let last = parts.current.guests {
+            let took = last.time.upperBound - last.time.lowerBound
+            // A survey of few guests is only slow if the host was busy with something else.
+            let isCheap = await store.read(\.guests.count) < Self.cheapGuests
+            guard last.index != index || last.isUnsettled,
+                isCheap || start > last.time.upperBound + took * thrift
+            else { return }
+        }
+        let hasAPI = !parts.current.source.isOff
+        // Drift that is shown already does not go whenever its guest changes.
+        let isShown = parts.current.problems.all.contains { $0.code == .networkDrift }
+        let settled = isShown ? .max : store.clock() - Self.driftTimeoutSeconds
+        let (nameless, network, survey) = await store.read {
+            [listening = diagnosis.listening] state in
+            let start = ContinuousClock.now
+            let nameless = NamelessGuests(state, listening: listening, path: files.settingsPath)
+            let heard = HearingProblems(state: state, asks: diagnosis.asksGuests).notices
+            let network = state.networkProblems(hasAPI: hasAPI, settledSeconds: settled)
+            let survey = PartStatus.GuestSurvey(
+                count: nameless.count, index: state.index, time: start..<ContinuousClock.now,
+                isUnsettled: network.isUnsettled)
+            return (heard + nameless.notices, network.problems, survey)
+        }
+        parts.set(network + nameless, of: .guests)
+        parts.update { $0.guests = survey }
+    }
+
+    // MARK: The leader
+
+    /// This host leads, or works without a cluster.
+    private var isLeading: Bool {
+        get async { cluster?.current == nil ? true : await store.lead.isOurs }
+    }
+
+    /// Sets the problems that only the leader knows. Returns the status of the providers.
+    private func setLeadersProblems(
+        _ view: StateView, _ facts: ClusterFacts, nowSeconds: UInt64
+    ) async -> [StatusAnswer.Provider] {
+        guard await isLeading else {
+            parts.set([], of: .leader)
+            parts.set([], of: .providerSettings)
+            return await askLeader(facts)
+        }
+        let unsigned = signing.results.current.sorted { $0.key < $1.key }.compactMap {
+            apex, result in
+            result.problem.map { reason in
+                Problem(
+                    .zoneNotSigned, .zone("\(apex)"), "cannot be signed: \(reason)",
+                    remedy: "see pipamctl zone dnssec status \(apex)")
+            }
+        }
+        let current = parts.current
+        parts.set(
+            await clusterCheck.silentMembers(facts, nowSeconds: nowSeconds)
+                + view.providerProblems(current)
+                + unsigned,
+            of: .leader)
+        parts.set([], of: .relayed)
+        return current.providers.values.sorted { $0.name < $1.name }.map { .init($0, view) }
+    }
+
+    private func askLeader(_ facts: ClusterFacts) async -> [StatusAnswer.Provider] {
+        // Another member asks for this host's own status, and must not wait for a third.
+        guard !ControlForwarding.isUnderWay else { return [] }
+        guard let leader = await store.lead.leader.flatMap({ facts.node(of: $0.number) })
+        else {
+            parts.set([], of: .relayed)
+            return []
+        }
+        let reported = try? await peers.askLeader(StatusAPI.status(), within: Self.leaderTimeout)
+        guard let reported else {
+            // This host may have become the leader meanwhile.
+            if await isLeading { return [] }
+            let known = parts.current.problems.problems(of: .relayed)
+            let silence = Problem(
+                .leaderSilent, .host(leader.name),
+                "the leader \(leader.name) did not answer in time, so its problems may be missing")
+            parts.set(known.filter { $0.code != .leaderSilent } + [silence], of: .relayed)
+            return []
+        }
+        parts.set(reported.problemsKnownToLeader(named: leader.name), of: .relayed)
+        return reported.providers
+    }
+
+    /// Collects what status and health need from the state.
+    func stateView(_ parts: PartStatus.Values) async -> StateView {
+        let lead = await store.lead
+        let isSettled = lead.leader != nil && .now > lead.since + Self.reportTimeout
+        let node = cluster?.identity.node
+        let now = store.clock()
+        return await store.read { state in
+            StateView(
+                state, parts.providers,
+                clockOffset: state.clockOffset(of: node, atSeconds: now, isCurrent: isSettled))
+        }
+    }
+}
+
+extension StatusAnswer {
+    /// Of the leader's answer, the problems that other hosts cannot find by themselves.
+    func problemsKnownToLeader(named leader: String) -> [Problem] {
+        guard let notices else {
+            // Before 0.3.0 problems had no codes, but the providers have their states.
+            return providers.filter {
+                ![.inStep, .behind, .paused].contains($0.state) || $0.conflicts > 0
+            }
+            .map { provider in
+                Problem(
+                    .leaderProblem, .provider(provider.name),
+                    "\(provider.name) needs attention", remedy: "run pipamctl status on \(leader)")
+            }
+        }
+        let unknown = problems.filter { Problem($0) == nil }.map { problem in
+            Problem(
+                .leaderProblem, .host(leader), "\(leader): \(problem.about): \(problem.message)",
+                remedy: problem.remedy)
+        }
+        return (problems + notices).compactMap(Problem.init).filter(\.code.isKnownToLeader)
+            + unknown
+    }
+}

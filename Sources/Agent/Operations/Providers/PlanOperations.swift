@@ -1,0 +1,179 @@
+import AgentStatus
+import ClusterState
+import Control
+import ControlServing
+import Inventory
+import Planning
+import ZonePublishing
+import Zones
+
+/// Shows and approves what is due at providers, and what waits in our own zones and settings.
+struct PlanOperations: Sendable {
+    let store: ControlStore
+    let parts: PartStatus
+    let reconcilers: Reconcilers
+    let settings: SettingsOperations
+
+    var routes: [Route] {
+        [
+            Route(ProviderAPI.plan, plan),
+            Route(ProviderAPI.conflicts, conflicts),
+            Route(ProviderAPI.apply, apply),
+        ]
+    }
+
+    func plan(_ query: PlanQuery) async throws(ControlError) -> PlanAnswer {
+        let held = await store.read { HeldSettings(in: $0) }
+        if query.provider == PlanQuery.settingsProvider { return PlanAnswer(settings: held) }
+        var plans: [ZonePlan] = []
+        if query.provider == nil || query.provider == PlanQuery.ownProvider {
+            plans += await ownPlans().filter { query.zone == nil || $0.zone == query.zone }
+        }
+        if query.provider != PlanQuery.ownProvider {
+            for reconciler in try reconcilers.named(query.provider) {
+                let report = await reconciler.perform(
+                    PublishingRequest(.show, .everything, zone: query.zone))
+                plans += report.zonePlans()
+            }
+        }
+        guard query.zone == nil || !plans.isEmpty else {
+            throw .notFound(
+                "no provider has the zone \(query.zone ?? "")",
+                remedy: "pipamctl plan show lists each provider's zones")
+        }
+        let concernsAll = query.provider == nil && query.zone == nil
+        return PlanAnswer(
+            plans: plans.sorted { ($0.provider, $0.zone) < ($1.provider, $1.zone) },
+            settings: concernsAll ? held : nil)
+    }
+
+    /// The changes that the brake holds back in our own zones.
+    func ownPlans() async -> [ZonePlan] {
+        await store.read { state in
+            state.zones.held.map { zone in
+                ZonePlan(
+                    provider: PlanQuery.ownProvider, zone: zone.apex.description, isApproved: true,
+                    held: zone.sets.map { held in
+                        ZonePlan.Group(steps: [ZonePlan.Step(held)])
+                    },
+                    brake: zone.reason.description,
+                    settled: (state.zones.zones[zone.apex]?.count ?? 0) - zone.sets.count)
+            }
+        }
+    }
+
+    func apply(_ request: ApplyRequest) async throws(ControlError) -> ApplyAnswer {
+        let settings = try await applySettings(request)
+        if request.provider == PlanQuery.settingsProvider {
+            return ApplyAnswer(settings: settings)
+        }
+        let isPaused = await store.read(\.isPublishingPaused)
+        guard !isPaused || request.provider == PlanQuery.ownProvider else {
+            let approved = settings == nil ? "" : "the settings are in force now, but "
+            throw .conflict(
+                "\(approved)publishing is paused", remedy: "run pipamctl publish resume")
+        }
+        var zones: [ApplyAnswer.AppliedZone] = []
+        if request.provider == nil || request.provider == PlanQuery.ownProvider {
+            zones += try await applyToOwnZones(request)
+        }
+        if request.provider != PlanQuery.ownProvider {
+            let meant = try reconcilers.named(request.provider)
+            let isAlone = meant.count == 1 && zones.isEmpty && settings == nil
+            for reconciler in meant {
+                zones += try await apply(request, reconciler, isAlone: isAlone)
+            }
+        }
+        guard request.zone == nil || !zones.isEmpty else {
+            throw .notFound(
+                "no provider has the zone \(request.zone ?? "")",
+                remedy: "pipamctl plan show lists each provider's zones")
+        }
+        return ApplyAnswer(
+            zones: zones.sorted { ($0.provider, $0.zone) < ($1.provider, $1.zone) },
+            settings: settings)
+    }
+
+    /// Approves waiting settings, unless the request is about a provider or zone.
+    private func applySettings(
+        _ request: ApplyRequest
+    ) async throws(ControlError) -> AppliedSettings? {
+        let isMeant = request.provider == PlanQuery.settingsProvider
+        guard isMeant || (request.provider == nil && request.zone == nil) else { return nil }
+        guard await store.read({ $0.pendingSettings != nil }) else {
+            guard isMeant else { return nil }
+            throw .conflict(
+                "no settings are waiting for approval",
+                remedy: "pipamctl config diff shows whether this host's file differs from the "
+                    + "settings in force")
+        }
+        let held = try await settings.settle(isApproved: true)
+        return AppliedSettings(version: held.version, names: held.names)
+    }
+
+    /// With `force`, releases what the brake holds back in our own zones; otherwise reports it.
+    private func applyToOwnZones(
+        _ request: ApplyRequest
+    ) async throws(ControlError) -> [ApplyAnswer.AppliedZone] {
+        let held = await ownPlans()
+        guard !held.isEmpty,
+            request.zone == nil || held.contains(where: { $0.zone == request.zone })
+        else { return [] }
+        // The brake is released for all our zones together, not for one of several.
+        let isMeant = request.zone == nil || held.count == 1
+        let isReleased = request.force && isMeant
+        if isReleased { try await store.propose([.releaseBrake(.zones)]) }
+        let remedy =
+            isMeant
+            ? "if it is right, run pipamctl plan apply --force"
+            : """
+            pipam's own zones are released together: if all their changes are right, run pipamctl \
+            plan apply --force without --zone
+            """
+        return held.filter { request.zone == nil || $0.zone == request.zone }.map { plan in
+            ApplyAnswer.AppliedZone(
+                provider: PlanQuery.ownProvider, zone: plan.zone, isNewlyApproved: false,
+                done: isReleased ? plan.held.count : 0, left: isReleased ? 0 : plan.held.count,
+                problem: isReleased ? nil : plan.brake, remedy: isReleased ? nil : remedy)
+        }
+    }
+
+    /// Approves the plans of one provider.
+    ///
+    /// - `isAlone`: the answer tells of nothing else. Only then is it an error that the provider
+    ///   does not answer, since an error would hide what was approved elsewhere.
+    private func apply(
+        _ request: ApplyRequest, _ reconciler: any Reconciler, isAlone: Bool
+    ) async throws(ControlError) -> [ApplyAnswer.AppliedZone] {
+        let name = reconciler.name
+        let (approved, isApproved) = await store.read { state in
+            let zones = (state.providers[name]?.zones ?? [:]).keys.filter {
+                state.isApproved(provider: name, zone: $0)
+            }
+            return (Set(zones), state.isApproved(ipamServer: name))
+        }
+        let report = await reconciler.perform(
+            PublishingRequest(
+                .approve(isForced: request.force), .everything, zone: request.zone))
+        if isAlone, let failure = report.failure, report.zones.isEmpty {
+            throw .unavailable(failure.reason, remedy: failure.remedy)
+        }
+        return report.appliedZones(
+            approvedBefore: isApproved ? Set(report.zones.map(\.zone)) : approved,
+            isWhole: request.zone == nil)
+    }
+
+    func conflicts() -> ConflictListAnswer {
+        let providers = parts.current.providers.values.sorted { $0.name < $1.name }
+        return ConflictListAnswer(
+            conflicts: providers.flatMap { provider in
+                provider.entries(.conflict).map { entry in
+                    Conflict(
+                        provider: provider.name, zone: entry.open.zone ?? "", name: entry.name,
+                        type: entry.type, reason: entry.open.reason,
+                        isAdoptable: entry.open.isAdoptable, standing: entry.open.current,
+                        wanted: entry.open.wanted)
+                }
+            })
+    }
+}

@@ -1,0 +1,77 @@
+import ClusterState
+import Control
+import Inventory
+import Planning
+import Webhook
+import ZonePublishing
+
+// Providers that left the configuration. Their records stay until a person removes them.
+
+extension ProviderOperations {
+    /// Removes our records at such a provider, or forgets that there are some. Publishing to other
+    /// providers need not be paused for it.
+    func removePublished(
+        _ request: CleanRequest, fromAbandoned name: String
+    ) async throws(ControlError) -> CleanAnswer {
+        let (ledger, known, cluster, interim) = await store.read { state in
+            (
+                state.abandonedProviders[name], state.abandonedProviders.keys.sorted(),
+                state.markingCluster, state.interimCluster
+            )
+        }
+        guard let ledger, let cluster else {
+            let all = reconcilers.current.map(\.name) + known
+            throw .notFound(
+                "there is no provider \(name)",
+                remedy: all.isEmpty
+                    ? "the configuration names none" : "known: \(all.joined(separator: ", "))")
+        }
+        // A member of version 0.1.0 would stop at the command that forgets a provider.
+        let canForget = await store.read(\.rules.givesViews)
+        guard request.dryRun || canForget else {
+            throw .unavailable(
+                "this cluster cannot forget providers yet, since a member runs an older version",
+                remedy: "upgrade every member: pipamctl cluster members shows them")
+        }
+        var cleaning = Cleaning(request)
+        if !request.forget {
+            await cleaning.clean(try reconciler(for: name, ledger, cluster, interim: interim))
+        }
+        let answer = cleaning.answer(isPaused: await store.read(\.isPublishingPaused))
+        if !request.dryRun, answer.problems.isEmpty {
+            try await store.propose([.forgetProvider(name)])
+        }
+        return answer
+    }
+
+    /// The state keeps the provider's address but no key, so this works only for webhooks.
+    private func reconciler(
+        for name: String, _ ledger: ProviderLedger, _ cluster: ClusterID, interim: ClusterID?
+    ) throws(ControlError) -> any Reconciler {
+        guard name.hasPrefix("webhook.") else {
+            throw .conflict(
+                """
+                pipam cannot reach \(name), since its key was removed from the configuration with \
+                it
+                """,
+                remedy:
+                    """
+                    put [dns.\(name)] back, run pipam clean --provider \(name), remove the section \
+                    again, and run pipamctl publish resume; after that, or to leave the records \
+                    there, run pipam clean --provider \(name) --forget
+                    """)
+        }
+        var settings = WebhookSettings(
+            name: name, baseURL: ledger.address, cluster: cluster,
+            zones: ledger.zones.keys.sorted().compactMap { DomainName($0) })
+        settings.interim = interim
+        do {
+            return RecordReconciler(
+                provider: try WebhookProvider(
+                    settings, store: ReplicatedMarks(provider: name, stateStore: store.stateStore)),
+                stateStore: store.stateStore)
+        } catch {
+            throw .unavailable(error.reason, remedy: error.remedy)
+        }
+    }
+}

@@ -1,0 +1,239 @@
+import ClusterState
+import Control
+import ControlServing
+import Imports
+import Inventory
+import Records
+import StateStorage
+import Zones
+
+/// Adds, replaces and removes single static records.
+struct RecordOperations: Sendable {
+    /// How often a change is tried again because somebody else changed the records meanwhile.
+    static let changeAttempts = 3
+
+    let store: ControlStore
+
+    var routes: [Route] {
+        [
+            Route(RecordAPI.add, add),
+            Route(RecordAPI.set, set),
+            Route(RecordAPI.remove, remove),
+        ]
+    }
+
+    func add(
+        _ request: RecordAddRequest
+    ) async throws(ControlError) -> RecordChangeAnswer {
+        try await attempt { () async throws(ControlError) in
+            try await store.read { state throws(ControlError) in try Self.plan(request, state) }
+        }
+    }
+
+    func set(
+        _ request: RecordAddRequest
+    ) async throws(ControlError) -> RecordChangeAnswer {
+        try await attempt { () async throws(ControlError) in
+            try await store.read { state throws(ControlError) in
+                try Self.plan(request, replacing: request.old.map { .record($0) } ?? .all, state)
+            }
+        }
+    }
+
+    func remove(
+        _ request: RecordRemoveRequest
+    ) async throws(ControlError) -> RecordChangeAnswer {
+        try await attempt { () async throws(ControlError) in
+            try await store.read { state throws(ControlError) in try Self.plan(request, state) }
+        }
+    }
+
+    /// Carries out a plan, and makes a new one if somebody else changed the records meanwhile.
+    private func attempt(
+        _ makePlan: () async throws(ControlError) -> StaticPlan
+    ) async throws(ControlError) -> RecordChangeAnswer {
+        try await store.catchUp()
+        for attempt in 1... {
+            let plan = try await makePlan()
+            if let outcome = plan.outcome {
+                return plan.review.answer(outcome, index: plan.index, remarks: plan.remarks)
+            }
+            let receipt = try await store.submit(.editRecords(plan.edit))
+            guard let refusal = receipt.outcomes.first?.refusal else {
+                return plan.review.answer(.done, index: receipt.index)
+            }
+            guard plan.mayRepeat, refusal.isRace, attempt < Self.changeAttempts else {
+                throw ControlError(refusal)
+            }
+        }
+        throw .broken("the edit was not applied", remedy: "")
+    }
+
+    private static func plan(
+        _ request: RecordAddRequest, replacing replaced: ReplacedRecords = .nothing,
+        _ state: ReplicatedState
+    ) throws(ControlError) -> StaticPlan {
+        let name = try RecordName(
+            request.name, type: request.type, in: request.zone, state)
+        guard let type = RecordType(mnemonic: request.type) else {
+            throw .invalid(
+                "\(request.type) is not a record type that is known here",
+                remedy: remedy(forType: request.type))
+        }
+        let key = RecordSetKey(owner: name.name, type: type)
+        let place = state.zones.place(of: key, in: name.outer)
+        let words = RecordWords(request.data, of: key)
+        try words.checkMeaning()
+        let data = try words.data(in: place.outer ?? name.apex)
+        let (former, note) = (state.zones.statics[place], state.staticNote(of: place))
+        let set = RecordSet(
+            owner: key.owner, type: type,
+            ttlSeconds: request.ttl ?? former?.ttlSeconds ?? state.settings.zones.times.fixed,
+            data: try replaced.rest(
+                of: former?.data ?? [], at: key, in: place.outer ?? name.apex, new: data) + [data])
+        let change = RecordEdit.Change(
+            key, set, comment: request.comment ?? note?.comment ?? "",
+            expecting: expectation(request, note))
+        // A CNAME stands alone: it takes the place of all other types, and they take its place.
+        let rivals = state.zones.staticSets(at: name.name, in: name.outer).filter { other in
+            (other.key.type == .cname) != (type == .cname)
+        }
+        let removed = try removals(
+            RecordRemoveRequest(name: request.name), request.replace ? rivals : [], in: name, state)
+        return try StaticPlan(
+            RecordEdit(removed + [change], takesNames: request.replace, in: name.outer),
+            in: place.outer ?? name.apex, isDryRun: request.dryRun,
+            mayRepeat: request.version == nil && !request.ifAbsent, state)
+    }
+
+    /// In a zone file, the TTL and the class stand where the type is expected here.
+    private static func remedy(forType text: String) -> String {
+        if WrittenNumber.seconds(text, limit: .max) != nil {
+            return "give the TTL with --ttl \(text)"
+        }
+        return text.uppercased() == "IN"
+            ? "leave it out: every record is of class IN"
+            : "give one such as MX, or TYPE65280 with data such as \\# 1 00"
+    }
+
+    private static func plan(
+        _ request: RecordRemoveRequest, _ state: ReplicatedState
+    ) throws(ControlError) -> StaticPlan {
+        let name = try RecordName(
+            request.name, type: request.type, in: request.zone, state)
+        let type = try request.type.map(RecordType.checked)
+        let sets = state.zones.staticSets(at: name.name, in: name.outer).filter { set in
+            type == nil || set.key.type == type
+        }
+        let changes = try removals(request, sets, in: name, state)
+        guard !changes.isEmpty else {
+            throw .notFound(
+                "there is no such record of your own at \(name.name)",
+                remedy: "pipamctl record list --name \(name.name) shows what there is; "
+                    + "records of guests go with their guests")
+        }
+        return try StaticPlan(
+            RecordEdit(changes, in: name.outer), in: name.outer ?? name.apex,
+            isDryRun: request.dryRun, mayRepeat: request.version == nil, state)
+    }
+
+    private static func expectation(
+        _ request: RecordAddRequest, _ note: StaticNote?
+    ) -> RecordEdit.Expectation {
+        if let version = request.version { return .version(version) }
+        guard let note, !request.ifAbsent else { return .absent }
+        return .version(note.version)
+    }
+
+    private static func removals(
+        _ request: RecordRemoveRequest, _ sets: [RecordSet], in name: RecordName,
+        _ state: ReplicatedState
+    ) throws(ControlError) -> [RecordEdit.Change] {
+        var changes: [RecordEdit.Change] = []
+        for set in sets {
+            let place = state.zones.place(of: set.key, in: name.outer)
+            let note = state.staticNote(of: place)
+            var rest: [[UInt8]] = []
+            if !request.data.isEmpty {
+                let apex = place.outer ?? name.apex
+                guard let data = try record(of: request, in: set, of: apex) else { continue }
+                rest = set.data.filter { $0 != data }
+            }
+            let left =
+                rest.isEmpty
+                ? nil
+                : RecordSet(
+                    owner: set.key.owner, type: set.key.type, ttlSeconds: set.ttlSeconds,
+                    data: rest)
+            let version = request.version ?? note?.version ?? 0
+            changes.append(
+                RecordEdit.Change(
+                    set.key, left, comment: note?.comment ?? "", expecting: .version(version)))
+        }
+        return changes
+    }
+}
+
+extension RecordOperations {
+    /// The record of this set that the request names; `nil` if there is none. Without a type in the
+    /// request, data that do not parse belong to a set of another type.
+    private static func record(
+        of request: RecordRemoveRequest, in set: RecordSet, of apex: DomainName
+    ) throws(ControlError) -> [UInt8]? {
+        let words = RecordWords(request.data, of: set.key)
+        do throws(ControlError) {
+            return try words.readings(in: apex).first { set.data.contains($0) }
+        } catch {
+            guard request.type == nil else { throw error }
+            return nil
+        }
+    }
+}
+
+/// The records of a name and type that a new one takes the place of.
+private enum ReplacedRecords {
+    case nothing, all
+    /// The one with these words as its data.
+    case record([String])
+
+    /// The records that stay. Throws if the one to replace is missing, unless the new one is there,
+    /// as when a request is repeated.
+    func rest(
+        of present: [[UInt8]], at key: RecordSetKey, in apex: DomainName, new: [UInt8]
+    ) throws(ControlError) -> [[UInt8]] {
+        switch self {
+        case .nothing: return present
+        case .all: return []
+        case .record(let words):
+            let old = try RecordWords(words, of: key).readings(in: apex).first(
+                where: present.contains)
+            guard old != nil || present.contains(new) else {
+                throw .notFound(
+                    "\(key) has no record \(words.joined(separator: " ")) of your own",
+                    remedy: "pipamctl record list --name \(key.owner) shows what there is")
+            }
+            return present.filter { $0 != old }
+        }
+    }
+}
+
+// MARK: - Errors
+
+extension ControlError {
+    /// Refuses to take names from guests unless the request says so.
+    static func heldByGuests(_ review: StaticReview) -> ControlError {
+        let guests = list(review.guests.map(String.init))
+        let sets = review.taken.isEmpty ? "" : " (\(list(review.taken.map(\.description))))"
+        return .conflict(
+            "guests have these names: \(guests)\(sets)",
+            remedy: "use --replace to override the guest's record")
+    }
+
+    /// A text such as "a, b and 3 more".
+    private static func list(_ items: [String]) -> String {
+        let shown = 10
+        let rest = items.count > shown ? " and \(items.count - shown) more" : ""
+        return items.prefix(shown).joined(separator: ", ") + rest
+    }
+
+}

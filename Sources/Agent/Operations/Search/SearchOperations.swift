@@ -1,0 +1,256 @@
+import ClusterState
+import Control
+import ControlServing
+import Inventory
+import Records
+import Zones
+
+/// Searches guests, addresses, networks, hosts and records for a text.
+struct SearchOperations: Sendable {
+    let store: ControlStore
+    let hosts: HostOperations
+    let ownNetworks: [Network]
+
+    var routes: [Route] { [Route(SearchAPI.search, search)] }
+
+    func search(_ query: SearchQuery) async throws(ControlError) -> SearchAnswer {
+        let pattern = SearchPattern(query.text)
+        let (found, names) = await store.read { [ownNetworks] state in
+            let search = Search(
+                pattern: pattern, limit: query.limit, state: state, aliases: AliasIndex(state),
+                nowSeconds: store.clock())
+            guard !query.isForRecords else { return (search.recordAnswer, [String]()) }
+            return (search.answer(ownNetworks), search.hosts.prefix(query.limit).map(\.item))
+        }
+        guard !names.isEmpty else { return found }
+        var answer = found
+        let all = try await hosts.list().hosts
+        answer.hosts = names.compactMap { name in all.first { $0.name == name } }
+        return answer
+    }
+}
+
+/// One search through the state. An empty text finds all guests.
+private struct Search {
+    /// What was found, the best match first.
+    typealias Found<Item> = [(match: SearchPattern.Match, item: Item)]
+
+    let pattern: SearchPattern
+    let limit: Int
+    let state: ReplicatedState
+    let aliases: AliasIndex
+    let nowSeconds: UInt64
+
+    func answer(_ ownNetworks: [Network]) -> SearchAnswer {
+        var answer = SearchAnswer(index: state.index, time: nowSeconds)
+        let guests = guests
+        answer.guestCount = guests.count
+        answer.guests = guests.prefix(limit).compactMap { found in
+            state.guest(numbered: found.item).flatMap { .init($0, in: state, aliases: aliases) }
+        }
+        answer.isCut = guests.count > limit
+        answer.order = SearchAnswer.Section.allCases
+        guard !pattern.octets.isEmpty else { return answer }
+        let (addresses, networks) = (addresses, networks(besides: ownNetworks))
+        let records = records.filter { $0.item.type != .ptr }
+        answer.addresses = addresses.prefix(limit).map {
+            AddressRow(state.addressTable.entry(of: $0.item), in: state)
+        }
+        answer.networks = state.summaries(of: networks.prefix(limit).map(\.item))
+        answer.records = shown(records.map(\.item))
+        answer.isCut = max(guests.count, addresses.count, networks.count, records.count) > limit
+        let best: [SearchAnswer.Section: SearchPattern.Match?] = [
+            .guests: guests.first?.match, .addresses: addresses.first?.match,
+            .hosts: hosts.first?.match, .records: records.first?.match,
+            .networks: networks.first?.match,
+        ]
+        let rank = { (section: SearchAnswer.Section) in
+            section == .addresses && pattern.address != nil
+                ? -1 : best[section]??.rawValue ?? .max
+        }
+        answer.order?.sort { rank($0) < rank($1) }
+        return answer
+    }
+
+    var recordAnswer: SearchAnswer {
+        var answer = SearchAnswer(index: state.index, time: nowSeconds)
+        let records = records
+        (answer.records, answer.isCut) = (shown(records.map(\.item)), records.count > limit)
+        return answer
+    }
+
+    private func shown(_ keys: [RecordSetKey]) -> [SearchAnswer.Record] {
+        keys.prefix(limit).flatMap { key -> [SearchAnswer.Record] in
+            let keyed = keyedRecords(key)
+            let own = state.zones.statics.sets[key]
+            guard own != nil || state.zones.provisioned[key] != nil,
+                let set = own ?? state.zones.set(key)
+            else { return keyed }
+            var record = SearchAnswer.Record(
+                name: "\(key.owner)", type: "\(key.type)", data: set.presentations)
+            record.isProvisioned = own == nil
+            let note = state.staticNote(of: key)
+            record.version = note?.version
+            record.comment = note.flatMap { $0.comment.isEmpty ? nil : $0.comment }
+            return [record] + keyed
+        }
+    }
+
+    private func keyedRecords(_ key: RecordSetKey) -> [SearchAnswer.Record] {
+        state.zones.keyedSets(at: key.owner).filter { $0.set.records.key == key }.map {
+            set, cover in
+            var record = SearchAnswer.Record(
+                name: "\(key.owner)", type: "\(key.type)", data: set.records.presentations)
+            record.isProvisioned = true
+            (record.key, record.coveredBy) = (set.keyName, cover?.description)
+            return record
+        }
+    }
+
+    /// The items with their best matches, in the order of these.
+    private static func ranked<Item: Hashable & Comparable>(
+        _ matches: some Sequence<(SearchPattern.Match?, Item)>
+    ) -> Found<Item> {
+        let found = matches.lazy.compactMap { match, item in match.map { (item, $0) } }
+        return Dictionary(found, uniquingKeysWith: min).map { (match: $0.value, item: $0.key) }
+            .sorted { $0 < $1 }
+    }
+
+    /// The guests that match, and those that a matching CNAME record leads to; by VMID.
+    private var guests: Found<UInt32> {
+        let own = state.guests.values.lazy.map { (match($0), $0.guest.id.vmid) }
+        guard !pattern.octets.isEmpty else { return Self.ranked(own) }
+        var found = Array(own.filter { $0.0 != nil })
+        for name in aliases.targets.keys {
+            guard let match = pattern.match(name) else { continue }
+            found += state.zones.occupants(of: aliases.end(of: name)).map {
+                (match == .whole ? .holder : match, $0.vmid)
+            }
+        }
+        return Self.ranked(found)
+    }
+
+    private func match(_ entry: GuestEntry) -> SearchPattern.Match? {
+        let guest = entry.guest
+        guard !pattern.octets.isEmpty, guest.id.vmid != pattern.vmid else { return .holder }
+        var best: SearchPattern.Match?
+        func add(_ match: SearchPattern.Match?, isHolder: @autoclosure () -> Bool = false) {
+            guard let match else { return }
+            best = min(best ?? .part, match == .whole && isHolder() ? .holder : match)
+        }
+        if pattern.network == nil, pattern.address == nil {
+            add(guest.name.flatMap { pattern.match($0) })
+            add(guest.hostName.flatMap { pattern.match($0) })
+            add(guest.pool.flatMap { pattern.match($0) })
+            add(pattern.match(guest.node) == .whole ? .part : nil)
+            for tag in guest.tags { add(pattern.match(tag)) }
+            for tag in guest.settings.tags { add(pattern.match(tag)) }
+            for name in entry.nameStamps.keys {
+                add(
+                    pattern.match(name),
+                    isHolder: state.zones.occupants(of: name).contains(guest.id))
+            }
+        }
+        for interface in guest.interfaces {
+            add(interface.mac.flatMap { pattern.match($0) }, isHolder: true)
+            guard pattern.isAboutAddresses else { continue }
+            for found in interface.addresses {
+                let address = ScopedAddress(found.address.address, in: interface.routingDomain)
+                add(
+                    pattern.match(address.address),
+                    isHolder: state.addressTable.entry(of: address).holder?.guest == guest.id)
+            }
+        }
+        return best
+    }
+
+    /// The hosts that match by their name in Proxmox or in one of the zones.
+    var hosts: Found<String> {
+        guard !pattern.octets.isEmpty else { return [] }
+        let names = Set(state.hosts.map(\.name) + state.memberList.map(\.name))
+        let domains = state.settings.naming.zones + state.settings.naming.mappings.map(\.domain)
+        return Self.ranked(
+            names.map { name in
+                let isExact = domains.contains { domain in
+                    HostLabel(name)?.name(in: domain).flatMap { pattern.match($0) } == .whole
+                }
+                let match = pattern.match(name)
+                return (isExact || match == .whole ? .holder : match, name)
+            })
+    }
+
+    /// Addresses that match, and those of matching hosts, claims, entries, reservations and
+    /// devices.
+    private var addresses: Found<ScopedAddress> {
+        var found: [(SearchPattern.Match?, ScopedAddress)] = []
+        if pattern.isAboutAddresses {
+            found = state.usedAddresses { pattern.match($0.address) != nil }
+                .map { (pattern.match($0.address), $0) }
+        }
+        // A whole address is answered even if nothing but a range has it, or nothing at all.
+        if let address = pattern.address, !found.contains(where: { $0.0 == .whole }) {
+            found.append((.whole, ScopedAddress(address)))
+        }
+        for claim in state.claims {
+            let match =
+                claim.key.mac.map { pattern.match($0) }
+                ?? claim.shownKey.flatMap { pattern.match($0) }
+                ?? claim.guest?.name.flatMap { pattern.match($0) }
+            if match != nil { found.append((match, claim.scopedAddress)) }
+        }
+        for entry in state.ownEntries {
+            let name = entry.name.flatMap { pattern.match($0) }
+            let match = name ?? entry.mac.flatMap { pattern.match($0) } ?? pattern.match(entry.note)
+            if match != nil { found.append((match, entry.address)) }
+        }
+        found += state.reservations.map { reservation in
+            (
+                reservation.option("hostname").flatMap { pattern.match($0) },
+                ScopedAddress(reservation.address)
+            )
+        }
+        found += state.devices.addresses { pattern.match($0) == .whole }.map { (.holder, $0) }
+        found += state.devices.addresses { pattern.match($0) == .part }.map { (.part, $0) }
+        let matches = Dictionary(uniqueKeysWithValues: hosts.map { ($0.item, $0.match) })
+        for host in state.hosts {
+            found += host.addresses.map {
+                (matches[host.name].map { max($0, .whole) }, ScopedAddress($0))
+            }
+        }
+        return Self.ranked(found)
+    }
+
+    private func networks(besides own: [Network]) -> Found<KnownNetwork> {
+        state.knownNetworks(besides: own).compactMap { known in
+            match(known.network).map { (match: $0, item: known) }
+        }.sorted { $0.match < $1.match }
+    }
+
+    private func match(_ network: Network) -> SearchPattern.Match? {
+        if let address = pattern.address { return network.prefix.contains(address) ? .part : nil }
+        if let other = pattern.network {
+            guard other != network.prefix else { return .holder }
+            return network.prefix.contains(other) || other.contains(network.prefix) ? .part : nil
+        }
+        let prefix = pattern.isAboutAddresses ? ["\(network.prefix)"] : []
+        return ([network.name ?? "", network.summary] + prefix + network.bridges)
+            .compactMap { pattern.match($0) }.min()
+    }
+
+    /// The record sets of the operator, Foreman and keys that match by name or comment.
+    private var records: Found<RecordSetKey> {
+        let provisioned = state.zones.provisioned
+        let keys: [[RecordSetKey]] = [
+            Array(state.zones.statics.sets.keys), Array(provisioned.data.keys),
+            provisioned.keyed.byName.values.joined().map(\.records.key),
+        ]
+        return Self.ranked(
+            keys.joined().lazy.map { key -> (SearchPattern.Match?, RecordSetKey) in
+                guard !pattern.octets.isEmpty else { return (.part, key) }
+                guard let match = pattern.match(key.owner) else {
+                    return (state.staticNote(of: key).flatMap { pattern.match($0.comment) }, key)
+                }
+                return (match == .whole ? .holder : match, key)
+            })
+    }
+}

@@ -1,0 +1,92 @@
+import AgentStatus
+import Control
+import ControlServing
+import Planning
+import Problems
+import TerminalText
+
+/// Reports the agent's status, for pipamctl and for systemd.
+package struct StatusOperations: Sendable {
+    let peers: Peers
+    let parts: PartStatus
+    let survey: ProblemSurvey
+
+    var routes: [Route] { [Route(StatusAPI.status, status)] }
+
+    func status() async throws(ControlError) -> StatusAnswer {
+        let overview = await survey.overview()
+        let (parts, view, now) = (overview.parts, overview.state, overview.nowSeconds)
+        return StatusAnswer(
+            version: PipamVersion.text, host: peers.host, cluster: view.cluster,
+            stateIndex: view.index, time: now, uptimeSeconds: now - min(now, parts.startedSeconds),
+            isPublishingPaused: view.isPaused, sources: peers.isWitness ? [] : Self.sources(parts),
+            nameServer: Self.nameServer(parts, zones: view.zones), providers: overview.providers,
+            problems: overview.reportedErrors, notices: overview.reportedNotices,
+            guests: parts.guests?.count)
+    }
+
+    /// The agent's status in one line for systemd. Asks no other host or provider.
+    package func statusLine() async -> String {
+        let parts = parts.current
+        if let problem = parts.problems.all.first(where: \.isError) {
+            return "\(problem.about): \(problem.message)"
+        }
+        guard !peers.isWitness else { return "Votes" }
+        let zones = await survey.stateView(parts).zones
+        let places = parts.nameserver?.endpoints.joined(separator: ", ") ?? "no address"
+        return "Serves \(Wording.count(zones, "zone")) at \(places)"
+    }
+
+    private static func sources(_ parts: PartStatus.Values) -> [StatusAnswer.Source] {
+        // Problems of single guests are listed elsewhere: software in one guest can cause them.
+        let failure = parts.problems.problems(of: .api).first { problem in
+            if case .guest = problem.subject { false } else { problem.isError }
+        }
+        let api = source("proxmox", failure, lastSuccess: parts.source.lastSuccessSeconds)
+        let host = parts.host.map {
+            source(
+                "host", parts.problems.problems(of: .observer).first,
+                lastSuccess: $0.lastHeardSeconds)
+        }
+        return [parts.source.isOff ? nil : api, host].compactMap(\.self)
+    }
+
+    private static func source(
+        _ name: String, _ problem: Problem?, lastSuccess: UInt64?
+    ) -> StatusAnswer.Source {
+        StatusAnswer.Source(
+            name: name,
+            state: problem != nil ? .failing : lastSuccess == nil ? .starting : .working,
+            lastSuccessAt: lastSuccess, problem: problem?.message, remedy: problem?.remedy)
+    }
+
+    private static func nameServer(
+        _ parts: PartStatus.Values, zones: Int
+    ) -> StatusAnswer.NameServer? {
+        let problem = parts.problems.problems(of: .nameServer).first
+        return parts.nameserver.map { listener in
+            StatusAnswer.NameServer(
+                endpoints: listener.endpoints, zones: zones, problem: problem?.message,
+                remedy: problem?.remedy, taken: listener.taken)
+        }
+    }
+}
+
+extension StatusAnswer.Provider {
+    init(_ provider: ProviderStatus, _ view: StateView) {
+        let held = provider.entries(.held)
+        self.init(
+            name: provider.name, server: provider.server, state: provider.state(view),
+            owedEntries: (view.pending[provider.name] ?? 0) + provider.count(.drifted),
+            conflicts: provider.count(.conflict), lastSuccessAt: provider.lastSuccessSeconds,
+            nextAttemptAt: provider.failure == nil ? nil : provider.nextAttemptSeconds,
+            problem: provider.failure?.reason, remedy: provider.failure?.remedy,
+            zones: provider.zones.sorted { $0.key < $1.key }.map { name, zone in
+                StatusAnswer.ProviderZone(
+                    name: name, isApproved: zone.isApproved, entries: zone.entries ?? 0,
+                    isCounted: zone.entries != nil,
+                    heldSteps: held.count { $0.open.zone == name },
+                    problem: zone.obstacle?.description, warnings: zone.warnings.map(\.description))
+            })
+    }
+}

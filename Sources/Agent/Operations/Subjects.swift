@@ -1,0 +1,133 @@
+package import AddressAllocation
+package import AgentStatus
+package import ClusterMembership
+package import ControlServing
+package import SmartProxy
+package import StateStorage
+import Threads
+package import ZonePublishing
+
+/// Makes the operations of each subject, and hands each the parts of the agent that it uses.
+package struct Subjects: Sendable {
+    let store: ControlStore
+    let parts: PartStatus
+    private let host: String
+    /// The latest events, for clients that follow them.
+    package var events = EventBuffer()
+    /// This node's membership in its cluster.
+    package var cluster: ClusterRuntime?
+    /// The settings in this host's file; `nil` in a command that runs without an agent.
+    package var files: SettingsProposer?
+    /// Reads all guests now. Returns the reason if that failed.
+    package var collectNow: @Sendable () async -> String? = { nil }
+    package var reconcilers = Reconcilers()
+    package var signing = SigningServices(secrets: SecretStore())
+    package var counters = NameServerCounters()
+    package var network = LocalNetwork()
+    /// The results of comparing this node's zones with the other members'.
+    package var comparison = ComparisonResults()
+    /// Counts of the requests to the Smart Proxy.
+    package var proxyLog = RequestLog()
+    /// The IPAM servers, which know addresses that others hold.
+    package var addressServers = AddressServers()
+    /// `nil` if this host serves no page.
+    package var webLinks: WebLinks?
+    /// The names of the hosts that Proxmox sees online.
+    package var onlineHosts: @Sendable () async -> Set<String> = { [] }
+
+    /// Parts that are not set afterwards are empty, as for a command that runs without an agent.
+    package init(
+        stateStore: StateStore, parts: PartStatus, host: String,
+        clock: @escaping SecondsClock = WallClock.nowSeconds
+    ) {
+        store = ControlStore(stateStore: stateStore, clock: clock)
+        (self.parts, self.host) = (parts, host)
+    }
+
+    /// The whole control API.
+    package var router: Router {
+        let routes: [[Route]] = [
+            keys.routes, guests.routes, guestEdits.routes, hosts.routes, entries.routes,
+            claims.routes, addresses.routes, networks.routes, networkEdits.routes, scans.routes,
+            search.routes, zones.routes, zoneEdits.routes, records.routes, resolvers.routes,
+            provisioning.routes, dnssec.routes, plans.routes, providers.routes, collection.routes,
+            settings.routes, history.routes, undo.routes, backups.routes, clusterStatus.routes,
+            memberList.routes, members.routes, joins.routes, status.routes, health.routes,
+            links.routes,
+        ]
+        return Router(Array(routes.joined()), events: events, host: peers)
+    }
+
+    private var peers: Peers { .init(store: store, cluster: cluster, host: host) }
+    var keys: KeyOperations {
+        .init(
+            store: store, peers: peers, secrets: signing.keys.secrets, files: files,
+            resolvers: resolvers)
+    }
+    var guests: GuestOperations { .init(store: store, parts: parts, diagnosis: diagnosis) }
+    var guestEdits: GuestEditOperations { .init(store: store, editor: editor) }
+    var hosts: HostOperations { .init(store: store, memberList: memberList) }
+    var entries: EntryOperations {
+        .init(store: store, editor: editor, claims: claims, addressServers: addressServers)
+    }
+    var claims: ClaimOperations {
+        .init(store: store, files: files, addressServers: addressServers, network: network)
+    }
+    var addresses: AddressListOperations { .init(store: store) }
+    var networks: NetworkOperations { .init(store: store, ownNetworks: network.ownNetworks) }
+    var networkEdits: NetworkEditOperations { .init(store: store, files: files) }
+    var scans: ScanOperations { .init(store: store, peers: peers, network: network) }
+    var search: SearchOperations {
+        .init(store: store, hosts: hosts, ownNetworks: network.ownNetworks)
+    }
+    var zones: ZoneOperations { .init(store: store, parts: parts) }
+    var zoneEdits: ZoneEditOperations { .init(store: store) }
+    var records: RecordOperations { .init(store: store) }
+    var resolvers: ResolverOperations {
+        .init(store: store, peers: peers, cluster: cluster, parts: parts)
+    }
+    var provisioning: ProvisioningOperations { .init(store: store, proxyLog: proxyLog) }
+    var dnssec: SigningOperations { .init(store: store, signing: signing) }
+    var plans: PlanOperations {
+        .init(store: store, parts: parts, reconcilers: reconcilers, settings: settings)
+    }
+    package var providers: ProviderOperations {
+        .init(store: store, reconcilers: reconcilers, plans: plans, collection: collection)
+    }
+    var collection: CollectOperations {
+        .init(store: store, peers: peers, cluster: cluster, parts: parts, collectNow: collectNow)
+    }
+    var settings: SettingsOperations { .init(store: store, files: files) }
+    var history: HistoryOperations { .init(store: store, peers: peers, cluster: cluster) }
+    var undo: UndoOperations { .init(editor: editor) }
+    var backups: BackupOperations {
+        .init(store: store, peers: peers, files: files, signing: signing)
+    }
+    var clusterStatus: ClusterStatusOperations {
+        .init(store: store, peers: peers, cluster: cluster, survey: survey)
+    }
+    var memberList: MemberListOperations { .init(store: store, peers: peers, cluster: cluster) }
+    var members: MemberOperations { .init(store: store, peers: peers, cluster: cluster) }
+    var joins: JoinOperations { .init(store: store, peers: peers, cluster: cluster) }
+    package var status: StatusOperations { .init(peers: peers, parts: parts, survey: survey) }
+    package var health: HealthOperations {
+        .init(peers: peers, files: files, counters: counters, survey: survey)
+    }
+    var links: LinkOperations { .init(webLinks: webLinks) }
+    package var metrics: AgentMetrics {
+        .init(
+            store: store, cluster: cluster, counters: counters, signing: signing,
+            comparison: comparison, proxyLog: proxyLog, survey: survey, health: health)
+    }
+    package var survey: ProblemSurvey {
+        .init(
+            store: store, peers: peers, cluster: cluster, files: files, parts: parts,
+            reconcilers: reconcilers, counters: counters, signing: signing, comparison: comparison,
+            diagnosis: diagnosis, clusterCheck: clusterCheck)
+    }
+    var clusterCheck: ClusterCheck {
+        .init(store: store, cluster: cluster, files: files, parts: parts, onlineHosts: onlineHosts)
+    }
+    var diagnosis: GuestDiagnosis { .init(files: files, parts: parts) }
+    var editor: Editor { .init(store: store) }
+}

@@ -1,0 +1,73 @@
+import AddressAllocation
+import AgentStatus
+import ClusterMembership
+import ClusterState
+import ConfigurationFiles
+import ControlServing
+import GuestObservation
+import Logging
+import Operations
+import Problems
+import ServiceLifecycle
+import StateStorage
+import Threads
+import ZonePublishing
+
+/// The agent as a member of its cluster.
+extension Agent {
+    /// The replicated log, and what lets this host join it.
+    var clusterServices: [any Service] {
+        [
+            ClusterService(cluster: cluster, handlers: clusterHandlers),
+            LateEnrolment(cluster: cluster, logger: logger),
+            ClusterChangeWatch(cluster: cluster),
+            FormerRecords(
+                dataDirectory: loaded.configuration.dataDirectory, parts: parts, logger: logger),
+        ]
+    }
+
+    private var clusterHandlers: ClusterHandlers {
+        var handlers = ClusterHandlers()
+        handlers.applied = { follow($0) }
+        handlers.leadChanged = {
+            wakePublishing()
+            problemsChanged.send()
+        }
+        handlers.listRead = { requests.record($0) }
+        handlers.answerForwarded = { [router = subjects.router] in
+            await ControlForwarding.answer(to: $0, by: router)
+        }
+        handlers.handsOverVote = { files.loaded.configuration.handsOverVote }
+        handlers.providers = { files.loaded.providers }
+        handlers.installation = {
+            guard let id = cluster.current?.cluster else { return nil }
+            return await files.loaded.installation(cluster: id)
+        }
+        return handlers
+    }
+
+    /// Passes applied commands to the parts that follow them.
+    private func follow(_ applied: StateStore.AppliedChanges) {
+        feed.record(applied.commands)
+        for command in applied.commands {
+            logger.log(command.changes)
+            signing.results.count(command.body)
+            if command.body.bringsMarks { marks.send() }
+            if command.body.mayEndClaims { claimsEnded.send() }
+        }
+        // A host that catches up by a snapshot does not see the restore in it.
+        if applied.hasFormerCluster { marks.send() }
+        let isBraked = parts.current.problems.all.contains { $0.code == .zoneBrake }
+        if applied.commands.contains(where: { $0.held.isEmpty == isBraked }) {
+            problemsChanged.send()
+        }
+        wakePublishing()
+        if applied.changesReservations { reservationsChanged.send() }
+    }
+
+    private func wakePublishing() {
+        reconcilers.wake()
+        signing.signal.send()
+    }
+
+}

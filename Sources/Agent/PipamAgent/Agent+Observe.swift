@@ -1,0 +1,124 @@
+import AddressAllocation
+import AgentStatus
+import ClusterMembership
+import ClusterState
+import ConfigurationFiles
+import GuestObservation
+import Inventory
+import Logging
+import Operations
+import Problems
+import ServiceLifecycle
+import StateStorage
+import Threads
+import ZonePublishing
+
+/// How the agent reads guests. The readers and the providers' loops make up an `Activity`, which a
+/// new configuration replaces.
+extension Agent {
+    var activityService: any Service {
+        ActivityService(
+            isReady: { await cluster.isReady() }, first: { await firstActivity() },
+            replacements: replacements.stream)
+    }
+
+    /// The activity for the first configuration. If files cannot be read, it tries again: those in
+    /// Proxmox's file system may be missing for a while.
+    private func firstActivity() async -> Activity? {
+        while !Task.isCancelled {
+            do {
+                let loaded = files.loaded
+                let activity = try await activity(for: loaded)
+                show(activity, under: loaded)
+                parts.set(loaded.problems, of: .configuration)
+                return activity
+            } catch {
+                let problem = Problem(.configurationUnusable, .file(files.path), error: error)
+                if parts.set([problem], of: .configuration) {
+                    logger.error("cannot read guests: \(error), trying again")
+                }
+            }
+            await Task.pause(for: .seconds(5))
+        }
+        return nil
+    }
+
+    /// Creates the activity for a configuration. It takes effect with `show`, and does nothing
+    /// before it runs.
+    func activity(for loaded: ConfigurationFile.Loaded) async throws -> Activity {
+        guard let id = cluster.current?.cluster else {
+            preconditionFailure("there is no cluster yet")
+        }
+        let isAsked = loaded.sourceProblem == nil && !loaded.isHostAlone
+        let proposer = GuestProposer(
+            GuestMerge(loaded.configuration, cluster: id), stateStore: stateStore)
+        let watch = isAsked ? try watch(for: loaded, cluster: id, proposer) : nil
+        let hostWatch = HostWatch(
+            view: host, configuration: loaded.configuration, proposer: proposer,
+            stateStore: stateStore,
+            parts: parts, logger: logger)
+        let (markingCluster, interim) = await stateStore.read {
+            ($0.markingCluster ?? id, $0.interimCluster)
+        }
+        return Activity(
+            watch: watch, hostWatch: hostWatch,
+            otherHosts: otherHosts(loaded.configuration, proposer, at: hostWatch.expectedPath),
+            reviewGuests: { [cluster] in await proposer.run { await cluster.watchAssignment() } },
+            watchDevices: { await devices.run(listens: loaded.configuration.hearsDevices) },
+            hosts: MemberHosts(stateStore: stateStore, logger: logger),
+            publishing: try publishingLoops(
+                loaded.configuration, cluster: markingCluster, interim: interim),
+            addressServers: try loaded.configuration.makeAddressServers(cluster: markingCluster),
+            followSettings: { await files.run { try await adopt($0) } })
+    }
+
+    /// From now on, the control API uses this activity's providers.
+    func show(_ activity: Activity, under loaded: ConfigurationFile.Loaded) {
+        let loops = activity.publishing
+        reconcilers.replace(with: loops.map { ($0.reconciler, $0.signal) })
+        addressServers.replace(with: activity.addressServers)
+        let names = Set(loops.map(\.reconciler.name))
+        parts.updateSource { $0.isOff = loaded.isHostAlone }
+        parts.update { values in
+            values.guests = nil
+            values.providers = values.providers.filter { names.contains($0.key) }
+            for name in names where values.providers[name] == nil {
+                values.providers[name] = ProviderStatus(name: name)
+            }
+        }
+    }
+
+    /// Without an API, this host's copy of Proxmox's files has the guests of silent hosts.
+    private func otherHosts(
+        _ configuration: Configuration, _ proposer: GuestProposer, at path: String?
+    ) -> OtherHostsWatch? {
+        guard configuration.proxmox.urls.isEmpty, let path else { return nil }
+        return OtherHostsWatch(
+            path: path, view: host, proposer: proposer,
+            stateStore: stateStore, assignment: { [cluster] in await cluster.watchAssignment() },
+            logger: logger)
+    }
+
+    private func watch(
+        for loaded: ConfigurationFile.Loaded, cluster id: ClusterID, _ proposer: GuestProposer
+    ) throws -> ClusterWatch {
+        try loaded.configuration.proxmox.checkCA()
+        return ClusterWatch(
+            source: try loaded.makeSource(cluster: id), stateStore: stateStore,
+            proposer: proposer, configuration: loaded.configuration,
+            fallbackHosts: Self.fallbackHosts(loaded.configuration), requests: requests, host: host,
+            assignment: { [cluster] in await cluster.watchAssignment() },
+            notifier: ListNotifier { [cluster] in await cluster.send($0, to: $1) }, parts: parts,
+            logger: logger)
+    }
+
+    /// This host, if neither Proxmox nor the operator names one: a zone needs a name server.
+    private static func fallbackHosts(_ configuration: Configuration) -> [Host] {
+        let addresses =
+            configuration.nameserver.listen?.filter { !$0.isWildcard }.map(\.address)
+            ?? (try? LocalHost.managementAddresses()) ?? []
+        guard !addresses.isEmpty else { return [] }
+        return [Host(name: LocalHost.name(), addresses: Set(addresses).sorted())]
+    }
+
+}

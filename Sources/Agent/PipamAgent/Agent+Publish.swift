@@ -1,0 +1,84 @@
+import AddressAllocation
+import AgentStatus
+import ClusterMembership
+import ConfigurationFiles
+import Inventory
+import Logging
+import Nameserver
+import NodeEnrolment
+import Operations
+import ServiceLifecycle
+import StateStorage
+import Threads
+import ZonePublishing
+
+/// How the agreed state gets to DNS clients and providers.
+extension Agent {
+    /// Signs and compares the zones, and removes ended claims from IPAM servers.
+    var publishingServices: [any Service] {
+        [
+            SigningService(stateStore: stateStore, signing: signing, logger: logger),
+            AllocationService(
+                stateStore: stateStore, servers: addressServers, changed: claimsEnded,
+                logger: logger),
+            zoneGuard,
+        ]
+    }
+
+    func nameservers(_ configuration: Configuration) throws -> [any Service] {
+        guard let settings = try NameserverSettings(configuration) else { return [] }
+        parts.update { $0.nameserver = .init() }
+        let identity = ServedIdentity(asksForCertificates: settings.transfer.asksForCertificates)
+        let certificate = ServerCertificateFiles(configuration).map {
+            CertificateService(
+                $0, served: identity, parts: parts, logger: logger,
+                clock: { [stateStore] in await stateStore.plausibleSeconds() })
+        }
+        let updates = UpdateService(
+            queue: store.updates, stateStore: stateStore, secrets: cluster.secrets, parts: parts)
+        let restored: @Sendable () async -> Void = { [cluster] in
+            await cluster.restored()
+            await updates.grantKeys()
+        }
+        // First, so that the certificate is there when the name server starts.
+        return (certificate.map { [$0] } ?? []) + [
+            NameserverService(
+                configuration: configuration, firstSettings: settings, store: store,
+                identity: identity, parts: parts, statistics: statistics, logger: logger,
+                restored: restored),
+            CookieService(
+                secretStore: cluster.secrets, changed: cluster.secretsChanged, store: store),
+            updates,
+        ]
+    }
+
+    func publishingLoops(
+        _ configuration: Configuration, cluster: ClusterID, interim: ClusterID?
+    ) throws -> [ReconcilerLoop] {
+        let reconcilers = try configuration.makeReconcilers(
+            cluster: cluster, interim: interim, stateStore: stateStore, onReport: recordOutcome)
+        return reconcilers.map { reconciler, schedule in
+            ReconcilerLoop(
+                reconciler: reconciler, schedule: schedule, signal: Signal(),
+                stateStore: stateStore, parts: parts)
+        }
+    }
+
+    /// Updates a provider's status with a report, and records events about it.
+    private func recordOutcome(_ report: PublishingReport, _ request: PublishingRequest) {
+        let now = WallClock.nowSeconds()
+        let before = parts.current.providers[report.provider]
+        parts.update { $0.providers[report.provider]?.record(report, for: request, atSeconds: now) }
+        feed.record(
+            report, request, before: before, after: parts.current.providers[report.provider])
+        problemsChanged.send()
+    }
+
+    private var zoneGuard: ZoneGuard {
+        ZoneGuard(
+            stateStore: stateStore, node: cluster.identity.node,
+            ask: { [cluster] in await cluster.answer(of: $0, to: $1) },
+            withhold: { [store] in store.withhold($0) }, results: comparison, logger: logger)
+    }
+
+}

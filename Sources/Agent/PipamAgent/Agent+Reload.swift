@@ -1,0 +1,112 @@
+import AgentStatus
+import ClusterMembership
+import ClusterState
+import ConfigurationFiles
+import Logging
+import Problems
+import ServiceLifecycle
+
+/// How the agent reads its configuration again.
+extension Agent {
+    /// Reloads on SIGHUP, when this host gets access to the cluster, and after a restore.
+    var reloadServices: [any Service] {
+        let readAgain: @Sendable () async throws -> Void = { try await reload(isAskedFor: false) }
+        return [
+            ReloadService(
+                path: loaded.path, parts: parts, manager: manager, logger: logger,
+                reload: { try await reload(isAskedFor: true) }),
+            ClusterAccessWatch(
+                dataDirectory: loaded.configuration.dataDirectory, logger: logger, reload: readAgain
+            ),
+            RestoredMarksWatch(changed: marks, logger: logger, reload: readAgain),
+        ]
+    }
+
+    private func reload(isAskedFor: Bool) async throws {
+        await FileCopies.awaitSharedSettings(at: files.loaded.shared?.file.path)
+        let new = try ConfigurationFile.load(path: path, environment: environment)
+        try await adopt(new, isAskedFor: isAskedFor)
+    }
+
+    /// Puts a new configuration into force. Throws, and keeps the old one, if it cannot be used.
+    ///
+    /// - `isAskedFor`: by a person. Otherwise the restart that a change needs may be on its way, as
+    ///   it is during `pipamctl setup`.
+    func adopt(_ new: ConfigurationFile.Loaded, isAskedFor: Bool = false) async throws {
+        try ClusterChangeWatch(cluster: cluster).check()
+        _ = try ClusterSettings(new.configuration).resolvedZones()
+        Self.log(new, to: logger)
+        let waiting = new.configuration.changesNeedingRestart(since: loaded.configuration)
+        if !waiting.isEmpty {
+            let keys = waiting.joined(separator: ", ")
+            if isAskedFor {
+                logger.warning("\(keys): these change with a restart, ignoring until then")
+            } else {
+                logger.notice("\(keys): these change with the next restart")
+            }
+        }
+        if cluster.current != nil, loaded.configuration.cluster.role == .full {
+            let activity = try await activity(for: new)
+            do {
+                try await files.replace(with: new)
+            } catch {
+                // The new activity proposes the settings again.
+                logger.warning("cannot pass the settings to the cluster: \(error), trying again")
+            }
+            show(activity, under: new)
+            replacements.continuation.yield(activity)
+        } else if loaded.configuration.cluster.role == .full {
+            // The settings are proposed once there is a cluster.
+            try await files.replace(with: new)
+        }
+        parts.set(new.problems, of: .configuration)
+        threshold.level = new.configuration.loggerLevel
+        logger.notice("configuration read again", metadata: ["configuration": "\(new.path)"])
+    }
+
+    static func log(_ loaded: ConfigurationFile.Loaded, to logger: Logger) {
+        for warning in loaded.warnings {
+            if warning.key == "mapping", loaded.awaitsSetup {
+                logger.notice("no domain is set yet; run pipamctl setup")
+            } else {
+                logger.warning("\(warning)")
+            }
+        }
+    }
+
+}
+
+extension Configuration {
+    var loggerLevel: Logger.Level { Logger.Level(rawValue: logLevel.rawValue) ?? .info }
+
+    /// The keys and sections that differ, and change only with a restart.
+    fileprivate func changesNeedingRestart(since old: Configuration) -> [String] {
+        [
+            ("[cluster]", cluster == old.cluster), ("[nameserver]", nameserver == old.nameserver),
+            ("[control]", control == old.control), ("[metrics]", metrics == old.metrics),
+            ("[smart_proxy]", smartProxy == old.smartProxy), ("[web]", web == old.web),
+            ("data_dir", dataDirectory == old.dataDirectory),
+            ("history_days", historyDays == old.historyDays),
+            ("observer_socket", observerSocket == old.observerSocket),
+        ].filter { !$0.1 }.map(\.0)
+    }
+}
+
+extension ConfigurationFile.Loaded {
+    /// The host is as the package leaves it: nobody has written settings for it yet.
+    fileprivate var awaitsSetup: Bool {
+        configuration.mappings.isEmpty && (shared?.sight == .absent || sourceProblem != nil)
+    }
+
+    /// What is wrong with a configuration that can be used.
+    var problems: [Problem] {
+        guard sourceProblem != nil else { return [] }
+        return [
+            Problem(
+                .apiNotConfigured, .file(path),
+                "no guests are read yet, since no Proxmox API is configured",
+                remedy: "run pipamctl setup, or write [proxmox] and [mapping] to \(path), see "
+                    + "pipam.toml(5)")
+        ]
+    }
+}

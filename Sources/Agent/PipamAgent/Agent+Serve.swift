@@ -1,0 +1,83 @@
+import ClusterMembership
+import ClusterState
+import ConfigurationFiles
+import Consensus
+import GuestObservation
+import Logging
+import Operations
+import ServiceLifecycle
+import StateStorage
+import Threads
+
+/// The agent's ways in for people and their programs.
+extension Agent {
+    /// The control sockets, the metrics, and the watches that keep their problems up to date.
+    var controlServices: [any Service] {
+        let (subjects, configuration) = (subjects, loaded.configuration)
+        let listeners = ControlServices(
+            router: subjects.router, metrics: subjects.metrics, parts: parts, logger: logger)
+        return listeners.services(configuration) + [
+            ProblemWatch(survey: subjects.survey, changed: problemsChanged),
+            UnitWatch(servesPage: configuration.web != nil, parts: parts),
+        ]
+    }
+
+    /// The Smart Proxy for Foreman, if it is configured.
+    func smartProxyServices() throws -> [any Service] {
+        try loaded.configuration.smartProxy.map(smartProxy.services) ?? []
+    }
+
+    var subjects: Subjects {
+        var subjects = Subjects(stateStore: stateStore, parts: parts, host: LocalHost.name())
+        (subjects.events, subjects.cluster, subjects.files) = (feed.events, cluster, files)
+        (subjects.reconcilers, subjects.addressServers) = (reconcilers, addressServers)
+        (subjects.signing, subjects.comparison, subjects.proxyLog) = (signing, comparison, proxyLog)
+        subjects.webLinks = loaded.configuration.web.map { web in WebLinks { web.url } }
+        subjects.collectNow = {
+            if let problem = files.loaded.sourceProblem { return problem }
+            // The observer sends this host's guests by itself.
+            return files.loaded.isHostAlone ? nil : await requests.collect()
+        }
+        subjects.onlineHosts = {
+            await presence.onlineHosts(files.loaded, cluster: cluster.current?.cluster)
+        }
+        subjects.counters.statistics = { statistics.current }
+        subjects.counters.transfers = { statistics.transfers }
+        subjects.counters.transports = { statistics.transports }
+        subjects.counters.dnstap = { statistics.dnstap }
+        subjects.network.ownNetworks = loaded.configuration.smartProxy?.networks ?? []
+        subjects.network.probe = loaded.configuration.smartProxy?.probe
+        subjects.network.askNeighbour = { await NeighbourProbe.ask(for: $0, in: $1) }
+        subjects.network.scan = { await devices.scan($0, of: $1) }
+        subjects.network.zoneOfVNet = { host.zone(of: $0) }
+        return subjects
+    }
+
+    /// Much longer than the longest `cluster.heartbeat_interval`.
+    private static let replicaTimeout = Duration.seconds(20)
+
+    var readiness: ReadinessService? {
+        let (cluster, status) = (cluster, subjects.status)
+        return manager.map { manager in
+            ReadinessService(
+                manager: manager, parts: parts,
+                turn: {
+                    // All other parts depend on these two: the state and the replica. A replica
+                    // may wait for its disk as long as it takes, since DNS is answered meanwhile.
+                    _ = await cluster.stateStore.read(\.index)
+                    while !Task.isCancelled,
+                        cluster.current?.host.isStalled(longerThan: Self.replicaTimeout) ?? false
+                    {
+                        await Task.pause(for: .seconds(1))
+                    }
+                }, statusLine: { await status.statusLine() })
+        }
+    }
+
+    private var smartProxy: SmartProxyServices {
+        SmartProxyServices(
+            stateStore: stateStore, loading: cluster.loading, addressServers: addressServers,
+            parts: parts, log: proxyLog, reservationsChanged: reservationsChanged, logger: logger)
+    }
+
+}
