@@ -44,6 +44,15 @@ struct ControlStore: Sendable {
         }
     }
 
+    /// Proposes one command, and returns its receipt with what it changed, if this node saw that.
+    func submitReporting(_ body: Command.Body) async throws(ControlError) -> (
+        receipt: Receipt, step: AppliedStep?
+    ) {
+        do { return try await stateStore.submitReporting(body, atSeconds: clock()) } catch {
+            throw .init(error)
+        }
+    }
+
     /// Proposes commands and waits until they are applied. Throws if one is refused.
     func propose(_ bodies: [Command.Body]) async throws(ControlError) {
         do { try await stateStore.propose(bodies, atSeconds: clock()) } catch { throw .init(error) }
@@ -60,15 +69,17 @@ struct ControlStore: Sendable {
             remedy: "upgrade all hosts; pipamctl cluster members shows their versions")
     }
 
-    /// Throws unless every member supports a feature of level 4.
-    func require(_ feature: String) async throws(ControlError) {
-        guard await !stateStore.read(\.rules.tiesClaimsToGuests) else { return }
-        throw .unavailable(
-            "\(feature) has to wait for the upgrade: it needs version 0.4.0 on every host",
-            remedy: "upgrade the hosts that pipamctl cluster members shows with an older one")
-    }
-
 }
 
 /// Returns the present time, in seconds since 1970.
 package typealias SecondsClock = @Sendable () -> UInt64
+
+extension DerivationRules {
+    /// Throws unless every member supports a feature of level 4.
+    func require(_ feature: String) throws(ControlError) {
+        guard !tiesClaimsToGuests else { return }
+        throw .unavailable(
+            "\(feature) has to wait for the upgrade: it needs version 0.4.0 on every host",
+            remedy: "upgrade the hosts that pipamctl cluster members shows with an older one")
+    }
+}

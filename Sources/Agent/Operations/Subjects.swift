@@ -61,11 +61,11 @@ package struct Subjects: Sendable {
     private var peers: Peers { .init(store: store, cluster: cluster, host: host) }
     var keys: KeyOperations {
         .init(
-            store: store, peers: peers, secrets: signing.keys.secrets, files: files,
+            store: store, editor: editor, peers: peers, secrets: signing.keys.secrets, files: files,
             resolvers: resolvers)
     }
     var guests: GuestOperations { .init(store: store, parts: parts, diagnosis: diagnosis) }
-    var guestEdits: GuestEditOperations { .init(store: store, editor: editor) }
+    var guestEdits: GuestEditOperations { .init(editor: editor) }
     var hosts: HostOperations { .init(store: store, memberList: memberList) }
     var entries: EntryOperations {
         .init(store: store, editor: editor, claims: claims, addressServers: addressServers)
@@ -75,14 +75,14 @@ package struct Subjects: Sendable {
     }
     var addresses: AddressListOperations { .init(store: store) }
     var networks: NetworkOperations { .init(store: store, ownNetworks: network.ownNetworks) }
-    var networkEdits: NetworkEditOperations { .init(store: store, files: files) }
+    var networkEdits: NetworkEditOperations { .init(editor: editor, files: files) }
     var scans: ScanOperations { .init(store: store, peers: peers, network: network) }
     var search: SearchOperations {
         .init(store: store, hosts: hosts, ownNetworks: network.ownNetworks)
     }
     var zones: ZoneOperations { .init(store: store, parts: parts) }
-    var zoneEdits: ZoneEditOperations { .init(store: store) }
-    var records: RecordOperations { .init(store: store) }
+    var zoneEdits: ZoneEditOperations { .init(store: store, editor: editor) }
+    var records: RecordOperations { .init(editor: editor) }
     var resolvers: ResolverOperations {
         .init(store: store, peers: peers, cluster: cluster, parts: parts)
     }

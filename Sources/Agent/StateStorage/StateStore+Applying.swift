@@ -14,11 +14,10 @@ extension StateStore: StateMachine {
         for entry in entries {
             switch entry.content {
             case .command(let octets):
-                let applied = try apply(octets, at: entry.index)
+                let applied = try apply(octets, at: entry.index, &actions)
                 summary.record(applied, held: state.zones.heldCounts)
                 note(applied.changes.map(\.apex))
                 changes += applied.changes
-                actions += submissions.applied(applied, nowTicks: nowTicks)
             case .configuration(_, let context, let now, let tookEffect):
                 let change = try MembershipChange(
                     context: tookEffect ? context : [], voters: now.voters.map(\.number),
@@ -38,11 +37,23 @@ extension StateStore: StateMachine {
         if !summary.isEmpty { listener(summary) }
     }
 
-    private func apply(_ octets: [UInt8], at index: UInt64) throws -> Applied {
+    private func apply(_ octets: [UInt8], at index: UInt64, _ actions: inout [Submissions.Action])
+        throws -> Applied
+    {
         let proposal = try Proposal(decoding: octets, cluster: state.cluster)
         let contexts = recorder?.contexts(of: proposal, at: index, in: state)
+        let context =
+            reportedSteps.isEmpty
+            ? nil : contexts?.first ?? proposal.commands.first.map { CommandContext($0, in: state) }
         let applied = try state.apply(proposal, index: index)
         recorder?.record(applied, contexts, in: state)
+        let due = submissions.applied(applied, nowTicks: nowTicks)
+        for case .resolve(let ticket, .applied(index, _)) in due where reportedSteps[ticket] != nil
+        {
+            guard let context, let step = applied.steps.first else { continue }
+            reportedSteps[ticket] = AppliedStep(step, context, index: index, node: "", in: state)
+        }
+        actions += due
         return applied
     }
 

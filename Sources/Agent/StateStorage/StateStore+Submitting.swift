@@ -13,15 +13,34 @@ extension StateStore {
         covering covered: [String] = [], isOrdered: Bool = false
     ) async throws(StateStoreError) -> Receipt {
         guard !bodies.isEmpty else { return Receipt(index: state.index, outcomes: []) }
-        guard !isStopped else { throw .stopped }
-        let author = state.rules.keepsHistory ? CommandAuthor.current : nil
         let commands = bodies.map {
             Command($0, atSeconds: seconds, term: term, covering: covered, author: author)
         }
+        return try await submit(commands, isOrdered: isOrdered, reportsStep: false).receipt
+    }
+
+    /// Submits one command, and also returns what it changed. The step is `nil` if this node got the
+    /// command's effect within a snapshot.
+    package func submitReporting(_ body: Command.Body, atSeconds seconds: UInt64)
+        async throws(StateStoreError) -> (receipt: Receipt, step: AppliedStep?)
+    {
+        try await submit(
+            [Command(body, atSeconds: seconds, author: author)], isOrdered: false, reportsStep: true
+        )
+    }
+
+    private var author: CommandAuthor? { state.rules.keepsHistory ? .current : nil }
+
+    private func submit(_ commands: [Command], isOrdered: Bool, reportsStep: Bool)
+        async throws(StateStoreError) -> (receipt: Receipt, step: AppliedStep?)
+    {
+        guard !isStopped else { throw .stopped }
         try await waitUntilWritable()
         let encoded = try encode(commands)
         lastTicket += 1
         let ticket = lastTicket
+        if reportsStep { reportedSteps[ticket] = .some(nil) }
+        defer { reportedSteps[ticket] = nil }
         guard
             let actions = submissions.submit(
                 encoded, ticket: ticket, isOrdered: isOrdered, nowTicks: nowTicks)
@@ -32,7 +51,8 @@ extension StateStore {
             perform(actions)
         }
         switch resolution {
-        case .applied(let index, let outcomes): return Receipt(index: index, outcomes: outcomes)
+        case .applied(let index, let outcomes):
+            return (Receipt(index: index, outcomes: outcomes), reportedSteps[ticket] ?? nil)
         case .refused(let refusal): throw .left(refusal)
         case .unknown:
             guard case .notWritable(let reason)? = log?.obstacle else { throw .unknown }

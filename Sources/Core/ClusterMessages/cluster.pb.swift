@@ -1149,6 +1149,16 @@ package nonisolated struct MessageEdit: Sendable {
     /// Clears the value of `claim`. Subsequent reads from it will return its default value.
     package mutating func clearClaim() {self._claim = nil}
 
+    /// A checksum of the entries as the proposer saw them. From level 5 on.
+    package var expected: UInt32 {
+      get {_expected ?? 0}
+      set {_expected = newValue}
+    }
+    /// Returns true if `expected` has been explicitly set.
+    package var hasExpected: Bool {self._expected != nil}
+    /// Clears the value of `expected`. Subsequent reads from it will return its default value.
+    package mutating func clearExpected() {self._expected = nil}
+
     package var unknownFields = SwiftProtobuf.UnknownStorage()
 
     package nonisolated struct Change: Sendable {
@@ -1187,6 +1197,7 @@ package nonisolated struct MessageEdit: Sendable {
     package init() {}
 
     fileprivate var _claim: MessageClaimKey? = nil
+    fileprivate var _expected: UInt32? = nil
   }
 
   package init() {}
@@ -1220,7 +1231,58 @@ package nonisolated struct MessageRevision: Sendable {
 
   package var isUndone: Bool = false
 
+  /// The order of the command that undid it. From level 5 on, as is the next field.
+  package var undoneOrder: UInt64 {
+    get {_undoneOrder ?? 0}
+    set {_undoneOrder = newValue}
+  }
+  /// Returns true if `undoneOrder` has been explicitly set.
+  package var hasUndoneOrder: Bool {self._undoneOrder != nil}
+  /// Clears the value of `undoneOrder`. Subsequent reads from it will return its default value.
+  package mutating func clearUndoneOrder() {self._undoneOrder = nil}
+
+  package var zoneChange: MessageZoneChangeRecord {
+    get {_zoneChange ?? MessageZoneChangeRecord()}
+    set {_zoneChange = newValue}
+  }
+  /// Returns true if `zoneChange` has been explicitly set.
+  package var hasZoneChange: Bool {self._zoneChange != nil}
+  /// Clears the value of `zoneChange`. Subsequent reads from it will return its default value.
+  package mutating func clearZoneChange() {self._zoneChange = nil}
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  /// The keys have no secrets.
+  package nonisolated struct Rights: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    package var former: MessageUpdateKey {
+      get {_former ?? MessageUpdateKey()}
+      set {_former = newValue}
+    }
+    /// Returns true if `former` has been explicitly set.
+    package var hasFormer: Bool {self._former != nil}
+    /// Clears the value of `former`. Subsequent reads from it will return its default value.
+    package mutating func clearFormer() {self._former = nil}
+
+    package var new: MessageUpdateKey {
+      get {_new ?? MessageUpdateKey()}
+      set {_new = newValue}
+    }
+    /// Returns true if `new` has been explicitly set.
+    package var hasNew: Bool {self._new != nil}
+    /// Clears the value of `new`. Subsequent reads from it will return its default value.
+    package mutating func clearNew() {self._new = nil}
+
+    package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    package init() {}
+
+    fileprivate var _former: MessageUpdateKey? = nil
+    fileprivate var _new: MessageUpdateKey? = nil
+  }
 
   package nonisolated struct Record: Sendable {
     // SwiftProtobuf.Message conformance is added in an extension below. See the
@@ -1412,6 +1474,23 @@ package nonisolated struct MessageRevision: Sendable {
       set {step = .zone(newValue)}
     }
 
+    /// From level 5 on.
+    package var rights: MessageRevision.Rights {
+      get {
+        if case .rights(let v)? = step {return v}
+        return MessageRevision.Rights()
+      }
+      set {step = .rights(newValue)}
+    }
+
+    package var lostSet: MessageKeyedSet {
+      get {
+        if case .lostSet(let v)? = step {return v}
+        return MessageKeyedSet()
+      }
+      set {step = .lostSet(newValue)}
+    }
+
     package var unknownFields = SwiftProtobuf.UnknownStorage()
 
     package nonisolated enum OneOf_Step: Equatable, Sendable {
@@ -1422,6 +1501,9 @@ package nonisolated struct MessageRevision: Sendable {
       case network(MessageChangeNetwork)
       /// The apex of a zone whose ZoneChangeRecord has the rest.
       case zone(String)
+      /// From level 5 on.
+      case rights(MessageRevision.Rights)
+      case lostSet(MessageKeyedSet)
 
     }
 
@@ -1431,6 +1513,8 @@ package nonisolated struct MessageRevision: Sendable {
   package init() {}
 
   fileprivate var _index: UInt64? = nil
+  fileprivate var _undoneOrder: UInt64? = nil
+  fileprivate var _zoneChange: MessageZoneChangeRecord? = nil
 }
 
 /// The parts of a backup that no other command carries. From level 2 on.
@@ -2002,6 +2086,16 @@ package nonisolated struct MessageKeyedChange: Sendable {
     set {change = .update(newValue)}
   }
 
+  /// With set_rights: the key as the proposer saw it, without its secret. From level 5 on.
+  package var formerRights: MessageUpdateKey {
+    get {_formerRights ?? MessageUpdateKey()}
+    set {_formerRights = newValue}
+  }
+  /// Returns true if `formerRights` has been explicitly set.
+  package var hasFormerRights: Bool {self._formerRights != nil}
+  /// Clears the value of `formerRights`. Subsequent reads from it will return its default value.
+  package mutating func clearFormerRights() {self._formerRights = nil}
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package nonisolated enum OneOf_Change: Equatable, Sendable {
@@ -2075,6 +2169,8 @@ package nonisolated struct MessageKeyedChange: Sendable {
   }
 
   package init() {}
+
+  fileprivate var _formerRights: MessageUpdateKey? = nil
 }
 
 /// These guests were found missing or different at an IPAM server. From level 2 on.
@@ -8409,7 +8505,7 @@ nonisolated extension MessageEdit: SwiftProtobuf.Message, SwiftProtobuf._Message
 
 nonisolated extension MessageEdit.Entries: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = MessageEdit.protoMessageName + ".Entries"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}changes\0\u{1}claim\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}changes\0\u{1}claim\0\u{1}expected\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -8419,6 +8515,7 @@ nonisolated extension MessageEdit.Entries: SwiftProtobuf.Message, SwiftProtobuf.
       switch fieldNumber {
       case 1: try { try decoder.decodeRepeatedMessageField(value: &self.changes) }()
       case 2: try { try decoder.decodeSingularMessageField(value: &self._claim) }()
+      case 3: try { try decoder.decodeSingularFixed32Field(value: &self._expected) }()
       default: break
       }
     }
@@ -8435,12 +8532,16 @@ nonisolated extension MessageEdit.Entries: SwiftProtobuf.Message, SwiftProtobuf.
     try { if let v = self._claim {
       try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
     } }()
+    try { if let v = self._expected {
+      try visitor.visitSingularFixed32Field(value: v, fieldNumber: 3)
+    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: MessageEdit.Entries, rhs: MessageEdit.Entries) -> Bool {
     if lhs.changes != rhs.changes {return false}
     if lhs._claim != rhs._claim {return false}
+    if lhs._expected != rhs._expected {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -8487,7 +8588,7 @@ nonisolated extension MessageEdit.Entries.Change: SwiftProtobuf.Message, SwiftPr
 
 nonisolated extension MessageRevision: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Revision"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}order\0\u{1}index\0\u{1}seconds\0\u{1}person\0\u{1}request\0\u{1}steps\0\u{3}is_undone\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}order\0\u{1}index\0\u{1}seconds\0\u{1}person\0\u{1}request\0\u{1}steps\0\u{3}is_undone\0\u{3}undone_order\0\u{3}zone_change\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -8502,6 +8603,8 @@ nonisolated extension MessageRevision: SwiftProtobuf.Message, SwiftProtobuf._Mes
       case 5: try { try decoder.decodeSingularStringField(value: &self.request) }()
       case 6: try { try decoder.decodeRepeatedMessageField(value: &self.steps) }()
       case 7: try { try decoder.decodeSingularBoolField(value: &self.isUndone) }()
+      case 8: try { try decoder.decodeSingularUInt64Field(value: &self._undoneOrder) }()
+      case 9: try { try decoder.decodeSingularMessageField(value: &self._zoneChange) }()
       default: break
       }
     }
@@ -8533,6 +8636,12 @@ nonisolated extension MessageRevision: SwiftProtobuf.Message, SwiftProtobuf._Mes
     if self.isUndone != false {
       try visitor.visitSingularBoolField(value: self.isUndone, fieldNumber: 7)
     }
+    try { if let v = self._undoneOrder {
+      try visitor.visitSingularUInt64Field(value: v, fieldNumber: 8)
+    } }()
+    try { if let v = self._zoneChange {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 9)
+    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -8544,6 +8653,47 @@ nonisolated extension MessageRevision: SwiftProtobuf.Message, SwiftProtobuf._Mes
     if lhs.request != rhs.request {return false}
     if lhs.steps != rhs.steps {return false}
     if lhs.isUndone != rhs.isUndone {return false}
+    if lhs._undoneOrder != rhs._undoneOrder {return false}
+    if lhs._zoneChange != rhs._zoneChange {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageRevision.Rights: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = MessageRevision.protoMessageName + ".Rights"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}former\0\u{1}new\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularMessageField(value: &self._former) }()
+      case 2: try { try decoder.decodeSingularMessageField(value: &self._new) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    try { if let v = self._former {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
+    } }()
+    try { if let v = self._new {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
+    } }()
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageRevision.Rights, rhs: MessageRevision.Rights) -> Bool {
+    if lhs._former != rhs._former {return false}
+    if lhs._new != rhs._new {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -8688,7 +8838,7 @@ nonisolated extension MessageRevision.Hiding: SwiftProtobuf.Message, SwiftProtob
 
 nonisolated extension MessageRevision.Step: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = MessageRevision.protoMessageName + ".Step"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}record\0\u{1}entry\0\u{1}overrides\0\u{1}hiding\0\u{1}network\0\u{1}zone\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}record\0\u{1}entry\0\u{1}overrides\0\u{1}hiding\0\u{1}network\0\u{1}zone\0\u{1}rights\0\u{3}lost_set\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -8769,6 +8919,32 @@ nonisolated extension MessageRevision.Step: SwiftProtobuf.Message, SwiftProtobuf
           self.step = .zone(v)
         }
       }()
+      case 7: try {
+        var v: MessageRevision.Rights?
+        var hadOneofValue = false
+        if let current = self.step {
+          hadOneofValue = true
+          if case .rights(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.step = .rights(v)
+        }
+      }()
+      case 8: try {
+        var v: MessageKeyedSet?
+        var hadOneofValue = false
+        if let current = self.step {
+          hadOneofValue = true
+          if case .lostSet(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.step = .lostSet(v)
+        }
+      }()
       default: break
       }
     }
@@ -8803,6 +8979,14 @@ nonisolated extension MessageRevision.Step: SwiftProtobuf.Message, SwiftProtobuf
     case .zone?: try {
       guard case .zone(let v)? = self.step else { preconditionFailure() }
       try visitor.visitSingularStringField(value: v, fieldNumber: 6)
+    }()
+    case .rights?: try {
+      guard case .rights(let v)? = self.step else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 7)
+    }()
+    case .lostSet?: try {
+      guard case .lostSet(let v)? = self.step else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 8)
     }()
     case nil: break
     }
@@ -9669,7 +9853,7 @@ nonisolated extension MessageRecentUpdate: SwiftProtobuf.Message, SwiftProtobuf.
 
 nonisolated extension MessageKeyedChange: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".KeyedChange"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}add\0\u{3}set_rights\0\u{1}remove\0\u{1}reseal\0\u{1}update\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}add\0\u{3}set_rights\0\u{1}remove\0\u{1}reseal\0\u{1}update\0\u{3}former_rights\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -9737,6 +9921,7 @@ nonisolated extension MessageKeyedChange: SwiftProtobuf.Message, SwiftProtobuf._
           self.change = .update(v)
         }
       }()
+      case 6: try { try decoder.decodeSingularMessageField(value: &self._formerRights) }()
       default: break
       }
     }
@@ -9770,11 +9955,15 @@ nonisolated extension MessageKeyedChange: SwiftProtobuf.Message, SwiftProtobuf._
     }()
     case nil: break
     }
+    try { if let v = self._formerRights {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 6)
+    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: MessageKeyedChange, rhs: MessageKeyedChange) -> Bool {
     if lhs.change != rhs.change {return false}
+    if lhs._formerRights != rhs._formerRights {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -174,6 +174,10 @@ package struct DerivationRules: Hashable, Sendable {
     /// TSIG keys can be added, and can write records by dynamic updates (RFC 2136).
     package var acceptsUpdates: Bool { level >= 4 }
 
+    /// Edits of entries and keys name what they were planned against. Changes of keys and waiting
+    /// changes can be undone, and so can several changes of one thing in a row.
+    package var unifiesEdits: Bool { level >= 5 }
+
     /// Snapshots keep the reason of a refusal and the values that callers decide by, and no text.
     package var storesRefusalValues: Bool { level >= 5 }
 

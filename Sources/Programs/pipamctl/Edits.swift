@@ -1,7 +1,6 @@
 import ArgumentParser
 import Control
 import ControlText
-import Glibc
 import TerminalText
 
 /// The option to see what an edit would do.
@@ -21,17 +20,11 @@ struct EditDialog: ParsableArguments {
         _ makeCall: (Bool, EditAnswer?) throws -> ControlCall<EditAnswer>
     ) async throws {
         try await common.withClient { client in
-            let isAsked =
-                !question.yes && !common.json && !trial.dryRun && isatty(STDIN_FILENO) == 1
-                && isatty(STDOUT_FILENO) == 1
+            let isAsked = question.isAsked(common, isDryRun: trial.dryRun)
             var shown: EditAnswer?
             if isAsked {
                 shown = try await common.print(try makeCall(true, nil), of: client, text: \.text)
-                guard shown?.outcome == .shown else { return }
-                try StandardStreams.emit("Change it? [y/N] ")
-                guard ["y", "yes"].contains(readLine()?.lowercased()) else {
-                    return try StandardStreams.emit("Nothing was changed.\n")
-                }
+                guard shown?.outcome == .shown, try question.confirm() else { return }
             }
             _ = try await common.print(
                 try makeCall(trial.dryRun, shown), of: client, text: isAsked ? \.briefText : \.text)
@@ -41,7 +34,9 @@ struct EditDialog: ParsableArguments {
 
 extension EditAnswer {
     /// For those who have just read the changes.
-    fileprivate var briefText: String { outcome == .done ? "Done.\n" : text }
+    fileprivate var briefText: String {
+        outcome == .done ? "Done.\n" + (edit?.undoText ?? "") : text
+    }
 }
 
 /// `pipamctl undo`
@@ -49,9 +44,11 @@ struct Undo: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         abstract: "Undo your last change, or one that pipamctl history lists.",
         discussion: """
-            It undoes changes to guests, address entries, records, zones and networks. It refuses \
-            if the item has changed since, or now has another holder. Repeating it changes \
-            nothing. On a terminal it shows what would change, and asks.
+            It undoes changes to guests, address entries, records, zones, networks and keys' \
+            permissions, and withdraws a change that waits for approval. It refuses if the item \
+            has changed since, or now has another holder. Repeating it changes nothing: give the \
+            numbers of earlier changes, the latest first. It cannot undo key add, key remove and \
+            guest forget. On a terminal it shows what would change, and asks.
             """)
 
     @OptionGroup var common: CommonOptions

@@ -13,6 +13,7 @@ extension Guest {
                 """)
 
         @OptionGroup var common: CommonOptions
+        @OptionGroup var trial: DryRunOption
 
         @Argument(
             help: "The guest's VMID, its name in Proxmox, or a published name or address.",
@@ -25,8 +26,10 @@ extension Guest {
         func run() async throws {
             try await common.withClient { client in
                 let number = try await client.guestNumber(guest)
+                var request = GuestHideRequest(vmid: number, comment: comment)
+                request.dryRun = trial.dryRun
                 _ = try await common.print(
-                    GuestAPI.hide(.init(vmid: number, comment: comment)), of: client,
+                    GuestAPI.hide(request), of: client,
                     text: \.text)
             }
         }
@@ -38,6 +41,7 @@ extension Guest {
             abstract: "Publish a hidden guest again.")
 
         @OptionGroup var common: CommonOptions
+        @OptionGroup var trial: DryRunOption
 
         @Argument(
             help: "The guest's VMID, its name in Proxmox, or a published name or address.",
@@ -47,8 +51,10 @@ extension Guest {
         func run() async throws {
             try await common.withClient { client in
                 let number = try await client.guestNumber(guest)
+                var request = GuestHideRequest(vmid: number)
+                request.dryRun = trial.dryRun
                 _ = try await common.print(
-                    GuestAPI.unhide(.init(vmid: number)), of: client, text: \.text)
+                    GuestAPI.unhide(request), of: client, text: \.text)
             }
         }
     }

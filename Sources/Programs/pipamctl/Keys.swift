@@ -45,7 +45,9 @@ struct Keys: AsyncParsableCommand {
         }
 
         func run() async throws {
-            try await common.show(KeyAPI.add(rights.request), text: \.text)
+            try await common.withClient {
+                try await Keys.print(KeyAPI.add(rights.request), $0, common)
+            }
         }
     }
 
@@ -56,14 +58,33 @@ struct Keys: AsyncParsableCommand {
             abstract: "Change a key's permissions, and print its client's settings again.",
             discussion: """
                 Only the permissions that you give are replaced. Records that the key may no \
-                longer write are removed. The secret stays.
+                longer write are removed; on a terminal it lists them first, and asks. The \
+                secret stays. The changes are printed on standard error.
                 """)
 
         @OptionGroup var common: CommonOptions
         @OptionGroup var rights: Rights
+        @OptionGroup var question: ChangeQuestion
 
         func run() async throws {
-            try await common.show(KeyAPI.set(rights.request), text: \.text)
+            try await common.withClient { client in
+                guard try await isConfirmed(client) else { return }
+                try await Keys.print(KeyAPI.set(rights.request), client, common)
+            }
+        }
+
+        /// Asks the person at a terminal if the key would lose records.
+        private func isConfirmed(_ client: ControlClient) async throws -> Bool {
+            var request = rights.request
+            guard question.isAsked(common, isDryRun: request.dryRun) else { return true }
+            request.dryRun = true
+            let present = try await client.answer(to: KeyAPI.list()).keys.first {
+                $0.name == request.name
+            }
+            let shown = try await client.answer(to: KeyAPI.set(request))
+            guard shown.key.sets < present?.sets ?? 0 else { return true }
+            try StandardStreams.emit(shown.text)
+            return try question.confirm()
         }
     }
 
@@ -72,13 +93,25 @@ struct Keys: AsyncParsableCommand {
         static let configuration = CommandConfiguration(abstract: "Remove a key with its records.")
 
         @OptionGroup var common: CommonOptions
+        @OptionGroup var trial: DryRunOption
 
         @Argument(help: "The key's name.")
         var name: String
 
         func run() async throws {
-            try await common.show(KeyAPI.remove(.init(name: name)), text: \.text)
+            var request = UpdateKeyRequest(name: name)
+            request.dryRun = trial.dryRun
+            try await common.show(KeyAPI.remove(request), text: \.text)
         }
+    }
+
+    /// Prints the client's settings, which may go into a file, and the changes on standard error.
+    private static func print(
+        _ call: ControlCall<UpdateKeyAnswer>, _ client: ControlClient, _ common: CommonOptions
+    ) async throws {
+        let answer = try await common.print(call, of: client, text: \.text)
+        guard !common.json, let edit = answer.edit, edit.outcome == .done else { return }
+        StandardStreams.complain(String(edit.text.dropLast()))
     }
 
     /// A value of `--for`.
@@ -125,9 +158,11 @@ struct Keys: AsyncParsableCommand {
             help: "Let it write only this type of record; can be repeated.")
         var type: [String] = []
 
+        @OptionGroup var trial: DryRunOption
+
         var request: UpdateKeyRequest {
             var request = UpdateKeyRequest(name: name)
-            request.client = client?.kind
+            (request.client, request.dryRun) = (client?.kind, trial.dryRun)
             (request.zones, request.networks, request.types) = (zone, network, type)
             return request
         }

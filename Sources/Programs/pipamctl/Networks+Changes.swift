@@ -46,6 +46,8 @@ extension Networks {
                 "The routing domain, if several networks use the same addresses (default: global).")
         var routingDomain: String?
 
+        @OptionGroup var trial: DryRunOption
+
         /// The value that takes a property away.
         private static let none = "none"
 
@@ -63,6 +65,7 @@ extension Networks {
             request.vlan = vlan.map { Int($0) ?? 0 }
             request.domain = domain == Self.none ? "" : domain
             request.noNames = noNames ? true : domain == Self.none ? false : nil
+            request.dryRun = trial.dryRun
             return request
         }
 
@@ -96,7 +99,7 @@ extension Networks {
         func run() async throws {
             try await common.show(
                 NetworkAPI.add(properties.request(for: name, prefix: prefix)), text: \.text
-            ) { $0.held != nil }
+            ) { $0.isWaiting }
         }
     }
 
@@ -120,7 +123,7 @@ extension Networks {
         func run() async throws {
             try await common.show(
                 NetworkAPI.set(properties.request(for: network, prefix: prefix)), text: \.text
-            ) { $0.held != nil }
+            ) { $0.isWaiting }
         }
     }
 
@@ -134,6 +137,7 @@ extension Networks {
                 """)
 
         @OptionGroup var common: CommonOptions
+        @OptionGroup var trial: DryRunOption
 
         @Argument(help: "The network's name or prefix.")
         var network: String
@@ -145,8 +149,12 @@ extension Networks {
 
         func run() async throws {
             var request = NetworkRequest(network: network)
-            request.routingDomain = routingDomain
-            try await common.show(NetworkAPI.remove(request), text: \.text) { $0.held != nil }
+            (request.routingDomain, request.dryRun) = (routingDomain, trial.dryRun)
+            try await common.show(NetworkAPI.remove(request), text: \.text) { $0.isWaiting }
         }
     }
+}
+
+extension NetworkChangeAnswer {
+    fileprivate var isWaiting: Bool { held != nil && edit?.outcome != .shown }
 }

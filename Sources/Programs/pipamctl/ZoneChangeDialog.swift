@@ -4,10 +4,23 @@ import ControlText
 import Glibc
 import TerminalText
 
-/// The option to change a zone without a question.
+/// The option to make a change without a question.
 struct ChangeQuestion: ParsableArguments {
     @Flag(help: "Do not ask for confirmation, even on a terminal.")
     var yes = false
+
+    /// Whether a person is there to confirm the change. Scripts are not asked.
+    func isAsked(_ common: CommonOptions, isDryRun: Bool) -> Bool {
+        !yes && !common.json && !isDryRun && isatty(STDIN_FILENO) == 1 && isatty(STDOUT_FILENO) == 1
+    }
+
+    /// Asks whether the change that was just shown is to be made.
+    func confirm() throws -> Bool {
+        try StandardStreams.emit("Change it? [y/N] ")
+        if ["y", "yes"].contains(readLine()?.lowercased()) { return true }
+        try StandardStreams.emit("Nothing was changed.\n")
+        return false
+    }
 }
 
 /// A change of a zone. On a terminal, the changes are shown first and have to be confirmed; scripts
@@ -38,17 +51,12 @@ struct ZoneChangeDialog {
             removesRecords || shown.removed == 0
         else { return try await carryOut(shown: nil) }
         try StandardStreams.emit(shown.text(of: file))
-        try StandardStreams.emit("Change it? [y/N] ")
-        guard let word = readLine()?.lowercased(), word == "y" || word == "yes" else {
-            try StandardStreams.emit("nothing was changed\n")
-            return nil
-        }
+        guard try question.confirm() else { return nil }
         return try await carryOut(shown: shown.version)
     }
 
     private var isAsked: Bool {
-        !question.yes && !common.json && !isDryRun && file != "-" && isatty(STDIN_FILENO) == 1
-            && isatty(STDOUT_FILENO) == 1
+        file != "-" && question.isAsked(common, isDryRun: isDryRun)
     }
 
     private func carryOut(shown: UInt64?) async throws -> RecordChangeAnswer.Outcome {

@@ -45,7 +45,7 @@ package enum EntryAPI {
 
 /// The body of `POST /v1/addresses/add`, `.../set` and `.../remove`. A field that is missing stays
 /// as it is, and an empty one is taken away.
-package struct EntryRequest: Hashable, Sendable {
+package struct EntryRequest: EditRequest, Hashable {
     /// The entry's address. To add one, a network's name or prefix stands for its next address.
     package var address: String
     package var routingDomain: String?
@@ -56,7 +56,7 @@ package struct EntryRequest: Hashable, Sendable {
     package var mac: String?
     package var note: String?
     /// Take the name from a guest or another address that has it; missing for no.
-    package var replace: Bool?
+    package var replace = false
     package var dryRun = false
 
     /// The beginning of the key of the claim that finds a network's next address for an entry.
@@ -72,7 +72,7 @@ package struct EntryRequest: Hashable, Sendable {
 }
 
 /// A table or hosts file from which entries are added and updated.
-package struct EntryImportRequest: Hashable, Sendable {
+package struct EntryImportRequest: EditRequest, Hashable {
     /// The content of the file.
     package var text: [UInt8]
     package var dryRun: Bool

@@ -56,14 +56,14 @@ package enum GuestAPI {
     package static let hide = ControlOperation<GuestHideRequest, GuestHideAnswer>(
         .post("/v1/guests/{vmid}/hide", remote: .changing), defaults: .init(vmid: 0),
         fields: [
-            Field("vmid", \.vmid, .number).required(),
+            Field("vmid", \.vmid, .number).required(), Field("dry_run", \.dryRun, .flag),
             Field("comment", \.comment, .phrase(RecordAddRequest.maximumCommentOctets)),
         ])
 
     /// Publish a guest again.
     package static let unhide = ControlOperation<GuestHideRequest, GuestHideAnswer>(
         .post("/v1/guests/{vmid}/unhide", remote: .changing), defaults: .init(vmid: 0),
-        fields: [Field("vmid", \.vmid, .number).required()])
+        fields: [Field("vmid", \.vmid, .number).required(), Field("dry_run", \.dryRun, .flag)])
 
     /// Give up guests that are not back after a restore.
     package static let forget = ControlOperation<ForgetRequest, EditAnswer>(
@@ -96,7 +96,7 @@ package struct GuestChoice: Hashable, Sendable {
 }
 
 /// The body of `POST /v1/guests/{vmid}/set`. What it does not name stays as it is.
-package struct GuestSetRequest: Hashable, Sendable {
+package struct GuestSetRequest: EditRequest, Hashable {
     package var vmid: UInt32 = 0
     /// With or without domain.
     package var name: String?
@@ -114,7 +114,7 @@ package struct GuestSetRequest: Hashable, Sendable {
 }
 
 /// The body of `POST /v1/guests/{vmid}/unset`. If it names nothing, everything is unset.
-package struct GuestUnsetRequest: Hashable, Sendable {
+package struct GuestUnsetRequest: EditRequest, Hashable {
     package var vmid: UInt32 = 0
     package var name = false
     package var addresses = false
@@ -127,9 +127,10 @@ package struct GuestUnsetRequest: Hashable, Sendable {
 }
 
 /// The body of `POST /v1/guests/{vmid}/hide`.
-package struct GuestHideRequest: Hashable, Sendable {
+package struct GuestHideRequest: EditRequest, Hashable {
     package var vmid: UInt32
     package var comment: String?
+    package var dryRun = false
 
     package init(vmid: UInt32, comment: String? = nil) {
         self.vmid = vmid
@@ -138,7 +139,7 @@ package struct GuestHideRequest: Hashable, Sendable {
 }
 
 /// The body of `POST /v1/missing-guests/forget`.
-package struct ForgetRequest: Hashable, Sendable {
+package struct ForgetRequest: EditRequest, Hashable {
     /// Missing for all guests that are not back.
     package var vmid: UInt32?
     package var dryRun: Bool

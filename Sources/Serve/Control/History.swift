@@ -42,7 +42,7 @@ package struct HistoryQuery: Hashable, Sendable {
 }
 
 /// The body of `POST /v1/undo`.
-package struct UndoRequest: Hashable, Sendable {
+package struct UndoRequest: EditRequest, Hashable {
     /// The change, by its entry in the log; missing for the caller's last one.
     package var index: UInt64?
     package var dryRun: Bool

@@ -7,20 +7,21 @@ package enum KeyAPI {
     /// Make a key. The answer has its secret.
     package static let add = ControlOperation<UpdateKeyRequest, UpdateKeyAnswer>(
         .post("/v1/keys/add", access: .root), defaults: .init(name: ""),
-        fields: [name, Field("client", \.client, .word).required()] + rights)
+        fields: [name, dryRun, Field("client", \.client, .word).required()] + rights)
 
     /// Change a key's rights. The answer has its secret.
     package static let set = ControlOperation<UpdateKeyRequest, UpdateKeyAnswer>(
         .post("/v1/keys/set", access: .root), defaults: .init(name: ""),
-        fields: [name, Field("client", \.client, .word)] + rights)
+        fields: [name, dryRun, Field("client", \.client, .word)] + rights)
 
     /// Remove a key with its records.
     package static let remove = ControlOperation<UpdateKeyRequest, UpdateKeyAnswer>(
         .post("/v1/keys/remove", access: .root), defaults: .init(name: ""),
-        fields: [name])
+        fields: [name, dryRun])
 
     private static let name = Field<UpdateKeyRequest>("name", \.name, .text(63)).required()
         .checked(by: checkName)
+    private static let dryRun = Field<UpdateKeyRequest>("dry_run", \.dryRun, .flag)
     private static let rights: [Field<UpdateKeyRequest>] = [
         Field("zones", \.zones, .texts(256, length: 255)),
         Field("networks", \.networks, .texts(256, length: 64)),
@@ -36,7 +37,7 @@ package enum KeyAPI {
 }
 
 /// The request of `POST /v1/keys/add`, `set` and `remove`. `set` leaves what is missing or empty.
-package struct UpdateKeyRequest: Hashable, Sendable {
+package struct UpdateKeyRequest: EditRequest, Hashable {
     /// One label, which is also the key's name in signatures.
     package var name: String
     package var client: UpdateClient?
@@ -45,6 +46,7 @@ package struct UpdateKeyRequest: Hashable, Sendable {
     /// Networks whose reverse names it may write.
     package var networks: [String] = []
     package var types: [String] = []
+    package var dryRun = false
 
     package init(name: String) { self.name = name }
 }

@@ -49,6 +49,7 @@ package enum NetworkAPI {
     private static let subject: [Field<NetworkRequest>] = [
         Field("network", \.network, .network).required(),
         Field("routing_domain", \.routingDomain, .routingDomain),
+        Field("dry_run", \.dryRun, .flag),
     ]
     private static let prefix = Field<NetworkRequest>(
         "prefix", \.prefix, .text(FieldRule.maximumNetworkOctets))
@@ -104,7 +105,7 @@ package struct NetworkQuery: Hashable, Sendable {
 
 /// The request of `POST /v1/networks/add` and `POST /v1/networks/set`. `set` leaves what is missing
 /// here as it is, and takes away what is empty or 0.
-package struct NetworkRequest: Hashable, Sendable {
+package struct NetworkRequest: EditRequest, Hashable {
     /// The network's name; for `set` also its prefix.
     package var network: String
     /// Its addresses: "10.0.5.0/24".
@@ -123,6 +124,7 @@ package struct NetworkRequest: Hashable, Sendable {
     package var domain: String?
     /// Its guests get no names, on purpose.
     package var noNames: Bool?
+    package var dryRun = false
 
     /// The most items of each list.
     package static let maximumItems = 64

@@ -74,7 +74,7 @@ package struct RecordQuery: FilteredQuery {
 
 /// The body of `POST /v1/records/add`: a static record, to be added to those that exist with the
 /// same name and type.
-package struct RecordAddRequest: Hashable, Sendable {
+package struct RecordAddRequest: EditRequest, Hashable {
     /// The owner; relative to `zone` if that is given and the name does not end in it.
     package var name: String
     package var type: String
@@ -139,7 +139,7 @@ package struct RecordAddRequest: Hashable, Sendable {
 }
 
 /// The body of `POST /v1/records/remove`: selects static records.
-package struct RecordRemoveRequest: Hashable, Sendable {
+package struct RecordRemoveRequest: EditRequest, Hashable {
     /// The owner; as in `RecordAddRequest`.
     package var name: String
     /// The type's mnemonic; missing for all types.

@@ -68,7 +68,7 @@ package enum ZoneAPI {
 }
 
 /// The parameters of `POST /v1/static-zones/import`, whose body is a zone file.
-package struct ZoneImportRequest: Hashable, Sendable {
+package struct ZoneImportRequest: EditRequest, Hashable {
     /// The zone; missing for that of the file's SOA record.
     package var zone: String?
     /// Refuse the request if static records changed since this version.
@@ -97,7 +97,7 @@ package struct ZoneImportRequest: Hashable, Sendable {
 }
 
 /// The body of `POST /v1/static-zones/add`: a zone that has static records only.
-package struct ZoneAddRequest: Hashable, Sendable {
+package struct ZoneAddRequest: EditRequest, Hashable {
     package var zone: String
     /// The first name server, for the SOA record; missing for the one that all zones have.
     package var primary: String?
@@ -127,7 +127,7 @@ package struct ZoneAddRequest: Hashable, Sendable {
 
 /// The body of `POST /v1/static-zones/remove`: a zone whose static records are removed, and the
 /// zone too if it has no others.
-package struct ZoneRemoveRequest: Hashable, Sendable {
+package struct ZoneRemoveRequest: EditRequest, Hashable {
     package var zone: String
     /// Remove the records too; otherwise the zone must be empty.
     package var withRecords: Bool
@@ -147,7 +147,7 @@ package struct ZoneRemoveRequest: Hashable, Sendable {
 
 /// The body of `POST /v1/static-zones/undo`: the zone whose last import, addition or removal is to
 /// be undone.
-package struct ZoneUndoRequest: Hashable, Sendable {
+package struct ZoneUndoRequest: EditRequest, Hashable {
     package var zone: String
     /// Refuse the request if static records changed since this version.
     package var version: UInt64?

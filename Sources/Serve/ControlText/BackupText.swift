@@ -37,6 +37,6 @@ extension GuestHideAnswer {
     package var text: String {
         // Names end with a dot, so the sentence needs none.
         let list = names.isEmpty ? "it has no names." : names.joined(separator: ", ")
-        return "Guest \(vmid) is \(isHidden ? "hidden" : "published again"): \(list)\n"
+        return text(after: "Guest \(vmid) is \(isHidden ? "hidden" : "published again"): \(list)\n")
     }
 }

@@ -4,24 +4,41 @@ import TerminalText
 extension EditAnswer {
     /// What was changed or would be, a line for each thing, and the warnings.
     package var text: String {
-        var lines = changes.map(\.line)
-        if furtherChanges > 0 {
-            lines.append("and \(Wording.count(furtherChanges, "further change"))")
-        }
+        let report =
+            edit ?? EditReport(.init(rawValue: outcome.rawValue) ?? .done, changes: changes)
         let start = undoes.map { "\($0.sentence(isUndone: outcome == .unchanged))\n" } ?? ""
-        let body =
-            switch outcome {
-            case .done: section("Changed", lines)
-            case .shown: section("This would change", lines)
-            case .unchanged: "\nNothing was changed.\n"
-            }
-        return start + body.dropFirst() + section("Warnings", warnings)
+        return start + report.text + section("Warnings", warnings)
     }
 }
 
-extension EditAnswer.Change {
-    fileprivate var line: String {
-        return "\(subject): \(Wording.list(from)) -> \(Wording.list(to))"
+extension EditReport {
+    /// What was changed or would be, and how to undo it.
+    package var text: String {
+        switch outcome {
+        case .done, .waiting: "Changed:\n" + linesText + undoText
+        case .shown: "This would change:\n" + linesText + undoText
+        case .unchanged, .refused: "Nothing was changed.\n"
+        }
+    }
+
+    /// The command that undoes the edit, or that there is none; empty if there is nothing to undo.
+    package var undoText: String {
+        undo.map { "To undo this: pipamctl undo \($0)\n" }
+            ?? (isFinal == true ? "This cannot be undone.\n" : "")
+    }
+
+    var linesText: String {
+        let rest =
+            furtherChanges > 0 ? ["and \(Wording.count(furtherChanges, "further change"))"] : []
+        return (lines + rest).map { $0.printable + "\n" }.joined()
+    }
+}
+
+extension EditResponse {
+    /// The subject's own words, followed by the changes. A dry run has only these.
+    func text(after summary: String) -> String {
+        guard let edit, edit.outcome == .shown || !edit.lines.isEmpty else { return summary }
+        return edit.outcome == .shown ? edit.text : summary + edit.linesText + edit.undoText
     }
 }
 

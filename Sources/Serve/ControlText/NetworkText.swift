@@ -65,6 +65,14 @@ extension NetworkAnswer: TabularAnswer {
 
 extension NetworkChangeAnswer {
     package var text: String {
+        guard edit?.outcome == .shown, let held else { return text(after: summary) }
+        let lost = held.first.map { "  \($0.name.printable)\n" }.joined()
+        return text(after: "")
+            + "It would wait for approval, since it removes \(Wording.count(held.names, "name")):\n"
+            + lost
+    }
+
+    private var summary: String {
         let subject = "Network \(name) (\(prefix))".printable
         if let held { return "\(subject) is not changed yet.\n\n" + held.text }
         let first = outcome == .unchanged ? "is unchanged" : "was \(outcome.rawValue)"

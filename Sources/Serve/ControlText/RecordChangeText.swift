@@ -7,18 +7,22 @@ extension RecordChangeAnswer {
     /// The same, with the name of the file to which the line numbers belong.
     package func text(of file: String?) -> String {
         var text = findings.map { $0.text(of: file) }.joined()
-        for difference in differences { text += difference.text }
-        let rest = added + changed + removed - differences.count
-        if rest > 0 { text += "and \(Wording.count(rest, "further record set"))\n" }
+        if let edit, !edit.lines.isEmpty {
+            text += edit.linesText
+        } else {
+            for difference in differences { text += difference.text }
+            let rest = added + changed + removed - differences.count
+            if rest > 0 { text += "and \(Wording.count(rest, "further record set"))\n" }
+        }
         if !guests.isEmpty {
             let numbers = guests.map(String.init).joined(separator: ", ")
             text += "guests that lose names: \(numbers)\n"
         }
         text += "\(zone): \(summary)".printable + "\n"
-        if canUndo ?? false {
+        if canUndo ?? false, edit?.undo == nil {
             text += "To undo this: pipamctl zone undo \(zone)".printable + "\n"
         }
-        return text
+        return text + (edit?.undoText ?? "")
     }
 
     private var summary: String {

@@ -20,6 +20,10 @@ extension UpdateKeyListAnswer: TabularAnswer {
 extension UpdateKeyAnswer {
     /// The client's settings alone, so that they can go into a file.
     package var text: String {
-        settings ?? "Removed the key \(key.name) with \(Wording.count(key.sets, "record set")).\n"
+        if settings == nil, let edit, edit.outcome == .unchanged { return edit.text }
+        return settings
+            ?? text(
+                after:
+                    "Removed the key \(key.name) with \(Wording.count(key.sets, "record set")).\n")
     }
 }

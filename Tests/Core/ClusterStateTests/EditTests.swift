@@ -107,6 +107,39 @@ import Zones
         #expect(undone > 8)
     }
 
+    @Test(arguments: UInt64(1)...8) mutating func allChangesAreUndoneInARow(seed: UInt64) throws {
+        var random = SeededRandom(seed: seed)
+        var made: [(order: UInt64, body: Command.Body, before: [String])] = []
+        for _ in 0..<40 {
+            let (before, body) = (content, try change(&random))
+            guard (try? cluster.apply(body)) != nil,
+                let order = cluster.state.revisions.last?.order, order != made.last?.order
+            else { continue }
+            made.append((order, body, before))
+        }
+        #expect(made.count > 8)
+        for (order, body, before) in made.reversed() {
+            if random.oneIn(5) { try cluster.restart() }
+            try cluster.apply(.edit(.undo(order: order)))
+            try #require(content == before, "\(body)")
+        }
+    }
+
+    @Test mutating func anEntryThatChangedSinceItsEditWasPlannedIsNotOverwritten() throws {
+        let place = ScopedAddress(try #require(IPAddress("10.0.0.30")))
+        try cluster.apply(.edit(.entries(EntryEdit([.init(from: nil, to: OwnEntry(place))]))))
+        let edits = ["first", "second"].map { note in
+            EntryEdit([.init(from: place, to: OwnEntry(place, note: note))]).expecting(
+                cluster.state)
+        }
+        try cluster.apply(.edit(.entries(edits[0])))
+        let error = #expect(throws: ClusterStateError.self) {
+            try cluster.apply(.edit(.entries(edits[1])))
+        }
+        #expect(error?.refusal == .changedSince(.entry(place)))
+        #expect(cluster.state.ownEntry(at: place)?.note == "first")
+    }
+
     /// The zones, the networks, and the holders of all addresses, as texts.
     private var content: [String] {
         let state = cluster.state

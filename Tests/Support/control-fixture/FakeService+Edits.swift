@@ -55,8 +55,11 @@ extension FakeService {
 
     private func edit(_ subject: String, to: [String], _ isDryRun: Bool) -> EditAnswer {
         let origin = HistoryItem.Origin(index: 42, time: time, host: "pve1", cause: "asked for")
-        return EditAnswer(
+        var answer = EditAnswer(
             index: 42, outcome: isDryRun ? .shown : .done,
             items: [HistoryItem(origin, .claim, subject, from: ["before"], to: to)])
+        answer.edit = EditReport(isDryRun ? .shown : .done, changes: answer.changes)
+        answer.edit?.undo = isDryRun ? nil : 42
+        return answer
     }
 }

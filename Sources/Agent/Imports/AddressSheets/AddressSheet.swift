@@ -5,9 +5,9 @@ package import Inventory
 import TerminalText
 
 /// A plan of addresses: a spreadsheet, an export of phpIPAM or NetBox, or a hosts file.
-package struct AddressSheet {
+package struct AddressSheet: Sendable {
     /// An address that is in use, with the texts of its row.
-    package struct Row {
+    package struct Row: Sendable {
         package let line: Int
         package let address: IPAddress
         package var routingDomain: String?

@@ -6,7 +6,7 @@ import TerminalText
 package import Zones
 
 /// The content of a zone file as the record sets of one zone, with errors and warnings.
-package struct ZoneFileContent {
+package struct ZoneFileContent: Sendable {
     /// The record sets, without the SOA record and those that signing makes.
     package private(set) var sets: [RecordSetKey: RecordSet] = [:]
     /// The properties of the zone from the SOA record; `nil` without one.

@@ -10,7 +10,7 @@ extension ClaimOperations {
         of request: AddressClaimRequest
     ) async throws(ControlError) -> ClaimedGuest? {
         guard request.name != nil || request.vmid != nil else { return nil }
-        try await store.require("a claim for a certain guest")
+        try await store.read(\.rules).require("a claim for a certain guest")
         return ClaimedGuest(vmid: request.vmid, name: request.name)
     }
 

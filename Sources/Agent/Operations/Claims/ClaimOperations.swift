@@ -164,7 +164,7 @@ struct ClaimOperations: Sendable {
             throw Self.invalid("key", text)
         }
         if isID {
-            try await store.require("a claim with an id")
+            try await store.read(\.rules).require("a claim with an id")
             return .id(text)
         }
         guard let owner = try await owner(named: user) else {

@@ -2,53 +2,111 @@ import ClusterState
 import Control
 import StateStorage
 
-/// What all of the operator's edits have in common.
+/// The one way of every edit: plans it, previews or submits its command, plans again if another
+/// change got in between, and reports the step that was applied.
 struct Editor: Sendable {
+    /// How often an edit is planned at most. Of edits that collide, one wins each round.
+    private static let attempts = 32
+    /// The same limit for an import, which sends its whole file each time.
+    private static let importAttempts = 3
+
+    /// A pure function that says what a request means in a state. Throws if it is not possible.
+    typealias Plan<Request, Answer: EditResponse> =
+        @Sendable (Request, ReplicatedState) throws(ControlError) -> PlannedEdit<Answer>
+
     let store: ControlStore
 
-    /// The state with everything that was agreed so far. Keep it briefly.
-    ///
-    /// - `command`: what was asked for, for the error in a cluster with an earlier version.
-    func editableState(for command: String) async throws(ControlError) -> ReplicatedState {
+    func run<Request: EditRequest, Answer>(_ request: Request, plan: Plan<Request, Answer>)
+        async throws(ControlError) -> Answer
+    {
         try await store.catchUp()
-        try await store.require(command)
-        return await store.state
-    }
-
-    /// Makes an edit, or only shows what it would do.
-    ///
-    /// - `warnings`: what the operator should know of the state after it.
-    func make(
-        _ edit: Edit, in state: consuming ReplicatedState, isDryRun: Bool,
-        warnings: (ReplicatedState) -> [String] = { _ in [] }
-    ) async throws(ControlError) -> EditAnswer {
-        var answer = try preview(edit, in: state, warnings: warnings)
-        guard answer.outcome == .shown, !isDryRun else { return answer }
-        let receipt = try await store.submit(.edit(edit))
-        if let refusal = receipt.outcomes.first?.refusal { throw ControlError(refusal) }
-        (answer.index, answer.outcome) = (receipt.index, .done)
-        return answer
-    }
-
-    private func preview(
-        _ edit: Edit, in state: consuming ReplicatedState, warnings: (ReplicatedState) -> [String]
-    ) throws(ControlError) -> EditAnswer {
-        let command = Command(.edit(edit), atSeconds: store.clock())
-        // The rest of an entry of the log is for its author.
-        guard command.encodedOctets < StateStore.maximumOctets - (4 << 10) else {
-            throw .tooLarge(
-                "the changes take more than \(StateStore.maximumOctets >> 10) KiB, which is "
-                    + "about 10,000 rows",
-                remedy: "split the file, and import its parts one after the other")
+        if request.dryRun {
+            let state = await store.state
+            return try preview(try plan(request, state), on: state)
         }
-        let preview = CommandPreview(of: command, in: state)
-        if let refusal = preview.refusal { throw ControlError(refusal) }
-        let isChange = !preview.items.isEmpty || !preview.state.lastSteps.isEmpty
-        var answer = EditAnswer(
-            index: preview.state.index - 1, outcome: isChange ? .shown : .unchanged,
-            items: preview.items)
-        answer.warnings = warnings(preview.state)
-        return answer
+        var refused: (command: Command.Body, refusal: Refusal, times: Int)?
+        while true {
+            let (planned, index) = try await store.read { state throws(ControlError) in
+                (try plan(request, state), state.index)
+            }
+            let limit = planned.preparations.isEmpty ? Self.attempts : Self.importAttempts
+            // A command that is planned again as it was has not lost a race.
+            if let refused, planned.command != nil,
+                refused.command == planned.command || refused.times >= limit
+            {
+                throw ControlError(refused.refusal)
+            }
+            let prepared = try await prepare(planned.preparations) ?? index
+            guard let command = planned.command else {
+                let result = EditResult(index: prepared, outcome: planned.otherwise)
+                return await store.read { planned.answer(result, step: nil, in: $0) }
+            }
+            let (receipt, step) = try await store.submitReporting(command)
+            guard let refusal = receipt.outcomes.first?.refusal else {
+                let result = EditResult(
+                    index: receipt.index, outcome: receipt.isWaiting ? .waiting : .done,
+                    items: step?.items ?? [])
+                return await store.read { planned.answer(result, step: step, in: $0) }
+            }
+            refused = (command, refusal, (refused?.times ?? 0) + 1)
+        }
     }
 
+    /// Applies the plan to a copy of the state.
+    private func preview<Answer>(_ planned: PlannedEdit<Answer>, on present: ReplicatedState)
+        throws(ControlError) -> Answer
+    {
+        guard let command = planned.command else {
+            let result = EditResult(index: present.index, outcome: planned.otherwise)
+            return planned.answer(result, step: nil, in: present)
+        }
+        var (state, step) = (present, AppliedStep?.none)
+        for body in planned.preparations + [command] {
+            step = AppliedStep(trying: Command(body, atSeconds: store.clock()), on: &state)
+            if let refusal = step?.outcome.refusal { throw ControlError(refusal) }
+        }
+        let result = EditResult(index: present.index, outcome: .shown, items: step?.items ?? [])
+        return planned.answer(result, step: step, in: state)
+    }
+
+    /// Submits commands one by one, and returns the index of the last; `nil` if there are none.
+    private func prepare(_ commands: [Command.Body]) async throws(ControlError) -> UInt64? {
+        var index: UInt64?
+        for command in commands {
+            let receipt = try await store.submit(command)
+            if let refusal = receipt.outcomes.first?.refusal { throw ControlError(refusal) }
+            index = receipt.index
+        }
+        return index
+    }
+}
+
+extension PlannedEdit {
+    /// The subject's answer, with the report that all edits share.
+    fileprivate func answer(_ result: EditResult, step: AppliedStep?, in state: ReplicatedState)
+        -> Answer
+    {
+        var report = EditReport(result.outcome, changes: result.items.map(EditAnswer.Change.init))
+        // The last item stands for all sets that the history has no room for.
+        report.furtherChanges += max(0, (step?.furtherSets ?? 0) - 1)
+        let isPreview = result.outcome == .shown
+        let revision = state.revisions.last { $0.index == (isPreview ? state.index : result.index) }
+        switch (command, revision?.isFinal) {
+        case (nil, _): break
+        case (_, false?): report.undo = isPreview ? nil : result.index
+        // Below level 5, these leave no revision.
+        case (_, true?), (.keyed?, nil), (.edit(.forget)?, nil): report.isFinal = true
+        case (_, nil): break
+        }
+        var answer = answer(result, state)
+        answer.edit = report
+        return answer
+    }
+}
+
+extension Receipt {
+    /// The command changed settings, and they wait for approval.
+    fileprivate var isWaiting: Bool {
+        if case .settings(_, let heldNames)? = outcomes.first { heldNames > 0 } else { false }
+    }
 }

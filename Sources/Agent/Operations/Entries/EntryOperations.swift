@@ -27,12 +27,18 @@ struct EntryOperations: Sendable {
     }
 
     func add(_ request: EntryRequest) async throws(ControlError) -> EditAnswer {
-        let state = try await editor.editableState(for: "address add")
         let isAddress =
             IPAddress(request.address) != nil || InterfaceAddress(request.address)?.isEdge == false
         guard isAddress || request.address.allSatisfy({ "0123456789.".contains($0) }) else {
-            return try await addNextEntry(request, in: state)
+            return try await addNext(request)
         }
+        return try await editor.run(request, plan: Self.planAdd)
+    }
+
+    private static func planAdd(_ request: EntryRequest, _ state: ReplicatedState)
+        throws(ControlError) -> PlannedEdit<EditAnswer>
+    {
+        try state.rules.require("address add")
         let address = try state.entryAddress(request.address, request.routingDomain)
         // The same command again changes nothing, and a note may be given a name.
         let former = state.editableEntry(at: address)
@@ -47,46 +53,106 @@ struct EntryOperations: Sendable {
                 remedy: "change it with pipamctl address set \(address.address)")
         }
         try state.checkPlace(of: new, after: former, writtenAs: request.address)
-        return try await change(.init(from: former?.address, to: new), request, in: state)
+        return try plan(.init(from: former?.address, to: new), request, in: state)
     }
 
     /// Finds the address as a claim does, so that IPAM servers are asked and devices are avoided.
-    private func addNextEntry(
-        _ request: EntryRequest, in state: consuming ReplicatedState
-    ) async throws(ControlError) -> EditAnswer {
+    private func addNext(_ request: EntryRequest) async throws(ControlError) -> EditAnswer {
+        try await store.catchUp()
+        try await store.read(\.rules).require("address add")
         let pool = try await store.pool(request.address, request.routingDomain)
+        if let repeated = await store.read({ Self.repetition(of: request, in: pool, $0) }) {
+            return try await editor.run(repeated, plan: Self.planAdd)
+        }
         let key = ClaimKey.token(
             "\(EntryRequest.claimKeyPrefix)\(UInt32.random(in: .min ... .max))")
         let wanted = ClaimRequest(
             pool: pool, key: key, strategy: .sequential, lifeSeconds: Self.findingSeconds)
         let likely = try await claims.likelyAddress(for: wanted)
-        var trial = request
-        trial.dryRun = true
-        let entry = try state.entry(OwnEntry(likely), changedBy: request)
-        let shown = try await change(.init(from: nil, to: entry), trial, in: state)
-        guard !request.dryRun else { return shown }
+        let trial: Editor.Plan<EntryRequest, EditAnswer> = { request, state throws(ControlError) in
+            try Self.planAdd(
+                request, at: likely, in: pool, claim: state.claim(on: likely)?.key, state)
+        }
+        if request.dryRun { return try await editor.run(request, plan: trial) }
+        // A request that is refused anyway claims nothing. One whose address went meanwhile gets another.
+        try await store.read { state throws(ControlError) in
+            if state.addressTable.entry(of: likely).holder == nil { _ = try trial(request, state) }
+        }
+        return try await add(request, claiming: wanted)
+    }
+
+    private func add(_ request: EntryRequest, claiming wanted: ClaimRequest)
+        async throws(ControlError) -> EditAnswer
+    {
         let granted = try await claims.grant(wanted)
-        let state = await store.state
-        guard let claim = state.claim(of: key, in: pool) else {
-            throw .unavailable(
-                "the address was lost before its entry was made", remedy: "try again")
-        }
+        let result: Result<EditAnswer, ControlError>
         do throws(ControlError) {
-            let entry = try state.entry(OwnEntry(claim.scopedAddress), changedBy: request)
-            var answer = try await change(
-                .init(from: nil, to: entry), request, claim: key, in: state)
-            answer.warnings += [granted.warning].compactMap(\.self)
-            return answer
+            var answer = try await editor.run(request) { request, state throws(ControlError) in
+                guard let claim = state.claim(of: wanted.key, in: wanted.pool) else {
+                    throw .unavailable(
+                        "the address was lost before its entry was made", remedy: "try again")
+                }
+                return try Self.planAdd(
+                    request, at: claim.scopedAddress, in: wanted.pool, claim: wanted.key, state)
+            }
+            if answer.address == granted.claim.address, let warning = granted.warning {
+                answer.warnings.append(warning)
+            }
+            result = .success(answer)
         } catch {
-            try? await AddressClaims(stateStore: store.stateStore, servers: addressServers)
-                .withdraw(
-                    claim)
-            throw error
+            result = .failure(error)
         }
+        // A new entry ends its claim, so one that is left was not needed.
+        if let claim = await store.read({ $0.claim(of: wanted.key, in: wanted.pool) }) {
+            try? await AddressClaims(stateStore: store.stateStore, servers: addressServers)
+                .withdraw(claim)
+        }
+        return try result.get()
+    }
+
+    private static func planAdd(
+        _ request: EntryRequest, at address: ScopedAddress, in pool: ClaimPool, claim: ClaimKey?,
+        _ state: ReplicatedState
+    ) throws(ControlError) -> PlannedEdit<EditAnswer> {
+        if let repeated = repetition(of: request, in: pool, state) {
+            return try planAdd(repeated, state)
+        }
+        let entry = try state.entry(OwnEntry(address), changedBy: request)
+        return try plan(.init(from: nil, to: entry), request, claim: claim, in: state)
+    }
+
+    /// The request with the address that its device has in the network already; `nil` if it has none.
+    private static func repetition(
+        of request: EntryRequest, in pool: ClaimPool, _ state: ReplicatedState
+    ) -> EntryRequest? {
+        let (label, mac) = (
+            request.name?.lowercased().prefix { $0 != "." }, request.mac.flatMap { MACAddress($0) }
+        )
+        // A name's domain depends on the address, so it is completed for each candidate.
+        let same = state.ownEntries(in: pool).filter { entry in
+            guard
+                mac != nil && entry.mac == mac
+                    || entry.name?.labels.first?.elementsEqual((label ?? "").utf8) == true
+            else { return false }
+            return (try? state.entry(OwnEntry(entry.address), changedBy: request))?.isSameDevice(
+                as: entry) == true
+        }
+        guard let address = same.map(\.address).min() else { return nil }
+        var repeated = request
+        (repeated.address, repeated.routingDomain) = (
+            "\(address.address)", address.routingDomain.name
+        )
+        return repeated
     }
 
     func set(_ request: EntryRequest) async throws(ControlError) -> EditAnswer {
-        let state = try await editor.editableState(for: "address set")
+        try await editor.run(request, plan: Self.planSet)
+    }
+
+    private static func planSet(_ request: EntryRequest, _ state: ReplicatedState)
+        throws(ControlError) -> PlannedEdit<EditAnswer>
+    {
+        try state.rules.require("address set")
         let former = try state.existingEntry(request)
         var moved = former
         if let text = request.newAddress {
@@ -95,25 +161,32 @@ struct EntryOperations: Sendable {
         let new = try state.entry(moved, changedBy: request)
         try state.checkPlace(
             of: new, after: former, writtenAs: request.newAddress ?? request.address)
-        return try await change(.init(from: former.address, to: new), request, in: state)
+        return try plan(.init(from: former.address, to: new), request, in: state)
     }
 
     func remove(_ request: EntryRequest) async throws(ControlError) -> EditAnswer {
-        let state = try await editor.editableState(for: "address remove")
+        try await editor.run(request, plan: Self.planRemove)
+    }
+
+    private static func planRemove(_ request: EntryRequest, _ state: ReplicatedState)
+        throws(ControlError) -> PlannedEdit<EditAnswer>
+    {
+        try state.rules.require("address remove")
         let former = try state.existingEntry(request)
-        return try await change(.init(from: former.address, to: nil), request, in: state)
+        return try plan(.init(from: former.address, to: nil), request, in: state)
     }
 
     func importFile(_ request: EntryImportRequest) async throws(ControlError)
         -> EditAnswer
     {
         let sheet = try AddressSheet(request.text)
-        let state = try await editor.editableState(for: "address import")
-        let plan = try EntryImport(sheet, into: state)
-        return try await editor.make(
-            .entries(EntryEdit(plan.changes)), in: state, isDryRun: request.dryRun
-        ) { _ in
-            plan.warnings
+        return try await editor.run(request) { _, state throws(ControlError) in
+            try state.rules.require("address import")
+            let plan = try EntryImport(sheet, into: state)
+            let (edit, warnings) = (EntryEdit(plan.changes).expecting(state), plan.warnings)
+            return try PlannedEdit(.entries(edit), in: state) { answer, _ in
+                answer.warnings = warnings
+            }
         }
     }
 
@@ -121,16 +194,15 @@ struct EntryOperations: Sendable {
         AddressSheet.text(of: await store.read { $0.ownEntries })
     }
 
-    private func change(
+    private static func plan(
         _ change: EntryEdit.Change, _ request: EntryRequest, claim: ClaimKey? = nil,
-        in state: consuming ReplicatedState
-    ) async throws(ControlError) -> EditAnswer {
-        let edit = EntryEdit([change], replaces: request.replace ?? false, claim: claim)
-        var answer = try await editor.make(.entries(edit), in: state, isDryRun: request.dryRun) {
-            $0.warnings(after: change)
+        in state: ReplicatedState
+    ) throws(ControlError) -> PlannedEdit<EditAnswer> {
+        let edit = EntryEdit([change], replaces: request.replace, claim: claim).expecting(state)
+        return try PlannedEdit(.entries(edit), in: state) { answer, state in
+            answer.warnings = state.warnings(after: change)
+            answer.address = change.new?.address.address.description
         }
-        answer.address = change.new?.address.address.description
-        return answer
     }
 }
 

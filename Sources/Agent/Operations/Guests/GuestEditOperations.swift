@@ -6,7 +6,6 @@ import StateStorage
 
 /// Sets guests' names and addresses, and hides and forgets guests.
 struct GuestEditOperations: Sendable {
-    let store: ControlStore
     let editor: Editor
 
     var routes: [Route] {
@@ -20,10 +19,16 @@ struct GuestEditOperations: Sendable {
     }
 
     func set(_ request: GuestSetRequest) async throws(ControlError) -> EditAnswer {
+        try await editor.run(request, plan: Self.planSet)
+    }
+
+    private static func planSet(_ request: GuestSetRequest, _ state: ReplicatedState)
+        throws(ControlError) -> PlannedEdit<EditAnswer>
+    {
         guard request.name != nil || !request.aliases.isEmpty || !request.addresses.isEmpty else {
             throw .invalid("no change was given", remedy: "give a name, an alias or an address")
         }
-        let state = try await editor.editableState(for: "guest set")
+        try state.rules.require("guest set")
         let entry = try state.editableGuest(request.vmid)
         var new = entry.guest.overrides
         if let name = request.name { new.name = try GivenName.checked(name) }
@@ -42,12 +47,18 @@ struct GuestEditOperations: Sendable {
         let families = Set(addresses.map(\.address.address.bitWidth))
         new.addresses =
             new.addresses.filter { !families.contains($0.address.address.bitWidth) } + addresses
-        return try await change(
-            entry, to: new, replaces: request.replace, isDryRun: request.dryRun, in: state)
+        return try plan(
+            entry, to: new, replaces: request.replace, in: state)
     }
 
     func unset(_ request: GuestUnsetRequest) async throws(ControlError) -> EditAnswer {
-        let state = try await editor.editableState(for: "guest unset")
+        try await editor.run(request, plan: Self.planUnset)
+    }
+
+    private static func planUnset(_ request: GuestUnsetRequest, _ state: ReplicatedState)
+        throws(ControlError) -> PlannedEdit<EditAnswer>
+    {
+        try state.rules.require("guest unset")
         let entry = try state.editableGuest(request.vmid)
         var new = entry.guest.overrides
         let isAll =
@@ -67,60 +78,59 @@ struct GuestEditOperations: Sendable {
             }
             new.aliases.removeAll(where: texts.contains)
         }
-        return try await change(
-            entry, to: new, replaces: false, isDryRun: request.dryRun, in: state)
+        return try plan(
+            entry, to: new, replaces: false, in: state)
     }
 
-    private func change(
-        _ entry: GuestEntry, to new: GuestOverrides, replaces: Bool, isDryRun: Bool,
-        in state: consuming ReplicatedState
-    ) async throws(ControlError) -> EditAnswer {
+    private static func plan(
+        _ entry: GuestEntry, to new: GuestOverrides, replaces: Bool, in state: ReplicatedState
+    ) throws(ControlError) -> PlannedEdit<EditAnswer> {
         let id = entry.guest.id
         let edit = GuestEdit(id, from: entry.guest.overrides, to: new, replaces: replaces)
-        return try await editor.make(.guest(edit), in: state, isDryRun: isDryRun) {
-            $0.warnings(aboutOverridesOf: id)
+        return try PlannedEdit(.guest(edit), in: state) {
+            $0.warnings = $1.warnings(aboutOverridesOf: id)
         }
     }
 
     func hide(_ request: GuestHideRequest) async throws(ControlError)
         -> GuestHideAnswer
     {
-        try await setHiding(of: request.vmid, isHidden: true, comment: request.comment ?? "")
+        try await editor.run(request) { request, state throws(ControlError) in
+            try Self.plan(request, isHidden: true, state)
+        }
     }
 
     func unhide(_ request: GuestHideRequest) async throws(ControlError)
         -> GuestHideAnswer
     {
-        try await setHiding(of: request.vmid, isHidden: false, comment: "")
+        try await editor.run(request) { request, state throws(ControlError) in
+            try Self.plan(request, isHidden: false, state)
+        }
     }
 
-    private func setHiding(
-        of vmid: UInt32, isHidden: Bool, comment: String
-    ) async throws(ControlError) -> GuestHideAnswer {
-        try await store.catchUp()
-        let (id, keepsHistory, before) = await store.read { state in
-            let id = state.guests.keys.filter { $0.vmid == vmid }.max()
-            return (id, state.rules.keepsHistory, id.map { Self.names(of: $0, in: state) } ?? [])
-        }
-        guard keepsHistory else {
+    private static func plan(_ request: GuestHideRequest, isHidden: Bool, _ state: ReplicatedState)
+        throws(ControlError) -> PlannedEdit<GuestHideAnswer>
+    {
+        let (vmid, comment) = (request.vmid, request.comment ?? "")
+        guard state.rules.keepsHistory else {
             throw .unavailable(
                 "this cluster cannot hide guests yet, since a member runs an older version",
                 remedy: "upgrade every member: pipamctl cluster members shows them")
         }
-        guard let id else {
+        guard let id = state.guests.keys.filter({ $0.vmid == vmid }).max() else {
             throw .notFound(
                 "no guest \(vmid) is known",
                 remedy: "pipamctl guest list shows the guests and their VMIDs")
         }
-        let receipt = try await store.submit(
-            .hideGuest(GuestHiding(id, isHidden: isHidden, comment: comment)))
-        if let refusal = receipt.outcomes.first?.refusal {
-            throw .notFound(
-                "\(refusal)", remedy: "pipamctl guest list shows the guests and their VMIDs")
+        let isSo = state.guests[id]?.hiding?.comment == (isHidden ? comment : nil)
+        let (hiding, before) = (
+            GuestHiding(id, isHidden: isHidden, comment: comment), names(of: id, in: state)
+        )
+        return PlannedEdit(command: isSo ? nil : .hideGuest(hiding)) { result, state in
+            GuestHideAnswer(
+                index: result.index, vmid: vmid, isHidden: isHidden,
+                names: isHidden ? before : names(of: id, in: state))
         }
-        let after = await store.read { Self.names(of: id, in: $0) }
-        return GuestHideAnswer(
-            index: receipt.index, vmid: vmid, isHidden: isHidden, names: isHidden ? before : after)
     }
 
     private static func names(of id: GuestID, in state: ReplicatedState) -> [String] {
@@ -129,7 +139,13 @@ struct GuestEditOperations: Sendable {
     }
 
     func forget(_ request: ForgetRequest) async throws(ControlError) -> EditAnswer {
-        let state = try await editor.editableState(for: "guest forget")
+        try await editor.run(request, plan: Self.planForget)
+    }
+
+    private static func planForget(_ request: ForgetRequest, _ state: ReplicatedState)
+        throws(ControlError) -> PlannedEdit<EditAnswer>
+    {
+        try state.rules.require("guest forget")
         let missing = state.guests.filter { id, entry in
             entry.isMissing && request.vmid ?? id.vmid == id.vmid
         }
@@ -140,8 +156,8 @@ struct GuestEditOperations: Sendable {
                     pipamctl guest list shows the guests that are still missing after a restore
                     """)
         }
-        return try await editor.make(
-            .forget(missing.keys.sorted()), in: state, isDryRun: request.dryRun)
+        return try PlannedEdit(
+            .forget(missing.keys.sorted()), in: state)
     }
 }
 

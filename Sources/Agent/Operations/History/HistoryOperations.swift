@@ -39,7 +39,7 @@ struct HistoryOperations: Sendable {
                 }
                 let listed = Set(whole.items.map(\.index))
                 let undoable = await store.read { state in
-                    state.revisions.filter { !$0.isUndone }.compactMap(\.index).filter(
+                    state.revisions.filter(\.isUndoableByCaller).compactMap(\.index).filter(
                         listed.contains)
                 }
                 whole.undoable = undoable.isEmpty ? nil : undoable

@@ -10,7 +10,13 @@ struct UndoOperations: Sendable {
     var routes: [Route] { [Route(HistoryAPI.undo, undo)] }
 
     func undo(_ request: UndoRequest) async throws(ControlError) -> EditAnswer {
-        let state = try await editor.editableState(for: "undo")
+        try await editor.run(request, plan: Self.planUndo)
+    }
+
+    private static func planUndo(_ request: UndoRequest, _ state: ReplicatedState)
+        throws(ControlError) -> PlannedEdit<EditAnswer>
+    {
+        try state.rules.require("undo")
         let person = ControlAuthor.current.map { CommandAuthor($0).person } ?? ""
         let revision = state.revisions.last { revision in
             request.index.map { revision.index == $0 } ?? (revision.person == person)
@@ -21,15 +27,34 @@ struct UndoOperations: Sendable {
                     ?? "no recent change of \(person) is kept",
                 remedy: "pipamctl history names the changes that can be undone")
         }
-        var answer =
-            revision.isUndone
-            ? EditAnswer(index: state.index, outcome: .unchanged)
-            : try await editor.make(
-                .undo(order: revision.order), in: state, isDryRun: request.dryRun)
-        answer.undoes = EditAnswer.Undone(
+        guard !revision.isFinal else {
+            let change = request.index.map { "change \($0)" } ?? "the last change of \(person)"
+            throw .conflict(
+                "\(change) (\(revision.request)) cannot be undone",
+                remedy: "to undo an earlier one, give its number from pipamctl history")
+        }
+        try revision.requireAccess()
+        let undone = EditAnswer.Undone(
             index: revision.index, time: revision.seconds, user: revision.person,
             request: revision.request)
-        return answer
+        return try PlannedEdit(.undo(order: revision.order), in: state) { answer, _ in
+            answer.undoes = undone
+        }
     }
 
+}
+
+extension Revision {
+    /// Whether the caller of the present request may undo the change.
+    var isUndoableByCaller: Bool { !isUndone && !isFinal && (try? requireAccess()) != nil }
+
+    /// Throws unless the caller may use the operation that made the change.
+    fileprivate func requireAccess() throws(ControlError) {
+        switch steps.first {
+        case .rights?, .lostSet?: try CallerAccess.requireForUndo(KeyAPI.set.endpoint)
+        case .zone?: try CallerAccess.requireForUndo(ZoneAPI.undo.endpoint)
+        // Whoever may undo may make these.
+        case .record?, .entry?, .overrides?, .hiding?, .network?, nil: break
+        }
+    }
 }

@@ -12,6 +12,7 @@ import Zones
 /// Lists and edits the keys for dynamic updates.
 struct KeyOperations: Sendable {
     let store: ControlStore
+    let editor: Editor
     let peers: Peers
     let secrets: SecretStore
     let files: SettingsProposer?
@@ -27,10 +28,11 @@ struct KeyOperations: Sendable {
     }
 
     func list() async throws(ControlError) -> UpdateKeyListAnswer {
-        let state = await store.state
-        let keys = state.updateKeys.values.sorted { $0.name < $1.name }
-        return UpdateKeyListAnswer(
-            index: state.index, keys: keys.map { UpdateKeyItem($0, in: state) })
+        await store.read { state in
+            let keys = state.updateKeys.values.sorted { $0.name < $1.name }
+            return UpdateKeyListAnswer(
+                index: state.index, keys: keys.map { UpdateKeyItem($0, in: state) })
+        }
     }
 
     func add(
@@ -43,68 +45,82 @@ struct KeyOperations: Sendable {
                 "the settings have a key of this name: [nameserver.keys.\(request.name)]",
                 remedy: "choose another name")
         }
-        var key = try UpdateKey(name: request.name).changed(
-            by: request, in: try await latestState())
+        let answer = try await editor.run(request, plan: planAdd)
+        return try await withSettings(answer, for: request)
+    }
+
+    func set(_ request: UpdateKeyRequest) async throws(ControlError) -> UpdateKeyAnswer {
+        try await withSettings(try await editor.run(request, plan: Self.planSet), for: request)
+    }
+
+    func remove(_ request: UpdateKeyRequest) async throws(ControlError) -> UpdateKeyAnswer {
+        try await editor.run(request, plan: Self.planRemove)
+    }
+
+    private func planAdd(_ request: UpdateKeyRequest, _ state: ReplicatedState) throws(ControlError)
+        -> PlannedEdit<UpdateKeyAnswer>
+    {
+        try Self.requireKeys(in: state)
+        var key = try UpdateKey(name: request.name).changed(by: request, in: state)
+        // Each plan has another secret, so the editor could not tell these refusals from a race.
+        if state.updateKeys[key.name] != nil {
+            throw ControlError(Refusal.keyExists(name: key.name))
+        }
+        if state.updateKeys.count >= UpdateKey.limit { throw ControlError(Refusal.tooMany(.keys)) }
         do throws(SecretError) {
             try key.makeSecret(sealedWith: secrets)
         } catch {
             throw .unavailable("\(error)", remedy: "try again in a minute")
         }
-        try await submit(change: .add(key))
-        return try await answer(with: key)
+        return PlannedEdit(command: .keyed(.add(key))) { [key] in .init(key: .init(key, in: $1)) }
     }
 
-    func set(
-        _ request: UpdateKeyRequest
-    ) async throws(ControlError) -> UpdateKeyAnswer {
-        let state = try await latestState()
-        let former = try Self.updateKey(request.name, in: state)
-        let key = try former.changed(by: request, in: state)
-        if key != former { try await submit(change: .setRights(key)) }
-        return try await answer(with: key)
-    }
-
-    func remove(_ request: UpdateKeyRequest) async throws(ControlError)
-        -> UpdateKeyAnswer
+    private static func planSet(_ request: UpdateKeyRequest, _ state: ReplicatedState)
+        throws(ControlError) -> PlannedEdit<UpdateKeyAnswer>
     {
-        let state = try await latestState()
-        let item = UpdateKeyItem(try Self.updateKey(request.name, in: state), in: state)
-        try await submit(change: .remove(request.name))
-        return UpdateKeyAnswer(key: item)
+        let former = try updateKey(request.name, in: state)
+        let key = try former.changed(by: request, in: state)
+        let change = KeyedChange.setRights(
+            key, former: state.rules.unifiesEdits ? former.rights : nil)
+        return PlannedEdit(command: key == former ? nil : .keyed(change)) {
+            .init(key: .init(key, in: $1))
+        }
     }
 
-    private func latestState() async throws(ControlError) -> ReplicatedState {
-        try await store.catchUp()
-        let state = await store.state
+    private static func planRemove(_ request: UpdateKeyRequest, _ state: ReplicatedState)
+        throws(ControlError) -> PlannedEdit<UpdateKeyAnswer>
+    {
+        let item = UpdateKeyItem(try updateKey(request.name, in: state), in: state)
+        return PlannedEdit(command: .keyed(.remove(request.name))) { _, _ in .init(key: item) }
+    }
+
+    private static func requireKeys(in state: ReplicatedState) throws(ControlError) {
         guard state.rules.acceptsUpdates else {
             throw .unavailable(
                 "this cluster cannot have keys yet, since a member runs an older version",
                 remedy: "upgrade every member: pipamctl cluster members shows them")
         }
-        return state
     }
 
     private static func updateKey(
         _ name: String, in state: ReplicatedState
     ) throws(ControlError) -> UpdateKey {
+        try requireKeys(in: state)
         guard let key = state.updateKeys[name] else {
             throw .notFound("there is no key \(name)", remedy: "pipamctl key list shows them")
         }
         return key
     }
 
-    private func submit(change: KeyedChange) async throws(ControlError) {
-        guard let refusal = try await store.submit(.keyed(change)).outcomes.first?.refusal else {
-            return
+    /// Adds the secret and the client's settings to an answer, unless it is that of a dry run.
+    private func withSettings(_ answer: UpdateKeyAnswer, for request: UpdateKeyRequest)
+        async throws(ControlError) -> UpdateKeyAnswer
+    {
+        if request.dryRun { return answer }
+        let (key, apexes) = try await store.read { state throws(ControlError) in
+            let key = try Self.updateKey(request.name, in: state)
+            return (key, key.apexes(in: state.zones))
         }
-        throw .conflict(
-            "\(refusal)",
-            remedy: refusal.reason == .keyExists
-                ? "pipamctl key set \(change.keyName) changes it, and prints its settings again"
-                : "pipamctl key list shows the keys")
-    }
-
-    private func answer(with key: UpdateKey) async throws(ControlError) -> UpdateKeyAnswer {
         let secret: String
         do throws(SecretError) {
             secret = DigitText.base64(try key.secret(from: secrets))
@@ -116,12 +132,12 @@ struct KeyOperations: Sendable {
         let servers = try await resolvers.forwarding().servers.sorted {
             $0.node == own && $1.node != own
         }
-        let state = await store.state
         let settings = ClientSettings(
-            key, secret: secret, apexes: key.apexes(in: state.zones),
+            key, secret: secret, apexes: apexes,
             servers: servers.compactMap { $0.endpoints.first.flatMap { MemberAddress($0) } })
-        return UpdateKeyAnswer(
-            key: UpdateKeyItem(key, in: state), secret: secret, settings: settings.text)
+        var whole = UpdateKeyAnswer(key: answer.key, secret: secret, settings: settings.text)
+        whole.edit = answer.edit
+        return whole
     }
 }
 

@@ -8,7 +8,7 @@ import Zones
 
 /// Edits the networks that are declared by command, beside those of the settings file.
 struct NetworkEditOperations: Sendable {
-    let store: ControlStore
+    let editor: Editor
     let files: SettingsProposer?
 
     var routes: [Route] {
@@ -19,9 +19,13 @@ struct NetworkEditOperations: Sendable {
         ]
     }
 
-    func add(
-        _ request: NetworkRequest
-    ) async throws(ControlError) -> NetworkChangeAnswer {
+    func add(_ request: NetworkRequest) async throws(ControlError) -> NetworkChangeAnswer {
+        try await editor.run(request, plan: planAdd)
+    }
+
+    private func planAdd(_ request: NetworkRequest, _ state: ReplicatedState) throws(ControlError)
+        -> PlannedEdit<NetworkChangeAnswer>
+    {
         guard CIDR(request.network) == nil else {
             throw .invalid(
                 "\(request.network) is not a name",
@@ -33,20 +37,24 @@ struct NetworkEditOperations: Sendable {
         network.name = request.network
         var new = AddedNetwork(network)
         try new.apply(request)
-        let given = try await givenSettings()
+        let given = try givenSettings(in: state)
         if request.routingDomain == nil {
-            new.network.routingDomain = await placement(of: new.network)
+            new.network.routingDomain = state.sdn.layout.routingDomain(of: new.network)
         }
         // The same command again changes nothing.
         let same = given.addedNetworks.first { $0 == new }
         try check(new, replacing: same, given)
-        return try await change(NetworkChange(from: same, to: new))
+        return plan(NetworkChange(from: same, to: new), in: state)
     }
 
-    func set(
-        _ request: NetworkRequest
-    ) async throws(ControlError) -> NetworkChangeAnswer {
-        let given = try await givenSettings()
+    func set(_ request: NetworkRequest) async throws(ControlError) -> NetworkChangeAnswer {
+        try await editor.run(request, plan: planSet)
+    }
+
+    private func planSet(_ request: NetworkRequest, _ state: ReplicatedState) throws(ControlError)
+        -> PlannedEdit<NetworkChangeAnswer>
+    {
+        let given = try givenSettings(in: state)
         let former = try added(request.network, request.routingDomain, given)
         var new = former
         if CIDR(request.network) == nil, let text = request.routingDomain {
@@ -54,39 +62,34 @@ struct NetworkEditOperations: Sendable {
         }
         try new.apply(request)
         let domain = former.network.routingDomain
-        let placed = await placement(of: former.network)
+        let placed = state.sdn.layout.routingDomain(of: former.network)
         if request.routingDomain == nil, [.global, placed].contains(domain) {
-            new.network.routingDomain = await placement(of: new.network)
+            new.network.routingDomain = state.sdn.layout.routingDomain(of: new.network)
         }
         try check(new, replacing: former, given)
-        return try await change(NetworkChange(from: former, to: new))
+        return plan(NetworkChange(from: former, to: new), in: state)
     }
 
-    func remove(
-        _ request: NetworkRequest
-    ) async throws(ControlError) -> NetworkChangeAnswer {
-        let former = try added(request.network, request.routingDomain, try await givenSettings())
-        return try await change(NetworkChange(from: former, to: nil))
+    func remove(_ request: NetworkRequest) async throws(ControlError) -> NetworkChangeAnswer {
+        try await editor.run(request, plan: planRemove)
     }
 
-    /// The routing domain of a network's bridge and VLAN.
-    private func placement(of network: Network) async -> RoutingDomain {
-        await store.read { $0.sdn.layout.routingDomain(of: network) }
+    private func planRemove(_ request: NetworkRequest, _ state: ReplicatedState)
+        throws(ControlError) -> PlannedEdit<NetworkChangeAnswer>
+    {
+        let former = try added(request.network, request.routingDomain, try givenSettings(in: state))
+        return plan(NetworkChange(from: former, to: nil), in: state)
     }
 
     /// The settings as they were given, with the file's networks in their routing domains.
-    private func givenSettings() async throws(ControlError) -> ClusterSettings {
-        try await store.catchUp()
-        let (settings, isReady) = await store.read {
-            ($0.givenSettings.placed(by: $0.sdn.layout), $0.rules.addsNetworks)
-        }
-        guard isReady else {
+    private func givenSettings(in state: ReplicatedState) throws(ControlError) -> ClusterSettings {
+        guard state.rules.addsNetworks else {
             throw .unavailable(
                 "networks can be added by command once every host runs version 0.4.0",
                 remedy: "upgrade the hosts that pipamctl cluster members shows with an older one, "
                     + "or declare the network in \(files.settingsPath)")
         }
-        return settings
+        return state.givenSettings.placed(by: state.sdn.layout)
     }
 
     /// The added network with this name or prefix.
@@ -156,30 +159,32 @@ struct NetworkEditOperations: Sendable {
             remedy: "change networks in [mapping.\"\(domain)\"] there")
     }
 
-    private func change(_ change: NetworkChange) async throws(ControlError) -> NetworkChangeAnswer {
-        var outcome: NetworkChangeAnswer.Outcome =
-            change.former == nil ? .added : change.new == nil ? .removed : .changed
-        if change.former == change.new {
-            outcome = .unchanged
-        } else {
-            switch try await store.submit(.changeNetwork(change)).outcomes.first {
-            case .refused(let refusal)?:
-                throw .conflict("\(refusal)", remedy: "see pipamctl network list, and try again")
-            case .settings(_, let heldNames)? where heldNames > 0: outcome = .held
-            default: break
-            }
-        }
-        return await store.read { [outcome] in
-            NetworkChangeAnswer(change, outcome, in: $0)
+    private func plan(_ change: NetworkChange, in state: ReplicatedState) -> PlannedEdit<
+        NetworkChangeAnswer
+    > {
+        let (isSame, waits) = (change.former == change.new, change.waits(in: state))
+        return PlannedEdit(
+            command: isSame || waits ? nil : .changeNetwork(change),
+            otherwise: waits ? .waiting : .unchanged
+        ) { result, state in
+            let outcome: NetworkChangeAnswer.Outcome =
+                if isSame {
+                    .unchanged
+                } else if result.outcome == .waiting || change.waits(in: state) { .held } else {
+                    change.former == nil ? .added : change.new == nil ? .removed : .changed
+                }
+            return NetworkChangeAnswer(change, outcome, index: result.index, in: state)
         }
     }
 }
 
 extension NetworkChangeAnswer {
-    fileprivate init(_ change: NetworkChange, _ outcome: Outcome, in state: ReplicatedState) {
+    fileprivate init(
+        _ change: NetworkChange, _ outcome: Outcome, index: UInt64, in state: ReplicatedState
+    ) {
         let subject = (change.new ?? change.former)?.network
         self.init(
-            index: state.index, outcome: outcome, name: change.name,
+            index: index, outcome: outcome, name: change.name,
             prefix: subject.map { "\($0.prefix)" } ?? "")
         guard outcome != .held else {
             held = HeldSettings(in: state)
@@ -193,5 +198,14 @@ extension NetworkChangeAnswer {
                     && state.zones.name(of: state.published(address), for: id) != nil
             }
         }
+    }
+}
+
+extension NetworkChange {
+    /// Whether this change is among the settings that wait for approval.
+    fileprivate func waits(in state: ReplicatedState) -> Bool {
+        guard let waiting = state.pendingSettings?.settings else { return false }
+        return waiting.addedNetwork(named: name) == new
+            && state.givenSettings.addedNetwork(named: name) != new
     }
 }

@@ -9,10 +9,7 @@ import Zones
 
 /// Adds, replaces and removes single static records.
 struct RecordOperations: Sendable {
-    /// How often a change is tried again because somebody else changed the records meanwhile.
-    static let changeAttempts = 3
-
-    let store: ControlStore
+    let editor: Editor
 
     var routes: [Route] {
         [
@@ -22,57 +19,26 @@ struct RecordOperations: Sendable {
         ]
     }
 
-    func add(
-        _ request: RecordAddRequest
-    ) async throws(ControlError) -> RecordChangeAnswer {
-        try await attempt { () async throws(ControlError) in
-            try await store.read { state throws(ControlError) in try Self.plan(request, state) }
+    func add(_ request: RecordAddRequest) async throws(ControlError) -> RecordChangeAnswer {
+        try await editor.run(request) { request, state throws(ControlError) in
+            try Self.plan(request, replacing: .nothing, state)
         }
     }
 
-    func set(
-        _ request: RecordAddRequest
-    ) async throws(ControlError) -> RecordChangeAnswer {
-        try await attempt { () async throws(ControlError) in
-            try await store.read { state throws(ControlError) in
-                try Self.plan(request, replacing: request.old.map { .record($0) } ?? .all, state)
-            }
+    func set(_ request: RecordAddRequest) async throws(ControlError) -> RecordChangeAnswer {
+        try await editor.run(request) { request, state throws(ControlError) in
+            try Self.plan(request, replacing: request.old.map { .record($0) } ?? .all, state)
         }
     }
 
-    func remove(
-        _ request: RecordRemoveRequest
-    ) async throws(ControlError) -> RecordChangeAnswer {
-        try await attempt { () async throws(ControlError) in
-            try await store.read { state throws(ControlError) in try Self.plan(request, state) }
-        }
-    }
-
-    /// Carries out a plan, and makes a new one if somebody else changed the records meanwhile.
-    private func attempt(
-        _ makePlan: () async throws(ControlError) -> StaticPlan
-    ) async throws(ControlError) -> RecordChangeAnswer {
-        try await store.catchUp()
-        for attempt in 1... {
-            let plan = try await makePlan()
-            if let outcome = plan.outcome {
-                return plan.review.answer(outcome, index: plan.index, remarks: plan.remarks)
-            }
-            let receipt = try await store.submit(.editRecords(plan.edit))
-            guard let refusal = receipt.outcomes.first?.refusal else {
-                return plan.review.answer(.done, index: receipt.index)
-            }
-            guard plan.mayRepeat, refusal.isRace, attempt < Self.changeAttempts else {
-                throw ControlError(refusal)
-            }
-        }
-        throw .broken("the edit was not applied", remedy: "")
+    func remove(_ request: RecordRemoveRequest) async throws(ControlError) -> RecordChangeAnswer {
+        try await editor.run(request, plan: Self.plan)
     }
 
     private static func plan(
-        _ request: RecordAddRequest, replacing replaced: ReplacedRecords = .nothing,
+        _ request: RecordAddRequest, replacing replaced: ReplacedRecords,
         _ state: ReplicatedState
-    ) throws(ControlError) -> StaticPlan {
+    ) throws(ControlError) -> PlannedEdit<RecordChangeAnswer> {
         let name = try RecordName(
             request.name, type: request.type, in: request.zone, state)
         guard let type = RecordType(mnemonic: request.type) else {
@@ -100,10 +66,10 @@ struct RecordOperations: Sendable {
         }
         let removed = try removals(
             RecordRemoveRequest(name: request.name), request.replace ? rivals : [], in: name, state)
-        return try StaticPlan(
+        return try PlannedEdit(
             RecordEdit(removed + [change], takesNames: request.replace, in: name.outer),
             in: place.outer ?? name.apex, isDryRun: request.dryRun,
-            mayRepeat: request.version == nil && !request.ifAbsent, state)
+            state)
     }
 
     /// In a zone file, the TTL and the class stand where the type is expected here.
@@ -118,7 +84,7 @@ struct RecordOperations: Sendable {
 
     private static func plan(
         _ request: RecordRemoveRequest, _ state: ReplicatedState
-    ) throws(ControlError) -> StaticPlan {
+    ) throws(ControlError) -> PlannedEdit<RecordChangeAnswer> {
         let name = try RecordName(
             request.name, type: request.type, in: request.zone, state)
         let type = try request.type.map(RecordType.checked)
@@ -132,9 +98,9 @@ struct RecordOperations: Sendable {
                 remedy: "pipamctl record list --name \(name.name) shows what there is; "
                     + "records of guests go with their guests")
         }
-        return try StaticPlan(
+        return try PlannedEdit(
             RecordEdit(changes, in: name.outer), in: name.outer ?? name.apex,
-            isDryRun: request.dryRun, mayRepeat: request.version == nil, state)
+            isDryRun: request.dryRun, state)
     }
 
     private static func expectation(
@@ -215,25 +181,4 @@ private enum ReplacedRecords {
             return present.filter { $0 != old }
         }
     }
-}
-
-// MARK: - Errors
-
-extension ControlError {
-    /// Refuses to take names from guests unless the request says so.
-    static func heldByGuests(_ review: StaticReview) -> ControlError {
-        let guests = list(review.guests.map(String.init))
-        let sets = review.taken.isEmpty ? "" : " (\(list(review.taken.map(\.description))))"
-        return .conflict(
-            "guests have these names: \(guests)\(sets)",
-            remedy: "use --replace to override the guest's record")
-    }
-
-    /// A text such as "a, b and 3 more".
-    private static func list(_ items: [String]) -> String {
-        let shown = 10
-        let rest = items.count > shown ? " and \(items.count - shown) more" : ""
-        return items.prefix(shown).joined(separator: ", ") + rest
-    }
-
 }

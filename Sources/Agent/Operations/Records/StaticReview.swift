@@ -113,3 +113,25 @@ extension IPv4Address {
         )
     }
 }
+
+extension StaticReview {
+    /// Whether the command is to take names from guests. A dry run shows that they would lose them;
+    /// otherwise it throws unless the request says `replace`.
+    func takesNames(replace: Bool, isDryRun: Bool) throws(ControlError) -> Bool {
+        if replace || isDryRun { return true }
+        if guests.isEmpty { return false }
+        let numbers = list(guests.map(String.init))
+        let sets = taken.isEmpty ? "" : " (\(list(taken.map(\.description))))"
+        throw .conflict(
+            "guests have these names: \(numbers)\(sets)",
+            remedy: "use --replace to override the guest's record")
+    }
+
+    /// A text such as "a, b and 3 more".
+    private func list(_ items: [String]) -> String {
+        let shown = 10
+        let rest = items.count > shown ? " and \(items.count - shown) more" : ""
+        return items.prefix(shown).joined(separator: ", ") + rest
+    }
+
+}

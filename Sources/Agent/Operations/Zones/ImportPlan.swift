@@ -5,16 +5,15 @@ import Inventory
 import Records
 import Zones
 
-/// The changes that a zone file would cause, given the state at `index`.
+/// The changes that a zone file would cause.
 struct ImportPlan: Sendable {
     /// The size of one log entry of an import; larger imports are split into parts.
     private static let portionOctets = 512 << 10
 
-    let review: StaticReview
-    let remarks: [RecordRemark]
-    let index: UInt64
+    private let review: StaticReview
+    private let remarks: [RecordRemark]
     /// The outcome if no command is needed; otherwise `nil`.
-    let outcome: RecordChangeAnswer.Outcome?
+    private let outcome: EditReport.Outcome?
 
     private let apex: DomainName
     private let sets: [RecordSetKey: RecordSet]
@@ -31,7 +30,6 @@ struct ImportPlan: Sendable {
     init(
         _ file: ZoneFileContent, _ request: ZoneImportRequest, _ state: ReplicatedState
     ) throws(ControlError) {
-        index = state.index
         version = state.staticVersion
         if let asked = request.version, asked != version {
             throw .conflict(
@@ -67,13 +65,8 @@ struct ImportPlan: Sendable {
             outcome = .refused
         } else if review.isEmpty, self.zone == nil {
             outcome = .unchanged
-        } else if request.dryRun {
-            outcome = .shown
         } else {
             outcome = nil
-            guard request.replace || review.guests.isEmpty else {
-                throw .heldByGuests(review)
-            }
         }
     }
 
@@ -102,21 +95,34 @@ struct ImportPlan: Sendable {
 
     // MARK: Commands
 
-    /// Raises the zone's serial to the file's; `nil` if that is not needed.
-    var serialCommand: Command.Body? {
-        laterSerial.map { .restoreState(Restoration(serials: [apex: $0])) }
+    func planned(_ file: ZoneFileContent, _ request: ZoneImportRequest) throws(ControlError)
+        -> PlannedEdit<RecordChangeAnswer>
+    {
+        var commands: [Command.Body] = []
+        if outcome == nil {
+            let takesNames = try review.takesNames(
+                replace: request.replace, isDryRun: request.dryRun)
+            commands = self.commands(for: file, takesNames: takesNames)
+        }
+        var planned = PlannedEdit(
+            commands.popLast(), review, remarks: remarks, lines: file.lines, zone: apex)
+        if let laterSerial, outcome != .refused {
+            commands.insert(.restoreState(Restoration(serials: [apex: laterSerial])), at: 0)
+        }
+        (planned.preparations, planned.otherwise) = (commands, outcome ?? .unchanged)
+        return planned
     }
 
     /// The commands, in order: one edit if the changes are few, and otherwise the whole zone in
     /// parts, which take effect with the last command.
-    func commands(for file: ZoneFileContent, _ request: ZoneImportRequest) -> [Command.Body] {
+    private func commands(for file: ZoneFileContent, takesNames: Bool) -> [Command.Body] {
         if let edit { return [.editRecords(edit)] }
         let portions = Self.portions(Array(self.sets.values))
         let last = { (sets: [RecordSet], stage: UInt64?) in
             Command.Body.importZone(
                 ZoneImport(
                     apex, sets: sets, stage: stage, zone: zone, serial: file.serial,
-                    base: version, takesNames: request.replace))
+                    base: version, takesNames: takesNames))
         }
         guard portions.count > 1 else { return [last(portions.first ?? [], nil)] }
         let number = UInt64.random(in: 1...UInt64.max)
@@ -136,10 +142,11 @@ struct ImportPlan: Sendable {
                 key, changes[key] ?? nil, comment: note?.comment ?? "",
                 expecting: note.map { .version($0.version) } ?? .absent)
         }
+        let takesNames = request.replace || request.dryRun
         guard state.rules.keepsZoneChanges else {
-            return RecordEdit(list, takesNames: request.replace)
+            return RecordEdit(list, takesNames: takesNames)
         }
-        return RecordEdit(list, takesNames: request.replace, in: apex, isImport: true)
+        return RecordEdit(list, takesNames: takesNames, in: apex, isImport: true)
     }
 
     private static func portions(_ sets: [RecordSet]) -> [[RecordSet]] {

@@ -11,6 +11,7 @@ import Zones
 /// Adds, imports and removes the operator's zones.
 struct ZoneEditOperations: Sendable {
     let store: ControlStore
+    let editor: Editor
 
     var routes: [Route] {
         [
@@ -28,167 +29,105 @@ struct ZoneEditOperations: Sendable {
         let asked = try request.zone.map(Self.newZone)
         let ttlSeconds = await store.read { $0.settings.zones.times.fixed }
         let file = try ZoneFileContent(request.text, apex: asked, ttlSeconds: ttlSeconds)
-        for attempt in 1... {
-            let plan = try await store.read { state throws(ControlError) in
-                try ImportPlan(file, request, state)
-            }
-            let answer = { (outcome: RecordChangeAnswer.Outcome, index: UInt64) in
-                plan.review.answer(outcome, index: index, remarks: plan.remarks) { file.lines[$0] }
-            }
-            if let outcome = plan.outcome {
-                let command = outcome == .unchanged && !request.dryRun ? plan.serialCommand : nil
-                guard let command else { return answer(outcome, plan.index) }
-                return answer(outcome, try await settle(command))
-            }
-            let receipt = try await carryOut(plan, file, request)
-            guard let refusal = receipt.outcomes.first?.refusal else {
-                return await reversible(answer(.done, receipt.index), file.apex)
-            }
-            // Records of any zone may have changed meanwhile, which also changes the version.
-            guard request.version == nil, refusal.isRace, attempt < RecordOperations.changeAttempts
-            else {
-                throw ControlError(refusal)
-            }
+        return try await editor.run(request) { request, state throws(ControlError) in
+            try ImportPlan(file, request, state).planned(file, request)
         }
-        throw .broken("the file was not imported", remedy: "")
     }
 
-    /// Returns the receipt of the last command, or of the first one that was refused.
-    private func carryOut(
-        _ plan: ImportPlan, _ file: ZoneFileContent, _ request: ZoneImportRequest
-    ) async throws(ControlError) -> Receipt {
-        if let command = plan.serialCommand { _ = try await settle(command) }
-        let commands = plan.commands(for: file, request)
-        for command in commands.dropLast() {
-            let receipt = try await store.submit(command)
-            if receipt.outcomes.first?.refusal != nil { return receipt }
-        }
-        return try await store.submit(commands[commands.count - 1])
+    func add(_ request: ZoneAddRequest) async throws(ControlError) -> RecordChangeAnswer {
+        try await editor.run(request, plan: Self.planAdd)
     }
 
-    func add(
-        _ request: ZoneAddRequest
-    ) async throws(ControlError) -> RecordChangeAnswer {
-        try await store.catchUp()
+    private static func planAdd(_ request: ZoneAddRequest, _ state: ReplicatedState)
+        throws(ControlError) -> PlannedEdit<RecordChangeAnswer>
+    {
         let apex = try Self.newZone(request.zone)
-        let asked = StaticZone(
+        var zone = StaticZone(
             primary: try request.primary.map(Self.apex), contact: try request.contact.map(Self.apex)
         )
-        let (review, command, index) = try await store.read { state throws(ControlError) in
-            guard state.zones.zones[apex] == nil else {
-                throw .conflict(
-                    "there is a zone \(apex) already",
-                    remedy: "choose another name; pipamctl zone list shows the zones")
-            }
-            var zone = asked
-            zone.endsAtSeconds = try Self.end(afterDays: request.days, state)
-            let zoneImport = ZoneImport(
-                apex, sets: state.staticSets(movingTo: apex), zone: zone,
-                base: state.staticVersion, takesNames: request.replace)
-            return (
-                StaticReview([:], in: apex, scope: .init(newApex: apex), state),
-                Command.Body.importZone(zoneImport), state.index
-            )
+        guard state.zones.zones[apex] == nil else {
+            throw .conflict(
+                "there is a zone \(apex) already",
+                remedy: "choose another name; pipamctl zone list shows the zones")
         }
-        guard !request.dryRun else { return review.answer(.shown, index: index) }
-        guard request.replace || review.guests.isEmpty else { throw .heldByGuests(review) }
-        return await reversible(review.answer(.done, index: try await settle(command)), apex)
+        zone.endsAtSeconds = try Self.end(afterDays: request.days, state)
+        let review = StaticReview([:], in: apex, scope: .init(newApex: apex), state)
+        let zoneImport = ZoneImport(
+            apex, sets: state.staticSets(movingTo: apex), zone: zone, base: state.staticVersion,
+            takesNames: try review.takesNames(replace: request.replace, isDryRun: request.dryRun))
+        return PlannedEdit(.importZone(zoneImport), review, zone: apex)
     }
 
-    func remove(
-        _ request: ZoneRemoveRequest
-    ) async throws(ControlError) -> RecordChangeAnswer {
-        try await store.catchUp()
+    func remove(_ request: ZoneRemoveRequest) async throws(ControlError) -> RecordChangeAnswer {
+        try await editor.run(request, plan: Self.planRemove)
+    }
+
+    private static func planRemove(_ request: ZoneRemoveRequest, _ state: ReplicatedState)
+        throws(ControlError) -> PlannedEdit<RecordChangeAnswer>
+    {
         // Unlike `apex`, this accepts a root zone, which an earlier version may have made.
         guard let apex = DomainName(request.zone) else { throw Self.noZone(request.zone) }
-        let (review, version, index) = try await store.read { state throws(ControlError) in
-            try Self.check(request.version, state)
-            let sets = state.staticSets(in: apex)
-            guard !sets.isEmpty || state.zones.statics.zones[apex] != nil else {
-                throw .notFound(
-                    "\(apex) has no records of your own",
-                    remedy: """
-                        to remove a zone that the settings declare, remove it there (dns.zones)
-                        """)
-            }
-            guard sets.isEmpty || request.withRecords || request.dryRun else {
-                throw .conflict(
-                    "\(apex) has \(Wording.count(sets.count, "record set")) of your own",
-                    remedy: "add --with-records to remove them too")
-            }
-            let changes = sets.reduce(into: ZoneAudit.Changes()) { $0[$1.key] = .some(nil) }
-            let scope = ZoneAudit.Scope(
-                zone: state.rules.separatesZones ? apex : nil,
-                formerApex: state.zones.isStaticZone(apex) ? apex : nil)
-            return (
-                StaticReview(changes, in: apex, scope: scope, state), state.staticVersion,
-                state.index
-            )
+        try Self.check(request.version, state)
+        let sets = state.staticSets(in: apex)
+        guard !sets.isEmpty || state.zones.statics.zones[apex] != nil else {
+            throw .notFound(
+                "\(apex) has no records of your own",
+                remedy: """
+                    to remove a zone that the settings declare, remove it there (dns.zones)
+                    """)
         }
-        guard !request.dryRun else { return review.answer(.shown, index: index) }
-        let removal = ZoneRemoval(apex, withRecords: request.withRecords, base: version)
-        let answer = review.answer(.done, index: try await settle(.removeZone(removal)))
-        return await reversible(answer, apex)
+        guard sets.isEmpty || request.withRecords || request.dryRun else {
+            throw .conflict(
+                "\(apex) has \(Wording.count(sets.count, "record set")) of your own",
+                remedy: "add --with-records to remove them too")
+        }
+        let changes = sets.reduce(into: ZoneAudit.Changes()) { $0[$1.key] = .some(nil) }
+        let scope = ZoneAudit.Scope(
+            zone: state.rules.separatesZones ? apex : nil,
+            formerApex: state.zones.isStaticZone(apex) ? apex : nil)
+        let removal = ZoneRemoval(
+            apex, withRecords: request.withRecords || request.dryRun, base: state.staticVersion)
+        return PlannedEdit(
+            .removeZone(removal), StaticReview(changes, in: apex, scope: scope, state), zone: apex)
     }
 
-    func undo(
-        _ request: ZoneUndoRequest
-    ) async throws(ControlError) -> RecordChangeAnswer {
-        try await store.catchUp()
+    func undo(_ request: ZoneUndoRequest) async throws(ControlError) -> RecordChangeAnswer {
+        try await editor.run(request, plan: Self.planUndo)
+    }
+
+    private static func planUndo(_ request: ZoneUndoRequest, _ state: ReplicatedState)
+        throws(ControlError) -> PlannedEdit<RecordChangeAnswer>
+    {
         guard let apex = DomainName(request.zone) else { throw Self.noZone(request.zone) }
-        let (plan, review, index) = try await store.read { state throws(ControlError) in
-            guard state.rules.keepsZoneChanges else {
-                throw .unavailable(
-                    "zone undo needs cluster level 2; the cluster is at level \(state.level)",
-                    remedy: "upgrade every member: pipamctl cluster members shows them")
-            }
-            try Self.check(request.version, state)
-            guard let plan = state.reversal(of: apex, takesNames: request.replace) else {
-                throw ControlError(Refusal.nothingToUndo(apex))
-            }
-            // The request is repeated, or asks to redo what was not undone.
-            if state.rules.marksUndoing, plan.isRedo != request.redo {
-                return (
-                    ZoneReversalPlan?.none, StaticReview([:], in: apex, scope: .init(), state),
-                    state.index
-                )
-            }
-            return (
-                plan, StaticReview(plan.changes, in: apex, scope: plan.scope, state), state.index
-            )
+        guard state.rules.keepsZoneChanges else {
+            throw .unavailable(
+                "zone undo needs cluster level 2; the cluster is at level \(state.level)",
+                remedy: "upgrade every member: pipamctl cluster members shows them")
         }
-        guard let plan else {
+        try Self.check(request.version, state)
+        guard let plan = state.reversal(of: apex, takesNames: request.replace) else {
+            throw ControlError(Refusal.nothingToUndo(apex))
+        }
+        // The request is repeated, or asks to redo what was not undone.
+        if state.rules.marksUndoing, plan.isRedo != request.redo {
             let reason =
                 !request.redo
                 ? "the last change of \(apex) is undone already; --redo brings it back"
                 : "the last change of \(apex) was not undone"
-            return review.answer(
-                .unchanged, index: index, remarks: [RecordRemark(.warning, reason)])
+            let review = StaticReview([:], in: apex, scope: .init(), state)
+            return PlannedEdit(nil, review, remarks: [RecordRemark(.warning, reason)])
         }
         let remarks = plan.kept.map { RecordRemark(.warning, $0.description) }
-        let isEmpty = plan.changes.isEmpty && !plan.changesZone
-        guard !request.dryRun, !isEmpty else {
-            return review.answer(isEmpty ? .unchanged : .shown, index: index, remarks: remarks)
+        let review = StaticReview(plan.changes, in: apex, scope: plan.scope, state)
+        if plan.changes.isEmpty, !plan.changesZone {
+            return PlannedEdit(nil, review, remarks: remarks)
         }
-        guard request.replace || review.guests.isEmpty else { throw .heldByGuests(review) }
+        _ = try review.takesNames(replace: request.replace, isDryRun: request.dryRun)
         let reversal = ZoneReversal(apex, version: plan.version, takesNames: request.replace)
-        let done = try await settle(.reverseZone(reversal))
-        return await reversible(review.answer(.done, index: done, remarks: remarks), apex)
+        return PlannedEdit(.reverseZone(reversal), review, remarks: remarks, zone: apex)
     }
 
     // MARK: Helpers
-
-    /// Adds to the answer whether the change can be undone.
-    private func reversible(
-        _ answer: RecordChangeAnswer, _ apex: DomainName
-    ) async -> RecordChangeAnswer {
-        var answer = answer
-        let (version, isUndone) = await store.read {
-            ($0.reversibleVersion(of: apex), $0.isUndone(apex))
-        }
-        answer.canUndo = version.map { $0 == answer.index && !isUndone }
-        return answer
-    }
 
     private static func check(
         _ version: UInt64?, _ state: ReplicatedState
@@ -256,10 +195,4 @@ struct ZoneEditOperations: Sendable {
         .invalid("\"\(text)\" is not a zone name", remedy: "give one such as example.com")
     }
 
-    /// Proposes one command, and returns its index. Throws if the cluster refuses it.
-    private func settle(_ body: Command.Body) async throws(ControlError) -> UInt64 {
-        let receipt = try await store.submit(body)
-        guard let refusal = receipt.outcomes.first?.refusal else { return receipt.index }
-        throw ControlError(refusal)
-    }
 }

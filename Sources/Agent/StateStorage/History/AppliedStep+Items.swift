@@ -1,5 +1,5 @@
 import ClusterState
-import Control
+package import Control
 import Inventory
 import Records
 import TerminalText
@@ -9,9 +9,12 @@ import Zones
 
 extension AppliedStep {
     /// One item for each change; empty for commands that only concern agents.
-    var items: [HistoryItem] {
+    package var items: [HistoryItem] {
         let origin = origin
         var items = ownItems(origin)
+        if let unpublished, let former = context.unpublished {
+            items += unpublished.items(origin, since: former, besides: Set(sets.map(\.key)))
+        }
         items += newZones.map {
             HistoryItem(origin, .zone, "zone \($0)", to: ["served"], zone: "\($0)")
         }
@@ -92,9 +95,10 @@ extension AppliedStep {
         case .reportGuests(let reports):
             reports.compactMap { item(origin, $0) } + addressItems(origin)
         case .reportGone(let ids): ids.compactMap { item(origin, gone: $0) } + addressItems(origin)
-        case .hideGuest(let hiding): [item(origin, hiding)]
+        case .hideGuest(let hiding) where editSteps.isEmpty: [item(origin, hiding)]
         case .edit(.forget(let ids)): ids.compactMap { item(origin, gone: $0) }
-        case .edit: editSteps.compactMap { $0.item(origin) } + settingItems(origin)
+        case .edit, .editRecords, .hideGuest:
+            editSteps.compactMap { $0.item(origin) } + settingItems(origin)
         case .approve, .releaseBrake, .pausePublishing, .restoreState, .allowReplacement,
             .raiseLevel, .turnClockBack:
             [clusterItem(origin)].compactMap(\.self)
@@ -103,12 +107,12 @@ extension AppliedStep {
         case .claim, .settleClaim, .allocate: claimItems(origin)
         case .reserveAddress, .freeAddress: [reservationItem(origin)].compactMap(\.self)
         case .signZone(let order): keyItems(origin, order.apex, order.keys)
-        case .keyed(let change): items(origin, change)
+        case .keyed(.update(let update)): items(origin, update)
         case .unsignZone(let apex, _): keyItems(origin, apex, [])
         case .reportHosts, .advance, .recordWrites, .markPending, .reportSDN, .reportMember,
             .requestJoin,
             .changeSDN,
-            .editRecords, .stageRecords, .importZone, .removeZone, .reverseZone, .publishZone,
+            .keyed, .stageRecords, .importZone, .removeZone, .reverseZone, .publishZone,
             .keepSecret, .shareSecret, .markGuestsPending, .recordGuests, .keepMarks,
             .forgetProvider,
             .reportLinks, .reportDevices, .provisionRecord, .stageBackup:

@@ -5,23 +5,13 @@ import Records
 import Zones
 
 extension AppliedStep {
-    /// What happened to a key, and the records of an update that are kept but not published.
-    func items(_ origin: HistoryItem.Origin, _ change: KeyedChange) -> [HistoryItem] {
-        let subject = "key \(change.keyName)"
-        switch change {
-        case .add(let key), .setRights(let key):
-            let places = key.subtrees.map(\.description) + key.networks.map(\.description)
-            let rights = (key.types.map(\.description) + ["in"] + places).joined(separator: " ")
-            return [HistoryItem(origin, .setting, subject, to: [rights])]
-        case .remove: return [HistoryItem(origin, .setting, subject, from: ["for updates"])]
-        case .reseal: return []
-        case .update(let update):
-            return covered.map { set, cover in
-                HistoryItem(
-                    origin, .record, "\(set.key.owner) \(set.key.type)",
-                    to: set.presentations.map { "\($0), covered by \(cover)" },
-                    zone: "\(update.zone)", name: "\(set.key.owner)")
-            }
+    /// The records of an update that are kept but not published.
+    func items(_ origin: HistoryItem.Origin, _ update: ZoneUpdate) -> [HistoryItem] {
+        covered.map { set, cover in
+            HistoryItem(
+                origin, .record, "\(set.key.owner) \(set.key.type)",
+                to: set.presentations.map { "\($0), covered by \(cover)" },
+                zone: "\(update.zone)", name: "\(set.key.owner)")
         }
     }
 }

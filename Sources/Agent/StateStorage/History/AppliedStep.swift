@@ -1,11 +1,11 @@
-import ClusterState
+package import ClusterState
 import Inventory
 import Records
 import Zones
 
 /// An applied command with everything that the history says about it. It shares no storage with the
 /// state, which keeps changing.
-struct AppliedStep: Sendable {
+package struct AppliedStep: Sendable {
     /// One record set before and after.
     struct SetChange: Sendable {
         let key: RecordSetKey
@@ -22,13 +22,13 @@ struct AppliedStep: Sendable {
 
     let index: UInt64
     let command: Command
-    let outcome: Outcome
+    package let outcome: Outcome
     /// The name of the member that proposed it.
     let node: String
     let context: CommandContext
     private(set) var sets: [SetChange] = []
     /// How many further record sets changed.
-    private(set) var furtherSets = 0
+    package private(set) var furtherSets = 0
     /// Zones that the command added or removed.
     private(set) var newZones: [DomainName] = []
     private(set) var lostZones: [DomainName] = []
@@ -40,6 +40,8 @@ struct AppliedStep: Sendable {
     private(set) var devices: [DeviceTable.Change] = []
     /// What an edit of the operator's did.
     private(set) var editSteps: [EditStep] = []
+    /// What waits for approval after the command, and the keys with their unpublished sets.
+    private(set) var unpublished: UnpublishedState?
     /// The sets of an update that are kept but not published.
     private(set) var covered: [(set: RecordSet, cover: Cover)] = []
     /// The guests that were reported, after the command.
@@ -60,7 +62,11 @@ struct AppliedStep: Sendable {
         case .advance, .reportDevices: devices = state.devices.changes
         default: break
         }
+        if let revision = state.revisions.last, revision.index == index {
+            editSteps = revision.steps
+        }
         if case .edit = command.body { editSteps = state.lastSteps }
+        if context.unpublished != nil { unpublished = UnpublishedState(state) }
         if case .keyed(.update(let update)) = command.body {
             covered = update.coveredSets(in: state.zones).filter {
                 !update.isPassing($0.set.key, in: state)
@@ -74,6 +80,14 @@ struct AppliedStep: Sendable {
         for change in step.changes where change.apex != state.zones.catalog {
             record(change, in: state)
         }
+    }
+
+    /// Applies a command to a copy of the state, outside the log.
+    package init(trying command: Command, on state: inout ReplicatedState) {
+        let context = CommandContext(command, in: state)
+        let trial = state.trying(command)
+        state = trial.state
+        self.init(trial.step, context, index: state.index, node: "", in: state)
     }
 
     private mutating func record(_ change: ZoneChange, in state: ReplicatedState) {

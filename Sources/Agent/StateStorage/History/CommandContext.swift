@@ -30,8 +30,15 @@ struct CommandContext: Sendable {
     private(set) var keys: [ZoneKey] = []
     /// The claim that the command's key had before.
     private(set) var claim: Claim?
+    /// What is kept without being published, if the command may change that.
+    private(set) var unpublished: UnpublishedState?
 
     init(_ command: Command, in state: ReplicatedState) {
+        switch command.body {
+        case .changeNetwork, .edit(.undo), .keyed(.add), .keyed(.setRights), .keyed(.remove):
+            unpublished = UnpublishedState(state)
+        default: break
+        }
         switch command.body {
         case .configure, .settleSettings, .restoreBackup, .changeNetwork, .edit(.undo):
             settings = state.settings

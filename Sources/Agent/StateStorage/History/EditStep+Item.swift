@@ -1,6 +1,8 @@
-package import ClusterState
-package import Control
+import ClusterState
+import Control
 import Inventory
+import Records
+import Zones
 
 extension EditStep {
     /// The step for the history; `nil` where the changes of zones and settings tell of it.
@@ -17,29 +19,20 @@ extension EditStep {
             return HistoryItem(
                 origin, .guest, "guest \(id.vmid)", from: from.phrases, to: to.phrases,
                 guest: id.vmid)
+        case .hiding(let id, let from?, let to?):
+            return HistoryItem(
+                origin, .guest, "guest \(id.vmid)", from: ["hidden: \(from)"],
+                to: ["hidden: \(to)"], guest: id.vmid)
         case .hiding(let id, let from, let to):
             return HistoryItem(
                 origin, .guest, "guest \(id.vmid)", from: [from == nil ? "shown" : "hidden"],
                 to: [to == nil ? "shown" : "hidden"], guest: id.vmid)
-        case .record, .network, .zone: return nil
+        case .record(let place, let from?, let to?) where from.comment != to.comment:
+            return HistoryItem(
+                origin, .record, "\(place.key.owner) \(place.key.type)",
+                from: ["comment \"\(from.comment)\""], to: ["comment \"\(to.comment)\""],
+                name: "\(place.key.owner)")
+        case .record, .network, .zone, .rights, .lostSet: return nil
         }
-    }
-}
-
-/// What a command would do to a state.
-package struct CommandPreview: Sendable {
-    /// Why it would change nothing; `nil` if it is not refused.
-    package let refusal: Refusal?
-    /// The changes, as the history would have them.
-    package let items: [HistoryItem]
-    /// The state after it. Keep it briefly.
-    package let state: ReplicatedState
-
-    package init(of command: Command, in present: ReplicatedState) {
-        let context = CommandContext(command, in: present)
-        let (step, state) = present.trying(command)
-        self.state = state
-        refusal = step.outcome.refusal
-        items = AppliedStep(step, context, index: state.index, node: "", in: state).items
     }
 }

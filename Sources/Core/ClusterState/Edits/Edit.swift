@@ -10,6 +10,17 @@ package enum Edit: Hashable, Sendable {
     case undo(order: UInt64)
     /// These guests of a restored backup will not come back.
     case forget([GuestID])
+
+    /// Whether applying the edit to `state` would change anything. Throws if it would be refused;
+    /// an undo is only checked when it is applied.
+    package func changesAnything(in state: ReplicatedState) throws(Refusal) -> Bool {
+        switch self {
+        case .guest(let edit): try !EditPlan(edit, in: state).steps.isEmpty
+        case .entries(let edit): try !EditPlan(edit, in: state).steps.isEmpty
+        case .undo(let order): state.revision(order: order)?.isUndone != true
+        case .forget(let ids): !ids.isEmpty
+        }
+    }
 }
 
 /// Replaces what the operator has set for a guest.
@@ -51,11 +62,26 @@ package struct EntryEdit: Hashable, Sendable {
     package let replaces: Bool
     /// The key of a claim that found the address of a new entry, and ends with this edit.
     package let claim: ClaimKey?
+    /// A checksum of the entries that the changes were planned against. The edit is refused if they
+    /// have changed since. From level 5 on.
+    var expected: UInt32?
 
     package init(_ changes: [Change], replaces: Bool = false, claim: ClaimKey? = nil) {
         self.changes = changes
         self.replaces = replaces
         self.claim = claim
+    }
+
+    /// The edit on condition that its entries are still as they are in `state`.
+    package func expecting(_ state: ReplicatedState) -> EntryEdit {
+        var edit = self
+        edit.expected = state.rules.unifiesEdits ? checksum(in: state) : nil
+        return edit
+    }
+
+    func checksum(in state: ReplicatedState) -> UInt32 {
+        let entries = changes.compactMap { $0.former.flatMap(state.editableEntry) }
+        return Checksum.crc32(entries.flatMap { Wire.encode($0.message) }[...])
     }
 }
 
@@ -64,7 +90,7 @@ package enum EditStep: Hashable, Sendable {
     /// A record set of the operator's, with its comment.
     package struct Record: Hashable, Sendable {
         let set: RecordSet
-        let comment: String
+        package let comment: String
     }
 
     case record(StaticKey, from: Record?, to: Record?)
@@ -75,6 +101,11 @@ package enum EditStep: Hashable, Sendable {
     case network(NetworkChange)
     /// An import, addition or removal of a zone, which `ZoneChangeRecord` has.
     case zone(DomainName)
+    /// What a key for dynamic updates may write. The keys have no secrets.
+    case rights(from: UpdateKey, to: UpdateKey)
+    /// A record set that its key lost with the right to write it. Only an undo carries this step out,
+    /// by putting the set back.
+    case lostSet(KeyedSet)
 
     var reversed: EditStep {
         switch self {
@@ -83,12 +114,16 @@ package enum EditStep: Hashable, Sendable {
         case .overrides(let id, let from, let to): .overrides(id, from: to, to: from)
         case .hiding(let id, let from, let to): .hiding(id, from: to, to: from)
         case .network(let change): .network(NetworkChange(from: change.new, to: change.former))
-        case .zone: self
+        case .rights(let from, let to): .rights(from: to, to: from)
+        case .zone, .lostSet: self
         }
     }
 
     var changesNothing: Bool {
-        if case .zone = self { false } else { self == reversed }
+        switch self {
+        case .zone, .lostSet: false
+        default: self == reversed
+        }
     }
 
     /// What the step changes.
@@ -98,12 +133,14 @@ package enum EditStep: Hashable, Sendable {
         case .entry(let address, _, _): .entry(address)
         case .overrides(let id, _, _), .hiding(let id, _, _): .guest(vmid: id.vmid)
         case .network(let change): .network(change.name)
+        case .rights(let key, _): .updateKey(key.name)
+        case .lostSet(let set): .updateKey(set.keyName)
         case .zone(let apex): .zone(apex)
         }
     }
 }
 
-/// A recent change of the operator's, which can be undone.
+/// A recent change of the operator's, kept for `undo`.
 package struct Revision: Hashable, Sendable {
     /// Tells it from all others, also after a restore; see `ReplicatedState.order`.
     package let order: UInt64
@@ -115,13 +152,23 @@ package struct Revision: Hashable, Sendable {
     package let person: String
     /// What was asked for, in the words of the control API.
     package let request: String
-    let steps: [EditStep]
+    /// What it changed; empty for a final change.
+    package let steps: [EditStep]
     package internal(set) var isUndone = false
+    /// The order of the command that last undid it. From level 5 on.
+    var undoneOrder: UInt64?
+    /// What a change of a zone replaced, so that it can be undone after later ones. From level 5 on.
+    var zoneChange: ZoneChangeRecord?
+
+    /// The change cannot be undone. It is kept so that `undo` does not reach past it.
+    package var isFinal: Bool { steps.isEmpty }
 
     /// The most that are kept.
     static let countLimit = 200
     /// The most steps in all of them together; the latest one is kept in any case.
     static let stepLimit = 100_000
+    /// The most octets in the `zoneChange` of all of them together.
+    static let zoneChangeLimitOctets = 4 << 20
 }
 
 extension CommandAuthor {

@@ -5,6 +5,7 @@ import Zones
 extension EditPlan {
     init(_ edit: EntryEdit, in state: ReplicatedState) throws(Refusal) {
         self.init(state)
+        try checkExpectation(of: edit)
         guard
             state.entries.all.count + edit.changes.count(where: { $0.former == nil })
                 <= OwnEntry.limit
@@ -21,6 +22,23 @@ extension EditPlan {
         if let refusal = state.objection(to: records, ZoneAudit.Scope(), takesNames: edit.replaces)
         {
             throw refusal
+        }
+    }
+
+    /// Throws if another edit got in between since this one was planned.
+    private func checkExpectation(of edit: EntryEdit) throws(Refusal) {
+        guard let expected = edit.expected else { return }
+        if expected != edit.checksum(in: state),
+            let address = edit.changes.compactMap(\.former).first
+        {
+            throw .changedSince(.entry(address))
+        }
+        // The same request may have reached two hosts, and each has found an address.
+        if edit.claim != nil, let new = edit.changes.first?.new,
+            let pool = state.claim(on: new.address)?.pool,
+            let other = state.ownEntries(in: pool).filter(new.isSameDevice).map(\.address).min()
+        {
+            throw .changedSince(.entry(other))
         }
     }
 

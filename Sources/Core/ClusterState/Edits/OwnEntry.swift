@@ -30,6 +30,14 @@ package struct OwnEntry: Hashable, Sendable {
     /// It does not say whose the address is, so it may stand beside any holder.
     package var isNote: Bool { name == nil && mac == nil }
 
+    /// Whether both entries are for one device: they agree in name or MAC address, and differ in
+    /// neither.
+    package func isSameDevice(as other: OwnEntry) -> Bool {
+        let names = name.flatMap { name in other.name.map { $0 == name } }
+        let macs = mac.flatMap { mac in other.mac.map { $0 == mac } }
+        return names ?? macs == true && macs != false
+    }
+
     /// Its name, its MAC address and its note in quotes, as far as it has them.
     package var phrases: [String] {
         [name?.description, mac?.description, note.isEmpty ? nil : "\"\(note)\""].compactMap(\.self)
@@ -68,6 +76,13 @@ struct EntryTable: Sendable {
 extension ReplicatedState {
     /// The operator's entries, in no particular order.
     package var ownEntries: [OwnEntry] { entries.all.keys.compactMap(ownEntry) }
+
+    /// The operator's entries in a network, in no particular order.
+    package func ownEntries(in pool: ClaimPool) -> [OwnEntry] {
+        entries.all.keys.filter {
+            $0.routingDomain == pool.routingDomain && pool.subnet.contains($0.address)
+        }.compactMap(ownEntry)
+    }
 
     /// The operator's entry for an address.
     package func ownEntry(at address: ScopedAddress) -> OwnEntry? {

@@ -24,7 +24,7 @@ extension ReplicatedState {
         } catch {
             return (.refused(error), [])
         }
-        keepRevision(of: lastSteps, command)
+        if !lastSteps.isEmpty { keepRevision(of: lastSteps, command) }
         return (.done, carryOut(lastSteps, by: node))
     }
 
@@ -50,6 +50,8 @@ extension ReplicatedState {
                 markPendingForIPAM([id])
             case .hiding(let id, _, let comment):
                 _ = apply(GuestHiding(id, isHidden: comment != nil, comment: comment ?? ""))
+            case .rights(_, let new): setRights(new)
+            case .lostSet(let set): putBack(set)
             case .network, .zone: preconditionFailure("\(step.subject) has a command of its own")
             }
         }

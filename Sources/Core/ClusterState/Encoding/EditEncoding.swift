@@ -80,7 +80,9 @@ extension Edit {
                         to: change.hasNew ? try OwnEntry(change.new) : nil))
             }
             let claim = list.hasClaim ? try ClaimKey(list.claim) : nil
-            self = .entries(EntryEdit(changes, replaces: message.replaces, claim: claim))
+            var edit = EntryEdit(changes, replaces: message.replaces, claim: claim)
+            edit.expected = list.hasExpected ? list.expected : nil
+            self = .entries(edit)
         case .undo(let order): self = .undo(order: order)
         case .forget(let list): self = .forget(list.guests.map { GuestID($0, cluster: cluster) })
         case nil: throw .unknownCommand
@@ -103,6 +105,7 @@ extension Edit {
                 return message
             }
             if let claim = edit.claim { message.entries.claim = claim.message }
+            if let expected = edit.expected { message.entries.expected = expected }
             message.replaces = edit.replaces
         case .undo(let order): message.undo = order
         case .forget(let ids): message.forget.guests = ids.map(\.message)
@@ -148,6 +151,9 @@ extension EditStep {
                 to: step.hasNew ? step.new : nil)
         case .network(let change): self = .network(try NetworkChange(change))
         case .zone(let apex): self = .zone(try FieldReading.name(apex, "revision.zone"))
+        case .rights(let step):
+            self = .rights(from: try UpdateKey(step.former), to: try UpdateKey(step.new))
+        case .lostSet(let set): self = .lostSet(try KeyedSet(set))
         case nil: throw .unknownField(what: "a revision")
         }
     }
@@ -174,6 +180,10 @@ extension EditStep {
             if let new { message.hiding.new = new }
         case .network(let change): message.network = change.message
         case .zone(let apex): message.zone = apex.description
+        case .rights(let former, let new):
+            message.rights.former = former.message
+            message.rights.new = new.message
+        case .lostSet(let set): message.lostSet = set.message
         }
         return message
     }
@@ -208,7 +218,10 @@ extension ReplicatedState {
             Revision(
                 order: message.order, index: message.hasIndex ? message.index : nil,
                 seconds: message.seconds, person: message.person, request: message.request,
-                steps: steps, isUndone: message.isUndone))
+                steps: steps, isUndone: message.isUndone,
+                undoneOrder: message.hasUndoneOrder ? message.undoneOrder : nil,
+                zoneChange: message.hasZoneChange
+                    ? try ZoneChangeRecord(message.zoneChange, after: nil) : nil))
     }
 }
 
@@ -219,6 +232,10 @@ extension Revision {
         if let index { message.index = index }
         (message.person, message.request) = (person, request)
         message.steps = steps.map(\.message)
+        if let undoneOrder { message.undoneOrder = undoneOrder }
+        if let zoneChange, case .zone(let apex)? = steps.first {
+            message.zoneChange = zoneChange.message(of: zoneChange.formers, for: apex)
+        }
         var record = MessageSnapshotRecord()
         record.revision = message
         return record

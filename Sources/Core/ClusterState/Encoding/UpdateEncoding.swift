@@ -68,7 +68,9 @@ extension KeyedChange {
     init(_ message: MessageKeyedChange) throws(ClusterStateError) {
         switch message.change {
         case .add(let key): self = .add(try UpdateKey(key))
-        case .setRights(let key): self = .setRights(try UpdateKey(key))
+        case .setRights(let key):
+            let former = message.hasFormerRights ? try UpdateKey(message.formerRights) : nil
+            self = .setRights(try UpdateKey(key), former: former)
         case .remove(let name): self = .remove(name)
         case .reseal(let change):
             self = .reseal(
@@ -82,7 +84,9 @@ extension KeyedChange {
         var message = MessageKeyedChange()
         switch self {
         case .add(let key): message.add = key.message
-        case .setRights(let key): message.setRights = key.message
+        case .setRights(let key, let former):
+            message.setRights = key.message
+            if let former { message.formerRights = former.message }
         case .remove(let name): message.remove = name
         case .reseal(let name, let former, let sealed):
             message.reseal.keyName = name
@@ -107,9 +111,7 @@ extension ReplicatedState {
         }
         for set in zones.provisioned.keyed.all {
             var record = MessageSnapshotRecord()
-            record.keyedSet.keyName = set.keyName
-            record.keyedSet.set = set.records.message
-            record.keyedSet.sinceSeconds = set.sinceSeconds
+            record.keyedSet = set.message
             records.append(record)
         }
         for update in recentUpdates {
@@ -132,9 +134,22 @@ extension ReplicatedState {
 
 extension KeyedRecords {
     mutating func restore(_ message: MessageKeyedSet) throws(ClusterStateError) {
-        let set = KeyedSet(
+        let set = try KeyedSet(message)
+        replace(set.records.key, of: set.keyName, with: set)
+    }
+}
+
+extension KeyedSet {
+    init(_ message: MessageKeyedSet) throws(ClusterStateError) {
+        self.init(
             keyName: message.keyName, records: try RecordSet(message.set, "keyed_set.set"),
             sinceSeconds: message.sinceSeconds)
-        replace(set.records.key, of: set.keyName, with: set)
+    }
+
+    var message: MessageKeyedSet {
+        var message = MessageKeyedSet()
+        (message.keyName, message.set) = (keyName, records.message)
+        message.sinceSeconds = sinceSeconds
+        return message
     }
 }

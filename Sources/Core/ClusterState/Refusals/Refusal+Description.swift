@@ -112,6 +112,7 @@ extension Refusal.Subject: CustomStringConvertible {
         case .record(let key): "the record \(key)"
         case .someRecord: "a record of yours"
         case .entry(let address): "the entry for \(address)"
+        case .updateKey(let name): "key \(name)"
         case .network(let name): "network \(name)"
         case .zone(let apex): "zone \(apex)"
         case .zoneOfRecords: "the zone of its records"

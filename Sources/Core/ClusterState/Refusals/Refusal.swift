@@ -93,6 +93,7 @@ extension Refusal {
         case record(StaticKey)
         case entry(ScopedAddress)
         case network(String)
+        case updateKey(String)
         case zone(DomainName)
     }
 

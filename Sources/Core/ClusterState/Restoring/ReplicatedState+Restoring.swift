@@ -98,7 +98,10 @@ extension ReplicatedState {
     /// Replaces the indexes of the former log, where they are compared with those of this one.
     private mutating func restamp() {
         staticIndex.version = index
-        for place in revisions.indices { revisions[place].index = nil }
+        for place in revisions.indices {
+            revisions[place].index = nil
+            revisions[place].zoneChange = nil
+        }
         for (place, note) in staticIndex.notes {
             // An undo leaves alone what was edited after the change.
             let apex = place.outer ?? zones.apex(of: place.key.owner)

@@ -52,6 +52,11 @@ extension ClusterSettings {
         return file
     }
 
+    /// The network that was added under this name.
+    package func addedNetwork(named name: String) -> AddedNetwork? {
+        addedNetworks.first { $0.name == name }
+    }
+
     /// The settings with a change of the added networks.
     func applying(_ change: NetworkChange) -> ClusterSettings {
         var changed = self
@@ -72,7 +77,7 @@ extension ClusterSettings {
 
     /// The settings as if the added networks stood in the file. Where the file says something of
     /// the same network, that goes first.
-    var joined: ClusterSettings {
+    package var joined: ClusterSettings {
         guard !addedNetworks.isEmpty else { return self }
         var joined = self
         let listsReverseZones =

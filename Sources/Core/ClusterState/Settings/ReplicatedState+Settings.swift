@@ -38,6 +38,17 @@ extension ReplicatedState {
         return (isHeld ? rest.outcome : result.outcome, result.changes + rest.changes)
     }
 
+    /// Takes the change of a network out of the settings that wait for approval.
+    mutating func withdrawWaiting(by reversal: NetworkChange) -> (
+        outcome: Outcome, changes: [ZoneChange]
+    ) {
+        if let rest = pendingSettings?.settings.applying(reversal), rest != givenSettings {
+            return replaceSettings(by: rest)
+        }
+        pendingSettings = nil
+        return (.done, [])
+    }
+
     private func objection(to change: NetworkChange) -> Refusal? {
         let added = givenSettings.addedNetworks
         guard rules.addsNetworks, added.first(where: { $0.name == change.name }) == change.former

@@ -19,10 +19,21 @@ extension ReplicatedState {
     ///
     /// - `takesNames`: guests that have the names by now lose them.
     package func reversal(of apex: DomainName, takesNames: Bool) -> ZoneReversalPlan? {
-        guard let record = staticIndex.zoneChanges[apex] else { return nil }
+        staticIndex.zoneChanges[apex].map { record in
+            reversal(record, of: apex, takesNames: takesNames) { $1.version > record.version }
+        }
+    }
+
+    /// Whether the set at a place was written after a change of its zone.
+    typealias IsLater = (StaticKey, StaticNote) -> Bool
+
+    func reversal(
+        _ record: ZoneChangeRecord, of apex: DomainName, takesNames: Bool, isLater: IsLater
+    ) -> ZoneReversalPlan {
         var plan = ZoneReversalPlan(
-            apex: apex, version: record.version, seconds: record.seconds, isRedo: record.isUndo)
-        settleZone(record, &plan)
+            apex: apex, version: record.version, seconds: record.seconds, isRedo: record.isUndo,
+            formers: record.formers)
+        settleZone(record, &plan, isLater)
         // The zone around keeps a copy of the delegation: a difference there is no edit of this
         // zone.
         let copied = plan.scope.newApex == nil ? [] : delegation(of: apex, as: plan.zone)
@@ -30,7 +41,7 @@ extension ReplicatedState {
         for former in record.formers {
             // The set may be in another zone now, since zones came or went.
             let place = zones.place(of: former.key, in: apex)
-            let isEdited = isEdited(place, since: record.version, wasGone: former.isGone)
+            let isEdited = staticIndex.notes[place].map { isLater(place, $0) } ?? !former.isGone
             guard !isEdited || copied.contains(former.key) else {
                 plan.kept.append(.init(key: former.key, reason: .edited))
                 continue
@@ -44,12 +55,10 @@ extension ReplicatedState {
         return plan
     }
 
-    private func isEdited(_ place: StaticKey, since version: UInt64, wasGone: Bool) -> Bool {
-        staticIndex.notes[place].map { $0.version > version } ?? !wasGone
-    }
-
     /// Decides what becomes of the zone itself.
-    private func settleZone(_ record: ZoneChangeRecord, _ plan: inout ZoneReversalPlan) {
+    private func settleZone(
+        _ record: ZoneChangeRecord, _ plan: inout ZoneReversalPlan, _ isLater: IsLater
+    ) {
         let (apex, present) = (plan.apex, zones.statics.zones[plan.apex])
         plan.zone = present == record.presentZone ? record.formerZone : present
         // A zone whose end has passed would be removed again at once.
@@ -59,8 +68,8 @@ extension ReplicatedState {
         plan.scope.zone = apex
         if present != nil, plan.zone == nil {
             let isInUse = staticSets(in: apex).contains { set in
-                let note = staticIndex.notes[zones.place(of: set.key, in: apex)]
-                return note.map { $0.version > record.version } ?? false
+                let place = zones.place(of: set.key, in: apex)
+                return staticIndex.notes[place].map { isLater(place, $0) } ?? false
             }
             if isInUse {
                 plan.zone = present
@@ -144,9 +153,13 @@ extension ReplicatedState {
         if let version = reversal.version, version != plan.version {
             return (.refused(.recordsChanged(version: staticIndex.version)), [])
         }
-        if let refusal = objection(
-            to: plan.changes, plan.scope, takesNames: reversal.takesNames)
-        {
+        return apply(plan, takesNames: reversal.takesNames, by: node)
+    }
+
+    mutating func apply(_ plan: ZoneReversalPlan, takesNames: Bool, by node: NodeID?) -> (
+        outcome: Outcome, changes: [ZoneChange]
+    ) {
+        if let refusal = objection(to: plan.changes, plan.scope, takesNames: takesNames) {
             return (.refused(refusal), [])
         }
         return (.done, carryOut(plan, by: node))
@@ -154,9 +167,8 @@ extension ReplicatedState {
 
     private mutating func carryOut(_ plan: ZoneReversalPlan, by node: NodeID?) -> [ZoneChange] {
         let apex = plan.apex
-        let former = staticIndex.zoneChanges[apex]?.formers ?? []
         let comments = Dictionary(
-            former.map { ($0.key, $0.comment) }, uniquingKeysWith: { first, _ in first })
+            plan.formers.map { ($0.key, $0.comment) }, uniquingKeysWith: { first, _ in first })
         let isOther = plan.zone != zones.statics.zones[apex]
         remember(plan.changes, in: apex, leaving: plan.zone)
         if rules.marksUndoing, reversibleVersion(of: apex) == index {

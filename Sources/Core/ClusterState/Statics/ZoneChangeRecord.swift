@@ -51,6 +51,8 @@ package struct ZoneReversalPlan: Sendable {
     package let seconds: UInt64
     /// That change took back another one, which this would make again.
     package let isRedo: Bool
+    /// The sets before that change, with their comments.
+    let formers: [ZoneChangeRecord.Former]
     /// The set that there would be again at each key; `nil` for none.
     package internal(set) var changes: ZoneAudit.Changes = [:]
     /// What stays as it is though the change concerned it, sorted by name and type.

@@ -4,8 +4,9 @@ package import Records
 /// A change of a key for dynamic updates, or of its records.
 package enum KeyedChange: Hashable, Sendable {
     case add(UpdateKey)
-    /// Replace everything of a key but its secret.
-    case setRights(UpdateKey)
+    /// Replace everything of a key but its secret, if its rights are still `former`. That condition
+    /// is from level 5 on.
+    case setRights(UpdateKey, former: UpdateKey? = nil)
     /// Remove a key with its records.
     case remove(String)
     /// Keep the same secret, encrypted with a later one of the cluster's.
@@ -15,7 +16,7 @@ package enum KeyedChange: Hashable, Sendable {
     /// The key that it is about.
     package var keyName: String {
         switch self {
-        case .add(let key), .setRights(let key): key.name
+        case .add(let key), .setRights(let key, _): key.name
         case .remove(let name), .reseal(let name, _, _): name
         case .update(let update): update.keyName
         }

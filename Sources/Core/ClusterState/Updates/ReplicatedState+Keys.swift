@@ -16,14 +16,14 @@ extension ReplicatedState {
             }
             updateKeys[name] = key
         case (_, nil): return .refused(.unknownKey(name: name))
-        case (.setRights(var key), let former?):
-            key.sealedSecret = former.sealedSecret
-            updateKeys[name] = key
-            // It could not remove these any more.
-            removeSets(of: name) { set, apex in !key.mayWrite(set.type, at: set.owner, in: apex) }
+        case (.setRights(let key, let former), let present?):
+            if let former, former != present.rights {
+                return .refused(.changedSince(.updateKey(name)))
+            }
+            setRights(key)
         case (.remove, .some):
             updateKeys[name] = nil
-            removeSets(of: name) { _, _ in true }
+            removeSets(zones.provisioned.keyed.all.filter { $0.keyName == name })
         case (.reseal(_, let former, let sealed), let key?):
             if key.sealedSecret == former { updateKeys[name]?.sealedSecret = sealed }
         case (.update(let update), let key?):
@@ -32,14 +32,27 @@ extension ReplicatedState {
         return .done
     }
 
-    private mutating func removeSets(
-        of name: String, where isLost: (RecordSetKey, _ apex: DomainName) -> Bool
-    ) {
+    /// Replaces a key's rights, and removes the sets that its client could not remove any more.
+    mutating func setRights(_ rights: UpdateKey) {
+        var key = rights
+        key.sealedSecret = updateKeys[key.name]?.sealedSecret ?? []
+        updateKeys[key.name] = key
+        removeSets(key.forbiddenSets(in: zones))
+    }
+
+    /// Restores a set that `setRights` removed, unless its zone is gone or it was written again.
+    mutating func putBack(_ set: KeyedSet) {
+        let key = set.records.key
+        let present = zones.provisioned.keyed.byName[key.owner] ?? []
+        guard zones.apex(of: key.owner) != nil,
+            !present.contains(where: { $0.keyName == set.keyName && $0.records.key == key })
+        else { return }
+        zones.setKeyed(set, at: key, of: set.keyName)
+    }
+
+    private mutating func removeSets(_ sets: [KeyedSet]) {
         recentUpdates = []
-        for key in zones.provisioned.keyed.all.filter({ $0.keyName == name }).map(\.records.key)
-        where isLost(key, zones.apex(of: key.owner) ?? .root) {
-            zones.setKeyed(nil, at: key, of: name)
-        }
+        for set in sets { zones.setKeyed(nil, at: set.records.key, of: set.keyName) }
     }
 
     /// After a restore, the new cluster's keys stay, with their records: clients may use them.

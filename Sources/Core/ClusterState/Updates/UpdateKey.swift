@@ -32,6 +32,22 @@ package struct UpdateKey: Hashable, Sendable {
 
     package init(name: String) { self.name = name }
 
+    /// The key without its secret.
+    package var rights: UpdateKey {
+        var key = self
+        key.sealedSecret = []
+        return key
+    }
+
+    /// The sets that were written under this key's name, and that its rights do not cover.
+    func forbiddenSets(in zones: ZoneSet) -> [KeyedSet] {
+        zones.provisioned.keyed.all.filter { set in
+            let key = set.records.key
+            return set.keyName == name
+                && !mayWrite(key.type, at: key.owner, in: zones.apex(of: key.owner) ?? .root)
+        }
+    }
+
     /// The zones that it may write to, and so may transfer.
     package func apexes(in zones: ZoneSet) -> Set<DomainName> {
         let inner = zones.zones.keys.filter {

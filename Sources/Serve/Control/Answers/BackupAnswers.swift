@@ -50,7 +50,7 @@ package struct RestoreAnswer: Codable, Hashable, Sendable {
 }
 
 /// The answer of `POST /v1/guests/{vmid}/hide` and `.../unhide`.
-package struct GuestHideAnswer: Codable, Hashable, Sendable {
+package struct GuestHideAnswer: EditResponse, Codable, Hashable {
     /// The log index of the state that this answer describes.
     package let index: UInt64
     package let vmid: UInt32
@@ -58,6 +58,7 @@ package struct GuestHideAnswer: Codable, Hashable, Sendable {
     package let isHidden: Bool
     /// The names that were removed or published.
     package let names: [String]
+    package var edit: EditReport?
 
     package init(index: UInt64, vmid: UInt32, isHidden: Bool, names: [String]) {
         self.index = index

@@ -12,7 +12,7 @@ package struct GuestOverridesAnswer: Codable, Hashable, Sendable {
 }
 
 /// What one of the operator's edits has changed, or would change.
-package struct EditAnswer: Codable, Hashable, Sendable {
+package struct EditAnswer: EditResponse, Codable, Hashable {
     /// Whether it was made.
     package enum Outcome: String, Codable, Hashable, Sendable, CaseIterable {
         case done
@@ -60,6 +60,7 @@ package struct EditAnswer: Codable, Hashable, Sendable {
     /// The address of an entry that was added or moved.
     package var address: String?
     package var undoes: Undone?
+    package var edit: EditReport?
 
     /// How many changes are listed.
     package static let listed = 1_000

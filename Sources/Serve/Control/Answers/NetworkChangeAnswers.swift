@@ -1,5 +1,5 @@
 /// The answer to adding, changing or removing a network.
-package struct NetworkChangeAnswer: Codable, Hashable, Sendable {
+package struct NetworkChangeAnswer: EditResponse, Codable, Hashable {
     /// What became of the network.
     package enum Outcome: String, Codable, Hashable, Sendable, CaseIterable {
         case added, changed, removed, unchanged
@@ -18,6 +18,7 @@ package struct NetworkChangeAnswer: Codable, Hashable, Sendable {
     package var namedGuests = 0
     /// The names that would go; missing unless the change waits.
     package var held: HeldSettings?
+    package var edit: EditReport?
 
     package init(index: UInt64, outcome: Outcome, name: String, prefix: String) {
         self.index = index

@@ -1,5 +1,5 @@
 /// The answer to a change of static records: what was changed, or would be.
-package struct RecordChangeAnswer: Codable, Hashable, Sendable {
+package struct RecordChangeAnswer: EditResponse, Codable, Hashable {
     /// The log index of the state that this answer describes.
     package let index: UInt64
     package let zone: String
@@ -22,6 +22,7 @@ package struct RecordChangeAnswer: Codable, Hashable, Sendable {
     package var zoneChange: ZoneChange?
     /// Whether `POST /v1/static-zones/undo` can undo this; missing if no whole zone was changed.
     package var canUndo: Bool?
+    package var edit: EditReport?
 
     /// The most differences that are listed.
     package static let listed = 1_000

@@ -36,12 +36,13 @@ package struct UpdateKeyListAnswer: Codable, Hashable, Sendable {
 }
 
 /// The answer of `POST /v1/keys/add`, `set` and `remove`.
-package struct UpdateKeyAnswer: Codable, Hashable, Sendable {
+package struct UpdateKeyAnswer: EditResponse, Codable, Hashable {
     package let key: UpdateKeyItem
     /// In base64; missing for a key that was removed.
     package let secret: String?
     /// What its client needs, with the secret; missing likewise.
     package let settings: String?
+    package var edit: EditReport?
 
     package init(key: UpdateKeyItem, secret: String? = nil, settings: String? = nil) {
         (self.key, self.secret, self.settings) = (key, secret, settings)

@@ -44,13 +44,15 @@ struct ControlResponder: Sendable {
         let author =
             route.endpoint.kind == .action ? author(of: request, peer, route, caller) : nil
         let result = await ControlAuthor.$current.withValue(author) {
-            await RemoteCaller.$current.withValue(caller) {
-                () async -> Result<Route.Reply, ControlError> in
-                do throws(ControlError) {
-                    return .success(
-                        try await router.reply(by: route, to: fields, within: settings))
-                } catch {
-                    return .failure(error)
+            await CallerAccess.$isRoot.withValue(access.isOwner(peer)) {
+                await RemoteCaller.$current.withValue(caller) {
+                    () async -> Result<Route.Reply, ControlError> in
+                    do throws(ControlError) {
+                        return .success(
+                            try await router.reply(by: route, to: fields, within: settings))
+                    } catch {
+                        return .failure(error)
+                    }
                 }
             }
         }

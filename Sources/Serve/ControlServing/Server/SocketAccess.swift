@@ -24,7 +24,7 @@ struct SocketAccess: Hashable, Sendable {
         }
     }
 
-    private func isOwner(_ peer: SocketPeer) -> Bool { peer.user == 0 || peer.user == ownUser }
+    func isOwner(_ peer: SocketPeer) -> Bool { peer.user == 0 || peer.user == ownUser }
 
     /// The remedy for a user who is not admitted.
     var remedy: String {

@@ -36,7 +36,7 @@
  * @typedef {{key: string, mac?: string, bridge?: string, vlan?: number, path?: string[],
  *   uplinks?: string[], drift?: string, heard?: HeardAddress[]}} GuestInterface
  * @typedef {{address: string, evidence: string, since: number, reason?: string}} HeardAddress
- * @typedef {{names: string[]}} GuestHideAnswer
+ * @typedef {{names: string[], edit?: EditReport}} GuestHideAnswer
  */
 
 /**
@@ -54,7 +54,7 @@
  * @typedef {{kind: string, name: string, evidence: string, since?: number, vmid?: number,
  *   status?: string, mac?: string, note?: string}} AddressHolder
  * @typedef {{outcome: string, name: string, prefix: string, network?: NetworkSummary,
- *   named_guests: number, held?: HeldSettings}} NetworkChangeAnswer
+ *   named_guests: number, held?: HeldSettings, edit?: EditReport}} NetworkChangeAnswer
  * @typedef {{host: string, asked: number, total: number, next?: string,
  *   devices: ScannedDevice[], proxies: string[]}} NetworkScanAnswer
  * @typedef {{address: string, mac: string}} ScannedDevice
@@ -75,13 +75,13 @@
  * @typedef {{records: RecordItem[]}} RecordListAnswer
  * @typedef {{ttl: number}} RecordItem
  * @typedef {{index: number, outcome: string, differences: RecordDifference[],
- *   findings: RecordRemark[]}} RecordChangeAnswer
+ *   findings: RecordRemark[], edit?: EditReport}} RecordChangeAnswer
  * @typedef {{name: string, type: string, from: string[], to: string[]}} RecordDifference
  * @typedef {{message: string}} RecordRemark
  * @typedef {{index: number, outcome: string, changes: EditChange[], further_changes: number,
- *   warnings: string[], address?: string, undoes?: UndoneChange}} EditAnswer
+ *   warnings: string[], address?: string, edit?: EditReport}} EditAnswer
  * @typedef {{subject: string, from: string[], to: string[]}} EditChange
- * @typedef {{index?: number}} UndoneChange
+ * @typedef {{undo?: number}} EditReport
  * @typedef {{items: HistoryItem[], gaps: HistoryGap[], is_cut: boolean,
  *   undoable?: number[]}} HistoryAnswer
  * @typedef {{index: number, time: number, host: string, user?: string, login?: string,

@@ -45,25 +45,24 @@ extension AddressTable {
     /// The address is a host's, or a network's own or broadcast one: nobody can take it.
     func isFixed(_ use: AddressUse) -> Bool { use.useKind == .host || use.useKind == .range }
 
-    /// A guest, claim, entry or record that has got the address since a command of this order.
-    func newcomer(at address: ScopedAddress, since order: UInt64) -> AddressUse? {
+    /// A use of the address that began after the revision that is to be undone.
+    func newcomer(at address: ScopedAddress, since undo: UndoCheck) -> AddressUse? {
         uses(of: address).first { use in
-            let since: UInt64? =
-                switch use.usedBy {
-                case .guest(let id, _, _, _) where use.useKind == .guest:
-                    state.guests[id]?.addressStamps[state.published(address)]?.order
-                case .claim(let claim) where use.useKind == .claim:
-                    claim.grantedAtIndex + state.orderOffset
-                case .entry(let entry): entry.order
-                case .record(let key, false):
-                    state.staticIndex.notes[StaticKey(key)].flatMap { note in
-                        // A restore gives all records new versions.
-                        note.seconds < state.revision(order: order)?.seconds ?? 0
-                            ? nil : note.version + state.orderOffset
-                    }
-                default: nil
-                }
-            return since ?? 0 > order
+            switch use.usedBy {
+            case .guest(let id, _, _, _) where use.useKind == .guest:
+                undo.isNew(
+                    state.guests[id]?.addressStamps[state.published(address)]?.order,
+                    for: .guest(vmid: id.vmid))
+            case .claim(let claim) where use.useKind == .claim:
+                claim.grantedAtIndex + state.orderOffset > undo.revision.order
+            case .entry(let entry): entry.order > undo.revision.order
+            case .record(let key, false):
+                // A restore gives all records new versions.
+                state.staticIndex.notes[StaticKey(key)].map {
+                    $0.seconds >= undo.revision.seconds && undo.isNew(StaticKey(key), $0)
+                } ?? false
+            default: false
+            }
         }
     }
 }

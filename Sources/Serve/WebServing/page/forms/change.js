@@ -53,7 +53,7 @@ export async function change(path, request, done, overruled = []) {
   const answer = await send(path, request);
   const details = [...warningNotes(overruled), ...consequences(answer)];
   if (answer.outcome === 'unchanged') report('That was so already.', details);
-  else report(typeof done === 'string' ? done : done(answer), details, undoButton(answer.index));
+  else report(typeof done === 'string' ? done : done(answer), details, undoOf(answer));
 }
 
 /**
@@ -96,12 +96,11 @@ export async function askToConfirm(path, request, { question, verb, done }) {
   ask(question, scrolled(preview), [{ text: verb, style: 'danger', act }]);
 }
 
-/** @param {number} [given] The change's place in the log; without it, the user's last change. */
-async function askToUndo(given) {
+/** @param {number} index The change's place in the log. */
+async function askToUndo(index) {
   /** @type {EditAnswer} */
-  const preview = await post('/v1/undo', { index: given, dry_run: true });
+  const preview = await post('/v1/undo', { index, dry_run: true });
   if (preview.outcome === 'unchanged') return report('That was undone already.');
-  const index = given || preview.undoes?.index;
   const act = async () => report('It is undone.', consequences(await send('/v1/undo', { index })));
   return ask(
     'Undo this change?',
@@ -111,7 +110,13 @@ async function askToUndo(given) {
 }
 
 /**
- * @param {number} [index]
+ * @param {number} index
  * @param {string} [label]
  */
 export const undoButton = (index, label) => button('Undo', () => askToUndo(index), 'small', label);
+
+/**
+ * The button that undoes an edit, if it changed anything.
+ * @param {{edit?: import('../types.js').EditReport}} answer
+ */
+export const undoOf = ({ edit }) => edit?.undo !== undefined && undoButton(edit.undo);

@@ -5,7 +5,7 @@ import { ask, choice, field, listOf } from '../dialog.js';
 import { element } from '../dom.js';
 import { report } from '../outcome.js';
 import { guestName, undotted } from '../words.js';
-import { askToConfirm, changeOrReplace, undoButton } from './change.js';
+import { askToConfirm, changeOrReplace, undoOf } from './change.js';
 
 /** @typedef {{vmid: number, name?: string}} Guest */
 /** @typedef {import('../dialog.js').Values} Values */
@@ -86,14 +86,14 @@ export const askToForgetMissing = () =>
 
 /** @param {Guest} guest */
 export async function askToHide(guest) {
-  const { names } = await detailsOf(guest);
+  const answer = await detailsOf(guest);
   const published = names.filter((item) => item.is_published).map((item) => item.value);
   /** @param {Values} values */
   const act = async ({ comment }) => {
     /** @type {import('../types.js').GuestHideAnswer} */
     const answer = await post(`/v1/guests/${guest.vmid}/hide`, comment ? { comment } : {});
     const lead = answer.names.length > 0 && element('p', {}, 'These names have left DNS:');
-    report(`${guestName(guest)} is hidden.`, [lead, ...nameLines(answer.names)], undoButton());
+    report(`${guestName(guest)} is hidden.`, [lead, ...nameLines(answer.names)], undoOf(answer));
   };
   const text = published.length
     ? 'These names and their reverse records leave DNS:'
@@ -114,7 +114,7 @@ export function askToPublish(guest) {
   const act = async () => {
     /** @type {import('../types.js').GuestHideAnswer} */
     const { names } = await post(`/v1/guests/${guest.vmid}/unhide`);
-    report(`${guestName(guest)} is published again.`, nameLines(names), undoButton());
+    report(`${guestName(guest)} is published again.`, nameLines(answer.names), undoOf(answer));
   };
   ask(`Publish ${guestName(guest)} again?`, [], [{ text: 'Publish', act }]);
 }

@@ -5,7 +5,7 @@ import { ask, labelled } from '../dialog.js';
 import { element } from '../dom.js';
 import { report } from '../outcome.js';
 import { amount } from '../words.js';
-import { consequences, scrolled, undoButton } from './change.js';
+import { consequences, scrolled, undoOf } from './change.js';
 
 /** @typedef {import('../types.js').EditAnswer} EditAnswer */
 
@@ -31,8 +31,7 @@ async function preview(content) {
   const act = async () => {
     /** @type {EditAnswer} */
     const answer = await post('/v1/addresses/import', copy);
-    const undo = answer.outcome === 'done' && undoButton(answer.index);
-    report(`The import made ${countOf(answer)}.`, consequences(answer), undo);
+    report(`The import made ${countOf(answer)}.`, consequences(answer), undoOf(answer));
   };
   const heading = element('p', { class: 'strong' }, `The import would make ${countOf(shown)}.`);
   return {

@@ -6,26 +6,24 @@ import { element, link } from '../dom.js';
 import { report } from '../outcome.js';
 import { networkLink } from '../place.js';
 import { amount, undotted } from '../words.js';
-import { undoButton } from './change.js';
+import { undoOf } from './change.js';
 import { heldNames } from './plan.js';
 
 /** @typedef {import('../types.js').NetworkSummary} Network */
 /** @typedef {import('../dialog.js').Values} Values */
 
 /** @param {import('../types.js').NetworkChangeAnswer} answer */
-function reportChange({ outcome, name, prefix, network, held, named_guests: named }) {
+function reportChange({ outcome, name, prefix, network, held, edit, named_guests: named }) {
   if (held) {
     const heading = `The change of ${name} waits for approval, since it would remove names.`;
-    return report(heading, heldNames(held), link('#/plans', 'Review', 'button small'));
+    const review = link('#/plans', 'Review', 'button small');
+    return report(heading, heldNames(held), [review, undoOf({ edit })]);
   }
   const names = network && network.domain ? ` in ${undotted(network.domain)}` : '';
   return report(
     `Network ${name} (${prefix}) is ${outcome}.`,
     network && element('p', {}, `${amount(named, 'guest has', 'guests have')} a name${names}.`),
-    [
-      network && link(networkLink(network), 'Show', 'button small'),
-      outcome !== 'unchanged' && undoButton(),
-    ],
+    [network && link(networkLink(network), 'Show', 'button small'), undoOf({ edit })],
   );
 }
 

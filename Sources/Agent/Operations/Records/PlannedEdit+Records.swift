@@ -4,28 +4,34 @@ import Inventory
 import Records
 import Zones
 
-/// A requested change of static records, given the state at `index`.
-struct StaticPlan: Sendable {
-    let edit: RecordEdit
-    let review: StaticReview
-    let index: UInt64
-    /// Remarks besides the findings of the review.
-    let remarks: [RecordRemark]
-    /// The outcome if no command is needed; otherwise `nil`.
-    let outcome: RecordChangeAnswer.Outcome?
-    /// The request names no version, so the plan may be made again after somebody else's change.
-    let mayRepeat: Bool
-
-    /// Throws if the change is not possible.
+extension PlannedEdit<RecordChangeAnswer> {
+    /// Plans a change of static records that `review` describes.
+    ///
+    /// - `remarks`: remarks besides the findings of the review.
+    /// - `lines`: the line of a file at which each record set begins.
+    /// - `zone`: set if the change is one that `zone undo` knows.
     init(
-        _ edit: RecordEdit, in apex: DomainName, isDryRun: Bool, mayRepeat: Bool,
-        _ state: ReplicatedState
-    ) throws(ControlError) {
-        self.edit = edit
-        self.mayRepeat = mayRepeat
-        index = state.index
+        _ command: Command.Body?, _ review: StaticReview, remarks: [RecordRemark] = [],
+        lines: [RecordSetKey: Int] = [:], zone: DomainName? = nil
+    ) {
+        self.init(command: command) { result, state in
+            let outcome = RecordChangeAnswer.Outcome(rawValue: result.outcome.rawValue) ?? .done
+            var answer = review.answer(outcome, index: result.index, remarks: remarks) { lines[$0] }
+            if let zone, outcome == .done {
+                answer.canUndo = state.reversibleVersion(of: zone).map {
+                    $0 == result.index && !state.isUndone(zone)
+                }
+            }
+            return answer
+        }
+    }
+
+    /// Plans a change of single records. Throws if it is not possible.
+    init(_ edit: RecordEdit, in apex: DomainName, isDryRun: Bool, _ state: ReplicatedState)
+        throws(ControlError)
+    {
         let changes = edit.changes.reduce(into: ZoneAudit.Changes()) { $0[$1.key] = .some($1.set) }
-        review = StaticReview(changes, in: apex, scope: .init(zone: edit.zone), state)
+        let review = StaticReview(changes, in: apex, scope: .init(zone: edit.zone), state)
         if let error = review.errors.first {
             // Not a conflict, since programs know this refusal by its status 400.
             if review.errors.count == 1, case .aliasNotAlone = error.kind {
@@ -40,17 +46,14 @@ struct StaticPlan: Sendable {
             let note = state.staticNote(of: state.zones.place(of: change.key, in: edit.zone))
             return change.set != nil && note?.comment ?? "" != change.comment
         }
-        remarks = edit.takesNames ? [] : edit.changes.compactMap { RecordRemark($0.set, state) }
+        let remarks = edit.takesNames ? [] : edit.changes.compactMap { RecordRemark($0.set, state) }
         if review.isEmpty && !changesComment || !remarks.isEmpty {
-            outcome = .unchanged
-        } else if isDryRun {
-            outcome = .shown
-        } else {
-            outcome = nil
-            guard edit.takesNames || review.guests.isEmpty else {
-                throw .heldByGuests(review)
-            }
+            self.init(nil, review, remarks: remarks)
+            return
         }
+        let takesNames = try review.takesNames(replace: edit.takesNames, isDryRun: isDryRun)
+        self.init(
+            .editRecords(RecordEdit(edit.changes, takesNames: takesNames, in: edit.zone)), review)
     }
 
     /// Checks the requested version or absence, even if nothing would change.
@@ -90,9 +93,4 @@ extension RecordFinding {
         default: nil
         }
     }
-}
-
-extension Refusal {
-    /// Somebody else changed the records first.
-    var isRace: Bool { reason == .recordsExist || reason == .recordsChanged }
 }

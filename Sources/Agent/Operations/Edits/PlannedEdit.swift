@@ -1,0 +1,54 @@
+import ClusterState
+import Control
+import StateStorage
+
+/// What a subject's `plan` makes of a request: the command, and how to answer once it is applied.
+/// It must not hold on to the state.
+struct PlannedEdit<Answer: EditResponse>: Sendable {
+    /// The command that makes the edit; `nil` if there is nothing to do.
+    let command: Command.Body?
+    /// The outcome if there is no command.
+    var otherwise = EditReport.Outcome.unchanged
+    /// Commands that go first, such as the parts of a large import.
+    var preparations: [Command.Body] = []
+    /// Makes the answer from what happened, and from the state after it.
+    let answer: @Sendable (EditResult, ReplicatedState) -> Answer
+}
+
+/// What applying a plan did, or would do.
+struct EditResult: Sendable {
+    /// The log entry of the edit; without one, the last entry that the plan has seen.
+    let index: UInt64
+    let outcome: EditReport.Outcome
+    var items: [HistoryItem] = []
+}
+
+extension PlannedEdit<EditAnswer> {
+    /// Plans an edit of guests or entries, or an undo. Throws if the cluster would refuse it.
+    ///
+    /// - `complete`: adds to the answer, given the state after the edit.
+    init(
+        _ edit: Edit, in state: ReplicatedState,
+        complete: @escaping @Sendable (inout EditAnswer, ReplicatedState) -> Void = { _, _ in }
+    ) throws(ControlError) {
+        // The rest of an entry of the log is for its author.
+        guard
+            Command(.edit(edit), atSeconds: state.clockSeconds).encodedOctets < StateStore
+                .maximumOctets - (4 << 10)
+        else {
+            throw .tooLarge(
+                "the changes take more than \(StateStore.maximumOctets >> 10) KiB, which is "
+                    + "about 10,000 rows",
+                remedy: "split the file, and import its parts one after the other")
+        }
+        let isChange: Bool
+        do { isChange = try edit.changesAnything(in: state) } catch { throw ControlError(error) }
+        self.init(command: isChange ? .edit(edit) : nil) { result, state in
+            var answer = EditAnswer(
+                index: result.index, outcome: .init(rawValue: result.outcome.rawValue) ?? .done,
+                items: result.items)
+            complete(&answer, state)
+            return answer
+        }
+    }
+}

@@ -1,0 +1,54 @@
+import ClusterState
+import Control
+import Inventory
+import Records
+import Zones
+
+/// What edits change without a trace in the zones or in the settings that are in force: the rights
+/// of keys, their covered record sets, and settings that wait for approval.
+struct UnpublishedState: Sendable {
+    /// The rights and the waiting settings in words, keyed by the subject of their history item.
+    private var settings: [String: [String]] = [:]
+    /// The sets of all keys.
+    private let sets: [KeyedSet]
+
+    init(_ state: ReplicatedState) {
+        sets = state.zones.provisioned.keyed.all
+        for key in state.updateKeys.values {
+            let places = key.subtrees.map(\.description) + key.networks.map(\.description)
+            let rights = (key.types.map(\.description) + ["in"] + places).joined(separator: " ")
+            settings["key \(key.name)"] = [rights, "for \(key.client)"]
+        }
+        for (key, new, _) in state.pendingSettings?.settings.joined.differences(
+            from: state.givenSettings.joined) ?? []
+        {
+            settings["\(key) (waits for approval)"] = [new ?? "removed"]
+        }
+    }
+
+    /// The differences from an earlier moment, without the record sets that are `listed` anyway.
+    func items(_ origin: HistoryItem.Origin, since former: Self, besides listed: Set<RecordSetKey>)
+        -> [HistoryItem]
+    {
+        let changed = Set(settings.keys).union(former.settings.keys).filter {
+            settings[$0] != former.settings[$0]
+        }
+        var items = changed.sorted().map {
+            HistoryItem(
+                origin, .setting, $0, from: former.settings[$0] ?? [], to: settings[$0] ?? [])
+        }
+        let (before, after) = (Set(former.sets), Set(sets))
+        for set in former.sets + sets
+        where before.contains(set) != after.contains(set) && !listed.contains(set.records.key) {
+            let (key, data) = (
+                set.records.key, set.records.presentations.map { "\($0), not published" }
+            )
+            items.append(
+                HistoryItem(
+                    origin, .record, "\(key.owner) \(key.type)",
+                    from: before.contains(set) ? data : [], to: after.contains(set) ? data : [],
+                    name: "\(key.owner)"))
+        }
+        return items
+    }
+}

@@ -1,0 +1,174 @@
+import Inventory
+import Records
+import Zones
+
+/// How a revision is undone. It is possible if its things are as it left them, and nobody has got
+/// their former names or addresses since.
+enum UndoPlan {
+    case steps([EditStep])
+    case network(NetworkChange)
+    /// The change of a network that never came into force; this one leads back from it.
+    case withdrawal(NetworkChange)
+    case zone(ZoneReversalPlan)
+
+    init(_ revision: Revision, in state: ReplicatedState) throws(Refusal) {
+        self = try UndoCheck(revision, in: state).plan()
+    }
+}
+
+/// Compares a revision with what has happened since.
+struct UndoCheck {
+    let revision: Revision
+    private let state: ReplicatedState
+    /// The orders of the commands that undid later revisions.
+    private let undoOrders: Set<UInt64>
+    /// What later revisions have changed, unless they were undone.
+    private let changedLater: Set<Refusal.Subject>
+
+    fileprivate init(_ revision: Revision, in state: ReplicatedState) {
+        (self.revision, self.state) = (revision, state)
+        let later = state.revisions.filter { $0.order > revision.order }
+        undoOrders = Set(later.filter(\.isUndone).compactMap(\.undoneOrder))
+        changedLater = Set(later.filter { !$0.isUndone }.flatMap(\.steps).map(\.subject))
+    }
+
+    /// Whether what a command of this order gave to a holder is new since the revision. What the undo
+    /// of a later revision has put back is not.
+    func isNew(_ order: UInt64?, for holder: Refusal.Subject) -> Bool {
+        guard let order, order > revision.order else { return false }
+        return !undoOrders.contains(order) || changedLater.contains(holder)
+    }
+
+    func isNew(_ place: StaticKey, _ note: StaticNote?) -> Bool {
+        isNew((note?.version ?? 0) + state.orderOffset, for: .record(place))
+    }
+
+    fileprivate func plan() throws(Refusal) -> UndoPlan {
+        let steps = revision.steps.map(\.reversed)
+        if case .network(let change)? = steps.first { return try plan(change) }
+        if case .zone(let apex)? = steps.first {
+            guard let plan = reversal(of: apex) else { throw .changedSince(.zone(apex)) }
+            return .zone(plan)
+        }
+        if let step = steps.first(where: { !isAsLeft($0) }) { throw .changedSince(step.subject) }
+        try checkHolders(of: steps)
+        return .steps(steps)
+    }
+
+    private func plan(_ change: NetworkChange) throws(Refusal) -> UndoPlan {
+        let present = state.givenSettings.addedNetwork(named: change.name)
+        if present == change.former { return .network(change) }
+        guard state.rules.unifiesEdits, present == change.new,
+            !changedLater.contains(.network(change.name))
+        else { throw .changedSince(.network(change.name)) }
+        return .withdrawal(change)
+    }
+
+    /// `nil` if anything that the revision did to the zone has changed since.
+    private func reversal(of apex: DomainName) -> ZoneReversalPlan? {
+        let isLast = state.revisions.last { $0.steps == revision.steps }?.order == revision.order
+        if isLast, !state.isUndone(apex), let plan = state.reversal(of: apex, takesNames: false),
+            plan.kept.isEmpty
+        {
+            return plan
+        }
+        guard let record = revision.zoneChange, !changedLater.contains(.zone(apex)),
+            state.zones.statics.zones[apex] == record.presentZone
+        else { return nil }
+        let plan = state.reversal(record, of: apex, takesNames: false, isLater: isNew)
+        return plan.kept.isEmpty ? plan : nil
+    }
+
+    /// What a step begins with is how the thing is now.
+    private func isAsLeft(_ step: EditStep) -> Bool {
+        switch step {
+        case .record(let place, let present, _): state.record(at: place) == present
+        case .entry(let address, let present, _): state.entries.all[address] == present
+        case .overrides(let id, let present, _): state.guests[id]?.guest.overrides == present
+        case .hiding(let id, let present, _):
+            state.guests[id].map { $0.hiding?.comment == present } ?? false
+        case .rights(let present, _): state.updateKeys[present.name]?.rights == present
+        case .lostSet, .network, .zone: true
+        }
+    }
+
+    /// Throws if somebody has got a name or an address since, which the steps would give back.
+    private func checkHolders(of steps: [EditStep]) throws(Refusal) {
+        var changes: [DomainName?: ZoneAudit.Changes] = [:]
+        for step in steps {
+            let (names, addresses) = regained(by: step)
+            for address in addresses.sorted() {
+                guard let use = state.addressTable.newcomer(at: address, since: self) else {
+                    continue
+                }
+                throw .heldSince(.address(address, use: use))
+            }
+            for name in names.sorted() {
+                guard let holder = newcomer(at: name, besides: step) else { continue }
+                throw .heldSince(.name(name, of: holder))
+            }
+            if case .record(let place, _, let new) = step {
+                changes[place.outer, default: [:]][place.key] = .some(new?.set)
+            }
+        }
+        for (zone, sets) in changes.sorted(by: { $0.key ?? .root < $1.key ?? .root }) {
+            let isGone = sets.contains {
+                $0.value != nil && state.zones.apex(of: $0.key.owner) == nil
+            }
+            if isGone { throw .changedSince(.zoneOfRecords) }
+            if let refusal = state.objection(
+                to: sets, ZoneAudit.Scope(zone: zone), takesNames: true)
+            {
+                throw refusal
+            }
+        }
+    }
+
+    /// The names and addresses that somebody gets by a step.
+    private func regained(by step: EditStep) -> (Set<DomainName>, Set<ScopedAddress>) {
+        switch step {
+        case .record(let place, nil, let new?):
+            let isAddress = [.a, .aaaa].contains(place.key.type)
+            let addresses = new.set.data.compactMap { isAddress ? IPAddress(octets: $0) : nil }
+            let isGuests = RecordType.published.contains(place.key.type)
+            return (isGuests ? [place.key.owner] : [], Set(addresses.map { ScopedAddress($0) }))
+        case .entry(let address, nil, let new?)
+        where !new.isNote || state.guests(using: address).isEmpty:
+            return ([], [address])
+        case .overrides(let id, _, let new):
+            return regained(by: id) { $0.set($0.reported, new) }
+        case .hiding(let id, _, nil): return regained(by: id) { $0.hiding = nil }
+        default: return ([], [])
+        }
+    }
+
+    private func regained(
+        by id: GuestID, _ change: (inout GuestEntry) -> Void
+    ) -> (Set<DomainName>, Set<ScopedAddress>) {
+        guard let present = state.guests[id] else { return ([], []) }
+        var entry = present
+        change(&entry)
+        let claims = entry.publication(under: state.settings.naming, state.rules).claims
+        return (
+            Set(claims.map(\.name)).subtracting(present.nameStamps.keys),
+            entry.assignedAddresses.subtracting(present.usedAddresses)
+        )
+    }
+
+    /// Who has got a name since the revision.
+    private func newcomer(at name: DomainName, besides step: EditStep)
+        -> Refusal.Subject?
+    {
+        let guest = state.zones.occupants(of: name).sorted().first { id in
+            guard let entry = state.guests[id], entry.goneAtSeconds == nil else { return false }
+            return isNew(entry.nameStamps[name]?.order, for: .guest(vmid: id.vmid))
+        }
+        if let guest { return .guest(vmid: guest.vmid) }
+        if case .record = step { return nil }
+        let isTaken = state.zones.staticSets(at: name).contains { set in
+            RecordType.published.contains(set.key.type)
+                && isNew(StaticKey(set.key), state.staticNote(of: set.key))
+        }
+        return isTaken ? .someRecord : nil
+    }
+}
