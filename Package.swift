@@ -91,7 +91,7 @@ let edges: [Target] = [
     part(
         "Serve/Control", "TerminalText", "Threads", "CSystemCalls", "Inventory"),
     part("Serve/ControlText", "Control", "TerminalText"),
-    part("Serve/ResolverSetup", "Control", "TerminalText", "Threads", "CSystemCalls"),
+    part("Serve/ResolverSetup", "Control", "Inventory", "TerminalText", "Threads", "CSystemCalls"),
     .target(
         name: "ControlServing",
         dependencies: [
@@ -259,7 +259,7 @@ let programs: [Target] = [
     .executableTarget(
         name: "pipamctl",
         dependencies: [
-            "Control", "ControlText", "ResolverSetup", "GuardedFiles", "TerminalText",
+            "Control", "ControlText", "ResolverSetup", "Inventory", "GuardedFiles", "TerminalText",
             argumentParser,
         ],
         path: "Sources/Programs/pipamctl", swiftSettings: small),
@@ -421,7 +421,7 @@ let tests: [Target] = [
     .executableTarget(
         name: "control-fixture", dependencies: ["Control", "ControlServing", log],
         path: "Tests/Support/control-fixture", swiftSettings: strict),
-    suite("Serve/ResolverSetupTests", "Control", "ResolverSetup"),
+    suite("Serve/ResolverSetupTests", "Control", "Inventory", "ResolverSetup"),
     suite(
         "Serve/ControlTests", "Control", "ControlText", "ControlServing", "HTTPClient",
         "HTTPServer", "TerminalText", "CSystemCalls", "TestServers", "control-fixture", log),
@@ -431,7 +431,7 @@ let tests: [Target] = [
         "TestServers", log),
     // What `pipamctl setup` does to a host, and the manual against the programs.
     suite(
-        "Programs/SetupTests", "Control", "pipamctl", "TestServers", argumentParser),
+        "Programs/SetupTests", "Control", "Inventory", "pipamctl", "TestServers", argumentParser),
     // The whole cluster in one process, with virtual time and everything that can go wrong.
     .target(
         name: "Simulation",

@@ -61,7 +61,9 @@ enum ImportRules {
                 "TerminalText", "Threads", "CSystemCalls", "Inventory",
             ]),
         Target(.serve, "ControlText", ["Control", "TerminalText"]),
-        Target(.serve, "ResolverSetup", ["Control", "TerminalText", "Threads", "CSystemCalls"]),
+        Target(
+            .serve, "ResolverSetup",
+            ["Control", "Inventory", "TerminalText", "Threads", "CSystemCalls"]),
         Target(
             .serve, "ControlServing",
             [
@@ -233,7 +235,8 @@ enum ImportRules {
         Target(
             .programs, "pipamctl",
             [
-                "Control", "ControlText", "ResolverSetup", "GuardedFiles", "TerminalText",
+                "Control", "ControlText", "ResolverSetup", "Inventory", "GuardedFiles",
+                "TerminalText",
                 "ArgumentParser",
             ]),
         Target(.programs, "pipam-observer", ["HostNetwork"]),

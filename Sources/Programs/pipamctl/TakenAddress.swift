@@ -1,8 +1,7 @@
 import Control
 import ControlText
-import Glibc
 import GuardedFiles
-import ResolverSetup
+import Inventory
 import TerminalText
 
 extension StatusAnswer {
@@ -16,9 +15,8 @@ extension StatusAnswer {
 extension StatusAnswer.TakenEndpoint {
     /// Names the program that has it; `nil` if the kernel does not tell.
     fileprivate var line: String? {
-        guard let place = NameServerEndpoint(endpoint) else { return nil }
-        var octets = [UInt8](repeating: 0, count: place.isIPv6 ? 16 : 4)
-        _ = inet_pton(place.isIPv6 ? AF_INET6 : AF_INET, place.address, &octets)
+        guard let place = Endpoint(endpoint, defaultPort: 53) else { return nil }
+        let octets = place.address.octets
         return [transport == "udp", transport != "udp"].lazy
             .compactMap { ListeningProgram.name(at: octets, port: place.port, isUDP: $0) }.first
             .map { "\(place) is taken by \($0)." }

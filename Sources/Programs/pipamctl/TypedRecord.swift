@@ -1,4 +1,4 @@
-import Glibc
+import Inventory
 
 /// A record as people type it. The words may be a line of a zone file, with time to live and class
 /// before the type, and an address needs no type.
@@ -47,13 +47,7 @@ private enum AddressType: String {
     case ipv6 = "AAAA"
 
     init?(of text: String) {
-        var octets = in6_addr()
-        if inet_pton(AF_INET, text, &octets) == 1 {
-            self = .ipv4
-        } else if inet_pton(AF_INET6, text, &octets) == 1 {
-            self = .ipv6
-        } else {
-            return nil
-        }
+        guard let address = IPAddress(text) else { return nil }
+        self = address.isIPv4 ? .ipv4 : .ipv6
     }
 }

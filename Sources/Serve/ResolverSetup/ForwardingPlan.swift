@@ -1,4 +1,5 @@
 package import Control
+package import Inventory
 
 /// What a recipe needs: our zones and the agents' addresses, as configurations write them.
 package struct ForwardingPlan: Hashable, Sendable {
@@ -32,7 +33,7 @@ package struct ForwardingPlan: Hashable, Sendable {
     ///
     /// - `guestsOnly`: networks in which nobody but guests has a name. A resolver that forwards
     ///   another reverse zone would lose the names that the router has for phones and laptops.
-    package init(_ answer: ForwardingAnswer, guestsOnly: [AddressBlock]) throws(ControlError) {
+    package init(_ answer: ForwardingAnswer, guestsOnly: [CIDR]) throws(ControlError) {
         let named = answer.zones.map { zone in
             Zone(
                 name: String(zone.name.hasSuffix(".") ? zone.name.dropLast() : zone.name[...]),
@@ -40,7 +41,7 @@ package struct ForwardingPlan: Hashable, Sendable {
         }
         let usable = named.filter { Self.isPlain($0.name) }
         let isOurs = { (zone: Zone) in
-            AddressBlock(reverseZone: zone.name).map { block in
+            CIDR(reverseZone: zone.name).map { block in
                 guestsOnly.contains { $0.contains(block) }
             } ?? false
         }

@@ -1,4 +1,7 @@
-/// The address and port of a name server.
+import Inventory
+
+/// The address and port of a name server. Unlike an `Endpoint`, its IPv6 address may name an
+/// interface, as resolv.conf does: "fe80::1%eth0".
 package struct NameServerEndpoint: Hashable, Sendable {
     /// The port of DNS.
     package static let usualPort: UInt16 = 53
@@ -28,7 +31,8 @@ package struct NameServerEndpoint: Hashable, Sendable {
         if address.hasPrefix("["), address.hasSuffix("]") {
             address = address.dropFirst().dropLast()
         }
-        guard port > 0, SocketAddress.isAddress(String(address)) else { return nil }
+        let bare = address.contains(":") ? address.prefix { $0 != "%" } : address
+        guard port > 0, IPAddress(bare) != nil else { return nil }
         self.init(address: String(address), port: port)
     }
 

@@ -1,7 +1,7 @@
 import Control
-import Glibc
 import HTTPClient
 import HTTPServer
+import Inventory
 import OpenSSL
 import Threads
 
@@ -247,8 +247,7 @@ struct WebResponder: Sendable {
 extension ServedRequest {
     /// The client as failures are counted: its address, or its /64 of IPv6.
     fileprivate var clientKey: String {
-        var octets = [UInt8](repeating: 0, count: 16)
         let address = client.address ?? ""
-        return inet_pton(AF_INET6, address, &octets) == 1 ? "\(octets.prefix(8))" : address
+        return IPv6Address(address).map { "\($0.octets.prefix(8))" } ?? address
     }
 }

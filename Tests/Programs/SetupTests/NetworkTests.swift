@@ -1,24 +1,27 @@
 import Control
+import Inventory
 import Testing
 
 @testable import pipamctl
 
 /// Addresses, networks and the one DNS query that setup sends.
 @Suite struct NetworkTests {
+    private typealias AddressQuestion = pipamctl.AddressQuestion
+
     @Test func networksAreWrittenOneWay() {
-        #expect(Network("10.0.5.77/23")?.description == "10.0.4.0/23")
-        #expect(Network("FD00:5:0::1/64")?.description == "fd00:5::/64")
-        #expect(Network("10.0.0.0/33") == nil && Network("10.0.0.0") == nil)
-        #expect(Network("10.0.0.0/+8") == nil && Network("vmbr0/24") == nil)
-        #expect(ListenPlace("fd00::1")?.description == "[fd00::1]:53")
-        #expect(ListenPlace("10.0.0.1:5353")?.description == "10.0.0.1:5353")
-        #expect(ListenPlace("[10.0.0.1]:53") == nil && ListenPlace("10.0.0.1:0") == nil)
+        #expect(CIDR("10.0.5.77/23")?.description == "10.0.4.0/23")
+        #expect(CIDR("FD00:5:0::1/64")?.description == "fd00:5::/64")
+        #expect(CIDR("10.0.0.0/33") == nil && CIDR("10.0.0.0") == nil)
+        #expect(CIDR("10.0.0.0/+8") == nil && CIDR("vmbr0/24") == nil)
+        #expect(Endpoint(listen: "fd00::1")?.description == "[fd00::1]:53")
+        #expect(Endpoint(listen: "10.0.0.1:5353")?.description == "10.0.0.1:5353")
+        #expect(Endpoint(listen: "[10.0.0.1]:53") == nil && Endpoint(listen: "10.0.0.1:0") == nil)
     }
 
     private func entry(_ interface: String, _ network: String) throws -> HostInterfaces.Entry {
-        let address = try #require(HostAddress(network.split(separator: "/")[0]))
+        let address = try #require(IPAddress(network.split(separator: "/")[0]))
         return .init(
-            interface: interface, address: address, network: try #require(Network(network)))
+            interface: interface, address: address, network: try #require(CIDR(network)))
     }
 
     @Test func networksOnBridgesAreOffered() throws {
@@ -75,7 +78,7 @@ import Testing
         (known[1].isAdded, known[1].noNames) = (true, true)
         known[2].isAdded = true
         known[3].domain = "file.example."
-        let found = (1...5).compactMap { Network("10.0.\($0).0/24") }
+        let found = (1...5).compactMap { CIDR("10.0.\($0).0/24") }
             .map { GuestNetwork(network: $0, place: "vmbr0") }
         #expect(
             GuestNetwork.undecided(found, in: known).map { "\($0.network)" }
@@ -101,7 +104,7 @@ import Testing
     @Test func addressesAreReadFromAnswers() {
         #expect(
             AddressQuestion.answer(in: Self.answer, id: 0x1234)
-                == .addresses([HostAddress(octets: [10, 0, 5, 11])]))
+                == .addresses([.v4(IPv4Address(bits: 0x0A00_050B))]))
         #expect(AddressQuestion.answer(in: Self.answer, id: 1) == nil)
         var refusal = Self.answer
         refusal[3] = 3

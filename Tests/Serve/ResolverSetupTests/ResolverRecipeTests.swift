@@ -1,4 +1,5 @@
 import Control
+import Inventory
 import Testing
 
 @testable import ResolverSetup
@@ -20,7 +21,7 @@ import Testing
     ]
 
     private func recipe(
-        _ kind: ResolverKind, guestsOnly: [AddressBlock] = AddressBlock.all,
+        _ kind: ResolverKind, guestsOnly: [CIDR] = CIDR.allAddresses,
         adding more: [ForwardedZone] = []
     ) throws -> String {
         let answer = ForwardingAnswer(index: 1, zones: zones + more, servers: servers)
@@ -47,9 +48,10 @@ import Testing
     func aReverseZoneHasToLieInANetworkOfGuests(octets: [UInt8], length: Int, wanted: [String])
         throws
     {
+        let address = try #require(IPAddress(octets: octets))
+        let network = try #require(CIDR(address, prefixLength: length))
         let plan = try ForwardingPlan(
-            .init(index: 1, zones: zones, servers: servers),
-            guestsOnly: [AddressBlock(octets: octets, prefixLength: length)])
+            .init(index: 1, zones: zones, servers: servers), guestsOnly: [network])
         #expect(plan.zones.filter(\.isReverse).map(\.name) == wanted)
     }
 

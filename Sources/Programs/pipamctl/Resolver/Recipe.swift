@@ -1,5 +1,6 @@
 import ArgumentParser
 import Control
+import Inventory
 import ResolverSetup
 import TerminalText
 
@@ -36,7 +37,7 @@ struct Recipe<Kind: RecipeKind>: AsyncParsableCommand {
             let octets = try await client.octets(of: call)
             let plan = try ForwardingPlan(
                 try call.answer(from: octets),
-                guestsOnly: common.json ? AddressBlock.all : guestsOnly.flatMap(\.blocks))
+                guestsOnly: common.json ? CIDR.allAddresses : guestsOnly.flatMap(\.networks))
             try StandardStreams.emit(common.json ? octets : Array(Kind.kind.recipe(plan).utf8))
         }
     }
@@ -44,13 +45,13 @@ struct Recipe<Kind: RecipeKind>: AsyncParsableCommand {
 
 /// A value of `--guests-only`.
 struct GuestsOnly: ExpressibleByArgument {
-    let blocks: [AddressBlock]
+    let networks: [CIDR]
 
     init?(argument: String) {
-        if let network = Network(argument) {
-            blocks = [.init(octets: network.address.octets, prefixLength: network.prefixLength)]
+        if let network = CIDR(argument) {
+            networks = [network]
         } else if argument == "all" {
-            blocks = AddressBlock.all
+            networks = CIDR.allAddresses
         } else {
             return nil
         }

@@ -1,5 +1,6 @@
 import Control
 import Glibc
+import Inventory
 
 /// A query for a name's addresses to one name server, over UDP (RFC 1035 section 4.1): enough to
 /// see whether it answers.
@@ -12,7 +13,7 @@ struct AddressQuestion {
 
     /// The result of a query.
     enum Answer: Equatable {
-        case addresses([HostAddress])
+        case addresses([IPAddress])
         /// The server refused, or does not know the name; with the response code's name.
         case refusal(String)
         /// There was no answer; with the system's reason, if there is one.
@@ -20,7 +21,7 @@ struct AddressQuestion {
     }
 
     /// Sends the query, and repeats it once if there is no answer.
-    func ask(_ server: HostAddress, port: UInt16) -> Answer {
+    func ask(_ server: IPAddress, port: UInt16) -> Answer {
         var answer = Answer.silence("no answer")
         for _ in 0..<Self.attempts {
             answer = askOnce(server, port: port)
@@ -29,7 +30,7 @@ struct AddressQuestion {
         return answer
     }
 
-    private func askOnce(_ server: HostAddress, port: UInt16) -> Answer {
+    private func askOnce(_ server: IPAddress, port: UInt16) -> Answer {
         let id = UInt16.random(in: 0...UInt16.max)
         guard let question = message(id: id) else { return .refusal("no domain name") }
         let file = socket(
@@ -54,7 +55,7 @@ struct AddressQuestion {
 
     private var reason: String { String(cString: strerror(errno)) }
 
-    private func connect(_ file: Int32, to server: HostAddress, port: UInt16) -> Bool {
+    private func connect(_ file: Int32, to server: IPAddress, port: UInt16) -> Bool {
         if server.isIPv4 {
             var place = sockaddr_in()
             place.sin_family = sa_family_t(AF_INET)
@@ -101,16 +102,17 @@ struct AddressQuestion {
             guard let end = skipName(octets, offset) else { return .addresses([]) }
             offset = end + 4
         }
-        var addresses: [HostAddress] = []
+        var addresses: [IPAddress] = []
         for _ in 0..<number(octets, 6) {
             guard let head = skipName(octets, offset), head + 10 <= octets.count else { break }
             let end = head + 10 + number(octets, head + 8)
             guard end <= octets.count else { break }
             let data = Array(octets[(head + 10)..<end])
             if (number(octets, head), data.count) == (1, 4)
-                || (number(octets, head), data.count) == (28, 16)
+                || (number(octets, head), data.count) == (28, 16),
+                let address = IPAddress(octets: data)
             {
-                addresses.append(HostAddress(octets: data))
+                addresses.append(address)
             }
             offset = end
         }

@@ -1,9 +1,10 @@
 import Control
 import GuardedFiles
+import Inventory
 
 /// A network that guests may be in, and where it was found.
 struct GuestNetwork: Hashable {
-    let network: Network
+    let network: CIDR
     /// The bridge, or the number of guests.
     let place: String
 
@@ -11,7 +12,7 @@ struct GuestNetwork: Hashable {
     private static let privateNetworks = [
         "10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "fc00::/7",
     ]
-    .compactMap { Network($0) }
+    .compactMap { CIDR($0) }
     /// More guests hardly add networks, and each is a read of Proxmox's file system.
     private static let maximumGuests = 200
 
@@ -23,7 +24,7 @@ struct GuestNetwork: Hashable {
             (FolderListing.names(in: folder) ?? []).filter { $0.hasSuffix(".conf") }
                 .map { "\(folder)/\($0)" }
         }
-        var counts: [Network: Int] = [:]
+        var counts: [CIDR: Int] = [:]
         for file in files.prefix(maximumGuests) {
             let octets = (try? SettingsFile.read(file)) ?? []
             for network in Set(networks(in: String(decoding: octets, as: UTF8.self))) {
@@ -50,17 +51,17 @@ struct GuestNetwork: Hashable {
     ) -> [GuestNetwork] {
         let known =
             summaries
-            .compactMap { summary in Network(summary.prefix).map { ($0, summary) } }
+            .compactMap { summary in CIDR(summary.prefix).map { ($0, summary) } }
             .sorted { $0.0.prefixLength > $1.0.prefixLength }
-        var counts: [Network: Int] = [:]
+        var counts: [CIDR: Int] = [:]
         for guest in guests where !guest.isGone {
             let mayGuess = guesses && guest.code == "network_unmapped"
-            let addresses = (guest.unpublishedAddresses ?? []).compactMap { HostAddress($0) }
+            let addresses = (guest.unpublishedAddresses ?? []).compactMap { IPAddress($0) }
                 .filter { address in privateNetworks.contains { $0.contains(address) } }
-            let own = addresses.compactMap { address -> Network? in
+            let own = addresses.compactMap { address -> CIDR? in
                 guard let (network, summary) = known.first(where: { $0.0.contains(address) }) else {
                     // An address that was only heard comes without a prefix.
-                    return mayGuess && address.isIPv4 ? Network(address, prefixLength: 24) : nil
+                    return mayGuess && address.isIPv4 ? CIDR(address, prefixLength: 24) : nil
                 }
                 return summary.routingDomain == "global" && !summary.isDecided ? network : nil
             }
@@ -73,12 +74,12 @@ struct GuestNetwork: Hashable {
     static func undecided(_ found: [GuestNetwork], in summaries: [NetworkSummary]) -> [GuestNetwork]
     {
         let decided = summaries.filter { $0.isAdded == true && $0.isDecided }
-            .compactMap { Network($0.prefix) }
+            .compactMap { CIDR($0.prefix) }
         return found.filter { !decided.contains($0.network) }
     }
 
     /// Those with the most guests first.
-    private static func list(_ counts: [Network: Int]) -> [GuestNetwork] {
+    private static func list(_ counts: [CIDR: Int]) -> [GuestNetwork] {
         counts.sorted { ($1.value, "\($0.key)") < ($0.value, "\($1.key)") }.map { network, count in
             GuestNetwork(network: network, place: count == 1 ? "a guest" : "\(count) guests")
         }
@@ -86,14 +87,14 @@ struct GuestNetwork: Hashable {
 
     /// The networks in lines such as `net0: ...,ip=10.0.5.9/24` and `ipconfig0: ip=10.0.5.9/24`.
     /// Everything after the first `[` is about snapshots or pending changes.
-    static func networks(in configuration: String) -> [Network] {
+    static func networks(in configuration: String) -> [CIDR] {
         configuration.split(separator: "\n").prefix { !$0.hasPrefix("[") }
             .filter { $0.hasPrefix("net") || $0.hasPrefix("ipconfig") }
             .flatMap { $0.split { $0 == "," || $0 == " " } }
             .compactMap { part in
                 let value = part.split(separator: "=", maxSplits: 1)
                 guard value.count == 2, value[0] == "ip" || value[0] == "ip6" else { return nil }
-                return Network(value[1])
+                return CIDR(value[1])
             }
     }
 }

@@ -1,13 +1,14 @@
 import Glibc
 import GuardedFiles
+import Inventory
 
 /// The addresses of this host, and the networks that guests may be in.
 struct HostInterfaces {
     /// An address of an interface, with its network.
     struct Entry: Hashable {
         let interface: String
-        let address: HostAddress
-        let network: Network
+        let address: IPAddress
+        let network: CIDR
     }
 
     let entries: [Entry]
@@ -38,16 +39,16 @@ struct HostInterfaces {
     }
 
     /// Addresses that others can reach, in the kernel's order.
-    var addresses: [HostAddress] {
-        var seen: Set<HostAddress> = []
+    var addresses: [IPAddress] {
+        var seen: Set<IPAddress> = []
         return entries.map(\.address).filter { seen.insert($0).inserted }
     }
 
     /// The networks on bridges that guests can be on. If there are none, those of all interfaces.
     var candidates: [GuestNetwork] {
-        let wide = entries.filter { $0.network.prefixLength < 8 * $0.address.octets.count }
+        let wide = entries.filter { $0.network.prefixLength < $0.address.bitWidth }
         let bridged = wide.filter { isGuestBridge($0.interface) }
-        var seen: Set<Network> = []
+        var seen: Set<CIDR> = []
         return (bridged.isEmpty ? wide.filter { !Self.isForeign($0.interface) } : bridged)
             .filter { seen.insert($0.network).inserted }
             .map { GuestNetwork(network: $0.network, place: $0.interface) }
@@ -89,11 +90,11 @@ struct HostInterfaces {
 extension HostInterfaces.Entry {
     /// `nil` without an IP address, or with one that only this host or link can use.
     fileprivate init?(_ entry: ifaddrs) {
-        guard let address = HostAddress(entry.ifa_addr), !address.isLocal,
-            let mask = HostAddress(entry.ifa_netmask)
+        guard let address = IPAddress(entry.ifa_addr), !address.isLocal,
+            let mask = IPAddress(entry.ifa_netmask)
         else { return nil }
         let length = mask.octets.reduce(0) { $0 + $1.nonzeroBitCount }
-        guard let network = Network(address, prefixLength: length) else { return nil }
+        guard let network = CIDR(address, prefixLength: length) else { return nil }
         self.init(interface: String(cString: entry.ifa_name), address: address, network: network)
     }
 }

@@ -1,5 +1,6 @@
 import Control
 import Glibc
+import Inventory
 
 /// Checks whether DNS answers for a guest's name: gets a name from the agent, then sends a query to
 /// the addresses that the agent listens at.
@@ -102,7 +103,7 @@ struct NameCheck {
         guard let server = status.nameServer else {
             return .obstructed(["the name server of this host is switched off"])
         }
-        let places = server.endpoints.compactMap { ListenPlace($0) }
+        let places = server.endpoints.compactMap { Endpoint(listen: $0) }
         guard !places.isEmpty else {
             return .obstructed([
                 """
@@ -114,7 +115,7 @@ struct NameCheck {
         }
         var lines: [String] = []
         for place in places {
-            let isIPv4 = guest.addresses.contains { HostAddress($0)?.isIPv4 == true }
+            let isIPv4 = guest.addresses.contains { IPAddress($0)?.isIPv4 == true }
             let answer = AddressQuestion(name: name, isIPv4: isIPv4)
                 .ask(place.reachable, port: place.port)
             switch answer {
@@ -122,7 +123,7 @@ struct NameCheck {
                 if let address = found.first(where: { guest.addresses.contains("\($0)") }) {
                     return .resolved(
                         name: name, address: "\(address)",
-                        server: "\(ListenPlace(place.reachable, port: place.port))")
+                        server: "\(Endpoint(address: place.reachable, port: place.port))")
                 }
                 lines.append("\(place) does not know the address of \(name) yet")
             case .refusal(let code): lines.append("\(place) answers \(code) for \(name)")
@@ -134,12 +135,10 @@ struct NameCheck {
     }
 }
 
-extension ListenPlace {
+extension Endpoint {
     /// The address that this host itself can send queries to.
-    fileprivate var reachable: HostAddress {
-        guard address.isWildcard else { return address }
-        let loopback: [UInt8] =
-            address.isIPv4 ? [127, 0, 0, 1] : [UInt8](repeating: 0, count: 15) + [1]
-        return HostAddress(octets: loopback)
+    fileprivate var reachable: IPAddress {
+        guard isWildcard else { return address }
+        return isIPv6 ? .v6(IPv6Address(high: 0, low: 1)) : .v4(IPv4Address(bits: 0x7F00_0001))
     }
 }

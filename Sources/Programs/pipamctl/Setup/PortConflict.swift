@@ -1,5 +1,6 @@
 import Control
 import GuardedFiles
+import Inventory
 
 /// Another program that answers DNS where the agent should, and how both can run.
 struct PortConflict {
@@ -12,16 +13,16 @@ struct PortConflict {
         "systemd-resolve": "systemd-resolved",
     ]
 
-    let place: ListenPlace
+    let place: Endpoint
     /// Such as `dnsmasq (process 1234)`.
     let holder: String
     /// Its name for `pipamctl resolver`; `nil` if there is no recipe for it.
     let recipe: String?
     /// The same addresses, with a free port instead of 53.
-    let proposal: [ListenPlace]
+    let proposal: [Endpoint]
 
     /// `nil` if no other program has port 53 at one of the places.
-    init?(at places: [ListenPlace], on host: SetupHost) {
+    init?(at places: [Endpoint], on host: SetupHost) {
         guard let place = places.first(where: { $0.port == 53 && Self.holder(of: $0) != nil }),
             let holder = Self.holder(of: place)
         else { return nil }
@@ -30,9 +31,11 @@ struct PortConflict {
         let isDebian12 = host.words(in: "/etc/debian_version").first?[0].hasPrefix("12") == true
         recipe = known == "powerdns" && isDebian12 ? "powerdns-4" : known
         let spare = Self.sparePorts.first { port in
-            places.allSatisfy { Self.holder(of: ListenPlace($0.address, port: port)) == nil }
+            places.allSatisfy { Self.holder(of: Endpoint(address: $0.address, port: port)) == nil }
         }
-        proposal = places.map { $0.port == 53 ? ListenPlace($0.address, port: spare ?? 53) : $0 }
+        proposal = places.map {
+            $0.port == 53 ? Endpoint(address: $0.address, port: spare ?? 53) : $0
+        }
     }
 
     /// What setup says before it asks for the address.
@@ -47,17 +50,17 @@ struct PortConflict {
     }
 
     /// Whether the agent answers there.
-    static func isOurs(_ place: ListenPlace) -> Bool {
+    static func isOurs(_ place: Endpoint) -> Bool {
         programs(at: place).contains(where: isAgent)
     }
 
-    private static func holder(of place: ListenPlace) -> String? {
+    private static func holder(of place: Endpoint) -> String? {
         programs(at: place).first { !isAgent($0) }
     }
 
     private static func isAgent(_ program: String) -> Bool { program.hasPrefix("pipam (") }
 
-    private static func programs(at place: ListenPlace) -> [String] {
+    private static func programs(at place: Endpoint) -> [String] {
         [true, false].compactMap {
             ListeningProgram.name(at: place.address.octets, port: place.port, isUDP: $0)
         }

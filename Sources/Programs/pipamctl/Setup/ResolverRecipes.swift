@@ -1,6 +1,7 @@
 import Control
 import FoundationEssentials
 import GuardedFiles
+import Inventory
 
 /// The resolvers that `pipamctl resolver` can configure. This runs the same program again.
 struct ResolverRecipes {
@@ -47,7 +48,7 @@ struct ResolverRecipes {
 
     /// Prints the configuration for a resolver. Returns the exit status.
     static func show(
-        _ name: String, guestsOnly: [Network], socket: String?
+        _ name: String, guestsOnly: [CIDR], socket: String?
     ) throws(ControlError) -> Int32 {
         let networks = guestsOnly.flatMap { ["--guests-only", "\($0)"] }
         return try program.runInPlace(

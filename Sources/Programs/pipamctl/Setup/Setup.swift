@@ -2,6 +2,7 @@ import ArgumentParser
 import Control
 import Glibc
 import GuardedFiles
+import Inventory
 import TerminalText
 
 /// `pipamctl setup`
@@ -203,13 +204,13 @@ struct Setup: AsyncParsableCommand {
             throw ValidationError("\(error)")
         }
         given.networks = try networks.map { text in
-            guard let network = Network(text) else {
+            guard let network = CIDR(text) else {
                 throw ValidationError("\"\(text)\" is not a network; give one such as 10.0.0.0/24.")
             }
             return network
         }
         given.listen = try listen.map { text in
-            guard let place = ListenPlace(text) else {
+            guard let place = Endpoint(listen: text) else {
                 throw ValidationError("\"\(text)\" is not an address; give one such as 10.0.0.1.")
             }
             return place
@@ -256,7 +257,7 @@ struct Setup: AsyncParsableCommand {
         let offered = undecided.isEmpty && settings.domains.isEmpty ? found : undecided
         let networks = try questions.networks(of: domain, settings, found: offered)
         let isFirst = host.isProxmox && settings.domains.isEmpty && self.networks.isEmpty
-        let decided: [Network]? = isFirst ? networks + found.map(\.network) : nil
+        let decided: [CIDR]? = isFirst ? networks + found.map(\.network) : nil
         let listen = try questions.listen(settings, host, interfaces)
         if let warning = SetupWarnings.about(listen: listen.places ?? settings.listen, on: host) {
             StandardStreams.complain(warning)
@@ -367,7 +368,7 @@ struct Setup: AsyncParsableCommand {
     ) async throws -> Bool {
         guard let decided = answers.decided else { return false }
         let seen = await GuestNetwork.seen(by: client, guesses: false)
-        let new = seen.filter { one in !decided.contains { $0.contains(one.network.address) } }
+        let new = seen.filter { one in !decided.contains { $0.contains(one.network.network) } }
         guard !new.isEmpty else { return false }
         let list = new.map { "  \($0.network)  (\($0.place))\n" }.joined()
         try StandardStreams.emit("\nGuests are in more networks, and can get names there:\n\(list)")

@@ -1,6 +1,7 @@
 import Control
 import FoundationEssentials
 import Glibc
+import Inventory
 
 /// This host before the setup: the paths of its files, and its name in Proxmox.
 struct SetupHost {
@@ -86,10 +87,10 @@ struct SetupHost {
     }
 
     /// The gateways of Proxmox's SDN, at which its dnsmasq may need port 53.
-    var sdnGateways: Set<HostAddress> {
+    var sdnGateways: Set<IPAddress> {
         Set(
             words(in: "/etc/pve/sdn/subnets.cfg").filter { $0.count == 2 && $0[0] == "gateway" }
-                .compactMap { HostAddress($0[1]) })
+                .compactMap { IPAddress($0[1]) })
     }
 
     /// The words of each line that has any; none if the file cannot be read.
@@ -100,16 +101,16 @@ struct SetupHost {
     }
 
     /// The addresses that this host's own name stands for. The agent answers DNS there by default.
-    var namedAddresses: [HostAddress] {
+    var namedAddresses: [IPAddress] {
         var hints = addrinfo()
         hints.ai_socktype = Int32(SOCK_DGRAM.rawValue)
         var first: UnsafeMutablePointer<addrinfo>?
         guard getaddrinfo(name, nil, &hints, &first) == 0 else { return [] }
         defer { freeaddrinfo(first) }
-        var addresses: [HostAddress] = []
+        var addresses: [IPAddress] = []
         var next = first
         while let entry = next?.pointee {
-            if let address = HostAddress(entry.ai_addr), !address.isLocal,
+            if let address = IPAddress(entry.ai_addr), !address.isLocal,
                 !addresses.contains(address)
             {
                 addresses.append(address)

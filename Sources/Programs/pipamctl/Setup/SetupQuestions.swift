@@ -1,5 +1,6 @@
 import Control
 import Glibc
+import Inventory
 import TerminalText
 
 /// The values for setup, from the command line, a person, or the present settings.
@@ -10,15 +11,15 @@ struct SetupQuestions {
         /// A name that `pipamctl resolver` accepts; `nil`: none.
         let resolver: String?
         /// The networks whose reverse names that resolver is to forward too.
-        let guestsOnly: [Network]
+        let guestsOnly: [CIDR]
         /// The networks that were proposed or chosen; `nil` unless setup proposed the first ones.
-        let decided: [Network]?
+        let decided: [CIDR]?
     }
 
     /// Where this host is to answer DNS.
     struct ListenChoice {
         /// `nil` to leave them as they are.
-        let places: [ListenPlace]?
+        let places: [Endpoint]?
         /// The operator has chosen port 53, whoever had it before.
         let takesPort: Bool
         /// The recipe for the program that keeps port 53.
@@ -28,8 +29,8 @@ struct SetupQuestions {
     /// Values from the command line.
     struct Given {
         var domain: String?
-        var networks: [Network] = []
-        var listen: [ListenPlace] = []
+        var networks: [CIDR] = []
+        var listen: [Endpoint] = []
         var readsAgents: Bool?
         var listensToGuests: Bool?
         var servesPage: Bool?
@@ -64,7 +65,7 @@ struct SetupQuestions {
     /// The networks of the domain, or those that were found.
     func networks(
         of domain: String, _ settings: SetupSettings, found: [GuestNetwork]
-    ) throws -> [Network] {
+    ) throws -> [CIDR] {
         guard given.networks.isEmpty else { return given.networks }
         var known = settings.networks(of: domain)
         // A new domain replaces the present one.
@@ -94,7 +95,7 @@ struct SetupQuestions {
     ) throws -> ListenChoice {
         let present =
             settings.listen.isEmpty
-            ? host.namedAddresses.map { ListenPlace($0) } : settings.listen
+            ? host.namedAddresses.map { Endpoint(address: $0, port: 53) } : settings.listen
         var places = given.listen.isEmpty ? present : given.listen
         let conflict = PortConflict(at: places, on: host)
         if let conflict {
@@ -249,7 +250,7 @@ struct SetupQuestions {
     }
 
     /// Those of the networks in which nobody but guests has a name, as far as a person says so.
-    func guestsOnly(among networks: [Network]) throws -> [Network] {
+    func guestsOnly(among networks: [CIDR]) throws -> [CIDR] {
         guard isAsked else { return [] }
         try StandardStreams.emit(
             """
@@ -323,13 +324,13 @@ struct SetupQuestions {
     }
 
     private static func networks(
-        _ answer: String, among choices: [Network]
-    ) throws(ControlError) -> [Network] {
-        var networks: [Network] = []
+        _ answer: String, among choices: [CIDR]
+    ) throws(ControlError) -> [CIDR] {
+        var networks: [CIDR] = []
         for word in answer.split(whereSeparator: { $0 == " " || $0 == "," }) {
             if let number = Int(word), choices.indices.contains(number - 1) {
                 networks.append(choices[number - 1])
-            } else if let network = Network(word) {
+            } else if let network = CIDR(word) {
                 networks.append(network)
             } else {
                 throw .invalid(
@@ -337,11 +338,11 @@ struct SetupQuestions {
                     remedy: "give one such as 10.0.0.0/24")
             }
         }
-        var seen: Set<Network> = []
+        var seen: Set<CIDR> = []
         return try some(networks.filter { seen.insert($0).inserted })
     }
 
-    private static func some(_ networks: [Network]) throws(ControlError) -> [Network] {
+    private static func some(_ networks: [CIDR]) throws(ControlError) -> [CIDR] {
         guard !networks.isEmpty else {
             throw .invalid(
                 "no network was found on this host's bridges",
@@ -350,10 +351,10 @@ struct SetupQuestions {
         return networks
     }
 
-    private static func places(_ answer: String) throws(ControlError) -> [ListenPlace] {
-        var places: [ListenPlace] = []
+    private static func places(_ answer: String) throws(ControlError) -> [Endpoint] {
+        var places: [Endpoint] = []
         for word in answer.split(whereSeparator: { $0 == " " || $0 == "," }) {
-            guard let place = ListenPlace(word) else {
+            guard let place = Endpoint(listen: word) else {
                 throw .invalid(
                     "\"\(word)\" is not an address", remedy: "give one such as 10.0.0.1, or 0.0.0.0"
                 )
@@ -380,7 +381,7 @@ struct SetupQuestions {
             remedy: "name an address with --listen")
     }
 
-    private static func words(_ places: [ListenPlace]) -> String {
+    private static func words(_ places: [Endpoint]) -> String {
         places.map { $0.port == 53 ? "\($0.address)" : "\($0)" }.joined(separator: " ")
     }
 }

@@ -1,5 +1,6 @@
 import Control
 import Glibc
+import Inventory
 
 /// The settings that setup reads and writes: which networks get names in which domain, and where
 /// DNS is answered.
@@ -91,12 +92,12 @@ struct SetupSettings {
     /// In the order of the file.
     var domains: [String] { mapping.keys(below: ["mapping"]) }
 
-    func networks(of domain: String) -> [Network] {
-        (mapping.texts(["mapping", domain, "networks"]) ?? []).compactMap { Network($0) }
+    func networks(of domain: String) -> [CIDR] {
+        (mapping.texts(["mapping", domain, "networks"]) ?? []).compactMap { CIDR($0) }
     }
 
     /// Maps these networks to this domain, and to no other.
-    mutating func map(_ networks: [Network], to domain: String) throws(ControlError) {
+    mutating func map(_ networks: [CIDR], to domain: String) throws(ControlError) {
         var text = mapping
         var isNew = !domains.contains(domain)
         for other in domains where other != domain && isGlobal(other) {
@@ -116,8 +117,7 @@ struct SetupSettings {
             }
         }
         let path = ["mapping", domain]
-        if Set((text.texts(path + ["networks"]) ?? []).compactMap { Network($0) }) != Set(networks)
-        {
+        if Set((text.texts(path + ["networks"]) ?? []).compactMap { CIDR($0) }) != Set(networks) {
             try text.set("networks", in: path, to: Self.list(networks))
         }
         if isMappingShared { shared?.text = text } else { try changeOwn(text) }
@@ -128,18 +128,18 @@ struct SetupSettings {
         mapping.texts(["mapping", domain, "routing_domain"]).map { $0 == ["global"] } ?? true
     }
 
-    private static func list(_ networks: [Network]) -> String {
+    private static func list(_ networks: [CIDR]) -> String {
         SettingsText.list(networks.map(\.description))
     }
 
     // MARK: Listening
 
     /// The addresses at which this host is set to answer DNS; empty: those of its own name.
-    var listen: [ListenPlace] {
-        (own.text.texts(["nameserver", "listen"]) ?? []).compactMap { ListenPlace($0) }
+    var listen: [Endpoint] {
+        (own.text.texts(["nameserver", "listen"]) ?? []).compactMap { Endpoint(listen: $0) }
     }
 
-    mutating func answer(at places: [ListenPlace]) throws(ControlError) {
+    mutating func answer(at places: [Endpoint]) throws(ControlError) {
         guard places != listen else { return }
         var text = own.text
         try text.set(
@@ -188,7 +188,8 @@ struct SetupSettings {
     /// The URL at which this host serves the page.
     func pageURL(on host: SetupHost) -> String {
         let listen = own.text.texts(["web", "listen"])?.first ?? ""
-        let place = HostAddress(listen).map { ListenPlace($0, port: 8053) } ?? ListenPlace(listen)
+        let place =
+            IPAddress(listen).map { Endpoint(address: $0, port: 8053) } ?? Endpoint(listen: listen)
         let address = ([place?.address].compactMap(\.self) + host.namedAddresses).first {
             !$0.isWildcard
         }
@@ -232,36 +233,4 @@ struct SetupSettings {
         }
         own.text = text
     }
-}
-
-/// An address and port at which DNS is answered.
-struct ListenPlace: Hashable {
-    let address: HostAddress
-    let port: UInt16
-
-    init(_ address: HostAddress, port: UInt16 = 53) {
-        self.address = address
-        self.port = port
-    }
-
-    /// "10.0.0.1", "10.0.0.1:53", "fd00::1", "[fd00::1]:53"
-    init?(_ text: some StringProtocol) {
-        if let address = HostAddress(text) {
-            self.init(address)
-            return
-        }
-        guard let colon = text.lastIndex(of: ":"), let port = UInt16(text[colon...].dropFirst()),
-            port > 0
-        else { return nil }
-        let host = text[..<colon]
-        let isBracketed = host.hasPrefix("[") && host.hasSuffix("]")
-        guard let address = HostAddress(isBracketed ? host.dropFirst().dropLast() : host),
-            address.isIPv4 != isBracketed
-        else { return nil }
-        self.init(address, port: port)
-    }
-}
-
-extension ListenPlace: CustomStringConvertible {
-    var description: String { address.isIPv4 ? "\(address):\(port)" : "[\(address)]:\(port)" }
 }

@@ -1,3 +1,5 @@
+import Inventory
+
 /// Answers that setup accepts, although they will probably not work as expected.
 enum SetupWarnings {
     /// The domains that common routers keep for the clients of their DHCP server.
@@ -23,7 +25,7 @@ enum SetupWarnings {
     }
 
     /// The warning about addresses to answer DNS at, if there is one.
-    static func about(listen: [ListenPlace], on host: SetupHost) -> String? {
+    static func about(listen: [Endpoint], on host: SetupHost) -> String? {
         let gateways = host.sdnGateways
         return listen.first { $0.port == 53 && gateways.contains($0.address) }.map {
             "\($0.address) is a gateway of Proxmox's SDN. If its zone gives out addresses, dnsmasq "

@@ -1,4 +1,5 @@
 import FoundationEssentials
+import Inventory
 
 /// Finds reverse names that a resolver has lost by forwarding their zone to the agents: those that
 /// the router has for phones and laptops in a guest's network.
@@ -15,8 +16,7 @@ package enum LostReverseNames {
             guard fields.count > 2, fields[1] == "00000000",
                 let gateway = UInt32(fields[2], radix: 16), gateway != 0
             else { return nil }
-            let octets = withUnsafeBytes(of: gateway) { $0.map { "\($0)" } }
-            return NameServerEndpoint(address: octets.joined(separator: "."))
+            return NameServerEndpoint(address: "\(IPv4Address(bits: UInt32(bigEndian: gateway)))")
         }.first
     }
 

@@ -1,5 +1,5 @@
 import CSystemCalls
-import Glibc
+import Inventory
 
 /// The parts of a name server's answer that a diagnosis needs. The C library decodes the names.
 struct DNSReply: Hashable, Sendable {
@@ -90,8 +90,8 @@ struct DNSReply: Hashable, Sendable {
 
         func data(of type: Int, from start: Int, to end: Int) -> String? {
             switch DNSQuestion.RecordType(rawValue: UInt16(type)) {
-            case .a where end - start == 4: address(AF_INET, at: start)
-            case .aaaa where end - start == 16: address(AF_INET6, at: start)
+            case .a where end - start == 4, .aaaa where end - start == 16:
+                IPAddress(octets: message[start..<end])?.description
             case .a, .aaaa: nil
             case .ptr, .soa: name(at: start)?.text
             case .txt:
@@ -101,15 +101,6 @@ struct DNSReply: Hashable, Sendable {
                     as: UTF8.self)
             case nil: ""
             }
-        }
-
-        private func address(_ family: Int32, at offset: Int) -> String? {
-            var text = [CChar](repeating: 0, count: Int(INET6_ADDRSTRLEN))
-            let isThere = message[offset...].withUnsafeBytes {
-                inet_ntop(family, $0.baseAddress, &text, socklen_t(text.count)) != nil
-            }
-            let letters = text.prefix { $0 != 0 }.map { UInt8(bitPattern: $0) }
-            return isThere ? String(decoding: letters, as: UTF8.self) : nil
         }
 
         func explanations(from start: Int, to end: Int) -> [UInt16] {

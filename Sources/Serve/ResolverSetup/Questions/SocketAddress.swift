@@ -21,13 +21,6 @@ struct SocketAddress: Sendable {
             UnsafeRawBufferPointer(start: address, count: Int(first.pointee.ai_addrlen)))
     }
 
-    /// Whether a text is an IP address. An IPv6 address may have its interface: "fe80::1%eth0".
-    static func isAddress(_ text: String) -> Bool {
-        var octets = in6_addr()
-        let address = text.contains(":") ? String(text.prefix { $0 != "%" }) : text
-        return inet_pton(text.contains(":") ? AF_INET6 : AF_INET, address, &octets) == 1
-    }
-
     /// A non-blocking UDP socket that receives from this address only; `nil`, with the reason in
     /// `errno`, if there is no route to it.
     func connectedSocket() -> Int32? {
