@@ -423,7 +423,7 @@ let tests: [Target] = [
         path: "Tests/Support/control-fixture", swiftSettings: strict),
     suite("Serve/ResolverSetupTests", "Control", "Inventory", "ResolverSetup"),
     suite(
-        "Serve/ControlTests", "Control", "ControlText", "ControlServing", "HTTPClient",
+        "Serve/ControlTests", "Control", "ControlText", "ControlServing", "Documents", "HTTPClient",
         "HTTPServer", "TerminalText", "CSystemCalls", "TestServers", "control-fixture", log),
     // Foreman's requests, with a made-up cluster behind them.
     suite(

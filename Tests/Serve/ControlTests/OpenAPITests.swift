@@ -1,3 +1,4 @@
+import Documents
 import Foundation
 import TestServers
 import Testing
@@ -8,10 +9,19 @@ import control_fixture
 
 /// The document matches the code. `SchemathesisTests` checks what it says of answers.
 @Suite struct OpenAPITests {
-    private let lines = OpenAPIDocument.text.split(
-        separator: "\n", omittingEmptySubsequences: false
-    )
-    .map(String.init)
+    private let routes = FakeService().router.routes
+
+    /// Constraints that a declaration enforces in code (`checked(by:)`), keyed by path and field.
+    private static let checkedInCode: [String: FieldShape] = [
+        "/v1/records/add body data": ["minItems": "1"],
+        "/v1/records/set body data": ["minItems": "1"],
+        "/v1/records/set body old": ["minItems": "1"],
+        "/v1/cluster/recover body majority_is_lost": ["enum": "true"],
+        "/v1/addresses/claim body id": claimID,
+        "/v1/addresses/confirm body id": claimID,
+        "/v1/addresses/release body id": claimID,
+    ]
+    private static let claimID = ["minLength": "\(AddressClaimRequest.minimumIDOctets)"]
 
     @Test func theProgramHoldsTheFile() throws {
         let file = Programs.root.appendingPathComponent("Sources/Serve/ControlServing/openapi.yaml")
@@ -19,20 +29,59 @@ import control_fixture
     }
 
     @Test func everyRouteIsDescribedAndEveryDescribedOneServed() throws {
-        var described: Set<String> = []
-        var path = ""
-        let start = try #require(lines.firstIndex(of: "paths:"))
-        for line in lines[(start + 1)...].prefix(while: { $0.hasPrefix(" ") }) {
-            if let match = line.wholeMatch(of: #/  (\/.*):/#) { path = String(match.1) }
-            if let match = line.wholeMatch(of: #/    (get|post|put|patch|delete|head):/#) {
-                described.insert("\(match.1.uppercased()) \(path)")
+        let paths = try #require(OpenAPIShapes().root["paths"])
+        let described = paths.pairs.flatMap { path in
+            path.node.pairs.map { "\($0.key.uppercased()) \(path.key)" }
+        }
+        #expect(Set(described) == Set(routes.map { "\($0.endpoint.method) \($0.endpoint.path)" }))
+    }
+
+    @Test func fieldsAreDescribedAsTheyAreDeclared() throws {
+        let document = try OpenAPIShapes()
+        for route in routes {
+            let described = try document.fields(of: document.operation(route.endpoint))
+            let declared = route.fieldShapes
+            for field in Set(described.keys).union(declared.keys).sorted() {
+                let place = "\(route.endpoint.path) \(field)"
+                var expected = declared[field]?.merging(Self.checkedInCode[place] ?? [:]) { $1 }
+                // The document need not state a default.
+                if described[field]?["default"] == nil { expected?["default"] = nil }
+                #expect(described[field] == expected, "\(place)")
             }
         }
-        #expect(
-            described
-                == Set(
-                    FakeService().router.routes.map { "\($0.endpoint.method) \($0.endpoint.path)" })
-        )
+    }
+
+    @Test func bodiesAreDescribedAsTheyAreDeclared() throws {
+        let document = try OpenAPIShapes()
+        for route in routes {
+            let path: Comment = "\(route.endpoint.path)"
+            let operation = try document.operation(route.endpoint)
+            let body = operation["requestBody"]
+            let isUpload = route.uploadLimit != nil
+            let isRequired =
+                isUpload || route.parameters.contains { $0.place == .body && $0.isRequired }
+            #expect(body?["required"]?.written ?? "false" == "\(isRequired)", path)
+            #expect((body?["content"]?["text/plain"] != nil) == isUpload, path)
+            if let limit = route.uploadLimit {
+                let description = body?["description"]?.text ?? ""
+                #expect(description.contains("at most \(limit) bytes"), path)
+            }
+            if let schema = try document.jsonBody(of: operation) {
+                #expect(schema["additionalProperties"]?.written == "false", path)
+            }
+        }
+    }
+
+    @Test func accessIsDescribedAsItIsDeclared() throws {
+        let document = try OpenAPIShapes()
+        for endpoint in routes.map(\.endpoint) {
+            let operation = try document.operation(endpoint)
+            let isForRoot = operation["description"]?.text?.hasPrefix("Only for root") ?? false
+            #expect(isForRoot == (endpoint.access == .root), "\(endpoint.path)")
+            let isRemote = ![.nobody, .server].contains(endpoint.remote)
+            let remote = isRemote ? endpoint.remote.rawValue : nil
+            #expect(operation["x-remote"]?.text == remote, "\(endpoint.path)")
+        }
     }
 
     @Test func theBoundsAreThoseOfTheServer() {
@@ -45,7 +94,7 @@ import control_fixture
         #expect(settings.actionDeadline == .seconds(600))
     }
 
-    @Test func everyStateOfTheCodeIsDescribed() {
+    @Test func everyStateOfTheCodeIsDescribed() throws {
         let words = [
             StatusAnswer.SourceState.allCases.map(\.rawValue),
             StatusAnswer.ProviderState.allCases.map(\.rawValue),
@@ -69,59 +118,17 @@ import control_fixture
             SigningKeyItem.Role.allCases.map(\.rawValue),
             SigningKeyItem.Stage.allCases.map(\.rawValue),
             HistoryItem.Kind.allCases.map(\.rawValue),
-        ]
-        for list in words {
-            let line = "      enum: [\(list.joined(separator: ", "))]"
-            #expect(lines.contains(line), "\(line)")
-        }
-        for list in [
             ControlError.Code.allCases.map(\.rawValue),
             AddressConflict.Reason.allCases.map(\.rawValue),
-        ] {
-            let text = "      enum:\n" + list.map { "        - \($0)\n" }.joined()
-            #expect(OpenAPIDocument.text.contains(text), "\(text)")
-        }
+        ]
+        let schemas = try #require(OpenAPIShapes().root["components"]?["schemas"])
+        let described = schemas.pairs.compactMap { $0.node["enum"]?.children.map(\.written) }
+        for list in words { #expect(described.contains(list), "\(list)") }
     }
 
-    /// `ControlOperation` declares who may use an operation, how it reads replicated state, and
-    /// what its path and body contain.
-    @Test func operationsAreDescribedAsTheyAreDeclared() throws {
-        for route in FakeService().router.routes {
-            let operation = route.endpoint
-            let own = try description(of: route)
-            #expect(own.contains("parameters/StaleUnlessTold") == (operation.reading == .stale))
-            #expect(own.contains("parameters/StaleIfTold") == (operation.reading == .linearizable))
-            #expect(own.contains("description: Only for root") == (operation.access == .root))
-            let isRemote = ![.nobody, .server].contains(operation.remote)
-            #expect(
-                own.contains("x-remote: \(operation.remote.rawValue)\n") == isRemote,
-                "\(operation.path)")
-            #expect(own.contains("x-remote") == isRemote)
-            let body = own[..<(own.range(of: "      responses:")?.lowerBound ?? own.endIndex)]
-            #expect(body.contains("text/plain:") == (route.uploadLimit != nil))
-        }
-    }
-
-    /// The lines of one operation.
-    private func description(of route: Route) throws -> Substring {
-        let text = OpenAPIDocument.text
-        let head = "  \(route.endpoint.path):\n    \(route.endpoint.method.lowercased()):\n"
-        let rest = text[try #require(text.range(of: head)).upperBound...]
-        return rest[..<(rest.range(of: "\n  /")?.lowerBound ?? rest.endIndex)]
-    }
-
-    @Test func theBoundsOfClustersAndAddressesAreThoseOfTheServer() {
-        let text = OpenAPIDocument.text
-        for bound in [
-            "maxLength: \(AddressClaimRequest.maximumKeyOctets)",
-            "maxLength: \(ClusterTokenAnswer.maximumOctets)",
-            "maxLength: \(ClusterJoinRequest.maximumAddressOctets)",
-            "maximum: \(AddressClaimRequest.lifeSecondsBounds.upperBound)",
-            "default: \(AddressClaimRequest.defaultLifeSeconds)",
-            "minimum: \(ClusterTokenRequest.expirySecondsBounds.lowerBound)",
-            "maximum: \(ClusterTokenRequest.expirySecondsBounds.upperBound)",
-            "default: \(ClusterTokenRequest.defaultExpirySeconds)",
-            "maxItems: \(HeldSettings.listedNames)",
-        ] { #expect(text.contains(bound + "\n"), "\(bound)") }
+    @Test func heldSettingsListAsManyNamesAsDescribed() throws {
+        let schema = try OpenAPIShapes().root["components"]?["schemas"]?["HeldSettings"]
+        let limit = schema?["properties"]?["first"]?["maxItems"]?.written
+        #expect(limit == "\(HeldSettings.listedNames)")
     }
 }
