@@ -24,7 +24,8 @@ final class UpdateNotices: Sendable {
         let problem = Problem(
             .updateRefused, zone.map { Problem.Subject.zone("\($0)") } ?? .agent,
             "an update\(sender) with the key \(name) was refused: \(reason)",
-            remedy: "correct the client, or extend the key's rights with pipamctl key set \(name)")
+            remedy: "correct the client, or extend the key's rights with pipamctl key set \(name); "
+                + "its options replace those in pipamctl key list, so repeat the ones that stay")
         notes.withLock { notes in
             notes.problems[name] = (problem, ContinuousClock.now)
             show(notes)
