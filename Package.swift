@@ -456,7 +456,7 @@ let benchmarks: [Target] =
     ? []
     : [
         .executableTarget(
-            name: "collect-bench", dependencies: ["Proxmox", "Inventory", "HTTPClient"],
+            name: "collect-bench", dependencies: ["Problems", "Proxmox", "Inventory", "HTTPClient"],
             path: "Benchmarks/collect", exclude: ["run"], swiftSettings: strict),
         .executableTarget(
             name: "powerdns-bench",

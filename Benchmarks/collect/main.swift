@@ -1,6 +1,7 @@
 import Glibc
 import HTTPClient
 import Inventory
+import Problems
 import Proxmox
 
 // Collects from the cluster that Benchmarks/collect/run started, and prints how long it took.
