@@ -37,6 +37,14 @@ enum HistoryLine {
         }
     }
 
+    /// The log index of an item's line, without decoding it; `nil` if the line begins otherwise.
+    static func itemIndex(of line: ArraySlice<UInt8>) -> UInt64? {
+        let start = "{\"index\":".utf8
+        guard line.starts(with: start) else { return nil }
+        let digits = line.dropFirst(start.count).prefix { $0 != UInt8(ascii: ",") }
+        return UInt64(String(decoding: digits, as: UTF8.self))
+    }
+
     /// The line for an item, with its line feed. Written without an encoder, since the first report
     /// of a cluster has an item for each guest and each name.
     static func octets(_ item: HistoryItem) -> [UInt8] {
@@ -104,16 +112,17 @@ struct FileLines {
         octets = Self.read(path)
     }
 
-    /// Calls `body` with each line, without its line feed, and with its offset.
-    func forEach(_ body: (ArraySlice<UInt8>, Int) -> Void) {
+    /// Calls `body` with each line, without its line feed, and with its offset, until it
+    /// returns `false`.
+    func forEach(_ body: (ArraySlice<UInt8>, Int) -> Bool) {
         var start = 0
         while let end = octets[start...].firstIndex(of: UInt8(ascii: "\n")) {
-            if end > start { body(octets[start..<end], start) }
+            if end > start, !body(octets[start..<end], start) { return }
             start = end + 1
         }
     }
 
-    /// The same, but from the last line, until `body` returns `false`.
+    /// Calls `body` with each line from the last to the first, until `body` returns `false`.
     func forEachFromTheEnd(_ body: (ArraySlice<UInt8>, Int) -> Bool) {
         guard var end = octets.lastIndex(of: UInt8(ascii: "\n")) else { return }
         while true {
@@ -129,7 +138,9 @@ struct FileLines {
         guard file >= 0 else { return [] }
         defer { close(file) }
         var octets: [UInt8] = []
-        var part = [UInt8](repeating: 0, count: 1 << 20)
+        var status = stat()
+        if fstat(file, &status) == 0 { octets.reserveCapacity(Int(status.st_size)) }
+        var part = [UInt8](repeating: 0, count: 64 << 10)
         while true {
             let count = Glibc.read(file, &part, part.count)
             if count < 0, errno == EINTR { continue }

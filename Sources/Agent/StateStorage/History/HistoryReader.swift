@@ -76,7 +76,7 @@ package struct HistoryReader: Sendable {
         for segment in segments.dropFirst(first) {
             let part = read(into: segment)
             found.gaps += part.gaps.filter { $0.until > index }
-            found.items += part.items.filter { $0.index > index }
+            found.items += part.items
             guard found.items.count > query.limit else { continue }
             found.keep(first: query.limit)
             // If all are of one log entry, later ones may be in the next file.
@@ -101,23 +101,43 @@ package struct HistoryReader: Sendable {
         return found
     }
 
+    /// Reads a file from the end that the query asks for, and stops at the first log entry beyond
+    /// the limit: decoding a whole file takes several times its size in memory.
     private func read(into segment: HistoryFiles.Segment) -> Found {
         let traces = subject?.traces ?? []
         var found = Found()
-        FileLines(path: segment.path).forEach { line, _ in
+        func add(_ line: ArraySlice<UInt8>, _: Int) -> Bool {
+            if let after = query.after, let index = HistoryLine.itemIndex(of: line), index <= after
+            {
+                return true
+            }
             let isPossible =
                 traces.isEmpty || line.starts(with: Self.gapStart)
                 || traces.contains { Self.contains($0, in: line) }
-            guard isPossible, let line = HistoryLine(line) else { return }
+            guard isPossible, let line = HistoryLine(line) else { return true }
             switch line {
-            case .item(let item):
-                guard item.time >= query.since ?? 0, subject?.matches(item) ?? true else { return }
-                if !item.isInterimClaim { found.items.append(item) }
+            case .item(let item): if isWanted(item) { found.items.append(item) }
             case .gap(let gap): if gap.time >= query.since ?? 0 { found.gaps.append(gap) }
             case .seen: break
             }
+            return found.items.count <= query.limit
+                || found.items.last?.index == found.items[query.limit - 1].index
+        }
+        let lines = FileLines(path: segment.path)
+        if query.after == nil {
+            lines.forEachFromTheEnd(add)
+            found.items.reverse()
+            found.gaps.reverse()
+        } else {
+            lines.forEach(add)
         }
         return found
+    }
+
+    private func isWanted(_ item: HistoryItem) -> Bool {
+        if let after = query.after, item.index <= after { return false }
+        return item.time >= query.since ?? 0 && subject?.matches(item) ?? true
+            && !item.isInterimClaim
     }
 
     private static let gapStart = Array("{\"gap\"".utf8)
