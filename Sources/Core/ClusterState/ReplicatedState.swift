@@ -44,11 +44,11 @@ package struct ReplicatedState: Sendable {
 
     /// The settings of the file, and beside them the networks that commands added.
     package internal(set) var givenSettings = ClusterSettings() {
-        didSet { settings = givenSettings.joined.placed(by: sdn.layout) }
+        didSet { deriveSettings() }
     }
     /// The subnets of Proxmox's SDN, and the entries of its IPAM.
     package internal(set) var sdn = SDNTable() {
-        didSet { settings = givenSettings.joined.placed(by: sdn.layout) }
+        didSet { deriveSettings() }
     }
     /// The settings in force, in which the two are joined, and networks have the routing domains of
     /// their bridges.
@@ -117,6 +117,8 @@ package struct ReplicatedState: Sendable {
     /// What the last `edit` did.
     package internal(set) var lastSteps: [EditStep] = []
 
+    /// The networks of `settings`, indexed by prefix.
+    private(set) var networkIndex = PrefixIndex<Network>()
     var guestAddresses = GuestAddresses()
     /// The name of the host that has an address.
     var hostAddresses: [ScopedAddress: String] = [:]
@@ -146,6 +148,12 @@ package struct ReplicatedState: Sendable {
         self.knownLevels = knownLevels
         level = knownLevels.lowerBound
         zones = ZoneSet()
+    }
+
+    private mutating func deriveSettings() {
+        settings = givenSettings.joined.placed(by: sdn.layout)
+        settings.naming.buildIndex()
+        networkIndex = PrefixIndex(settings.networks)
     }
 
     /// The rules that zones are derived by.

@@ -18,50 +18,48 @@ struct AddressListOperations: Sendable {
             try isNamed ? pool?.routingDomain : query.routingDomain.map(RoutingDomain.checked)
         // A token that may not look sees its user's claims, and nothing else.
         let owner = RemoteCaller.current.flatMap { $0.user.right == .nothing ? $0.user.name : nil }
-        let all = await store.read { state in
-            let claims = state.claims.filter { claim in
-                (owner == nil || claim.user == owner)
-                    && subnet?.contains(claim.address) ?? true
-                    && (domain == nil || claim.pool.routingDomain == domain)
-            }
-            var answer = AddressListAnswer(
-                index: state.index, time: store.clock(),
-                claims: claims.sorted { ($0.pool, $0.address) < ($1.pool, $1.address) }
-                    .map(AddressClaim.init))
-            guard owner == nil else { return answer }
+        let filterPool = try await store.pool(of: query.filter)
+        let state = await store.state
+        let claims = state.claims.filter { claim in
+            (owner == nil || claim.user == owner)
+                && subnet?.contains(claim.address) ?? true
+                && (domain == nil || claim.pool.routingDomain == domain)
+        }
+        var answer = AddressListAnswer(
+            index: state.index, time: store.clock(),
+            claims: claims.sorted { ($0.pool, $0.address) < ($1.pool, $1.address) }
+                .map(AddressClaim.init))
+        if owner == nil {
             answer.addresses = state.usedAddresses { address in
                 subnet?.contains(address.address) ?? true
                     && address.routingDomain == domain ?? address.routingDomain
             }.map { AddressRow(state.addressTable.entry(of: $0), in: state) }
-            return answer
         }
-        return try await select(from: all, by: query.filter)
+        return select(from: answer, by: query.filter, pool: filterPool, in: state)
     }
 
     /// The part of a list of addresses that a filter selects. A list of claims alone is for a
     /// caller who may not see guests, and so selects none by its guest.
     private func select(
-        from list: AddressListAnswer, by filter: ListFilter
-    ) async throws(ControlError) -> AddressListAnswer {
+        from list: AddressListAnswer, by filter: ListFilter, pool: ClaimPool?,
+        in state: ReplicatedState
+    ) -> AddressListAnswer {
         guard !filter.isEmpty else { return list }
-        let pool = try await store.pool(of: filter)
-        return await store.read { state in
-            let selection = ListSelection(filter, pool: pool, in: state)
-            func admits(_ text: String, in domain: String) -> Bool {
-                guard let number = IPAddress(text), let domain = RoutingDomain(domain) else {
-                    return false
-                }
-                let address = ScopedAddress(number, in: domain)
-                let entry = state.addressTable.entry(of: address)
-                let uses = list.addresses == nil ? [] : [entry.holder] + entry.others
-                let guests = uses.compactMap { $0?.guest.flatMap { state.guests[$0] } }
-                return selection.admits([address], of: guests)
+        let selection = ListSelection(filter, pool: pool, in: state)
+        func admits(_ text: String, in domain: String) -> Bool {
+            guard let number = IPAddress(text), let domain = RoutingDomain(domain) else {
+                return false
             }
-            var selected = AddressListAnswer(
-                index: list.index, time: list.time,
-                claims: list.claims.filter { admits($0.address, in: $0.routingDomain) })
-            selected.addresses = list.addresses?.filter { admits($0.address, in: $0.routingDomain) }
-            return selected
+            let address = ScopedAddress(number, in: domain)
+            let entry = state.addressTable.entry(of: address)
+            let uses = list.addresses == nil ? [] : [entry.holder] + entry.others
+            let guests = uses.compactMap { $0?.guest.flatMap { state.guests[$0] } }
+            return selection.admits([address], of: guests)
         }
+        var selected = AddressListAnswer(
+            index: list.index, time: list.time,
+            claims: list.claims.filter { admits($0.address, in: $0.routingDomain) })
+        selected.addresses = list.addresses?.filter { admits($0.address, in: $0.routingDomain) }
+        return selected
     }
 }

@@ -28,11 +28,12 @@ struct GuestOperations: Sendable {
             ListSelection(query.filter, pool: pool, in: state), AliasIndex(state)
         )
         let ids = query.name.map { state.guests(named: $0) } ?? Array(state.guests.keys)
+        var judge = HearingJudge(state)
         return GuestListAnswer(
             index: state.index,
             guests: ids.sorted().compactMap { id in
                 guard let entry = state.guests[id], selection.admits(entry) else { return nil }
-                return .init(entry, in: state, aliases: aliases)
+                return .init(entry, in: state, aliases: aliases, judge: &judge)
             })
     }
 
@@ -69,28 +70,27 @@ struct GuestOperations: Sendable {
     private func namedGuests(_ choice: GuestChoice) async -> [NamedGuest] {
         let filter = GuestFilter(
             onlyTags: choice.tag.map { [$0] } ?? [], onlyPools: choice.pool.map { [$0] } ?? [])
-        return await store.read { state in
-            let labels = choice.includesUnnamed ? state.singleLabels : []
-            return state.guests.values.compactMap { entry -> NamedGuest? in
-                let guest = entry.guest
-                guard filter.objection(to: guest) == nil,
-                    let (address, name) = state.primaryAddress(of: guest.id),
-                    name != nil || choice.includesUnnamed
-                else { return nil }
-                let label = guest.name.flatMap { HostLabel($0) }.flatMap {
-                    labels.contains($0) ? $0.text : nil
-                }
-                var shown = NamedGuest(
-                    vmid: guest.id.vmid,
-                    name: name.map { String("\($0)".dropLast()) } ?? label
-                        ?? "guest_\(guest.id.vmid)", address: "\(address)")
-                (shown.type, shown.node, shown.status) = (
-                    guest.kind.rawValue, guest.node, guest.runState.rawValue
-                )
-                (shown.tags, shown.pool) = (guest.tags, guest.pool)
-                return shown
-            }.sorted { $0.vmid < $1.vmid }
-        }
+        let state = await store.state
+        let labels = choice.includesUnnamed ? state.singleLabels : []
+        return state.guests.values.compactMap { entry -> NamedGuest? in
+            let guest = entry.guest
+            guard filter.objection(to: guest) == nil,
+                let (address, name) = state.primaryAddress(of: guest.id),
+                name != nil || choice.includesUnnamed
+            else { return nil }
+            let label = guest.name.flatMap { HostLabel($0) }.flatMap {
+                labels.contains($0) ? $0.text : nil
+            }
+            var shown = NamedGuest(
+                vmid: guest.id.vmid,
+                name: name.map { String("\($0)".dropLast()) } ?? label
+                    ?? "guest_\(guest.id.vmid)", address: "\(address)")
+            (shown.type, shown.node, shown.status) = (
+                guest.kind.rawValue, guest.node, guest.runState.rawValue
+            )
+            (shown.tags, shown.pool) = (guest.tags, guest.pool)
+            return shown
+        }.sorted { $0.vmid < $1.vmid }
     }
 }
 
@@ -106,10 +106,13 @@ extension ReplicatedState {
 }
 
 extension GuestListAnswer.GuestSummary {
-    init?(_ entry: GuestEntry, in state: ReplicatedState, aliases index: AliasIndex) {
+    init?(
+        _ entry: GuestEntry, in state: ReplicatedState, aliases index: AliasIndex,
+        judge: inout HearingJudge
+    ) {
         let guest = entry.guest
         guard let status = state.publicationStatus(of: guest.id) else { return nil }
-        let nameless = state.namelessness(of: guest.id)
+        let nameless = state.namelessness(of: guest.id, &judge)
         let findings = status.findings.filter { $0.reason != .notRoutable }
         self.init(
             vmid: guest.id.vmid, type: guest.kind.rawValue, node: guest.node,

@@ -67,8 +67,9 @@ struct HistoryOperations: Sendable {
         let segments = log.segments ?? []
         var subject: HistorySubject?
         if let about = query.about {
+            let name = about.lowercased()
             let guests = await store.read { state in
-                state.guests.values.filter { $0.guest.name?.lowercased() == about.lowercased() }
+                state.guests.values.filter { $0.guest.name?.lowercased() == name }
                     .map(\.guest.id.vmid)
             }
             subject = HistorySubject(about, guests: guests)

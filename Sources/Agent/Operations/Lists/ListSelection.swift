@@ -10,7 +10,7 @@ struct ListSelection {
     /// The filter's network.
     private let pool: ClaimPool?
     /// The networks in the filter's VLAN, for addresses that are no guest's.
-    private let vlanNetworks: [Network]
+    private let vlanNetworks: PrefixIndex<Network>
     /// The addresses of the filter's host.
     private let hostAddresses: Set<IPAddress>
 
@@ -18,11 +18,12 @@ struct ListSelection {
     init(_ filter: ListFilter, pool: ClaimPool?, in state: ReplicatedState) {
         (self.filter, self.pool, self.state) = (filter, pool, state)
         let known = filter.vlan == nil ? [] : state.knownNetworks()
-        vlanNetworks = known.filter { known in
+        let inVLAN = known.filter { known in
             ([known.network.vlan] + known.ports.map(\.vlan)).contains {
                 $0.map { Int($0.number) } == filter.vlan
             }
-        }.map(\.network)
+        }
+        vlanNetworks = PrefixIndex(inVLAN.map(\.network))
         let host = filter.host?.asciiLowercased
         let linked = state.links.values.filter { $0.node.asciiLowercased == host }
             .flatMap(\.links).flatMap(\.addresses).map(\.address)
@@ -56,7 +57,7 @@ struct ListSelection {
             filter.host == nil || addresses.contains(where: { hostAddresses.contains($0.address) })
         else { return false }
         let isInVLAN =
-            guests.isEmpty && vlanNetworks.contains { addresses.contains(where: $0.contains) }
+            guests.isEmpty && addresses.contains { !vlanNetworks.containing($0).isEmpty }
         return (filter.vlan == nil || isInVLAN) && admits(addresses)
     }
 

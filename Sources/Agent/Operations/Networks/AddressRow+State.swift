@@ -131,8 +131,8 @@ extension AddressUse.GatewayEvidence {
 }
 
 extension NetworkSummary {
-    /// - `conflicts`: those of all networks.
-    init(_ known: KnownNetwork, _ usage: NetworkUsage, conflicts: [UseConflict]) {
+    /// - `conflicts`: how many there are in the network.
+    init(_ known: KnownNetwork, _ usage: NetworkUsage, conflicts: Int) {
         let network = known.network
         self.init(prefix: "\(network.prefix)", routingDomain: network.routingDomain.name)
         (name, isDeclared, bridges) = (network.name, known.isDeclared, network.bridges)
@@ -151,7 +151,7 @@ extension NetworkSummary {
         size = UInt64(shown: usage.size)
         used = UInt64(shown: usage.usedCount)
         available = UInt64(shown: usage.availableCount)
-        self.conflicts = conflicts.count { network.contains($0.address) }
+        self.conflicts = conflicts
     }
 }
 

@@ -5,17 +5,19 @@ import Inventory
 
 /// Lists networks and their addresses.
 struct NetworkOperations: Sendable {
+    /// Up to this many rows are read in place, which delays a command less than a copy would.
+    private static let quickRows = 1_024
+
     let store: ControlStore
     let ownNetworks: [Network]
 
     var routes: [Route] { [Route(NetworkAPI.list, list), Route(NetworkAPI.show, show)] }
 
     func list() async throws(ControlError) -> NetworkListAnswer {
-        await store.read { [ownNetworks] state in
-            NetworkListAnswer(
-                index: state.index,
-                networks: state.summaries(of: state.knownNetworks(besides: ownNetworks)))
-        }
+        let state = await store.state
+        return NetworkListAnswer(
+            index: state.index,
+            networks: state.summaries(of: state.knownNetworks(besides: ownNetworks)))
     }
 
     func show(_ query: NetworkQuery) async throws(ControlError) -> NetworkAnswer {
@@ -26,21 +28,22 @@ struct NetworkOperations: Sendable {
                 "the start address (from) is not in \(pool.subnet)",
                 remedy: "give an address in that network")
         }
-        return await store.read { [ownNetworks] state in
+        let answer = { @Sendable (state: ReplicatedState) -> NetworkAnswer in
             let known = state.knownNetwork(pool, besides: ownNetworks)
             let usage = NetworkUsage(of: known.network, in: state)
             let table = state.addressTable
-            let conflicts = table.conflicts.filter { known.network.contains($0.address) }
+            let conflicts = table.conflicts(where: known.network.contains)
             let (rows, next) = usage.rows(from: from, limit: query.limit)
             return NetworkAnswer(
                 index: state.index, time: store.clock(),
-                network: NetworkSummary(known, usage, conflicts: conflicts),
+                network: NetworkSummary(known, usage, conflicts: conflicts.count),
                 conflicts: conflicts.prefix(query.limit).map {
                     AddressRow(table.entry(of: $0.address), in: state)
                 },
                 rows: rows.map { AddressRow($0, of: known.network, in: state) },
                 next: next?.description)
         }
+        return await query.limit > Self.quickRows ? answer(store.state) : store.read(answer)
     }
 
 }
@@ -48,9 +51,13 @@ struct NetworkOperations: Sendable {
 extension ReplicatedState {
     /// How full each of these networks is.
     func summaries(of networks: some Collection<KnownNetwork>) -> [NetworkSummary] {
-        let conflicts = networks.isEmpty ? [] : addressTable.conflicts
+        guard !networks.isEmpty else { return [] }
+        let conflicts = PrefixIndex(addressTable.conflicts, address: \.address)
+        let seen = SeenInfrastructure(self)
         return networks.map {
-            NetworkSummary($0, NetworkUsage(of: $0.network, in: self), conflicts: conflicts)
+            NetworkSummary(
+                $0, NetworkUsage(of: $0.network, in: self, seen: seen),
+                conflicts: conflicts.overlapping($0.network.pool).count)
         }
     }
 }

@@ -13,10 +13,11 @@ struct NamelessGuests: Sendable {
         var groups: [Namelessness.Cause: [GuestID]] = [:]
         var waiting: [GuestID] = []
         var unmapped = UnmappedNetworks()
+        var judge = HearingJudge(state)
         for (id, entry) in state.guests
         where entry.guest.runState == .running && entry.goneAtSeconds == nil {
             count.running += 1
-            guard let nameless = state.namelessness(of: id) else {
+            guard let nameless = state.namelessness(of: id, &judge) else {
                 count.named += 1
                 continue
             }

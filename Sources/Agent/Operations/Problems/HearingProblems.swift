@@ -38,7 +38,9 @@ struct HearingProblems {
     /// `nil` if nothing that was heard speaks against what is published of the guest.
     func notice(about guest: Guest, _ judge: inout HearingJudge) -> Problem? {
         guard state.zones.hasName(guest.id) else {
-            return state.namelessness(of: guest.id)?.refused.map { notice(about: guest, $0) }
+            return state.namelessness(of: guest.id, &judge)?.refused.map {
+                notice(about: guest, $0)
+            }
         }
         for interface in guest.interfaces {
             guard let doubt = interface.doubt else { continue }

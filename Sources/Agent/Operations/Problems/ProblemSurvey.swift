@@ -184,18 +184,22 @@ package struct ProblemSurvey: Sendable {
         // Drift that is shown already does not go whenever its guest changes.
         let isShown = parts.current.problems.all.contains { $0.code == .networkDrift }
         let settled = isShown ? .max : store.clock() - Self.driftTimeoutSeconds
-        let (nameless, network, survey) = await store.read {
-            [listening = diagnosis.listening] state in
-            let start = ContinuousClock.now
-            let nameless = NamelessGuests(state, listening: listening, path: files.settingsPath)
-            let heard = HearingProblems(state: state, asks: diagnosis.asksGuests).notices
-            let network = state.networkProblems(hasAPI: hasAPI, settledSeconds: settled)
-            let survey = PartStatus.GuestSurvey(
-                count: nameless.count, index: state.index, time: start..<ContinuousClock.now,
-                isUnsettled: network.isUnsettled)
-            return (heard + nameless.notices, network.problems, survey)
+        let state = await store.state
+        let began = ContinuousClock.now
+        let nameless = NamelessGuests(
+            state, listening: diagnosis.listening, path: files.settingsPath)
+        let heard = HearingProblems(state: state, asks: diagnosis.asksGuests).notices
+        let network = state.networkProblems(hasAPI: hasAPI, settledSeconds: settled)
+        let survey = PartStatus.GuestSurvey(
+            count: nameless.count, index: state.index, time: began..<ContinuousClock.now,
+            isUnsettled: network.isUnsettled)
+        // A survey of a later state may have finished meanwhile.
+        if let other = parts.current.guests, other.time.upperBound > start,
+            other.index > survey.index
+        {
+            return
         }
-        parts.set(network + nameless, of: .guests)
+        parts.set(network.problems + heard + nameless.notices, of: .guests)
         parts.update { $0.guests = survey }
     }
 

@@ -14,11 +14,10 @@ struct ProvisioningOperations: Sendable {
     var routes: [Route] { [Route(RecordAPI.provisioned, list)] }
 
     func list() async throws(ControlError) -> ProvisionedAnswer {
-        let (index, entries) = await store.read { state in
-            (state.index, Self.records(state) + state.reservations.map { .init($0) })
-        }
+        let state = await store.state
+        let entries = Self.records(state) + state.reservations.map { .init($0) }
         return ProvisionedAnswer(
-            index: index, time: store.clock(),
+            index: state.index, time: store.clock(),
             entries: entries.sorted { ($0.name, $0.type, $0.data) < ($1.name, $1.type, $1.data) },
             requests: proxyLog.counts.sorted { $0.key < $1.key }.map { kind, count in
                 ProvisionedAnswer.Requests(module: kind.module, status: kind.status, count: count)

@@ -14,19 +14,22 @@ struct SearchOperations: Sendable {
     var routes: [Route] { [Route(SearchAPI.search, search)] }
 
     func search(_ query: SearchQuery) async throws(ControlError) -> SearchAnswer {
-        let pattern = SearchPattern(query.text)
-        let (found, names) = await store.read { [ownNetworks] state in
-            let search = Search(
-                pattern: pattern, limit: query.limit, state: state, aliases: AliasIndex(state),
-                nowSeconds: store.clock())
-            guard !query.isForRecords else { return (search.recordAnswer, [String]()) }
-            return (search.answer(ownNetworks), search.hosts.prefix(query.limit).map(\.item))
-        }
+        let (found, names) = find(query, in: await store.state)
         guard !names.isEmpty else { return found }
         var answer = found
         let all = try await hosts.list().hosts
         answer.hosts = names.compactMap { name in all.first { $0.name == name } }
         return answer
+    }
+
+    private func find(_ query: SearchQuery, in state: ReplicatedState) -> (
+        answer: SearchAnswer, hosts: [String]
+    ) {
+        let search = Search(
+            pattern: SearchPattern(query.text), limit: query.limit, state: state,
+            aliases: AliasIndex(state), nowSeconds: store.clock())
+        guard !query.isForRecords else { return (search.recordAnswer, []) }
+        return (search.answer(ownNetworks), search.hosts.prefix(query.limit).map(\.item))
     }
 }
 
@@ -45,8 +48,11 @@ private struct Search {
         var answer = SearchAnswer(index: state.index, time: nowSeconds)
         let guests = guests
         answer.guestCount = guests.count
+        var judge = HearingJudge(state)
         answer.guests = guests.prefix(limit).compactMap { found in
-            state.guest(numbered: found.item).flatMap { .init($0, in: state, aliases: aliases) }
+            state.guest(numbered: found.item).flatMap {
+                .init($0, in: state, aliases: aliases, judge: &judge)
+            }
         }
         answer.isCut = guests.count > limit
         answer.order = SearchAnswer.Section.allCases
@@ -118,7 +124,13 @@ private struct Search {
 
     /// The guests that match, and those that a matching CNAME record leads to; by VMID.
     private var guests: Found<UInt32> {
-        let own = state.guests.values.lazy.map { (match($0), $0.guest.id.vmid) }
+        // Many guests may share the address, and finding its holder looks at all of them.
+        var entries: [ScopedAddress: AddressEntry] = [:]
+        let holder = { (address: ScopedAddress) -> GuestID? in
+            if entries[address] == nil { entries[address] = state.addressTable.entry(of: address) }
+            return entries[address]?.holder?.guest
+        }
+        let own = state.guests.values.lazy.map { (match($0, holder: holder), $0.guest.id.vmid) }
         guard !pattern.octets.isEmpty else { return Self.ranked(own) }
         var found = Array(own.filter { $0.0 != nil })
         for name in aliases.targets.keys {
@@ -130,7 +142,9 @@ private struct Search {
         return Self.ranked(found)
     }
 
-    private func match(_ entry: GuestEntry) -> SearchPattern.Match? {
+    private func match(_ entry: GuestEntry, holder: (ScopedAddress) -> GuestID?) -> SearchPattern
+        .Match?
+    {
         let guest = entry.guest
         guard !pattern.octets.isEmpty, guest.id.vmid != pattern.vmid else { return .holder }
         var best: SearchPattern.Match?
@@ -158,7 +172,7 @@ private struct Search {
                 let address = ScopedAddress(found.address.address, in: interface.routingDomain)
                 add(
                     pattern.match(address.address),
-                    isHolder: state.addressTable.entry(of: address).holder?.guest == guest.id)
+                    isHolder: holder(address) == guest.id)
             }
         }
         return best

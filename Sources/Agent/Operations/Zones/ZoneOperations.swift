@@ -46,7 +46,7 @@ struct ZoneOperations: Sendable {
     }
 
     func file(_ name: String) async throws(ControlError) -> String {
-        try Self.zone(name, in: await store.state).file
+        try await store.read { state throws(ControlError) in try Self.zone(name, in: state) }.file
     }
 
     func records(_ query: RecordQuery) async throws(ControlError) -> RecordListAnswer {
@@ -85,10 +85,15 @@ private struct RecordLister {
     private let view: RecordView
     private let state: ReplicatedState
     private var guestsByName: [DomainName: UInt32] = [:]
+    /// The names that update keys have records at, keyed by zone.
+    private let keyedNames: [DomainName?: [DomainName]]
 
     init(state: ReplicatedState, view: RecordView) {
         self.view = view
         self.state = state
+        keyedNames = Dictionary(grouping: state.zones.provisioned.keyed.byName.keys) {
+            state.zones.apex(of: $0)
+        }
         for id in state.guests.keys.sorted() {
             for claim in state.publicationStatus(of: id)?.published ?? [] {
                 guestsByName[claim.name] = id.vmid
@@ -103,9 +108,7 @@ private struct RecordLister {
 
     /// The records of keys that are kept but not published.
     func coveredItems(in zone: Zone, where isAsked: (RecordSetKey) -> Bool) -> [RecordItem] {
-        let zones = state.zones
-        let names = zones.provisioned.keyed.byName.keys.filter { zones.apex(of: $0) == zone.apex }
-        return names.sorted().flatMap { zones.keyedSets(at: $0) }
+        (keyedNames[zone.apex] ?? []).sorted().flatMap { state.zones.keyedSets(at: $0) }
             .filter { $0.cover != nil && isAsked($0.set.records.key) }
             .flatMap { items($0.set, coveredBy: $0.cover, in: zone) }
     }

@@ -31,7 +31,7 @@ package enum HearingObjection: Hashable, Sendable, CustomStringConvertible {
 /// its own, so none of those takes anything from anybody.
 package struct HearingJudge {
     let state: ReplicatedState
-    private lazy var networks = state.knownNetworks()
+    private lazy var networks = KnownNetworkIndex(state.knownNetworks())
     /// What guests were given by reports that the state does not have yet.
     private var given: [ScopedAddress: AddressUse] = [:]
 
@@ -125,7 +125,7 @@ package struct HearingJudge {
         -> KnownNetwork?
     {
         let address = ScopedAddress(address, in: interface.routingDomain)
-        let around = networks.filter { $0.network.contains(address) }
+        let around = networks.byPrefix.containing(address)
         return (around.contains(where: \.isDeclared) ? around.filter(\.isDeclared) : around)
             .filter(\.network.prefix.isOneNetwork)
             .max { $0.network.prefix.prefixLength < $1.network.prefix.prefixLength }
@@ -158,15 +158,28 @@ package struct HearingJudge {
         guard let bridge = interface.bridge else { return false }
         let address = ScopedAddress(heard.address, in: interface.routingDomain)
         let port = KnownNetwork.Port(bridge: bridge, vlan: heard.tag ?? interface.vlan)
-        let here = networks.filter {
-            $0.ports.contains(port)
-                && $0.network.prefix.network.bitWidth == address.address.bitWidth
+        let around = networks.byPrefix.containing(address)
+        guard let hasDeclared = networks.hasDeclared[port]?[address.address.bitWidth],
+            !around.contains(where: { $0.ports.contains(port) })
+        else { return false }
+        return hasDeclared || around.contains { !$0.ports.isEmpty }
+    }
+}
+
+/// Finds known networks by address and by port.
+private struct KnownNetworkIndex {
+    let byPrefix: PrefixIndex<KnownNetwork>
+    /// Whether one of a port's networks is declared, keyed by port and by the addresses' bit width.
+    private(set) var hasDeclared: [KnownNetwork.Port: [Int: Bool]] = [:]
+
+    init(_ networks: [KnownNetwork]) {
+        byPrefix = PrefixIndex(networks, prefix: { ($0.network.prefix, $0.network.routingDomain) })
+        for known in networks {
+            let bitWidth = known.network.prefix.network.bitWidth
+            for port in known.ports where hasDeclared[port]?[bitWidth] != true {
+                hasDeclared[port, default: [:]][bitWidth] = known.isDeclared
+            }
         }
-        guard !here.isEmpty, !here.contains(where: { $0.network.contains(address) }) else {
-            return false
-        }
-        return here.contains(where: \.isDeclared)
-            || networks.contains { $0.network.contains(address) && !$0.ports.isEmpty }
     }
 }
 

@@ -20,17 +20,20 @@ package struct NetworkUsage: Sendable {
     private let taken: [ClosedRange<UInt128>]
 
     /// Takes time for each run of neighbouring addresses in the network.
-    package init(of network: Network, in state: borrowing ReplicatedState) {
+    ///
+    /// - `seen`: that of the whole state, if several networks are counted.
+    package init(of network: Network, in state: ReplicatedState, seen: SeenInfrastructure? = nil) {
+        let seen = seen ?? SeenInfrastructure(state, overlapping: network.pool)
         self.network = network
         let (pool, table) = (network.pool, state.addressTable)
         let own = (network.gateways + network.nameServers).filter(network.prefix.contains)
         let numbers = { (addresses: [IPAddress]) in addresses.map { $0.number...$0.number } }
-        used = TakenNumbers(usedIn: pool, of: table, besides: numbers(own)).runs
+        used = TakenNumbers(usedIn: pool, of: table, seen: seen, besides: numbers(own)).runs
         let inner = state.innerNumbers(of: pool, choosingIn: network.ranges.map(\.numbers))
         let spared = numbers(own + network.likelyGateways) + inner
         taken =
             TakenNumbers(
-                forClaimsIn: pool, of: table, isLastResort: true,
+                forClaimsIn: pool, of: table, isLastResort: true, seen: seen,
                 besides: spared
                     + state.devices.numbers(in: pool.space).runs(in: pool.subnet.numbers)
                     + table.heardAddresses.numbers(in: pool.space).runs(in: pool.subnet.numbers)
@@ -67,6 +70,13 @@ package struct NetworkUsage: Sendable {
         var shown = (used + left).joined(within: hosts)[...]
         var number = max(hosts.lowerBound, start?.number ?? 0)
         var rows: [Row] = []
+        let ranges = kept.map(\.range.numbers)
+        var ahead = ranges.indices.sorted { ranges[$0].lowerBound < ranges[$1].lowerBound }[...]
+        var around: [Int] = []
+        let ends: [UInt128] = (ranges + network.ranges.map(\.numbers)).flatMap {
+            [$0.lowerBound > 0 ? $0.lowerBound - 1 : .max, $0.upperBound]
+        }
+        var borders = ends.sorted()[...]
         while number <= hosts.upperBound {
             guard rows.count < limit else { return (rows, space.address(number)) }
             shown = shown.drop { $0.upperBound < number }
@@ -74,12 +84,13 @@ package struct NetworkUsage: Sendable {
             if shown.first?.contains(number) ?? false {
                 rows.append(.address(ScopedAddress(space.address(number), in: space.routingDomain)))
             } else {
-                let inside = kept.first { $0.range.numbers.contains(number) }
-                let borders = (kept.map(\.range) + network.ranges).map(\.numbers).flatMap {
-                    [$0.lowerBound > 0 ? $0.lowerBound - 1 : .max, $0.upperBound]
-                }
+                let begun = ahead.prefix { ranges[$0].lowerBound <= number }
+                ahead = ahead.dropFirst(begun.count)
+                around = (around + begun).filter { ranges[$0].upperBound >= number }
+                let inside = around.min().map { kept[$0] }
+                borders = borders.drop { $0 < number }
                 let end = shown.first.map { $0.lowerBound - 1 } ?? hosts.upperBound
-                last = borders.filter { $0 >= number }.reduce(end, min)
+                last = min(end, borders.first ?? end)
                 let gap = AddressRange(first: space.address(number), last: space.address(last))
                 rows += gap.map { [.gap($0, kept: inside?.use)] } ?? []
             }

@@ -30,8 +30,7 @@ extension ReplicatedState {
 
     /// The networks that the operator declared, here or in Proxmox's SDN.
     func declaredNetworks(overlapping pool: ClaimPool) -> [Network] {
-        let overlaps = { (network: Network) in network.pool.overlaps(pool) }
-        return settings.networks.filter(overlaps) + sdn.networks.filter(overlaps)
+        networkIndex.overlapping(pool) + sdn.networkIndex.overlapping(pool)
     }
 
     /// The declared networks strictly inside a pool, in which no address is chosen for it.

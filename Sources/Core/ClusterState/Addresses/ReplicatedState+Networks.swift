@@ -34,21 +34,19 @@ extension ReplicatedState {
         let sightings = Dictionary(grouping: sightings, by: \.key.pool)
         var declared: [ClaimPool: Network] = [:]
         for network in own + settings.networks { declared[network.pool] = network }
+        let declaredIndex = PrefixIndex(pools: declared.keys)
         // Claims that were made before a network's prefix changed keep the former one.
-        let claimed = claimTable.poolCounts.keys.filter { pool in
-            !declared.keys.contains(where: pool.overlaps)
-        }
+        let claimed = claimTable.poolCounts.keys.filter { declaredIndex.overlapping($0).isEmpty }
         let subnets = Dictionary(grouping: sdn.networks, by: \.pool)
         let seen = Set(sightings.keys).union(declared.keys).union(subnets.keys).union(claimed)
+        let (seenIndex, mappedIndex) = (PrefixIndex(pools: seen), PrefixIndex(pools: mappedPools))
         // A wide mapping is a range that holds networks, and none itself.
-        let mapped = mappedPools.filter { pool in
-            pool.subnet.isOneNetwork
-                || !seen.contains {
-                    $0.routingDomain == pool.routingDomain && pool.subnet.contains($0.subnet)
-                }
-        }
+        let mapped = mappedPools.filter { $0.subnet.isOneNetwork || !seenIndex.hasPool(inside: $0) }
+        let added = Dictionary(grouping: settings.addedNetworks, by: \.network.prefix)
         return seen.union(mapped).sorted().map {
-            describe($0, declared[$0], subnets[$0] ?? [], sightings[$0] ?? [])
+            describe(
+                $0, declared[$0], subnets[$0] ?? [], sightings[$0] ?? [],
+                added: added[$0.subnet] ?? [], mapped: mappedIndex)
         }
     }
 
@@ -56,7 +54,9 @@ extension ReplicatedState {
     package func knownNetwork(_ pool: ClaimPool, besides own: [Network] = []) -> KnownNetwork {
         describe(
             pool, (settings.networks + own).first { $0.pool == pool },
-            sdn.networks.filter { $0.pool == pool }, sightings.filter { $0.key.pool == pool })
+            sdn.networks.filter { $0.pool == pool }, sightings.filter { $0.key.pool == pool },
+            added: settings.addedNetworks,
+            mapped: PrefixIndex(pools: mappedPools.filter(pool.overlaps)))
     }
 
     /// A network as the operator declared it, here and in Proxmox's SDN; `nil` if in neither.
@@ -110,7 +110,8 @@ extension ReplicatedState {
     }
 
     private func describe(
-        _ pool: ClaimPool, _ declared: Network?, _ subnets: [Network], _ sightings: Sightings
+        _ pool: ClaimPool, _ declared: Network?, _ subnets: [Network], _ sightings: Sightings,
+        added: [AddedNetwork], mapped: PrefixIndex<ClaimPool>
     ) -> KnownNetwork {
         var network = (declared ?? Network(pool.subnet, in: pool.routingDomain)).joined(
             with: subnets)
@@ -128,9 +129,8 @@ extension ReplicatedState {
                 (-ports[port, default: 0], port.bridge, port.vlan?.number ?? 0)
             }
             let usual = ports.keys.sorted { order($0) < order($1) }
-            for port in usual where !network.bridges.contains(port.bridge) {
-                network.bridges.append(port.bridge)
-            }
+            var listed: Set<String> = []
+            network.bridges = usual.map(\.bridge).filter { listed.insert($0).inserted }
             network.vlan = network.vlan ?? usual.first?.vlan
         } else {
             for bridge in network.bridges {
@@ -145,17 +145,14 @@ extension ReplicatedState {
         let first = published(ScopedAddress(pool.subnet.network, in: pool.routingDomain))
         let mapping = settings.naming.mapping(for: first)
         network.domain = network.domain ?? mapping.map { String("\($0.domain)".dropLast()) }
-        let holdsMapping = mappedPools.contains {
-            $0.routingDomain == pool.routingDomain && pool.subnet.contains($0.subnet)
-        }
         return KnownNetwork(
             network: network, isDeclared: declared != nil,
-            added: settings.addedNetworks.first { added in
+            added: added.first { added in
                 var placed = added.network
                 placed.routingDomain = pool.routingDomain
                 return placed == declared
             },
-            isMapped: mapping != nil || holdsMapping,
+            isMapped: mapping != nil || mapped.hasPool(inside: pool),
             ports: Set(ports.keys))
     }
 }

@@ -31,13 +31,18 @@ package struct Namelessness: Hashable, Sendable {
 extension ReplicatedState {
     /// `nil` for a guest that has a name, or is not known.
     package func namelessness(of id: GuestID) -> Namelessness? {
+        var judge = HearingJudge(self)
+        return namelessness(of: id, &judge)
+    }
+
+    /// Why one of many guests has no name. They share a judge, which lists the networks only once.
+    package func namelessness(of id: GuestID, _ judge: inout HearingJudge) -> Namelessness? {
         guard !zones.hasName(id), let entry = guests[id], let status = publicationStatus(of: id)
         else { return nil }
         let reasons = status.findings.map(\.reason)
         let first = { (kind: Withholding.Kind) in reasons.first { $0.kind == kind } }
         if let reason = first(.chosen) { return Namelessness(cause: .chosen, reason: reason) }
         if entry.guest.interfaces.contains(where: { !$0.heard.isEmpty }), first(.skipped) == nil {
-            var judge = HearingJudge(self)
             if let refused = judge.refusedAddress(of: entry.guest, isNamed: false) {
                 return Namelessness(
                     cause: .refused, reason: .heardInVain(refused.heard.address), refused: refused)

@@ -21,6 +21,8 @@ package struct SDNTable: Sendable {
     private(set) var entries: [SDNEntry.Key: SDNEntry] = [:]
     /// The subnets, each in its routing domain.
     package private(set) var networks: [Network] = []
+    /// The subnets, indexed by prefix.
+    private(set) var networkIndex = PrefixIndex<Network>()
     /// The entries that lie in a subnet and are not its gateway.
     private(set) var addresses = AddressIndex<SDNEntry.Key>()
 
@@ -44,6 +46,7 @@ package struct SDNTable: Sendable {
 
     private mutating func index() {
         addresses = AddressIndex()
+        networkIndex = PrefixIndex(networks)
         let lengths = Set(networks.map(\.prefix.prefixLength)).sorted(by: >)
         let byPrefix = Dictionary(grouping: networks, by: \.prefix)
         for key in entries.keys {

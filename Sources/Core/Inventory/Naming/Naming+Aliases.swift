@@ -33,7 +33,7 @@ extension Naming {
             else { return .failure(.tooLong(requested)) }
             // Directly below a domain, it would answer for every guest that does not exist.
             if isWildcard,
-                policy.zones.contains(base) || policy.mapping(holding: base)?.domain == base
+                policy.zone(of: base) == base || policy.mapping(holding: base)?.domain == base
             {
                 return .failure(.reserved(name))
             }

@@ -94,7 +94,10 @@ extension Naming {
         }
         return switch given {
         case .full(let full): full == name
-        case .label(let label): policy.mappings.contains { label.name(in: $0.domain) == name }
+        case .label(let label):
+            name.parent.flatMap { policy.mapping(holding: $0) }.flatMap {
+                label.name(in: $0.domain)
+            } == name
         }
     }
 }

@@ -231,7 +231,7 @@ extension Naming {
         guard let zone = policy.zone(of: name) else { return .outsideZones(name) }
         let right = rights.right(to: name)
         if let right, let reason = right.exclusion { return .leftOut(reason, of: right.domain) }
-        if policy.reservedNames.contains(name) || policy.zones.contains(name)
+        if policy.reservedNames.contains(name) || zone == name
             || !isService && policy.isDeclaredService(name)
             || (!isService || isRequested) && policy.isServiceRecord(name)
         {

@@ -60,12 +60,12 @@ package struct NamingPolicy: Hashable, Sendable {
     }
 
     /// The forward zones, sorted, no duplicates.
-    package var zones: [DomainName] = []
+    package var zones: [DomainName] = [] { didSet { cache.index = nil } }
     /// The network-to-domain mappings in file order; the longest prefix wins, then the first.
-    package var mappings: [Mapping] = []
+    package var mappings: [Mapping] = [] { didSet { cache.index = nil } }
     /// Networks whose addresses get no names; as with mappings, the longest prefix wins. Empty
     /// before level 4.
-    package var unnamed: [UnnamedNetwork] = []
+    package var unnamed: [UnnamedNetwork] = [] { didSet { cache.index = nil } }
     /// Names that no guest gets, beside those of zones and hosts.
     package var reservedNames: Set<DomainName> = []
     /// Stopped guests lose their records.
@@ -79,12 +79,25 @@ package struct NamingPolicy: Hashable, Sendable {
     package var filter = GuestFilter()
     /// The rules that skip or translate guests' addresses.
     package var selection = SelectionRules()
+    private var cache = NamingIndex.Cache()
+
+    /// Up to this many networks and zones are scanned, and get no index.
+    private static let scanLimit = 16
 
     /// No zones, hence no names.
     package init() {}
 
+    /// Speeds up the look-ups of a large policy until its next change. Results stay the same.
+    package mutating func buildIndex() {
+        let size = mappings.reduce(zones.count + unnamed.count) { $0 + max(1, $1.networks.count) }
+        if size > Self.scanLimit { cache.index = NamingIndex(self) }
+    }
+
     /// The mapping for an address: the longest prefix.
     package func mapping(for address: ScopedAddress) -> Mapping? {
+        if let index = cache.index {
+            return index.longestMatch(address).map { mappings[$0.position] }
+        }
         var best: (length: Int, mapping: Mapping)?
         for mapping in mappings where mapping.routingDomain == address.routingDomain {
             for network in mapping.networks where network.contains(address.address) {
@@ -98,13 +111,14 @@ package struct NamingPolicy: Hashable, Sendable {
 
     /// The mapped network that an address lies in: the longest prefix.
     func network(of address: ScopedAddress) -> CIDR? {
-        mapping(for: address)?.networks.filter { $0.contains(address.address) }
+        if let index = cache.index { return index.longestMatch(address)?.network }
+        return mapping(for: address)?.networks.filter { $0.contains(address.address) }
             .max { $0.prefixLength < $1.prefixLength }
     }
 
     /// The network without names that an address lies in, unless a smaller one around it is mapped.
     func unnamedNetwork(of address: ScopedAddress) -> UnnamedNetwork? {
-        unnamed.filter { other in
+        (cache.index?.unnamed.containing(address) ?? unnamed).filter { other in
             other.routingDomain == address.routingDomain && other.prefix.contains(address.address)
                 && other.prefix.prefixLength > network(of: address)?.prefixLength ?? -1
         }.max { $0.prefix.prefixLength < $1.prefix.prefixLength }
@@ -112,7 +126,10 @@ package struct NamingPolicy: Hashable, Sendable {
 
     /// The mapping whose domain holds a name: the longest one.
     package func mapping(holding name: DomainName) -> Mapping? {
-        mappings.filter { name.isAtOrBelow($0.domain) }
+        if let index = cache.index {
+            return name.selfAndAncestors.compactMap { index.domains[$0] }.first.map { mappings[$0] }
+        }
+        return mappings.filter { name.isAtOrBelow($0.domain) }
             .max { $0.domain.wire.count < $1.domain.wire.count }
     }
 
@@ -124,7 +141,8 @@ package struct NamingPolicy: Hashable, Sendable {
 
     /// Whether the name is configured to resolve to all guests of a network.
     package func isServiceRecord(_ name: DomainName) -> Bool {
-        mappings.contains { $0.serviceRecords.values.contains(name) }
+        cache.index?.serviceRecords.contains(name)
+            ?? mappings.contains { $0.serviceRecords.values.contains(name) }
     }
 
     /// An address outside the mappings may have a name that the guest has otherwise.
@@ -134,6 +152,9 @@ package struct NamingPolicy: Hashable, Sendable {
 
     /// The zone that a name lies in: the longest one.
     package func zone(of name: DomainName) -> DomainName? {
-        zones.filter { name.isAtOrBelow($0) }.max { $0.wire.count < $1.wire.count }
+        if let index = cache.index {
+            return name.selfAndAncestors.first(where: index.zones.contains)
+        }
+        return zones.filter { name.isAtOrBelow($0) }.max { $0.wire.count < $1.wire.count }
     }
 }

@@ -22,7 +22,10 @@ package struct HostLinks: Hashable, Sendable {
     }
 
     /// The link with a name; `nil` if the host has none.
-    package subscript(_ name: String) -> HostLink? { links.first { $0.name == name } }
+    package subscript(_ name: String) -> HostLink? {
+        let place = links.firstIndex(after: { $0.name < name })
+        return place < links.count && links[place].name == name ? links[place] : nil
+    }
 }
 
 /// A network interface of a Proxmox host, such as a NIC, bridge, bond or VLAN.

@@ -16,17 +16,25 @@ package struct UseConflict: Hashable, Sendable {
 
 extension AddressTable {
     /// The conflicts, sorted by address.
-    package var conflicts: [UseConflict] {
-        let claimed = state.claimTable.claims.values.lazy.filter { foreignHolder(at: $0) != nil }
-        return conflicts(
-            at: state.guestAddresses.living.shared.union(state.hostAddresses.keys)
-                .union(state.zones.keptPointers.keys).union(claimed.map(\.scopedAddress))
-                .union(doubtfulSDNAddresses).union(state.entries.all.keys))
+    package var conflicts: [UseConflict] { conflicts { _ in true } }
+
+    /// The conflicts at the addresses that meet a condition, sorted by address.
+    package func conflicts(where isWanted: (ScopedAddress) -> Bool) -> [UseConflict] {
+        let claimed = state.claimTable.claims.values.filter {
+            isWanted($0.scopedAddress) && foreignHolder(at: $0) != nil
+        }
+        var addresses = Set(claimed.map(\.scopedAddress))
+        addresses.formUnion(state.guestAddresses.living.shared.filter(isWanted))
+        addresses.formUnion(state.hostAddresses.keys.filter(isWanted))
+        addresses.formUnion(state.zones.keptPointers.keys.filter(isWanted))
+        addresses.formUnion(doubtfulSDNAddresses(where: isWanted))
+        addresses.formUnion(state.entries.all.keys.filter(isWanted))
+        return conflicts(at: addresses)
     }
 
     /// The addresses in SDN's IPAM at which another guest is than the one with the entry's VMID.
-    private var doubtfulSDNAddresses: [ScopedAddress] {
-        state.sdn.addresses.all.map(\.key).filter { address in
+    private func doubtfulSDNAddresses(where isWanted: (ScopedAddress) -> Bool) -> [ScopedAddress] {
+        state.sdn.addresses.all.map(\.key).filter(isWanted).filter { address in
             state.guests(using: address).contains { id in
                 state.sdn.entries(of: address).contains { $0.vmid != id.vmid }
             }

@@ -5,9 +5,8 @@ import Zones
 extension AddressTable {
     /// Every use of an address, in the order of their kinds.
     func uses(of address: ScopedAddress) -> [AddressUse] {
-        let isAround = { (network: Network) in network.contains(address) }
         let declared =
-            state.settings.networks.filter(isAround) + state.sdn.networks.filter(isAround)
+            state.networkIndex.containing(address) + state.sdn.networkIndex.containing(address)
         return Self.kinds.flatMap { uses($0, of: address, declared) }
     }
 
@@ -115,7 +114,7 @@ extension AddressTable {
         of address: ScopedAddress, _ declared: [Network]
     ) -> AddressUse.GatewayEvidence? {
         if let network = declared.first(where: { $0.gateways.contains(address.address) }) {
-            return state.settings.networks.contains(network) ? .declared : .sdn
+            return state.networkIndex.containing(address).contains(network) ? .declared : .sdn
         }
         if let count = state.guestAddresses.gateways[address] { return .guests(count) }
         guard address.routingDomain == .global else { return nil }

@@ -12,11 +12,12 @@ struct TakenNumbers {
     /// - `besides`: further numbers.
     private init(
         _ kinds: [UseKind], in pool: ClaimPool, of table: AddressTable,
-        besides: [ClosedRange<UInt128>]
+        seen: SeenInfrastructure, besides: [ClosedRange<UInt128>]
     ) {
         bounds = pool.subnet.numbers
         ranges = besides
-        for kind in kinds { add(kind, in: pool, of: table) }
+        let declared = table.state.declaredNetworks(overlapping: pool)
+        for kind in kinds { add(kind, in: pool, of: table, declared, seen) }
         ranges = ranges.joined(within: bounds)
     }
 
@@ -25,23 +26,31 @@ struct TakenNumbers {
     /// - `isLastResort`: without those that are given when nothing else is left.
     init(
         forClaimsIn pool: ClaimPool, of table: AddressTable, isLastResort: Bool,
-        besides: [ClosedRange<UInt128>] = []
+        seen: SeenInfrastructure? = nil, besides: [ClosedRange<UInt128>] = []
     ) {
         let kinds = UseKind.allCases.filter { kind in
             let verdict = table.earlierVerdict(on: kind) ?? kind.row.chosen
             return verdict != .yes && (verdict != .last || !isLastResort)
         }
-        self.init(kinds, in: pool, of: table, besides: besides)
+        let seen = seen ?? SeenInfrastructure(table.state, overlapping: pool)
+        self.init(kinds, in: pool, of: table, seen: seen, besides: besides)
     }
 
     /// The addresses that count as used.
-    init(usedIn pool: ClaimPool, of table: AddressTable, besides: [ClosedRange<UInt128>]) {
-        self.init(UseKind.allCases.filter(\.countsAsUsed), in: pool, of: table, besides: besides)
+    init(
+        usedIn pool: ClaimPool, of table: AddressTable, seen: SeenInfrastructure,
+        besides: [ClosedRange<UInt128>]
+    ) {
+        self.init(
+            UseKind.allCases.filter(\.countsAsUsed), in: pool, of: table, seen: seen,
+            besides: besides)
     }
 
-    private mutating func add(_ kind: UseKind, in pool: ClaimPool, of table: AddressTable) {
+    private mutating func add(
+        _ kind: UseKind, in pool: ClaimPool, of table: AddressTable, _ declared: [Network],
+        _ seen: SeenInfrastructure
+    ) {
         let (state, space) = (table.state, pool.space)
-        let declared = state.declaredNetworks(overlapping: pool)
         switch kind {
         case .guest: indexes.append(state.guestAddresses.living.numbers(in: space))
         case .missingGuest: indexes.append(state.guestAddresses.missing.numbers(in: space))
@@ -58,11 +67,10 @@ struct TakenNumbers {
             indexes.append(state.zones.statics.addresses.numbers(in: space))
             indexes.append(state.zones.provisioned.addresses.numbers(in: space))
         case .keyRecord: indexes.append(state.zones.provisioned.keyed.addresses.numbers(in: space))
-        case .host: add(state.hostAddresses.keys, in: pool)
+        case .host: add(seen.hosts.overlapping(pool), in: pool)
         case .gateway:
             add(declared.flatMap { $0.scoped($0.gateways) }, in: pool)
-            add(state.guestAddresses.gateways.keys, in: pool)
-            add(state.links.values.flatMap(\.routers).map { ScopedAddress($0) }, in: pool)
+            add(seen.gateways.overlapping(pool), in: pool)
         case .nameServer:
             add(declared.flatMap { $0.scoped($0.nameServers) }, in: pool)
             let servers = state.settings.zones.nameServers.flatMap(\.addresses)
@@ -70,7 +78,7 @@ struct TakenNumbers {
         case .range:
             ranges += declared.flatMap(table.rangeUses).map(\.range.numbers)
             // Guests and hosts may show a network inside that nobody has declared.
-            let shown = state.shownPools.filter(pool.overlaps)
+            let shown = seen.pools.overlapping(pool)
             ranges += shown.flatMap(table.edges).map { $0.number...$0.number }
         }
     }
