@@ -1,8 +1,9 @@
 #!/usr/bin/env python3
 """A Proxmox cluster of any size that answers what an agent asks, and little else.
 
-    proxmox.py GUESTS
+    proxmox.py GUESTS [PER_NETWORK]
 
+With PER_NETWORK, so many guests share a /24; without it, all share a /8.
 Half of the guests are machines with an agent, half are containers; all are running, on 32 nodes.
 It exists for its speed: fakepve, which the tests use, takes a second to list 100,000 guests.
 Prints what fakepve_cluster.py prints. Commands on standard input:
@@ -36,9 +37,10 @@ def usual_name(number):
     return '{0}{1}'.format('ct' if is_container(number) else 'vm', number)
 
 
-def address(number):
+def address(number, per_network=200):
     """A host's address in 10.0.0.0/8, never a network's first or last."""
-    return '10.{0}.{1}.{2}'.format(number // 50000, number // 200 % 250, number % 200 + 10)
+    network, host = divmod(number, per_network)
+    return '10.{0}.{1}.{2}'.format(network // 250, network % 250, host + 10)
 
 
 def hardware_address(number):
@@ -49,7 +51,8 @@ def hardware_address(number):
 class Guests:
     """What the cluster knows of its guests, each by its number from 0 on."""
 
-    def __init__(self, count):
+    def __init__(self, count, per_network=None):
+        self.per_network, self.prefix = (per_network, 24) if per_network else (200, 8)
         self.names = [usual_name(number) for number in range(count)]
         self.items = [self.item(number) for number in range(count)]
         self.body = None
@@ -87,7 +90,8 @@ class Guests:
     def interfaces(self, number):
         return [{'name': 'eth0', 'hardware-address': hardware_address(number).lower(),
                  'ip-addresses': [{'ip-address-type': 'inet' if is_container(number) else 'ipv4',
-                                   'ip-address': address(number), 'prefix': 8}]}]
+                                   'ip-address': address(number, self.per_network),
+                                   'prefix': self.prefix}]}]
 
     def answer(self, number, question):
         """The data of an answer; None for a path that the agent does not ask for."""
@@ -170,7 +174,7 @@ async def obey(command):
 
 
 async def main():
-    API.guests = Guests(int(sys.argv[1]))
+    API.guests = Guests(*map(int, sys.argv[1:]))
     keep, certificate, key, fingerprint = serving.make_certificate()
     with keep:
         server = await asyncio.get_running_loop().create_server(
