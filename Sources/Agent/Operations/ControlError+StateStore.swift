@@ -2,8 +2,8 @@ package import Control
 package import StateStorage
 
 extension ControlError {
-    /// Why commands were not confirmed. The caller can tell those that were not carried out from
-    /// those that may have been.
+    /// The API error for commands that the state store did not confirm. It distinguishes those that
+    /// were not applied from those that may have been.
     package init(_ error: StateStoreError) {
         switch error {
         case .unknown:

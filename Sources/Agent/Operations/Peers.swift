@@ -7,17 +7,17 @@ import ControlServing
 import Inventory
 import StateStorage
 
-/// This node's way to the other members of its cluster, for requests that one of them has to answer.
+/// Forwards control requests to the leader or to another member of this node's cluster.
 struct Peers: ControlHost {
     /// How long the leader may take to answer.
     private static let timeout = Duration.seconds(50)
-    /// How long it may take for long requests: a little less than the agent that forwards them.
+    /// The leader's timeout for long requests: a little less than the forwarding agent's.
     private static let longTimeout = Duration.seconds(590)
 
     let store: ControlStore
-    /// `nil` where a state store is used without a cluster around it.
+    /// The cluster's runtime; `nil` where a state store is used without a cluster.
     let cluster: ClusterRuntime?
-    /// The host name of this machine.
+    /// The local host name.
     let host: String
 
     /// This host's name among the members.
@@ -56,14 +56,14 @@ struct Peers: ControlHost {
         return try await sendToLeader(call, within: nil)
     }
 
-    /// The leader's answer; `nil` if this node leads, or must not pass the request on.
+    /// Sends a request to the leader; `nil` if this node leads, or must not forward the request.
     func askLeader<Answer: Decodable>(_ call: ControlCall<Answer>, within timeout: Duration? = nil)
         async throws(ControlError) -> Answer?
     {
         try await sendToLeader(call, within: timeout).map(call.answer)
     }
 
-    /// A member's answer; `nil` if none arrives in time. Throws the error that the member sent.
+    /// Sends a request to a member; `nil` if no answer arrives in time. Throws the member's error.
     func ask<Answer: Decodable>(
         _ member: Member, _ call: ControlCall<Answer>, within timeout: Duration
     ) async throws(ControlError) -> Answer? {

@@ -7,7 +7,8 @@ package import StateStorage
 import Threads
 package import ZonePublishing
 
-/// Makes the operations of each subject, and hands each the parts of the agent that it uses.
+/// Wires up the control API: builds the operations of each subject, such as zones or keys, from the
+/// parts of the agent that they use.
 package struct Subjects: Sendable {
     let store: ControlStore
     let parts: PartStatus
@@ -30,12 +31,12 @@ package struct Subjects: Sendable {
     package var proxyLog = RequestLog()
     /// The IPAM servers, which know addresses that others hold.
     package var addressServers = AddressServers()
-    /// `nil` if this host serves no page.
+    /// The one-time login links to the web page; `nil` if this host serves no page.
     package var webLinks: WebLinks?
     /// The names of the hosts that Proxmox sees online.
     package var onlineHosts: @Sendable () async -> Set<String> = { [] }
 
-    /// Parts that are not set afterwards are empty, as for a command that runs without an agent.
+    /// Starts with the state store and status alone, as for a command that runs without an agent.
     package init(
         stateStore: StateStore, parts: PartStatus, host: String,
         clock: @escaping SecondsClock = WallClock.nowSeconds
@@ -44,7 +45,7 @@ package struct Subjects: Sendable {
         (self.parts, self.host) = (parts, host)
     }
 
-    /// The whole control API.
+    /// The router for all endpoints of the control API.
     package var router: Router {
         let routes: [[Route]] = [
             keys.routes, guests.routes, guestEdits.routes, hosts.routes, entries.routes,

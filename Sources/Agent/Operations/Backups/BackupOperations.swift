@@ -131,7 +131,7 @@ struct BackupOperations: Sendable {
         return keys
     }
 
-    /// The same for the secrets of its keys for dynamic updates.
+    /// The secrets of the backup's update keys, sealed with this cluster's secret.
     private func resealedUpdateSecrets(
         of content: BackupContent
     ) throws(ControlError) -> [String: [UInt8]] {
@@ -173,6 +173,7 @@ struct BackupOperations: Sendable {
         }
     }
 
+    /// The header of a backup file: where and when it was made, and what it holds.
     /// - `isCurrent`: a majority has confirmed the state.
     private func headLines(
         _ state: ReplicatedState, isCurrent: Bool
@@ -209,6 +210,7 @@ struct BackupOperations: Sendable {
 }
 
 extension RestoreAnswer {
+    /// Summarises a restored backup, with warnings about the parts that do not take effect.
     /// - `settings`: those in force before.
     /// - `otherFile`: the file whose other settings take the place of the backup's.
     /// - `displaced`: the backup's claims that yield to those of this cluster.

@@ -2,15 +2,15 @@ package import ClusterState
 package import Control
 package import Inventory
 
-/// What goes with a claim in one network: the addresses that this agent knows to spare and the
-/// replicated state does not, what a person should check, and what a new guest needs.
+/// Host-local advice for claims in one network: addresses to avoid that the replicated state does
+/// not know of, warnings for the operator, and the network settings for a new guest.
 package struct AddressAdvice: Sendable {
-    /// Routers of this host, and what only its own file declares.
+    /// Addresses to avoid: this host's routers, and gateways and name servers of its own file.
     package let spared: [AddressRange]
-    /// Where to choose, if only this host's file says so.
+    /// The range to allocate from, if only this host's file declares the network.
     package let range: AddressRange?
 
-    /// Where a router that nobody knows of would be. Not meant for a request with a range.
+    /// The usual addresses of a gateway, avoided if none is known and the request has no range.
     private let likelyGateways: [AddressRange]
 
     private let known: KnownNetwork
@@ -19,6 +19,7 @@ package struct AddressAdvice: Sendable {
     /// How many host bits a network needs to have room for a router.
     private static let leastHostBits = 3
 
+    /// Collects the advice for the network `pool`.
     /// - `routers`: all routers that this host knows, in any network.
     /// - `own`: the networks that only this host's file declares.
     package init(
@@ -43,7 +44,7 @@ package struct AddressAdvice: Sendable {
         spared = unused.prefix(ClaimRequest.excludedLimit).map { AddressRange($0) }
     }
 
-    /// The request without the addresses to spare, if pipam is to choose.
+    /// Adds the local range and the addresses to avoid to a request, if pipam picks the address.
     package func narrowing(_ request: ClaimRequest) -> ClaimRequest {
         guard request.isChosenHere else { return request }
         return request.with(
@@ -93,7 +94,7 @@ package struct AddressAdvice: Sendable {
             "\(pool) has no declared range, so a DHCP server may use the same addresses: \(remedy)"
     }
 
-    /// What a new guest needs, also as Proxmox takes it.
+    /// The network settings for a guest with this claim, also as Proxmox's `ipconfigN` and `netN`.
     package func settings(for claim: Claim) -> GuestNetworkSettings {
         let (network, length) = (known.network, claim.pool.subnet.prefixLength)
         var guest = GuestNetworkSettings(

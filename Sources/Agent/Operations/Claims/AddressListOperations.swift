@@ -16,7 +16,7 @@ struct AddressListOperations: Sendable {
         let isNamed = query.subnet.map { CIDR($0) == nil } ?? false
         let domain =
             try isNamed ? pool?.routingDomain : query.routingDomain.map(RoutingDomain.checked)
-        // A token that may not look sees its user's claims, and nothing else.
+        // A token without read access sees its user's claims, and nothing else.
         let owner = RemoteCaller.current.flatMap { $0.user.right == .nothing ? $0.user.name : nil }
         let filterPool = try await store.pool(of: query.filter)
         let state = await store.state

@@ -14,8 +14,8 @@ extension ClaimOperations {
         return ClaimedGuest(vmid: request.vmid, name: request.name)
     }
 
-    /// The request as its caller may make it. Whoever may change a guest's network gets that
-    /// guest's address, by its number or by the VMID.
+    /// Checks the caller's rights and returns the request to submit. Whoever may change a guest's
+    /// network can claim that guest's address, by naming the address or the VMID.
     func admitted(_ wanted: ClaimRequest) async throws(ControlError) -> ClaimRequest {
         guard let (guest, address) = await store.read({ $0.guestAskedFor(by: wanted) }) else {
             try await requireRanges(of: wanted)
@@ -37,7 +37,7 @@ extension ClaimOperations {
         return request
     }
 
-    /// The refusal of an address that a guest has, or another claim.
+    /// The error for an address that a guest or another claim holds.
     ///
     /// - `address`: the one that was asked for by number.
     func taken(_ refusal: Refusal, at address: ScopedAddress?) async -> ControlError {
@@ -78,7 +78,7 @@ extension ClaimOperations {
 }
 
 extension ReplicatedState {
-    /// The guest whose address a request asks for, unless its key has that address anyway.
+    /// The guest and its address that a request asks for; `nil` if the key has that address anyway.
     fileprivate func guestAskedFor(by request: ClaimRequest) -> (Guest, IPAddress)? {
         guard rules.tiesClaimsToGuests, request.key.mac == nil, !isGuests(request) else {
             return nil
@@ -123,8 +123,8 @@ extension ReplicatedState {
 }
 
 extension Guest {
-    /// Its address in a network: one in use before one that is only configured, a configured one
-    /// before others, then the lowest.
+    /// The guest's main address in a network: one in use before one that is only configured, a
+    /// configured one before others, then the lowest.
     fileprivate func mainAddress(in pool: ClaimPool) -> IPAddress? {
         let own = interfaces.filter { $0.routingDomain == pool.routingDomain && !$0.isOtherNIC }
         let ranked = own.flatMap { interface in

@@ -7,7 +7,7 @@ import ControlServing
 import Inventory
 
 extension ClaimOperations {
-    /// How this host asks whether a device has the address of a claim; `nil` if it shall not.
+    /// The probe that checks whether a device uses a candidate address; `nil` if probing is off.
     func deviceProbe(for request: ClaimRequest) -> (@Sendable (IPAddress) async -> ProbeResult)? {
         let pool = request.pool
         let unprobed = files?.loaded.configuration.unprobedNetworks ?? []
@@ -29,7 +29,7 @@ extension ClaimOperations {
 }
 
 extension DeviceWarning {
-    /// A token that may not look learns no MAC address.
+    /// The warning as text. MAC addresses are left out for a token without read access.
     func text(about address: IPAddress) -> String {
         let mayRead = RemoteCaller.current?.user.right != .nothing
         let name = { (mac: MACAddress?) in

@@ -156,6 +156,7 @@ struct ClaimOperations: Sendable {
             remedy: "pipamctl address claim --help shows what is accepted")
     }
 
+    /// Parses the key of a claim: an id, a user's key, a MAC address or free text.
     /// - `user`: the user whose key the request names, if any.
     private func key(
         _ text: String, isID: Bool, of user: String?

@@ -2,7 +2,7 @@ import ClusterState
 import Control
 import Inventory
 
-/// What the answers about the cluster need of the state.
+/// A copy of the membership data in the replicated state, for cluster status and member changes.
 struct ClusterFacts: Sendable {
     /// The index of the last entry that this node has applied.
     let index: UInt64

@@ -91,7 +91,7 @@ struct ClusterStatusOperations: Sendable {
 }
 
 extension ClusterStatusAnswer.Pending {
-    /// `nil` for a problem that is none of the kinds.
+    /// Converts a problem that waits for the operator, such as a dead voter; `nil` for others.
     fileprivate init?(_ problem: Problem, in facts: ClusterFacts) {
         let kinds: [ProblemCode: ClusterStatusAnswer.PendingKind] = [
             .joinWaiting: .replacement, .settingsWaiting: .heldSettings, .voterDead: .deadVoter,

@@ -111,9 +111,9 @@ struct JoinOperations: Sendable {
         return .joining
     }
 
-    /// A node normally becomes a member within seconds.
+    /// How long a join waits for membership, which normally takes seconds.
     private static let joinTimeout = Duration.seconds(10)
-    /// Longer than a member waits until root has signed the certificate.
+    /// The enrolment timeout: longer than a member waits for root to sign the certificate.
     private static let answerTimeout = Duration.seconds(25)
 
     private func enrol(

@@ -2,15 +2,15 @@ import ClusterState
 import Control
 import StateStorage
 
-/// The one way of every edit: plans it, previews or submits its command, plans again if another
-/// change got in between, and reports the step that was applied.
+/// Runs every edit: plans it, previews or submits its command, plans again after a concurrent
+/// change, and reports the step that was applied.
 struct Editor: Sendable {
     /// How often an edit is planned at most. Of edits that collide, one wins each round.
     private static let attempts = 32
-    /// The same limit for an import, which sends its whole file each time.
+    /// How often a multi-part import is planned at most, since it sends its whole file each time.
     private static let importAttempts = 3
 
-    /// A pure function that says what a request means in a state. Throws if it is not possible.
+    /// A pure function that turns a request into an edit of a state. Throws if that is impossible.
     typealias Plan<Request, Answer: EditResponse> =
         @Sendable (Request, ReplicatedState) throws(ControlError) -> PlannedEdit<Answer>
 
@@ -30,7 +30,7 @@ struct Editor: Sendable {
                 (try plan(request, state), state.index)
             }
             let limit = planned.preparations.isEmpty ? Self.attempts : Self.importAttempts
-            // A command that is planned again as it was has not lost a race.
+            // If planning again gives the same command, no race caused the refusal.
             if let refused, planned.command != nil,
                 refused.command == planned.command || refused.times >= limit
             {
@@ -82,7 +82,7 @@ struct Editor: Sendable {
 }
 
 extension PlannedEdit {
-    /// The subject's answer, with the report that all edits share.
+    /// Builds the operation's answer, and adds the `EditReport` that all edits share.
     fileprivate func answer(_ result: EditResult, step: AppliedStep?, in state: ReplicatedState)
         -> Answer
     {

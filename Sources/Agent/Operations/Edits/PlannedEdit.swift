@@ -2,8 +2,8 @@ import ClusterState
 import Control
 import StateStorage
 
-/// What a subject's `plan` makes of a request: the command, and how to answer once it is applied.
-/// It must not hold on to the state.
+/// An edit that is ready for `Editor` to run: its command, and how to answer once that is applied.
+/// It must not retain the state.
 struct PlannedEdit<Answer: EditResponse>: Sendable {
     /// The command that makes the edit; `nil` if there is nothing to do.
     let command: Command.Body?
@@ -17,7 +17,7 @@ struct PlannedEdit<Answer: EditResponse>: Sendable {
 
 /// What applying a plan did, or would do.
 struct EditResult: Sendable {
-    /// The log entry of the edit; without one, the last entry that the plan has seen.
+    /// The log index of the edit; without a command, the last index that the plan has seen.
     let index: UInt64
     let outcome: EditReport.Outcome
     var items: [HistoryItem] = []
@@ -31,7 +31,7 @@ extension PlannedEdit<EditAnswer> {
         _ edit: Edit, in state: ReplicatedState,
         complete: @escaping @Sendable (inout EditAnswer, ReplicatedState) -> Void = { _, _ in }
     ) throws(ControlError) {
-        // The rest of an entry of the log is for its author.
+        // Leaves room in the log entry for the author.
         guard
             Command(.edit(edit), atSeconds: state.clockSeconds).encodedOctets < StateStore
                 .maximumOctets - (4 << 10)

@@ -11,7 +11,7 @@ import Zones
 struct EntryImport {
     private let state: ReplicatedState
     private var entries: [ScopedAddress: OwnEntry] = [:]
-    /// The addresses that rows have given each record set.
+    /// The address that earlier rows have given each name, keyed by record set.
     private var named: [RecordSetKey: ScopedAddress] = [:]
     private var remarks: [(line: Int, text: String)]
 
@@ -131,7 +131,7 @@ struct EntryImport {
         return state.domain(of: address).flatMap { label.flatMap { HostLabel($0) }?.name(in: $0) }
     }
 
-    /// "ü" is "ue", and "é" is "e".
+    /// Transliterates a letter to ASCII: "ü" is "ue", and "é" is "e".
     private static func plainLetters(_ letter: Character) -> String {
         let spellings = [
             "ae": "äæ", "oe": "öø", "ue": "ü", "ss": "ß", "a": "áàâãå", "c": "çč", "e": "éèêë",

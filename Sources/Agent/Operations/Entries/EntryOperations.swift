@@ -5,7 +5,7 @@ import ControlServing
 import Imports
 import Inventory
 
-/// Edits the operator's entries for addresses of whatever is no guest.
+/// Edits, imports and exports entries: the addresses that the operator keeps for non-guests.
 struct EntryOperations: Sendable {
     /// How long the address of a new entry is claimed, in case this agent ends before the entry is
     /// made.
@@ -56,7 +56,8 @@ struct EntryOperations: Sendable {
         return try plan(.init(from: former?.address, to: new), request, in: state)
     }
 
-    /// Finds the address as a claim does, so that IPAM servers are asked and devices are avoided.
+    /// Adds an entry at a network's next free address. It claims the address first, so that IPAM
+    /// servers are asked and devices are avoided.
     private func addNext(_ request: EntryRequest) async throws(ControlError) -> EditAnswer {
         try await store.catchUp()
         try await store.read(\.rules).require("address add")
@@ -121,7 +122,8 @@ struct EntryOperations: Sendable {
         return try plan(.init(from: nil, to: entry), request, claim: claim, in: state)
     }
 
-    /// The request with the address that its device has in the network already; `nil` if it has none.
+    /// Detects a repeated request: returns it with the address of the entry that its device already
+    /// has in the network; `nil` if there is none.
     private static func repetition(
         of request: EntryRequest, in pool: ClaimPool, _ state: ReplicatedState
     ) -> EntryRequest? {
@@ -207,7 +209,7 @@ struct EntryOperations: Sendable {
 }
 
 extension OwnEntry {
-    /// The other entry has all that this one has.
+    /// Whether `other` keeps the name, MAC address and note that this entry has.
     fileprivate func isKept(in other: OwnEntry) -> Bool {
         name ?? other.name == other.name && mac ?? other.mac == other.mac
             && (note.isEmpty || note == other.note)
@@ -215,8 +217,8 @@ extension OwnEntry {
 }
 
 extension ReplicatedState {
-    /// Without a routing domain: the global one, unless only networks of one other have the
-    /// address.
+    /// Puts an address into `domain`. The default is the global routing domain, unless only
+    /// networks of one other contain the address.
     func scoped(_ address: IPAddress, in domain: RoutingDomain?) -> ScopedAddress {
         if let domain { return ScopedAddress(address, in: domain) }
         let pools = settings.networks.map(\.pool) + mappedPools
@@ -230,8 +232,8 @@ extension ReplicatedState {
         scoped(try IPAddress.checked(text).address, in: try domain.map(RoutingDomain.checked))
     }
 
-    /// Throws if an entry comes to a network's own or broadcast address. A note can be put on any
-    /// address, and a prefix length in the text goes before what hosts and guests show.
+    /// Throws if an entry would get a network or broadcast address. A note can be put on any
+    /// address, and a prefix length in the text overrides what hosts and guests show.
     fileprivate func checkPlace(
         of new: OwnEntry, after former: OwnEntry?, writtenAs text: String
     ) throws(ControlError) {
@@ -269,7 +271,7 @@ extension ReplicatedState {
         return entry
     }
 
-    /// An entry with the fields that a request names.
+    /// Applies a request's name, MAC address and note to an entry.
     fileprivate func entry(_ former: OwnEntry, changedBy request: EntryRequest) throws(ControlError)
         -> OwnEntry
     {
@@ -310,7 +312,7 @@ extension ReplicatedState {
         return full
     }
 
-    /// Who else has the addresses that an entry has left and got.
+    /// Warnings about other uses of an entry's old and new address.
     fileprivate func warnings(after change: EntryEdit.Change) -> [String] {
         var warnings: [String] = []
         if let left = change.former, left != change.new?.address,

@@ -162,7 +162,7 @@ struct GuestEditOperations: Sendable {
 }
 
 extension GivenName {
-    /// A host name in lower case and without a dot at its end; throws for other texts.
+    /// Validates a host name, and returns it in lower case without a trailing dot.
     static func checked(_ text: String) throws(ControlError) -> String {
         if case .failure(let reason) = read(text) {
             throw .invalid("\(reason)", remedy: "use only letters, digits and hyphens in a name")
@@ -172,7 +172,7 @@ extension GivenName {
 }
 
 extension IPAddress {
-    /// An address that a machine can have, with the prefix length if the text has one.
+    /// Parses a usable host address, with the prefix length if the text has one.
     static func checked(_ text: String) throws(ControlError) -> (address: IPAddress, length: Int?) {
         let prefixed = InterfaceAddress(text)
         guard let address = prefixed?.address ?? IPAddress(text) else {
@@ -199,7 +199,7 @@ extension ReplicatedState {
         return entry
     }
 
-    /// Throws for the own or the broadcast address of a network that hosts or guests show.
+    /// Throws for the network or broadcast address of a prefix that hosts or guests show.
     func refuseEdge(_ scoped: ScopedAddress) throws(ControlError) {
         guard let prefix = shownNetwork(withEdge: scoped) else { return }
         let address = scoped.address
@@ -213,7 +213,7 @@ extension ReplicatedState {
                 + "too, as in \(address)/\(wider ?? address.bitWidth)")
     }
 
-    /// An address with its prefix length, on the interface that is in its network.
+    /// Parses an address to set for a guest, and finds its prefix length and interface.
     fileprivate func assignment(
         _ text: String, on key: String?, of guest: Guest
     ) throws(ControlError) -> GuestOverrides.Address {
@@ -247,7 +247,7 @@ extension ReplicatedState {
         return GuestOverrides.Address(prefixed, on: interface.key)
     }
 
-    /// What was set and is not published, and conflicts of the addresses.
+    /// Warnings about a guest's overrides that are not published, or whose addresses conflict.
     fileprivate func warnings(aboutOverridesOf id: GuestID) -> [String] {
         guard let entry = guests[id], let status = publicationStatus(of: id) else { return [] }
         let set = entry.guest.overrides

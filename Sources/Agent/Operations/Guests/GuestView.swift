@@ -226,7 +226,7 @@ struct GuestView {
 }
 
 extension GivenName {
-    /// It is this name, or its first label.
+    /// Whether the given name equals `name`, or its first label.
     fileprivate func gives(_ name: DomainName) -> Bool {
         switch self {
         case .full(let full): full == name

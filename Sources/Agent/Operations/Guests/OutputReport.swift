@@ -7,7 +7,7 @@ import Zones
 /// What `pipam output` shows: every guest, the records that would be published for it, and what
 /// would not, with the reason. The field names become the JSON keys.
 package struct OutputReport: Encodable, Sendable {
-    /// One guest.
+    /// A guest in the report, with its interfaces, its records and what is not published.
     package struct GuestLine: Encodable, Sendable {
         let vmid: UInt32
         let type: String
@@ -52,7 +52,7 @@ package struct OutputReport: Encodable, Sendable {
         let device: String?
     }
 
-    /// One record.
+    /// A DNS record in the report, in presentation format.
     package struct RecordLine: Encodable, Sendable, Hashable {
         let name: String
         let type: String
@@ -70,8 +70,8 @@ package struct OutputReport: Encodable, Sendable {
     package struct FindingLine: Encodable, Sendable {
         let subject: String
         let reason: String
-        /// A person can do something about it, unlike about a link-local address. Not part of the
-        /// JSON.
+        /// Whether the text output lists the finding; link-local addresses are usually left out.
+        /// Not part of the JSON.
         let isOfInterest: Bool
 
         private enum CodingKeys: CodingKey {
@@ -85,16 +85,16 @@ package struct OutputReport: Encodable, Sendable {
         let records: [RecordLine]
     }
 
-    /// Something that could not be read.
+    /// A problem that occurred while reading guests, with its remedy.
     package struct ProblemLine: Encodable, Sendable {
         let about: String
         let message: String
         let remedy: String
     }
 
-    /// Sorted by VMID.
+    /// All guests, sorted by VMID.
     let guests: [GuestLine]
-    /// Sorted by name.
+    /// All zones, sorted by name.
     let zones: [ZoneLine]
     /// What could not be read; if empty, the report is complete.
     let problems: [ProblemLine]
@@ -207,7 +207,7 @@ extension OutputReport.InterfaceLine {
 }
 
 extension GuestAddress.Origin {
-    /// The value in the JSON.
+    /// The origin's name in the JSON output.
     fileprivate var word: String {
         switch self {
         case .cloudInit: "cloud_init"

@@ -125,13 +125,13 @@ struct HistoryOperations: Sendable {
 }
 
 extension HistoryAnswer {
-    /// Other members could add nothing.
+    /// Whether the answer covers the query, so that other members could add nothing.
     fileprivate func isComplete(for query: HistoryQuery) -> Bool {
         let reachesBack = begins.map { query.since ?? 0 >= $0 } ?? true
         return gaps.isEmpty && (reachesBack || isCut)
     }
 
-    /// Adds what the other host has and this one has not.
+    /// Merges in the history items that only another host has.
     fileprivate mutating func add(_ others: HistoryAnswer, from host: String) {
         hosts.append(host)
         let known = Set(items.map(\.index))

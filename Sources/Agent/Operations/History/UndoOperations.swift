@@ -53,7 +53,7 @@ extension Revision {
         switch steps.first {
         case .rights?, .lostSet?: try CallerAccess.requireForUndo(KeyAPI.set.endpoint)
         case .zone?: try CallerAccess.requireForUndo(ZoneAPI.undo.endpoint)
-        // Whoever may undo may make these.
+        // These changes need no more rights than undo itself.
         case .record?, .entry?, .overrides?, .hiding?, .network?, nil: break
         }
     }

@@ -2,12 +2,12 @@ import ClusterState
 import Control
 import Inventory
 
-/// What a client needs to use a key, in the client's own format.
+/// The configuration that an RFC 2136 client needs to use a TSIG key, in the client's own format.
 struct ClientSettings {
     private let key: UpdateKey
-    /// In base64.
+    /// The TSIG secret, in base64.
     private let secret: String
-    /// Without the dot at the end.
+    /// The forward zones that the key may update, without trailing dots.
     private let forward: [String]
     private let reverse: [String]
     /// One address of each host; at least one.

@@ -9,7 +9,7 @@ import StateStorage
 import ZonePublishing
 import Zones
 
-/// Lists and edits the keys for dynamic updates.
+/// Lists and edits the TSIG keys for dynamic updates.
 struct KeyOperations: Sendable {
     let store: ControlStore
     let editor: Editor

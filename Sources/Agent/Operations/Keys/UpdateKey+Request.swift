@@ -5,8 +5,8 @@ import Records
 import Zones
 
 extension UpdateKey {
-    /// The key with the rights of a request. What that leaves out stays, or for another kind of
-    /// client becomes what this needs.
+    /// Returns the key with the rights that a request gives. Omitted rights stay as they are, or
+    /// get the client's defaults if the kind of client changes.
     func changed(
         by request: UpdateKeyRequest, in state: ReplicatedState
     ) throws(ControlError) -> UpdateKey {

@@ -3,10 +3,10 @@ import Inventory
 import Records
 import Zones
 
-/// The CNAME records of the operator and of Foreman, by the names that they lead to.
+/// An index of the operator's and Foreman's CNAME records, to find the aliases of a guest.
 struct AliasIndex {
     private var owners: [DomainName: [DomainName]] = [:]
-    /// The name that each leads to.
+    /// The target of each CNAME record, keyed by owner name.
     private(set) var targets: [DomainName: DomainName] = [:]
 
     init(_ state: ReplicatedState) {
@@ -21,7 +21,7 @@ struct AliasIndex {
         }
     }
 
-    /// The names of these records that lead to a guest, also through one another; sorted.
+    /// The owner names of the CNAME records that lead to a guest, also through a chain; sorted.
     ///
     /// - `claims`: the guest's claims that hold.
     func records(leadingTo claims: [Publication.Claim]) -> [DomainName] {
@@ -34,12 +34,12 @@ struct AliasIndex {
         return found.sorted()
     }
 
-    /// The same, and the aliases that the guest has itself.
+    /// All aliases of a guest, sorted: its own, and the CNAME records that lead to it.
     func aliases(of claims: [Publication.Claim]) -> [DomainName] {
         (claims.filter { $0.target != nil }.map(\.name) + records(leadingTo: claims)).sorted()
     }
 
-    /// The name at the end of the records that begin at a name.
+    /// Follows the CNAME chain from a name, and returns the last target.
     func end(of name: DomainName) -> DomainName {
         var seen: Set = [name]
         var name = name

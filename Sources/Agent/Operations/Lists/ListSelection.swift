@@ -14,6 +14,7 @@ struct ListSelection {
     /// The addresses of the filter's host.
     private let hostAddresses: Set<IPAddress>
 
+    /// Prepares a filter for matching.
     /// - `pool`: the network that the filter names.
     init(_ filter: ListFilter, pool: ClaimPool?, in state: ReplicatedState) {
         (self.filter, self.pool, self.state) = (filter, pool, state)
@@ -80,7 +81,7 @@ struct ListSelection {
         }
     }
 
-    /// One of the addresses is in the network, and in the state.
+    /// Whether one of the addresses matches the filter's network and its claim or conflict state.
     private func admits(_ addresses: some Collection<ScopedAddress>) -> Bool {
         let inside = addresses.filter { address in
             guard let pool else { return true }

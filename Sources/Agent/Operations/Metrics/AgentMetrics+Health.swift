@@ -6,7 +6,7 @@ import Problems
 import StateStorage
 
 extension AgentMetrics {
-    /// The problems, and the checks of `pipam health`, from what is known: no provider is asked.
+    /// Metrics of the known problems and the checks of `pipam health`. No provider is contacted.
     func healthMetrics(_ overview: Overview) async -> [MetricFamily] {
         let counts = Dictionary(grouping: overview.parts.problems.all, by: \.code).mapValues(
             \.count)

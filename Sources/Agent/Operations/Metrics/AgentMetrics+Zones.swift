@@ -42,7 +42,7 @@ extension AgentMetrics {
         ]
     }
 
-    /// The comparison of this node's zones with those of the other members.
+    /// Metrics of the comparison of this node's zones with those of the other members.
     func comparisonMetrics() -> [MetricFamily] {
         let results = comparison.current.values
         return [
@@ -89,7 +89,7 @@ extension AgentMetrics {
             })
     }
 
-    /// The cluster's provisioned records and addresses, and the requests to this host.
+    /// Metrics of Foreman's records and addresses, and of Smart Proxy requests to this host.
     func provisioningMetrics() async -> [MetricFamily] {
         let (records, reservations) = await store.read { state in
             (state.zones.provisioned.count, state.reservations.count)

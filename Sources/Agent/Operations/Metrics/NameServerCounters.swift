@@ -4,7 +4,7 @@ package import Nameserver
 package struct NameServerCounters: Sendable {
     /// Counts of queries and answers; `nil` while no name server runs.
     package var statistics: @Sendable () -> AnswerStatistics? = { nil }
-    /// Counts of zone transfers and notices; `nil` while no name server runs.
+    /// Counts of zone transfers and NOTIFY messages; `nil` while no name server runs.
     package var transfers: @Sendable () -> TransferStatistics? = { nil }
     /// Counts for each DNS transport; `nil` while no name server runs.
     package var transports: @Sendable () -> [Transport: TransportStatistics]? = { nil }

@@ -5,7 +5,7 @@ import Inventory
 import Records
 
 extension AddedNetwork {
-    /// Takes over what a request says. Throws for a value that is wrong, or does not fit the rest.
+    /// Applies the fields that a request sets. Throws for invalid or inconsistent values.
     mutating func apply(_ request: NetworkRequest) throws(ControlError) {
         if let text = request.prefix { network.prefix = try Self.prefix(text) }
         if let texts = request.gateways { network.gateways = try Self.addresses(texts, "gateway") }
@@ -95,7 +95,7 @@ extension AddedNetwork {
         }
     }
 
-    /// They become parts of paths in Proxmox.
+    /// Validates bridge names, since they become parts of Proxmox's ACL paths.
     private static func bridges(_ texts: [String]) throws(ControlError) -> [String] {
         guard let wrong = texts.first(where: { RoutingDomain($0) == nil }) else { return texts }
         throw .invalid(

@@ -8,7 +8,7 @@ import Zones
 // The address table as the API shows it.
 
 extension AddressRow {
-    /// One address of the table.
+    /// The API's row for one address of the address table, with its holder and other uses.
     package init(_ entry: AddressEntry, in state: ReplicatedState) {
         let address = entry.address
         self.init(address: "\(address.address)", routingDomain: address.routingDomain.name)
@@ -101,7 +101,7 @@ extension GuestEntry {
 }
 
 extension Claim {
-    /// The key, if the caller may read it: of a user's keys and of ids, others see nothing.
+    /// The claim's key as text; `nil` if it is another user's key or id, hidden from the caller.
     package var shownKey: String? {
         guard let caller = RemoteCaller.current else { return key.text }
         if case .id = key, user == nil { return nil }
@@ -131,6 +131,7 @@ extension AddressUse.GatewayEvidence {
 }
 
 extension NetworkSummary {
+    /// A network and its utilisation, as the API shows them.
     /// - `conflicts`: how many there are in the network.
     init(_ known: KnownNetwork, _ usage: NetworkUsage, conflicts: Int) {
         let network = known.network

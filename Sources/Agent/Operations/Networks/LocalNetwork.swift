@@ -3,13 +3,13 @@ import AgentStatus
 package import ClusterState
 package import Inventory
 
-/// What only this host knows of its networks, and how it asks them for devices.
+/// Host-local network data that is not replicated, and the means to probe and scan for devices.
 package struct LocalNetwork: Sendable {
     /// The routers that this host uses.
     package var routers: @Sendable () -> [IPAddress] = KernelRoutes.routers
     /// The networks that only this host's `[smart_proxy]` declares.
     package var ownNetworks: [Network] = []
-    /// `nil` unless the Smart Proxy probes addresses.
+    /// Probes an address for a device, also through routers; `nil` unless the Smart Proxy probes.
     package var probe: DeviceProbe?
     /// Asks on this host's own link in a network whether a device has an address; `nil` in a
     /// command that runs without an agent.

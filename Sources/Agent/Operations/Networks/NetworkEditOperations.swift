@@ -111,7 +111,7 @@ struct NetworkEditOperations: Sendable {
             remedy: "pipamctl network list shows the networks; pipamctl network add declares one")
     }
 
-    /// Throws if the file or another added network says otherwise.
+    /// Throws if a network conflicts with the settings file or with another added network.
     private func check(
         _ new: AddedNetwork, replacing former: AddedNetwork?, _ given: ClusterSettings
     ) throws(ControlError) {

@@ -49,7 +49,7 @@ struct NetworkOperations: Sendable {
 }
 
 extension ReplicatedState {
-    /// How full each of these networks is.
+    /// Summarises the utilisation and conflicts of each of these networks.
     func summaries(of networks: some Collection<KnownNetwork>) -> [NetworkSummary] {
         guard !networks.isEmpty else { return [] }
         let conflicts = PrefixIndex(addressTable.conflicts, address: \.address)

@@ -7,7 +7,7 @@ struct LinkOperations: Sendable {
 
     var routes: [Route] { [Route(LinkAPI.make, make), Route(LinkAPI.redeem, redeem)] }
 
-    /// A link to the page for the user who asks on the socket.
+    /// Makes a login link for the user who calls on the control socket.
     func make() async throws(ControlError) -> LinkAnswer {
         guard let webLinks else {
             throw .conflict(
@@ -17,7 +17,7 @@ struct LinkOperations: Sendable {
         return webLinks.make(for: user.map { $0.name.isEmpty ? "\($0.number)" : $0.name } ?? "root")
     }
 
-    /// Uses a link up, and says whose it was.
+    /// Consumes a login link, and returns the user that it was made for.
     func redeem(_ code: String) async throws(ControlError) -> LinkOwner {
         guard let user = webLinks?.redeem(code) else {
             throw .notFound(

@@ -3,8 +3,8 @@ import OpenSSL
 import Synchronization
 import Threads
 
-/// The links to this host's page that were made and not used yet. Only their digests are kept, and
-/// only in memory.
+/// The unused one-time login links to this host's web page. Only their digests are kept, and only
+/// in memory.
 package final class WebLinks: Sendable {
     private struct Link {
         let digest: [UInt8]
@@ -13,12 +13,13 @@ package final class WebLinks: Sendable {
     }
 
     private static let lifeSeconds: UInt64 = 600
-    /// The oldest link gives way to one more.
+    /// How many links are kept; one more evicts the oldest.
     private static let limit = 32
 
     private let page: @Sendable () -> String
     private let links = Mutex<[Link]>([])
 
+    /// Creates an empty set of login links.
     /// - `page`: the page's URL, with the slash at the end. The host's address may change.
     package init(page: @escaping @Sendable () -> String) {
         self.page = page

@@ -21,7 +21,7 @@ extension ClusterCheck {
             guests: mappings.flatMap(\.networks), peers: peers)
     }
 
-    /// What keeps the page from being served, or from being as closed as Proxmox's.
+    /// Problems of the web page: it cannot be served, or it ignores pveproxy's access list.
     var pageProblems: [Problem] {
         guard let web = files?.loaded.configuration.web else { return [] }
         let failures = [PageFailure.problem(web)].compactMap(\.self)

@@ -11,7 +11,7 @@ import TerminalText
 
 /// Finds the problems of this host as a member of the cluster.
 struct ClusterCheck: Sendable {
-    /// A certificate that ends within this time should have been renewed already.
+    /// A certificate that expires within this time should have been renewed already.
     private static let certificateNoticeSeconds: Int64 = 14 * 86_400
     /// A restarting host is silent for a while, so shorter silence is not shown.
     private static let notedSilence = Duration.seconds(30)
@@ -22,7 +22,7 @@ struct ClusterCheck: Sendable {
     let parts: PartStatus
     let onlineHosts: @Sendable () async -> Set<String>
 
-    /// Those that every host sees by itself.
+    /// The cluster problems that every host can detect without asking the leader.
     func clusterProblems(_ facts: ClusterFacts, nowSeconds: UInt64) async -> [Problem] {
         let settings = files.flatMap { files in
             files.problem.map {
@@ -102,7 +102,7 @@ struct ClusterCheck: Sendable {
         return Problem(.noQuorum, .agent, message, remedy: await quorumRemedy(others))
     }
 
-    /// A path as a shell has to be given it.
+    /// Quotes a path for the shell, if needed.
     private static func shellWord(_ path: String) -> String {
         let isPlain = path.allSatisfy { $0.isLetter || $0.isNumber || "/._-".contains($0) }
         return isPlain ? path : "'\(path.replacing("'", with: "'\\''"))'"
@@ -136,7 +136,7 @@ extension ReturnedHost {
 }
 
 extension ClusterFacts {
-    /// What waits for a person.
+    /// Problems of the membership: pending joins and settings, only two hosts, mixed versions.
     fileprivate var problems: [Problem] {
         var problems = pendingJoins.map { join in
             let name = join.request.name

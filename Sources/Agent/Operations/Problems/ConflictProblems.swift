@@ -3,11 +3,11 @@ import Inventory
 import Problems
 
 extension ReplicatedState {
-    /// So many conflicts are told one by one, of errors and of notices each.
+    /// How many conflicts are reported individually, for errors and for notices each.
     private static let reportedConflicts = 20
 
     /// A problem for each conflict of the address table in which a running guest takes part. It is
-    /// an error only if two machines answer at the address.
+    /// an error only if two guests or hosts answer at the address.
     var conflictProblems: [Problem] {
         let conflicts = addressTable.conflicts.filter { !running(in: $0).isEmpty }
         return problems(of: conflicts.filter(\.isInUseTwice), .addressInUseTwice, as: error)
@@ -69,7 +69,7 @@ extension ReplicatedState {
 }
 
 extension Claim {
-    /// The command that ends it. The key is left out, since not every reader may know it.
+    /// The command that releases the claim, without the key, which not every reader may know.
     fileprivate var releaseAdvice: String {
         var words = ["pipamctl address release \(pool.subnet)"]
         if case .id = key { words.append("--id KEY") } else { words.append("--key KEY") }

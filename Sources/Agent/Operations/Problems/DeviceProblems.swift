@@ -60,7 +60,7 @@ struct DeviceProblems {
                 : "turn off proxy ARP at that device; then wait a day") + scanAdvice(overflow.pool))
     }
 
-    /// The end of a remedy; empty for a network that cannot be scanned.
+    /// Advice to scan, to append to a remedy; empty for a network that cannot be scanned.
     private func scanAdvice(_ pool: ClaimPool) -> String {
         let own = state.links.values.flatMap(\.links).flatMap(\.addresses)
         guard pool.routingDomain == .global, pool.space.bitWidth == 32,

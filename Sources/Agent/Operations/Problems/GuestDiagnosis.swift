@@ -10,7 +10,7 @@ struct GuestDiagnosis: Sendable {
     let files: SettingsProposer?
     let parts: PartStatus
 
-    /// Without an observer there is nothing to choose.
+    /// Whether this host listens on VMs' ports; `.declined` if it has no observer.
     var listening: ListeningChoice {
         guard parts.current.host != nil else { return .declined }
         return files?.loaded.configuration.listensToGuests.map { $0 ? .chosen : .declined }

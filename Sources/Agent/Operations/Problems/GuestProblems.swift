@@ -8,6 +8,7 @@ struct NamelessGuests: Sendable {
     private(set) var count = StatusAnswer.GuestCount()
     private(set) var notices: [Problem] = []
 
+    /// Counts the running guests, and groups those without a name by cause.
     /// - `path`: the settings file.
     init(_ state: ReplicatedState, listening: ListeningChoice = .declined, path: String = "") {
         var groups: [Namelessness.Cause: [GuestID]] = [:]
@@ -49,7 +50,7 @@ struct NamelessGuests: Sendable {
 enum ListeningChoice: Sendable {
     case chosen, declined, undecided
 
-    /// The beginning of the remedy for machines without a name; empty if listening cannot help.
+    /// The beginning of the remedy for VMs without a name; empty if listening cannot help.
     fileprivate func advice(for cause: Namelessness.Cause, count: Int) -> String {
         guard [.noAgent, .agentNotRunning, .agentForbidden].contains(cause) else { return "" }
         switch self {

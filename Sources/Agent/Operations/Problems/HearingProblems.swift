@@ -4,7 +4,7 @@ import Problems
 import TerminalText
 import Zones
 
-/// Notices about VMs that are heard with another address than they are published with.
+/// Notices about VMs whose traffic shows another address than the published one.
 struct HearingProblems {
     /// How many guests get a notice of each kind.
     private static let shownGuests = 10
@@ -13,7 +13,7 @@ struct HearingProblems {
     /// Hosts may ask VMs; `nil` if nobody has decided.
     let asks: Bool?
 
-    /// Those of all running guests.
+    /// The notices about all running guests, limited in number for each kind.
     var notices: [Problem] {
         var judge = HearingJudge(state)
         let heard = state.guests.values.filter { entry in
@@ -35,7 +35,7 @@ struct HearingProblems {
         }
     }
 
-    /// `nil` if nothing that was heard speaks against what is published of the guest.
+    /// The notice about one guest; `nil` if its traffic does not contradict what is published.
     func notice(about guest: Guest, _ judge: inout HearingJudge) -> Problem? {
         guard state.zones.hasName(guest.id) else {
             return state.namelessness(of: guest.id, &judge)?.refused.map {
@@ -69,7 +69,7 @@ struct HearingProblems {
                 + ending)
     }
 
-    /// The beginning of a remedy; empty if hosts ask already.
+    /// Advice to let hosts probe VMs, to begin a remedy; empty if they do already.
     private var askingAdvice: String {
         switch asks {
         case true?: ""
@@ -137,7 +137,7 @@ extension ReplicatedState {
     /// How many guests a notice names, and how many characters of each name.
     private static let labelled = (guests: 3, characters: 24)
 
-    /// "101 (web), 102 (db), 103 and 4 more".
+    /// Lists guests for a message: "101 (web), 102 (db), 103 and 4 more".
     func label(of ids: [GuestID]) -> String {
         let names = ids.prefix(Self.labelled.guests).map { id in
             "\(id)"

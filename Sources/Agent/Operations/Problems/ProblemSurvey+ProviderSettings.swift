@@ -14,7 +14,7 @@ extension ProblemSurvey {
     /// A host that has been silent for so long is not asked.
     private static let doubt = Duration.seconds(3)
 
-    /// On the leader: asks the other hosts what their configurations say of providers.
+    /// On the leader: reports the hosts whose provider settings differ from its own.
     func compareProviderSettings() async {
         var problems = await differingHosts()
         if !problems.isEmpty, parts.current.problems.problems(of: .providerSettings).isEmpty {

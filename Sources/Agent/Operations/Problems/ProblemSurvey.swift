@@ -12,15 +12,15 @@ import StateStorage
 import Threads
 import ZonePublishing
 
-/// The registry of problems and what its views need beside it, at one moment.
+/// A snapshot of the agent's problems and state, from which status, health and metrics are built.
 struct Overview: Sendable {
     let parts: PartStatus.Values
     let state: StateView
     let signing: SigningHealth
-    /// As the leader knows them; empty if it does not answer.
+    /// The status of the providers, from the leader; empty if it does not answer.
     let providers: [StatusAnswer.Provider]
     let nowSeconds: UInt64
-    /// Errors that only this view has found.
+    /// Errors found by probes for this request, which are not in the problem registry.
     var findings: [Problem] = []
 
     var errors: [Problem] {
@@ -36,15 +36,15 @@ struct Overview: Sendable {
     }
 }
 
-/// Finds the problems that follow from the state and the time: before each view, and regularly for
-/// the events. Parts that run set their own problems when they meet them.
+/// Finds the problems that follow from the state and the time: for each status request, and
+/// periodically for the event feed. Running services report their own problems.
 package struct ProblemSurvey: Sendable {
     /// Other hosts hand over a secret within seconds; until then, a missing one is no problem.
     private static let secretTimeoutSeconds: UInt64 = 60
     /// While Proxmox starts or changes a guest, its host differs from the configuration for some
     /// seconds.
     private static let driftTimeoutSeconds: UInt64 = 8
-    /// How long the leader may take to tell its problems.
+    /// How long the leader may take to report its problems.
     private static let leaderTimeout = Duration.seconds(2)
     /// A provider that takes longer is failing. The caller of `health` has a time-out too.
     private static let providerTimeoutSeconds = 10
@@ -64,7 +64,9 @@ package struct ProblemSurvey: Sendable {
     let diagnosis: GuestDiagnosis
     let clusterCheck: ClusterCheck
 
-    /// Brings the registry up to date, and returns it.
+    /// Updates the problem registry, and returns a snapshot of it.
+    /// - `thrift`: the last check of all guests is reused, even if the state has changed, for this
+    ///   multiple of its duration. That is less than a millisecond in a small cluster.
     ///
     /// - `thrift`: the last look at all guests is used again, although the state has changed, for
     ///   so many times as long as it took. That is less than a millisecond in a small cluster.
@@ -90,13 +92,13 @@ package struct ProblemSurvey: Sendable {
             nowSeconds: now)
     }
 
-    /// Looks for problems that nobody asks about.
+    /// Updates the problem registry in the background, so that events need no status request.
     package func reviewProblems() async {
         _ = await overview(thrift: 200)
     }
 
-    /// Looks for the problems that take questions to others: compares the hosts' providers, and
-    /// sees whether those are over that were found on request.
+    /// Runs the checks that need requests to other members: compares provider settings, and
+    /// compares state digests again if they differed before.
     package func repeatProbes() async {
         await compareProviderSettings()
         if !parts.current.problems.problems(of: .digests).isEmpty {

@@ -14,6 +14,7 @@ struct UnmappedNetworks {
         groups[network.pool, default: []].append((guest, network))
     }
 
+    /// The notices about unmapped networks, those with the most guests first.
     /// - `path`: the settings file.
     func notices(in state: ReplicatedState, path: String) -> [Problem] {
         let pools = groups.sorted { ($1.value.count, $0.key) < ($0.value.count, $1.key) }
@@ -60,7 +61,7 @@ extension ReplicatedState {
             + "\(command) --no-names"
     }
 
-    /// The same as a value; `nil` if only the settings file can change the network.
+    /// The remedy for an unmapped network as an action; `nil` if only the file can change it.
     func action(forUnmapped network: Network, as name: String) -> Problem.Action? {
         let (declared, added) = declaration(of: network)
         guard rules.addsNetworks, declared == nil || added != nil else { return nil }
@@ -86,7 +87,7 @@ extension Network {
         routingDomain == other.routingDomain && prefix.contains(other.prefix)
     }
 
-    /// A name after its VLAN or bridge, or else after its addresses.
+    /// Suggests an unused name for the network, after its VLAN or bridge, or else its prefix.
     func proposedName(besides taken: Set<String>) -> String {
         let numbers = "\(prefix)".split { !$0.isHexDigit }.joined(separator: "-")
         let fallBack = "net-\(numbers)" + (routingDomain == .global ? "" : "-\(routingDomain)")

@@ -8,8 +8,8 @@ import ZonePublishing
 // Providers that left the configuration. Their records stay until a person removes them.
 
 extension ProviderOperations {
-    /// Removes our records at such a provider, or forgets that there are some. Publishing to other
-    /// providers need not be paused for it.
+    /// Removes our records at a provider that is no longer configured, or forgets that there are
+    /// some. Publishing to other providers need not be paused for it.
     func removePublished(
         _ request: CleanRequest, fromAbandoned name: String
     ) async throws(ControlError) -> CleanAnswer {
@@ -44,7 +44,7 @@ extension ProviderOperations {
         return answer
     }
 
-    /// The state keeps the provider's address but no key, so this works only for webhooks.
+    /// Makes a reconciler for an abandoned provider. Webhooks only, since the state keeps no key.
     private func reconciler(
         for name: String, _ ledger: ProviderLedger, _ cluster: ClusterID, interim: ClusterID?
     ) throws(ControlError) -> any Reconciler {

@@ -9,8 +9,8 @@ import Zones
 // MARK: - Results of an approval
 
 extension PublishingReport {
-    /// One line for each zone, and one for the record sets that have no zone. If the provider's
-    /// zones could not be found, one line says why.
+    /// The result of an approval: one line for each zone, and one for the record sets without a
+    /// zone. If the provider's zones could not be found, one line says why.
     ///
     /// - `isWhole`: the approval was for all zones.
     func appliedZones(
@@ -112,7 +112,7 @@ extension PublishingReport {
         return planned + refused
     }
 
-    /// The problems that a person should know.
+    /// The report's failure, blocked and unapproved zones, and record sets without a zone.
     var reportedProblems: [ReportedProblem] {
         var problems =
             failure.map { [Problem(.providerFailing, .provider(provider), error: $0)] } ?? []

@@ -29,6 +29,6 @@ package final class Reconcilers: Sendable {
         reconcilers.withLock { $0 = new.sorted { $0.reconciler.name < $1.reconciler.name } }
     }
 
-    /// To be called when something may be owed: wakes all reconcilers.
+    /// Wakes all reconcilers. Call it when writes to providers may be pending.
     package func wake() { reconcilers.withLock { $0 }.forEach { $0.signal.send() } }
 }

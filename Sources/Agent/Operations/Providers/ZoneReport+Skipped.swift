@@ -5,7 +5,7 @@ import Problems
 import Records
 import TerminalText
 
-/// A provider skips a step without an error if its entry changed after it was read.
+/// Reports the steps that a provider silently skipped because their entries changed after reading.
 extension PublishingReport.ZoneReport {
     /// How many skipped entries a problem names.
     private static let maximumNamed = 20

@@ -12,6 +12,7 @@ struct RecordName {
     /// The zone in the request, if it contains `apex`: the delegation there is meant.
     let outer: DomainName?
 
+    /// Resolves the record name of a request. Throws if it is invalid or in none of the zones.
     /// - `text`: absolute or relative to `zone`; "@" is the zone, an address its PTR name.
     init(
         _ text: String, type: String?, in zone: String?, _ state: ReplicatedState
@@ -44,7 +45,7 @@ struct RecordName {
         outer = base == apex ? nil : base
     }
 
-    /// People may write "printer" for the machine printer.example.com.
+    /// The remedy for a name in no zone. People may write "printer" for printer.example.com.
     private static func remedy(for name: DomainName, _ state: ReplicatedState) -> String {
         if let address = IPAddress(String("\(name)".dropLast())) {
             return "put the name first, as in printer.example.com A \(address)"
@@ -52,7 +53,7 @@ struct RecordName {
         let zones = state.zones.zones.keys.filter { zone in
             !zone.isAtOrBelow(.inAddrArpa) && !zone.isAtOrBelow(.ip6Arpa)
         }
-        // Zones in the settings come first, since machines are normally there.
+        // Zones in the settings come first, since hosts' names are normally there.
         let zone = zones.filter { !state.zones.isStaticZone($0) }.min() ?? zones.min()
         guard name.labelCount == 1, let zone else {
             return "pipamctl zone list shows them; pipamctl zone add makes one"
@@ -63,7 +64,7 @@ struct RecordName {
 
     private static let apexMark = UInt8(ascii: "@")
 
-    /// "@.example.com" is the zone itself, too.
+    /// Parses an absolute or relative name. "@" and "@.example.com" are the apex.
     private static func name(_ text: String, in zone: DomainName?) -> DomainName? {
         let text = text.hasPrefix("@.") && text.count > 2 ? String(text.dropFirst(2)) : text
         guard let zone else { return DomainName(text) }

@@ -72,7 +72,7 @@ struct RecordOperations: Sendable {
             state)
     }
 
-    /// In a zone file, the TTL and the class stand where the type is expected here.
+    /// The remedy for an unknown type, which may be a TTL or class copied from a zone file.
     private static func remedy(forType text: String) -> String {
         if WrittenNumber.seconds(text, limit: .max) != nil {
             return "give the TTL with --ttl \(text)"
@@ -159,7 +159,7 @@ extension RecordOperations {
 /// The records of a name and type that a new one takes the place of.
 private enum ReplacedRecords {
     case nothing, all
-    /// The one with these words as its data.
+    /// The record with these words as its data.
     case record([String])
 
     /// The records that stay. Throws if the one to replace is missing, unless the new one is there,

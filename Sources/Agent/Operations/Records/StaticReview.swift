@@ -21,6 +21,7 @@ struct StaticReview {
     private let differences: [RecordDifference]
     private let counts: (added: Int, changed: Int, removed: Int)
 
+    /// Audits the changes against the state, and finds the guests that would lose names.
     /// - `scope`: the zones that the change is about.
     init(
         _ changes: ZoneAudit.Changes, in apex: DomainName,
@@ -79,6 +80,7 @@ struct StaticReview {
         }
     }
 
+    /// The API's answer, with the differences, errors and warnings of the review.
     /// - `remarks`: remarks besides the findings of the review.
     /// - `line`: the line in the file where a record set begins.
     func answer(

@@ -113,7 +113,7 @@ private struct Search {
         }
     }
 
-    /// The items with their best matches, in the order of these.
+    /// Keeps each item's best match, and sorts the items best first.
     private static func ranked<Item: Hashable & Comparable>(
         _ matches: some Sequence<(SearchPattern.Match?, Item)>
     ) -> Found<Item> {

@@ -1,25 +1,25 @@
 import InternationalNames
 import Inventory
 
-/// A text to search for, in each of the forms that it can stand for.
+/// A search text, parsed as each thing it may be: name, VMID, IP address, prefix or MAC address.
 struct SearchPattern: Sendable {
     /// How well something matches, the best first.
     enum Match: Int, Comparable {
-        /// It holds the name or the address that was searched for.
+        /// The item holds the name or the address that was searched for.
         case holder
         case whole, part
 
         static func < (left: Self, right: Self) -> Bool { left.rawValue < right.rawValue }
     }
 
-    /// In lower case, without blanks around it and a dot at the end of a name.
+    /// The search text in lower case, trimmed, and without a name's trailing dot.
     let octets: [UInt8]
-    /// The same as a text, if it has letters outside ASCII.
+    /// The search text in lower case if it has non-ASCII letters; otherwise `nil`.
     private let international: String?
     let vmid: UInt32?
     let address: IPAddress?
     let network: CIDR?
-    /// The hexadecimal digits of a hardware address or a part of one: their value, and how many.
+    /// The hexadecimal digits of a MAC address or a part of one: their value, and how many.
     private var macDigits: (value: UInt64, count: Int)?
     /// The text can be a part of an address of these families.
     private let families: (four: Bool, six: Bool)
@@ -44,7 +44,7 @@ struct SearchPattern: Sendable {
         }
     }
 
-    /// It can match addresses.
+    /// Whether the pattern can match IP addresses.
     var isAboutAddresses: Bool { network != nil || address != nil || families.four || families.six }
 
     func match(_ text: String) -> Match? {
@@ -57,7 +57,7 @@ struct SearchPattern: Sendable {
         return text.withUTF8 { match(octets: $0) }
     }
 
-    /// A name also matches as a whole by its first label.
+    /// Matches a domain name. A match of its entire first label counts as whole.
     func match(_ name: DomainName) -> Match? {
         let found = matchAllLabels(of: name)
         guard found == .part, let label = name.labels.first else { return found }

@@ -10,8 +10,8 @@ import TerminalText
 import Threads
 import Zones
 
-/// Records what happens: all of it as events that people can follow, and what may need a person
-/// also in the log.
+/// Records commands, problems and provider writes as events that clients can follow, and logs those
+/// that may need the operator's attention.
 package struct EventFeed: Sendable {
     /// Up to this many guests in one command get an event each; more share one.
     private static let namedGuests = 20
@@ -20,7 +20,7 @@ package struct EventFeed: Sendable {
     package let events = EventBuffer()
     let logger: Logger
 
-    /// - `logger`: gets what may need a person.
+    /// Creates an empty feed that also writes events which may need attention to `logger`.
     package init(logger: Logger) {
         self.logger = logger
     }
@@ -194,7 +194,7 @@ extension ZoneChange {
 // MARK: - Providers
 
 extension EventFeed {
-    /// Records the result of a request, with the provider's status before and after it.
+    /// Records a provider's plans and writes, and logs the conflicts that are new since `before`.
     package func record(
         _ report: PublishingReport, _ request: PublishingRequest, before: ProviderStatus?,
         after: ProviderStatus?
@@ -222,7 +222,7 @@ extension EventFeed {
             ])
     }
 
-    /// The registry has one problem for all conflicts at a provider; the log names each.
+    /// Logs each new conflict at a provider; the registry has only one problem for all of them.
     private func logConflicts(
         _ before: ProviderStatus?, _ after: ProviderStatus?, _ provider: String
     ) {

@@ -17,7 +17,7 @@ package struct HealthOperations: Sendable {
 
     var routes: [Route] { [Route(StatusAPI.health, health, status: \.httpStatus)] }
 
-    /// The results of all checks. Every provider is asked for them.
+    /// Runs all health checks, which includes probing every provider.
     package func health() async throws(ControlError) -> HealthAnswer {
         let findings = await survey.probeProviders()
         var overview = await survey.overview()
@@ -80,7 +80,7 @@ package struct HealthOperations: Sendable {
 }
 
 extension HealthAnswer.Check {
-    /// `nil` if there is neither an error nor a word for being well.
+    /// A check that fails with the first error, or passes with the message `well`; else `nil`.
     fileprivate init?(_ name: String, _ errors: [Problem]?, well: String?) {
         guard let errors, let first = errors.first else {
             guard let well else { return nil }
@@ -111,7 +111,7 @@ extension Problem {
 }
 
 extension HealthAnswer {
-    /// The answer where no agent runs.
+    /// The health answer for a host whose agent is not running.
     ///
     /// - `rest`: the result of the checks that are possible without one.
     package init(withoutAgent rest: HealthAnswer?) {

@@ -17,9 +17,9 @@ struct StateView: Sendable {
     let guests: Int
     /// Whether a domain was chosen for guests' names.
     let hasDomain: Bool
-    /// How many entries are owed to each provider.
+    /// The number of pending entries, keyed by provider.
     let pendingWrites: [String: Int]
-    /// How many of those can be written without a person, as far as is known.
+    /// The number of pending entries that are not known to need the operator, keyed by provider.
     let pending: [String: Int]
     /// For each provider, its zones that were approved or written to and belong to none of our
     /// zones any more.
@@ -56,7 +56,7 @@ struct StateView: Sendable {
         abandoned = state.abandonedProviders.mapValues { $0.zones.keys.sorted() }
         pending = statuses.mapValues { provider in
             if let ledger = ledgers[provider.name] {
-                // An open entry belongs to an object, but guests are owed.
+                // Open entries are kept per object, but pending ones per guest.
                 let open = Set(provider.openObjects.values.compactMap(\.guest))
                 return ledger.pending.keys.count { !open.contains($0) }
             }

@@ -26,7 +26,7 @@ struct ImportPlan: Sendable {
     /// zone at this serial already.
     private let laterSerial: SerialNumber?
 
-    /// Throws if the import is not possible in this state.
+    /// Compares a file with the zone's static records. Throws if the import is not possible.
     init(
         _ file: ZoneFileContent, _ request: ZoneImportRequest, _ state: ReplicatedState
     ) throws(ControlError) {
@@ -129,7 +129,7 @@ struct ImportPlan: Sendable {
         return portions.map { .stageRecords(number, $0) } + [last([], number)]
     }
 
-    /// `nil` if the changes do not fit in one command.
+    /// The changes as a single edit; `nil` if they do not fit in one command.
     private static func edit(
         _ changes: ZoneAudit.Changes, in apex: DomainName, _ request: ZoneImportRequest,
         _ state: ReplicatedState

@@ -45,7 +45,7 @@ struct ImportSelection {
             """
         }
         for set in present {
-            // A list has no times to live of its own.
+            // A list has no TTLs of its own.
             let ttlSeconds = file.isList ? nil : sets[set.key]?.ttlSeconds
             sets[set.key] = RecordSet(
                 owner: set.key.owner, type: set.key.type, ttlSeconds: ttlSeconds ?? set.ttlSeconds,

@@ -31,7 +31,7 @@ struct ResolverOperations: Sendable {
         return ForwardingAnswer(index: index, zones: zones, servers: await servers(members))
     }
 
-    /// Asks each member, since only it knows where it listens.
+    /// The members' name servers. Each member is asked, since only it knows where it listens.
     private func servers(_ members: [Member]) async -> [ForwardingServer] {
         let own = parts.current.nameserver?.endpoints ?? []
         let ownPort = own.lazy.compactMap { MemberAddress($0)?.port }.first

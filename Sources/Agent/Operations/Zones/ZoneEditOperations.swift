@@ -138,7 +138,7 @@ struct ZoneEditOperations: Sendable {
             remedy: "review the changes again with --dry-run")
     }
 
-    /// When a zone ends that is added for this many days, in seconds since 1970.
+    /// When a zone expires that is added for this many days, in seconds since 1970.
     private static func end(
         afterDays days: UInt32?, _ state: ReplicatedState
     ) throws(ControlError) -> UInt64? {

@@ -106,7 +106,7 @@ private struct RecordLister {
         }
     }
 
-    /// The records of keys that are kept but not published.
+    /// The records from dynamic updates that are stored but covered by others, so not published.
     func coveredItems(in zone: Zone, where isAsked: (RecordSetKey) -> Bool) -> [RecordItem] {
         (keyedNames[zone.apex] ?? []).sorted().flatMap { state.zones.keyedSets(at: $0) }
             .filter { $0.cover != nil && isAsked($0.set.records.key) }
