@@ -4,7 +4,7 @@ import Documents
 package import Inventory
 import TerminalText
 
-/// A plan of addresses: a spreadsheet, an export of phpIPAM or NetBox, or a hosts file.
+/// An address list to import: a spreadsheet, an export of phpIPAM or NetBox, or a hosts file.
 package struct AddressSheet: Sendable {
     /// An address that is in use, with the texts of its row.
     package struct Row: Sendable {
@@ -20,7 +20,7 @@ package struct AddressSheet: Sendable {
     /// Lines that were left out, and why.
     package private(set) var remarks: [(line: Int, text: String)] = []
 
-    /// Throws if the file has no addresses, or one that is mistyped.
+    /// Parses a CSV or hosts file. Throws if it has no addresses, or one that is mistyped.
     package init(_ octets: [UInt8]) throws(ControlError) {
         let lines = RecordList.lines(of: octets)
         guard !lines.prefix(1).joined().hasPrefix("PK\u{3}\u{4}") else {
@@ -92,8 +92,7 @@ package struct AddressSheet: Sendable {
         }
     }
 
-    /// A line of a hosts file, or of a table without a head, whose cells are known by their
-    /// content.
+    /// Parses a line of a hosts file or of a table without a header, recognising cells by content.
     private mutating func read(headless line: String, number: Int) throws(ControlError) {
         let line = line.withoutBlanksAround
         guard !line.hasPrefix("#") else { return }
@@ -127,7 +126,7 @@ package struct AddressSheet: Sendable {
                 note: notes.joined(separator: "; ")))
     }
 
-    /// The addresses of machines in a cell. Headings, networks and ranges are left out.
+    /// The host addresses in a cell. Headings, networks and ranges are left out.
     private mutating func addresses(in cell: String, line: Int) throws(ControlError) -> [IPAddress]
     {
         let parts = cell.split { $0 == "," || $0.isWhitespace }.map(String.init)
@@ -161,7 +160,7 @@ package struct AddressSheet: Sendable {
                 && start.count(where: { $0 == "." }) > 1
     }
 
-    /// People write 192.168.001.010 so that a spreadsheet sorts it.
+    /// Strips leading zeros: people write 192.168.001.010 so that a spreadsheet sorts it.
     private static func withoutLeadingZeros(_ text: String) -> String {
         let numbers = text.split(separator: ".", omittingEmptySubsequences: false).map { UInt8($0) }
         guard numbers.count == 4, !numbers.contains(nil) else { return text }
@@ -184,7 +183,7 @@ package struct AddressSheet: Sendable {
 }
 
 extension AddressSheet {
-    /// The entries as a table that reads back the same.
+    /// Exports entries as CSV that imports again without change.
     package static func text(of entries: [OwnEntry]) -> String {
         let hasDomains = entries.contains { $0.address.routingDomain != .global }
         let line = { (cells: [String]) in CSVText.line(hasDomains ? cells : cells.dropLast()) }

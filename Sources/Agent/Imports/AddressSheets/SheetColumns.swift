@@ -1,15 +1,15 @@
-/// What the columns of a plan of addresses hold, taken from its head.
+/// The positions of an address sheet's columns, recognised by the titles in its header.
 struct SheetColumns {
     let mark: Character
     let addresses: [Int]
-    /// The first one with a text has the name; the others are notes.
+    /// The columns of names. A row's first non-empty one is its name; the others are notes.
     let names: [Int]
     let macs: [Int]
     let notes: [Int]
     let states: [Int]
     let routingDomains: [Int]
 
-    /// The letters of titles, the most specific first.
+    /// Titles of address columns, reduced to their letters, the most specific first.
     private static let addressTitles = [
         "ip", "ipaddress", "ipadresse", "ipaddr", "ipv", "ipvaddress", "ipvadresse", "address",
         "adresse",
@@ -42,7 +42,7 @@ struct SheetColumns {
         "belegt", "reserviert",
     ]
 
-    /// `nil` if the line names no column of addresses.
+    /// Parses a header line; `nil` if it names no column of addresses.
     init?(head: String) {
         guard let (mark, titles) = TableRow.head(head) else { return nil }
         let places = { (words: [String]) in

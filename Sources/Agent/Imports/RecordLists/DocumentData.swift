@@ -1,8 +1,8 @@
 import Documents
 import Records
 
-/// The data of a record in a document: one text, or a text with numbers beside it, or each part by
-/// itself.
+/// Extracts a record's RDATA from JSON or YAML, where it is one string, a string with numbers
+/// beside it, or a field for each part.
 enum DocumentData {
     /// The keys that hold the data, in any program's words. The keys of Azure name the type, and
     /// UniFi's "ipv4Address" and "ipv6Address" are both "ipvaddress".
@@ -14,7 +14,7 @@ enum DocumentData {
         "ptrrecords", "srvrecords", "txtrecords", "targetdomain", "mailserverdomain",
         "serverdomain",
     ]
-    /// What stands before the name or the value in a zone file, and many programs list apart.
+    /// The keys of leading RDATA fields that many programs list separately, by record type.
     private static let numberKeys = [
         "CAA": [["flags", "flag"], ["tag"]],
         "MX": [["priority", "prio", "preference", "mxpriority"]],
@@ -35,7 +35,7 @@ enum DocumentData {
             "certificateusage", "selector", "matchingtype", "certificateassociationdata",
         ],
     ]
-    /// Those that are texts between quotes.
+    /// The parts that a zone file has in quotes.
     private static let quotedParts: Set = ["flags", "service", "regexp"]
     /// The most parts that the data of a record have.
     static let partLimit = 12
@@ -58,7 +58,7 @@ enum DocumentData {
         return words.count == parts.count ? words.joined(separator: " ") : nil
     }
 
-    /// NS1 and Azure list the words of a record: `["10", "mail.example.com"]`.
+    /// Reads RDATA from a string, or a list as in NS1 and Azure: `["10", "mail.example.com"]`.
     private static func text(of type: String, in node: DocumentNode) -> String? {
         guard case .list(let items) = node.value else { return node.text }
         let words = items.compactMap(\.text)

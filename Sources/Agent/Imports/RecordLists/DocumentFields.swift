@@ -1,6 +1,6 @@
 import Documents
 
-/// The values of a table in a document. Only the letters of a key count: "rrset_type" and "Type"
+/// The fields of a JSON or YAML object. Only the letters of a key count: "rrset_type" and "Type"
 /// are both "type". Empty values and empty lists count as absent.
 struct DocumentFields {
     private let nodes: [String: DocumentNode]
@@ -23,10 +23,10 @@ struct DocumentFields {
         keys.lazy.compactMap { nodes[$0] }.first
     }
 
-    /// The same if that value is a text.
+    /// The value of the first of these keys that is present, if it is text.
     func text(_ keys: [String]) -> String? { node(keys)?.text }
 
-    /// The same for a number: some programs write 12 as 12.0.
+    /// The number under the first of these keys that is present; some programs write 12 as 12.0.
     func number(_ keys: [String]) -> String? {
         text(keys).map { $0.hasSuffix(".0") ? String($0.dropLast(2)) : $0 }
     }

@@ -5,7 +5,7 @@ import Nameserver
 import Records
 import Zones
 
-/// A record from a file that is no zone file.
+/// An unparsed record from a hosts file, a table, JSON, YAML or another server's configuration.
 struct ListedRecord: Equatable {
     /// The line in the file; the first is 1.
     var line: Int
@@ -13,7 +13,7 @@ struct ListedRecord: Equatable {
     var name: String
     /// Empty if the data decide the type: A or AAAA for an address, otherwise CNAME.
     var type = ""
-    /// The time to live as the file has it; without a digit, as in "automatic", it says nothing.
+    /// The TTL as the file has it; ignored if it has no digit, as in "automatic".
     var ttl = ""
     /// Numbers that the file lists apart from the data, such as the priority of an MX record.
     var numbers: [String] = []
@@ -22,7 +22,7 @@ struct ListedRecord: Equatable {
     /// Why the data cannot be read, as a phrase to follow a colon.
     var problem: String?
 
-    /// Converts it to a record of the zone.
+    /// Parses the name, type, TTL and data into a record of the zone.
     ///
     /// - `areNamesWhole`: a name that has a dot is absolute, even without one at its end.
     func read(
@@ -61,7 +61,7 @@ struct ListedRecord: Equatable {
         return ZoneText.Remark(line: line, reason: HosterRecord.remark(on: type, of: owner))
     }
 
-    /// The parser of zone files explains types that only some hosters have.
+    /// The error for an unknown type, from the zone file parser, which explains hosters' own types.
     private static func noType(_ word: String, of owner: DomainName) -> ControlError {
         let type = word.prefix { !$0.isWhitespace }
         do throws(ZoneTextError) {
@@ -124,7 +124,7 @@ struct ListedRecord: Equatable {
     }
 }
 
-// MARK: - The time to live
+// MARK: - TTL
 
 extension ListedRecord {
     /// Words for units, each also in short: "h", "min".
@@ -133,7 +133,7 @@ extension ListedRecord {
         ("h", ["hours", "hrs", "stunden"]), ("d", ["days", "tage"]), ("w", ["weeks", "wochen"]),
     ]
 
-    /// The time to live; `nil` if the file says nothing about it.
+    /// The TTL in seconds; `nil` if the file gives none.
     private func statedSeconds(of key: RecordSetKey) throws(ControlError) -> UInt32? {
         guard ttl.contains(where: \.isNumber) else { return nil }
         guard let seconds = Self.seconds(ttl) else {

@@ -12,7 +12,7 @@ struct NamingLine {
     private(set) var localNames = 0
     /// A zone of Unbound in which all names have the data of the zone's name.
     private(set) var redirectedZone: DomainName?
-    /// The first line is 1.
+    /// The line number, counted from 1.
     let number: Int
     /// The line is not valid in a hosts file.
     private(set) var isStray = false
@@ -101,7 +101,7 @@ extension NamingLine {
         add(String(words.first ?? ""), String(type ?? ""), data ?? "", ttl: ttl.map(String.init))
     }
 
-    /// `local-data-ptr: "192.168.1.10 300 nas.home.lan"`; the time to live may be missing.
+    /// Parses `local-data-ptr: "192.168.1.10 300 nas.home.lan"`; the TTL may be missing.
     private mutating func addLocalPointer(_ value: String) {
         let words = Self.unquoted(value).split(whereSeparator: \.isWhitespace).map(String.init)
         let name = words.first.flatMap { IPAddress($0) }.map { "\(DomainName(reverseOf: $0))" }

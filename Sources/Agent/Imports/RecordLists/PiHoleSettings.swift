@@ -3,14 +3,14 @@ import Inventory
 import Nameserver
 import Records
 
-/// The names in pihole.toml.
+/// The local DNS records in Pi-hole's pihole.toml.
 struct PiHoleSettings {
-    /// Its local DNS records and CNAME records.
+    /// The entries of `dns.hosts` and `dns.cnameRecords`.
     let lines: [NamingLine]
-    /// One for each other entry that names a host.
+    /// A warning for each entry elsewhere in the file that names a host and is left out.
     let warnings: [ZoneText.Remark]
 
-    /// `nil` for any other file.
+    /// Parses the lines of pihole.toml; `nil` for any other file.
     init?(_ file: [String]) {
         guard file.contains(where: { $0.contains("cnameRecords") }),
             let dns = Self.section("dns", of: file),
@@ -39,7 +39,7 @@ struct PiHoleSettings {
         }
     }
 
-    /// Each section is read by itself: some have fractions, which pipam's TOML reader refuses.
+    /// Parses one section alone: others have fractions, which pipam's TOML reader refuses.
     private static func section(_ name: String, of file: [String]) -> DocumentNode? {
         var isWanted = false
         let text = file.map { line in

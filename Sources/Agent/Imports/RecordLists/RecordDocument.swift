@@ -30,6 +30,7 @@ struct RecordDocument {
         for document in documents { gather(document, name: nil) }
     }
 
+    /// Collects the records in a node and below it.
     /// - `name`: the key of this node. octoDNS uses the owner name as the key.
     /// - `isItem`: the key is that of a list with this node.
     private mutating func gather(_ node: DocumentNode, name: String?, isItem: Bool = false) {
@@ -77,7 +78,7 @@ struct RecordDocument {
         warnings.append(ZoneText.Remark(line: line, reason: reason))
     }
 
-    /// Azure writes "Microsoft.Network/dnszones/A", and UniFi "A_RECORD".
+    /// Normalises a type: Azure writes "Microsoft.Network/dnszones/A", and UniFi "A_RECORD".
     private static func type(_ text: String) -> String {
         let parts = text.split(separator: "/")
         let word = parts.count == 3 ? String(parts[2]) : text
@@ -93,7 +94,7 @@ struct RecordDocument {
         return DocumentFields(entries).node(types) != nil
     }
 
-    /// GoDaddy and Linode have the service and protocol of an SRV record beside its name.
+    /// The owner name, with the SRV service and protocol that GoDaddy and Linode list separately.
     private static func owner(_ name: String, _ fields: DocumentFields) -> String {
         let service = [fields.text(["service"]), fields.text(["protocol"])].compactMap(\.self)
         guard service.count == 2, service.allSatisfy({ $0.hasPrefix("_") }), !name.hasPrefix("_")
@@ -166,7 +167,7 @@ struct RecordDocument {
             + "that it stands for, or a CNAME below the zone's own name"
     }
 
-    /// Route 53 writes "*" as "\\052" in octal digits; zone files use decimal ones.
+    /// Converts Route 53's octal escapes, such as "\\052" for "*", to a zone file's decimal ones.
     private static func withDecimalEscapes(_ text: String) -> String {
         let parts = text.split(separator: "\\", omittingEmptySubsequences: false)
         return parts.dropFirst().reduce(into: String(parts[0])) { whole, part in

@@ -6,7 +6,7 @@ import Records
 import TerminalText
 import Zones
 
-/// The records of a file that is no zone file but lists names and data.
+/// The records of a hosts file, a table, JSON, YAML or another DNS server's configuration.
 struct RecordList {
     private var records: [ListedRecord] = []
     /// Lines that are not valid in a hosts file.
@@ -19,8 +19,8 @@ struct RecordList {
     /// How many warnings are listed.
     private static let warningLimit = 20
 
-    /// `nil` if the file has no records, or if its format cannot be read. Throws for JSON or YAML
-    /// with a syntax error.
+    /// Parses a file; `nil` if it has no records, or if its format cannot be read. Throws for JSON
+    /// or YAML with a syntax error.
     init?(_ octets: [UInt8], _ format: OtherFileFormat) throws(ControlError) {
         let lines = Self.lines(of: octets)
         hasWholeNames = [.hosts, .configuration].contains(format)
@@ -46,7 +46,7 @@ struct RecordList {
         guard !records.isEmpty || !warnings.isEmpty else { return nil }
     }
 
-    /// The lines of a file as people save it.
+    /// Decodes a text file, whatever encoding it was saved in, and splits it into lines.
     static func lines(of octets: [UInt8]) -> [String] {
         SavedText.utf8(octets)
             .split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
@@ -55,7 +55,7 @@ struct RecordList {
             .map { $0.hasPrefix(ZoneFileReader.zoneComment) ? "" : $0 }
     }
 
-    /// Text that is not UTF-8 is mostly Latin 1, whose octets are Unicode's first 256 letters.
+    /// Decodes a line as UTF-8, or else as Latin 1, whose bytes are Unicode's first 256 letters.
     private static func decoded(_ line: ArraySlice<UInt8>) -> String {
         String(validating: line, as: UTF8.self)
             ?? String(decoding: line.map(UInt16.init), as: UTF16.self)

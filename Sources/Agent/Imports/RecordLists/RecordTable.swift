@@ -16,7 +16,7 @@ struct RecordTable {
     private static let innerHead = "header-"
     private static let texts: Set = ["TXT", "SPF", "DKIM", "DMARC"]
 
-    /// `nil` without a head that names the columns of names and data.
+    /// Parses a table; `nil` without a header that names the columns of names and data.
     init?(_ lines: [String]) {
         // Spreadsheets may have a title or "sep=;" above the head.
         guard let start = lines.prefix(Self.headLimit).firstIndex(where: Self.isHead) else {
@@ -221,7 +221,7 @@ extension RecordTable {
             ["weight"], ["port"],
         ]
 
-        /// `nil` if the line does not name the columns of names and data.
+        /// Parses a header line; `nil` if it does not name the columns of names and data.
         init?(_ head: String) {
             guard let (mark, titles) = TableRow.head(head) else { return nil }
             let column = { (words: [String], taken: Int?) in

@@ -17,7 +17,7 @@ struct RouterExport {
         ("SRV", ["srv-priority", "srv-weight", "srv-port"], "srv-target"),
     ]
 
-    /// `nil` for the file of another program.
+    /// Parses a RouterOS export; `nil` for the file of another program.
     init?(_ lines: [String]) {
         let menu = { (text: String) in Self.menus.first { text.hasPrefix($0) } }
         let hasMenu = lines.contains { menu($0) != nil }

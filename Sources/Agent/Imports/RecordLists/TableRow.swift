@@ -12,7 +12,7 @@ struct TableRow {
     /// The cell begins with a quote. In any other, a quote is a letter: `a 3" disk`.
     private var isQuoted = false
 
-    /// - `mark`: what stands between cells.
+    /// Starts an empty row whose cells are separated by `mark`.
     init(line: Int, mark: Character) {
         self.line = line
         self.mark = mark
@@ -49,7 +49,7 @@ struct TableRow {
         }
     }
 
-    /// Several texts between quotes, as a zone file has them, stay as they are.
+    /// Unquotes a cell. Several quoted strings, as in a zone file, stay as they are.
     private static func unquoted(_ cell: String) -> String {
         let quote = UInt8(ascii: "\"")
         guard cell.utf8.first == quote, cell.utf8.last == quote, cell.utf8.count > 1 else {

@@ -3,8 +3,8 @@ import Inventory
 import Records
 import Zones
 
-/// Formats that people take for a zone file, since their hoster or a program wrote records in them.
-/// Checked only after a file could not be read as a zone file.
+/// Formats that people mistake for a zone file, since their hoster or a program wrote records in
+/// them. Checked only after a file could not be read as a zone file.
 enum OtherFileFormat: String {
     case json = "JSON"
     case yaml = "YAML"
@@ -64,7 +64,7 @@ enum OtherFileFormat: String {
     private static let octetsLimit = 100_000
     private static let lineLimitOctets = 10_000
 
-    /// - `octets`: UTF-8, if the file is text.
+    /// Detects the format of a file, which must be UTF-8 if it is text; `nil` if it is unknown.
     init?(of octets: [UInt8]) {
         if let (_, format) = Self.signatures.first(where: { octets.starts(with: $0.octets) }) {
             let start = String(decoding: octets.prefix(Self.archiveStartOctets), as: UTF8.self)

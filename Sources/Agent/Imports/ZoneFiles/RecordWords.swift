@@ -3,14 +3,14 @@ package import Inventory
 import Nameserver
 package import Records
 
-/// The data of a record, as the words of a request.
+/// A record's RDATA as a user typed it, in words, to be parsed into wire format.
 package struct RecordWords {
     private static let stringLimitOctets = 255
 
     private let words: [String]
     private let key: RecordSetKey
 
-    /// - `key`: the record set that the data belong to.
+    /// Wraps the RDATA words of a record whose name and type are `key`.
     package init(_ words: [String], of key: RecordSetKey) {
         self.words = words
         self.key = key
@@ -43,7 +43,7 @@ package struct RecordWords {
         return parts.prefix(2) + [RecordText.quoted(value.utf8)]
     }
 
-    /// Throws if the data are valid but certainly a mistake.
+    /// Throws for data that parse but are certainly a mistake, such as a URL as a CNAME's target.
     package func checkMeaning() throws(ControlError) {
         if isText {
             for word in words { try Self.checkQuotes(of: word) }

@@ -3,17 +3,17 @@ import Nameserver
 import Records
 import Zones
 
-/// Targets of a zone file that lacks the dots behind whole names, as GoDaddy exported them in 2018.
-/// Read by the rules, "NS ns1.hoster.test" leads to ns1.hoster.test.example.org.
+/// Repairs a zone file whose absolute targets lack the trailing dot, as GoDaddy exported them in
+/// 2018. Read by the rules, "NS ns1.hoster.test" leads to ns1.hoster.test.example.org.
 struct UndottedTargets {
-    /// The NS record that shows it: it has the name server of the SOA record without a dot.
+    /// The NS record that reveals the defect: it has the SOA record's name server without a dot.
     let proof: ZoneTextRecord
     /// The name server of the SOA record.
     let server: DomainName
     private let apex: DomainName
     private let owners: Set<DomainName>
 
-    /// `nil` if the file does not show it.
+    /// Detects missing dots from the SOA and NS records; `nil` if they show no such defect.
     init?(in records: [ZoneTextRecord], apex: DomainName) {
         guard let authority = records.first(where: { $0.key.type == .soa }),
             let end = authority.data.firstIndex(of: 0),
@@ -27,7 +27,7 @@ struct UndottedTargets {
         owners = Set(records.map(\.key.owner))
     }
 
-    /// The record with a whole name as its target, unless that is one label or a name of the file.
+    /// Makes a record's target absolute, unless it is one label or an owner name in the file.
     func completed(_ record: ZoneTextRecord) -> ZoneTextRecord {
         guard let target = record.key.type.target(of: record.data), target.isAtOrBelow(apex),
             target.labelCount > apex.labelCount + 1, !owners.contains(target),

@@ -11,13 +11,13 @@ package struct ZoneFileContent: Sendable {
     package private(set) var sets: [RecordSetKey: RecordSet] = [:]
     /// The properties of the zone from the SOA record; `nil` without one.
     package private(set) var zone: StaticZone?
-    /// The file is no zone file, but `RecordList` could read it.
+    /// Whether the file is a list of records, such as a hosts file or CSV, and no zone file.
     package private(set) var isList = false
     /// The serial in the SOA record.
     package private(set) var serial: SerialNumber?
     /// The requested zone, or the one that the file names.
     package let apex: DomainName
-    /// Errors and warnings.
+    /// The errors and warnings from parsing the file.
     package private(set) var remarks: [RecordRemark] = []
     /// The line where each record set begins.
     package private(set) var lines: [RecordSetKey: Int] = [:]
@@ -31,6 +31,7 @@ package struct ZoneFileContent: Sendable {
     /// How many warnings of one kind are listed.
     private static let listed = 10
 
+    /// Parses a zone file, or a list of records in another format.
     /// - `octets`: the file in any encoding; see `PlainText`.
     /// - `apex`: the zone; `nil` to use the one that the file clearly names.
     /// - `ttlSeconds`: the TTL where the file gives none.
@@ -215,7 +216,7 @@ extension ZoneFileContent {
         reportShortTimes(own)
     }
 
-    /// Mail servers ask for TXT records only (RFC 7208 section 3.1). Some hosters have both.
+    /// Warns about SPF records without a TXT copy, which mail servers need (RFC 7208 section 3.1).
     private mutating func reportIdlePolicies() {
         for key in sets.keys.sorted() where key.type == Self.policy {
             let texts = sets[RecordSetKey(owner: key.owner, type: .txt)]?.data ?? []
