@@ -65,11 +65,9 @@ package struct ProblemSurvey: Sendable {
     let clusterCheck: ClusterCheck
 
     /// Updates the problem registry, and returns a snapshot of it.
+    ///
     /// - `thrift`: the last check of all guests is reused, even if the state has changed, for this
     ///   multiple of its duration. That is less than a millisecond in a small cluster.
-    ///
-    /// - `thrift`: the last look at all guests is used again, although the state has changed, for
-    ///   so many times as long as it took. That is less than a millisecond in a small cluster.
     func overview(thrift: Int = 2) async -> Overview {
         let now = store.clock()
         let view = await stateView(parts.current)
