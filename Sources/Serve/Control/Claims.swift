@@ -1,6 +1,6 @@
 import Inventory
 
-/// The operations that give out addresses and take them back.
+/// The operations that list, claim, confirm and release addresses.
 package enum ClaimAPI {
     /// The addresses in use, and the claims.
     package static let list = ControlOperation<AddressQuery, AddressListAnswer>(
@@ -106,7 +106,7 @@ package struct AddressClaimRequest: HolderRequest, Hashable {
     package var id: String?
     /// The name in Proxmox of the guest that the claim is for.
     package var name: String?
-    /// The VMID of that guest; it goes before the name.
+    /// The VMID of the guest that the claim is for; it has precedence over `name`.
     package var vmid: UInt32?
 
     /// The default for `ttlSeconds`, enough to install a machine.

@@ -73,9 +73,9 @@ package struct ClusterTokenRequest: Hashable, Sendable {
     /// Whether the host that joins becomes a witness.
     package var witness: Bool
 
-    /// Fifteen minutes, enough for a person to copy the token to the other host.
+    /// A token's default lifetime: fifteen minutes, enough to copy it to the other host.
     package static let defaultExpirySeconds: UInt64 = 900
-    /// A shorter life could end before the token is used; a longer one is a risk.
+    /// The allowed token lifetimes. A shorter one could expire before use; a longer one is a risk.
     package static let expirySecondsBounds: ClosedRange<UInt64> = 60...86_400
 
     package init(expiresSeconds: UInt64 = defaultExpirySeconds, witness: Bool = false) {

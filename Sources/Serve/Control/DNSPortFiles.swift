@@ -1,5 +1,5 @@
-/// The files in the data directory with which a host remembers whose port 53 is. The agent writes
-/// them, and `pipamctl setup` goes by them.
+/// The files in the data directory that record whether port 53 belongs to the agent or to another
+/// program. The agent writes them, and `pipamctl setup` reads them.
 package enum DNSPortFiles {
     /// Lists where the agent has answered, or has found the port in use.
     package static let tried = "port-53-tried"

@@ -44,18 +44,18 @@ package enum EntryAPI {
 }
 
 /// The body of `POST /v1/addresses/add`, `.../set` and `.../remove`. A field that is missing stays
-/// as it is, and an empty one is taken away.
+/// as it is, and an empty one is cleared.
 package struct EntryRequest: EditRequest, Hashable {
     /// The entry's address. To add one, a network's name or prefix stands for its next address.
     package var address: String
     package var routingDomain: String?
     /// Where the entry is moved to.
     package var newAddress: String?
-    /// With or without domain.
+    /// The entry's DNS name, with or without domain.
     package var name: String?
     package var mac: String?
     package var note: String?
-    /// Take the name from a guest or another address that has it; missing for no.
+    /// Reassign the name even if a guest or another address has it.
     package var replace = false
     package var dryRun = false
 

@@ -77,7 +77,7 @@ package enum GuestAPI {
     ]
 }
 
-/// Selects guests; a missing field selects all.
+/// Selects guests for Ansible's inventory or Prometheus's targets; a missing field selects all.
 package struct GuestChoice: Hashable, Sendable {
     /// A tag in Proxmox.
     package var tag: String?
@@ -98,15 +98,15 @@ package struct GuestChoice: Hashable, Sendable {
 /// The body of `POST /v1/guests/{vmid}/set`. What it does not name stays as it is.
 package struct GuestSetRequest: EditRequest, Hashable {
     package var vmid: UInt32 = 0
-    /// With or without domain.
+    /// The guest's DNS name, with or without domain.
     package var name: String?
-    /// They are added to those that are set; each may begin with "*.".
+    /// Aliases to add to those already set; each may begin with "*.".
     package var aliases: [String] = []
-    /// They replace the set ones of their family; each may have a prefix length.
+    /// Addresses that replace those set for the same family; each may have a prefix length.
     package var addresses: [String] = []
     /// The interface of the addresses, such as "net1"; missing for the one in their network.
     package var interface: String?
-    /// Take names and addresses from those who have them.
+    /// Reassign names and addresses even if others have them.
     package var replace = false
     package var dryRun = false
 
@@ -118,7 +118,7 @@ package struct GuestUnsetRequest: EditRequest, Hashable {
     package var vmid: UInt32 = 0
     package var name = false
     package var addresses = false
-    /// All aliases.
+    /// Whether to unset all aliases.
     package var aliases = false
     package var onlyAliases: [String] = []
     package var dryRun = false
@@ -126,7 +126,7 @@ package struct GuestUnsetRequest: EditRequest, Hashable {
     package init() {}
 }
 
-/// The body of `POST /v1/guests/{vmid}/hide`.
+/// The request of `POST /v1/guests/{vmid}/hide` and `.../unhide`. Only `hide` sends `comment`.
 package struct GuestHideRequest: EditRequest, Hashable {
     package var vmid: UInt32
     package var comment: String?
@@ -140,7 +140,7 @@ package struct GuestHideRequest: EditRequest, Hashable {
 
 /// The body of `POST /v1/missing-guests/forget`.
 package struct ForgetRequest: EditRequest, Hashable {
-    /// Missing for all guests that are not back.
+    /// The guest to forget; `nil` for all that are still missing after a restore.
     package var vmid: UInt32?
     package var dryRun: Bool
 

@@ -28,7 +28,7 @@ package struct HistoryQuery: Hashable, Sendable {
     package var after: UInt64?
     /// About how many changes to return: those of one log entry are not separated.
     package var limit = Self.defaultLimit
-    /// Wait a while if there are none yet.
+    /// Wait a while if there are no matching changes yet.
     package var waits = false
     /// Only what this host's own files contain.
     package var isOwn = false

@@ -36,7 +36,8 @@ package enum KeyAPI {
     }
 }
 
-/// The request of `POST /v1/keys/add`, `set` and `remove`. `set` leaves what is missing or empty.
+/// The request of `POST /v1/keys/add`, `.../set` and `.../remove`. `set` keeps the key's present
+/// value for each field that is `nil` or empty.
 package struct UpdateKeyRequest: EditRequest, Hashable {
     /// One label, which is also the key's name in signatures.
     package var name: String

@@ -79,15 +79,15 @@ package enum NetworkAPI {
 
 /// Selects rows of one network.
 package struct NetworkQuery: Hashable, Sendable {
-    /// Its name or prefix.
+    /// The network's name or prefix.
     package var network: String
     package var routingDomain: String?
     /// The address to begin at; `nil` for the first.
     package var from: String?
-    /// The most rows.
+    /// The most rows to return.
     package var limit: Int
 
-    /// Enough for every row of a /22.
+    /// The default for `limit`, enough for every row of a /22.
     package static let defaultLimit = 1_024
     /// The highest limit.
     package static let maximumLimit = 65_536
@@ -103,15 +103,15 @@ package struct NetworkQuery: Hashable, Sendable {
     }
 }
 
-/// The request of `POST /v1/networks/add` and `POST /v1/networks/set`. `set` leaves what is missing
-/// here as it is, and takes away what is empty or 0.
+/// The request of `POST /v1/networks/add`, `.../set` and `.../remove`. `set` keeps properties that
+/// are `nil` here and clears those that are empty or 0; `remove` sends no properties.
 package struct NetworkRequest: EditRequest, Hashable {
-    /// The network's name; for `set` also its prefix.
+    /// The network's name; `set` and `remove` also accept its prefix.
     package var network: String
-    /// Its addresses: "10.0.5.0/24".
+    /// The network in CIDR notation: "10.0.5.0/24".
     package var prefix: String?
     package var routingDomain: String?
-    /// The first one is given to new guests.
+    /// The network's gateways; new guests get the first one.
     package var gateways: [String]?
     package var nameServers: [String]?
     /// The addresses to give out: "10.0.5.50-10.0.5.99".
@@ -141,7 +141,7 @@ package struct NetworkScanRequest: Hashable, Sendable {
     /// The network's name or prefix.
     package var network: String
     package var routingDomain: String?
-    /// The `next` of the step before; missing in the first.
+    /// The address to continue at, from the previous answer's `next`; `nil` for the first step.
     package var from: String?
 
     /// How many addresses one step asks for.

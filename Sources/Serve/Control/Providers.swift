@@ -102,7 +102,7 @@ package struct AdoptRequest: Hashable, Sendable {
     /// The zone, with the dot at the end.
     package var zone: String
     package var dryRun: Bool
-    /// Release what was adopted at an IPAM server; missing if not.
+    /// Release what was adopted at an IPAM server.
     package var undo: Bool
 
     package init(zone: String, dryRun: Bool = false, undo: Bool = false) {
@@ -136,7 +136,7 @@ package struct CleanRequest: Hashable, Sendable {
     package var provider: String?
     /// Remove nothing, and stop reporting a provider that is no longer in the settings.
     package var forget: Bool
-    /// Also delete what would be released at IPAM servers; missing if not.
+    /// Also delete what would be released at IPAM servers.
     package var purge: Bool
 
     package init(

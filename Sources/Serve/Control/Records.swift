@@ -61,7 +61,7 @@ package struct RecordQuery: FilteredQuery {
     package var zone: String?
     /// The owner, with the dot at the end.
     package var name: String?
-    /// In upper case.
+    /// The record type's mnemonic, in upper case.
     package var type: String?
     package var filter = ListFilter()
 
@@ -72,8 +72,8 @@ package struct RecordQuery: FilteredQuery {
     }
 }
 
-/// The body of `POST /v1/records/add`: a static record, to be added to those that exist with the
-/// same name and type.
+/// The body of `POST /v1/records/add` and `.../set`: a static record. `add` appends it to the
+/// records of its name and type; `set` replaces them, or only the one given in `old`.
 package struct RecordAddRequest: EditRequest, Hashable {
     /// The owner; relative to `zone` if that is given and the name does not end in it.
     package var name: String
@@ -83,16 +83,16 @@ package struct RecordAddRequest: EditRequest, Hashable {
     package var data: [String]
     /// The zone; missing for the one that the name belongs to.
     package var zone: String?
-    /// In seconds, for all records of the name and type; missing to keep theirs, or for the
+    /// The TTL in seconds, for all records of the name and type; missing to keep theirs, or for the
     /// default.
     package var ttl: UInt32?
-    /// The reason; missing to keep the present comment.
+    /// The operator's comment; missing to keep the present comment.
     package var comment: String?
-    /// Refuse the request if there are static records of this name and type already.
+    /// For `add`: refuse the request if there are static records of this name and type already.
     package var ifAbsent: Bool
     /// For `set`: the data of the one record to replace; `nil` for all of the name and type.
     package var old: [String]?
-    /// Refuse the request unless these records have this version.
+    /// Refuse the request unless the records of this name and type have this version.
     package var version: UInt64?
     /// Take the name from guests that have it.
     package var replace: Bool
@@ -117,7 +117,7 @@ package struct RecordAddRequest: EditRequest, Hashable {
 
     /// The longest string in a TXT record, in octets (RFC 1035 section 3.3).
     private static let maximumStringOctets = 255
-    /// The longest time to live, in seconds (RFC 2181 section 8).
+    /// The longest TTL, in seconds (RFC 2181 section 8).
     package static let maximumTTLSeconds: UInt64 = 1 << 31 - 1
 
     package init(
@@ -140,7 +140,7 @@ package struct RecordAddRequest: EditRequest, Hashable {
 
 /// The body of `POST /v1/records/remove`: selects static records.
 package struct RecordRemoveRequest: EditRequest, Hashable {
-    /// The owner; as in `RecordAddRequest`.
+    /// The owner; relative to `zone` if that is given and the name does not end in it.
     package var name: String
     /// The type's mnemonic; missing for all types.
     package var type: String?

@@ -61,32 +61,32 @@ package struct SigningEnableRequest: Hashable, Sendable {
     package var algorithm: SigningAlgorithm
     /// How to prove that names do not exist; missing for what suits the zone.
     package var denial: SigningDenial?
-    /// Use one key for the keys and another one for all other records.
+    /// Use a separate KSK and ZSK instead of one combined key.
     package var separateKeys: Bool
     /// After how many days a key that signs only the zone is replaced; 0 for never.
     package var zoneKeyDays: UInt32
-    /// The time to live of the zone's DS records at the parent, in seconds.
+    /// The TTL of the zone's DS records at the parent, in seconds.
     package var parentTTL: UInt32
     /// How long secondary servers may take to get a new version of the zone, in seconds.
     package var propagation: UInt32
-    /// The time to live of the zone's DNSKEY records, in seconds.
+    /// The TTL of the zone's DNSKEY records, in seconds.
     package var keyTTL: UInt32
     /// How long a signature is valid, in seconds; it is renewed after half of that.
     package var signatureLife: UInt32
 
     /// The longest life of a key, in days.
     package static let maximumKeyDays: UInt64 = 3_650
-    /// The longest of the other times, in seconds.
+    /// The upper limit for the TTLs, `propagation` and `signatureLife`, in seconds.
     package static let maximumSeconds: UInt64 = 100 * 86_400
     /// The shortest life of a signature, in seconds.
     package static let leastSignatureSeconds: UInt64 = 86_400
-    /// A day, which most parents use.
+    /// The default for `parentTTL`: a day, which most parent zones use.
     package static let usualParentTTL: UInt32 = 86_400
-    /// An hour.
+    /// The default for `propagation`: an hour.
     package static let usualPropagation: UInt32 = 3_600
-    /// An hour.
+    /// The default for `keyTTL`: an hour.
     package static let usualKeyTTL: UInt32 = 3_600
-    /// Two weeks.
+    /// The default for `signatureLife`: two weeks.
     package static let usualSignatureLife: UInt32 = 14 * 86_400
 
     package init(
@@ -137,8 +137,7 @@ package struct SigningKeyRequest: Hashable, Sendable {
 /// The body of `POST /v1/signing/disable`: a zone that is not to be signed any more.
 package struct SigningDisableRequest: Hashable, Sendable {
     package var zone: String
-    /// Somebody confirms that the parent removed its DS records, and that their time to live is
-    /// over.
+    /// Somebody confirms that the parent removed its DS records, and that their TTL is over.
     package var parentRemoved: Bool
 
     package init(zone: String, parentRemoved: Bool = false) {

@@ -154,7 +154,7 @@ package struct ZoneUndoRequest: EditRequest, Hashable {
     /// Take names from guests that have got them since.
     package var replace: Bool
     package var dryRun: Bool
-    /// Make again what was undone; missing if not.
+    /// Redo the change that was undone.
     package var redo: Bool
 
     package init(

@@ -5,7 +5,7 @@ package enum CallerAccess {
     /// Whether the request is from root or the agent's own user.
     @TaskLocal package static var isRoot = true
 
-    /// Throws if the caller may not use the operation, which made the change that is to be undone.
+    /// Throws unless the caller may use `endpoint`, the operation whose change is to be undone.
     package static func requireForUndo(_ endpoint: ControlEndpoint) throws(ControlError) {
         if RemoteCaller.current != nil, endpoint.remote == .nobody {
             throw .notPermitted(

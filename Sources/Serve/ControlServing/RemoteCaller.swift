@@ -4,7 +4,7 @@ import Synchronization
 
 /// The user behind a request that `pipam web` passed on, known to everything that is done for it.
 package final class RemoteCaller: Sendable {
-    /// `nil` for a request on the control socket.
+    /// The remote caller of this task's request; `nil` for a request on the control socket.
     @TaskLocal package static var current: RemoteCaller?
 
     package let user: RemoteUser

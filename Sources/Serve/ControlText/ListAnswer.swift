@@ -58,7 +58,7 @@ extension GuestListAnswer: ListAnswer {
         }
     }
 
-    /// The list with these guests.
+    /// The list with only the selected guests.
     package func picking(_ places: [Int]) -> Self {
         Self(index: index, guests: places.map { guests[$0] })
     }
@@ -86,7 +86,7 @@ extension AddressListAnswer: ListAnswer {
         }
     }
 
-    /// The list with these addresses, and all claims.
+    /// The list with only the selected addresses, and all claims.
     package func picking(_ places: [Int]) -> Self {
         guard let addresses else {
             return Self(index: index, time: time, claims: places.map { claims[$0] })
@@ -111,7 +111,7 @@ extension RecordListAnswer: ListAnswer {
         }
     }
 
-    /// The list with these records.
+    /// The list with only the selected records.
     package func picking(_ places: [Int]) -> Self {
         Self(index: index, records: places.map { records[$0] })
     }

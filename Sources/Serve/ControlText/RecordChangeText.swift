@@ -4,7 +4,7 @@ import TerminalText
 extension RecordChangeAnswer {
     package var text: String { text(of: nil) }
 
-    /// The same, with the name of the file to which the line numbers belong.
+    /// Formats the findings and changes. `file` is the file that the line numbers refer to.
     package func text(of file: String?) -> String {
         var text = findings.map { $0.text(of: file) }.joined()
         if let edit, !edit.lines.isEmpty {

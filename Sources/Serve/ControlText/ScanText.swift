@@ -2,7 +2,7 @@ package import Control
 import TerminalText
 
 extension NetworkScanAnswer {
-    /// One line for each step.
+    /// The progress line that is printed for this step of a scan.
     package var progress: String {
         "\(asked) of \(total) addresses probed, \(Wording.count(devices.count, "device")) so far"
     }

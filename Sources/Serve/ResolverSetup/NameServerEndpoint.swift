@@ -36,7 +36,7 @@ package struct NameServerEndpoint: Hashable, Sendable {
         self.init(address: String(address), port: port)
     }
 
-    /// An IPv6 address needs brackets in front of a port.
+    /// Whether the address is IPv6, and so needs brackets in front of a port.
     package var isIPv6: Bool { address.contains(":") }
 
     /// Address and port with a separator between them; many configurations use `@` or `#`.

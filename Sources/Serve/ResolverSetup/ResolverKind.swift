@@ -19,7 +19,7 @@ package enum ResolverKind: String, Codable, Hashable, Sendable, CaseIterable {
     case uniFi = "unifi"
     case windows
 
-    /// The name that its makers use.
+    /// The resolver's product name.
     package var title: String {
         switch self {
         case .adGuardHome: "AdGuard Home"

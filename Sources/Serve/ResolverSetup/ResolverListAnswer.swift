@@ -6,7 +6,7 @@ package struct ResolverListAnswer: Codable, Hashable, Sendable {
     package struct Resolver: Codable, Hashable, Sendable {
         /// The argument for `pipamctl resolver`.
         package let name: String
-        /// The name that its makers use.
+        /// The resolver's product name.
         package let title: String
     }
 

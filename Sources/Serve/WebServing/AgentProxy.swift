@@ -2,8 +2,8 @@ import Control
 import HTTPClient
 import HTTPServer
 
-/// Passes requests on to the agent, which decides who may do what. Of a request's headers none is
-/// passed on, and so no login.
+/// Proxies requests to the agent, which authorizes them. The client's headers are dropped, so no
+/// credentials reach the agent.
 struct AgentProxy: Sendable {
     private static let deadline = (request: Duration.seconds(660), stream: Duration.seconds(60))
     private static let maximumAnswerOctets = 256 << 20
@@ -19,8 +19,8 @@ struct AgentProxy: Sendable {
         client = try HTTPClient(settings)
     }
 
-    /// - `body`: `nil` for a question.
-    /// - `user`: `nil` if this server asks for itself.
+    /// Sends a request to the agent. `body` is `nil` for a read, and `user` is `nil` for this
+    /// server's own requests.
     func send(_ target: String, body: [UInt8]?, for user: RemoteUser?) async -> Result<
         HTTPResponse, ControlError
     > {

@@ -8,7 +8,7 @@ import Synchronization
 /// The page's certificate, its clients and the way to Proxmox's API, as root prepared them last.
 /// The files are read again when needed, so a change takes no restart and drops no request.
 final class PreparedFiles: Sendable {
-    /// What is made of the files.
+    /// The parsed content of the prepared files.
     struct Content: Sendable {
         let context: TLSContext
         /// For Proxmox's API.

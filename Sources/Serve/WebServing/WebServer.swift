@@ -20,8 +20,7 @@ package struct WebServer: Service {
     private let responder: WebResponder
     private let logger: Logger
 
-    /// - `directory`: has what `pipam web prepare` wrote.
-    /// - `page`: the folder with the page's files.
+    /// Loads what `pipam web prepare` wrote to `directory`, and the static files in `page`.
     package init(directory: String, page: String, logger: Logger) throws {
         settings = try WebSettings(in: directory)
         let prepared = try PreparedFiles(in: directory)
@@ -36,7 +35,7 @@ package struct WebServer: Service {
             agent: agent, proxmox: settings.proxmox)
     }
 
-    /// Throws if it cannot listen.
+    /// Serves requests until it is stopped. Throws if it cannot listen.
     package func run() async throws {
         do {
             try await cancelWhenGracefulShutdown { try await listen() }

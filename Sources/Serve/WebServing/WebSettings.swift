@@ -7,9 +7,9 @@ package import OpenSSL
 package struct WebSettings: Codable, Hashable, Sendable {
     /// The API that checks logins.
     package struct Proxmox: Codable, Hashable, Sendable {
-        /// Tried in this order.
+        /// The URLs of the API, tried in this order.
         package let urls: [String]
-        /// `nil` for the system's authorities.
+        /// The CA file that verifies the API's certificate; `nil` for the system's CAs.
         package var authorityFile: String?
         /// Certificates that are accepted whoever issued them.
         package var fingerprints: [String] = []
@@ -42,11 +42,11 @@ package struct WebSettings: Codable, Hashable, Sendable {
         }
     }
 
-    /// `nil` for all addresses.
+    /// The address to listen at; `nil` for all addresses.
     package let address: String?
     package let port: UInt16
     package let agentSocket: String
-    /// `nil` if only links let people in.
+    /// The Proxmox API that checks logins; `nil` if users log in by one-time links only.
     package var proxmox: Proxmox?
     /// Who may connect; `nil` for everybody.
     package var clients: Clients?

@@ -15,13 +15,13 @@ extension ApplyAnswer {
     /// One zone after an approval.
     package struct AppliedZone: Codable, Hashable, Sendable {
         package let provider: String
-        /// As the provider names it.
+        /// The zone's name as the provider spells it.
         package let zone: String
         /// This approval was the one that the zone's first plan needed.
         package let isNewlyApproved: Bool
         /// Steps that were carried out.
         package let done: Int
-        /// Entries that are still wrong, those that the brake holds and conflicts included.
+        /// How many entries still differ, including conflicts and those that the brake holds.
         package let left: Int
         /// What prevents the rest; missing if nothing does.
         package let problem: String?
@@ -73,7 +73,7 @@ package struct AdoptAnswer: Codable, Hashable, Sendable {
 /// An entry at a provider.
 package struct EntryItem: Codable, Hashable, Sendable {
     package let provider: String
-    /// As the provider names it.
+    /// The zone's name as the provider spells it.
     package let zone: String
     /// The entry's name.
     package let name: String

@@ -32,15 +32,15 @@ package struct AddressClaim: Codable, Hashable, Sendable {
     /// When the address becomes free unless it is confirmed, in seconds since 1970; missing once it
     /// was.
     package let expiresAt: UInt64?
-    /// `true` if it ends with its guest; otherwise missing.
+    /// `true` if the claim expires with its guest; otherwise missing.
     package var followsGuest: Bool?
-    /// The user of Proxmox that it belongs to; missing if it was made on a host.
+    /// The Proxmox user who owns the claim; missing if it was made on a host.
     package var user: String?
     /// `true` if the key is an id; otherwise missing.
     package var isId: Bool?
-    /// The name of the guest that it is for, if that was given.
+    /// The name of the guest that the claim is for, if that was given.
     package var name: String?
-    /// That guest's VMID, if it is known.
+    /// The VMID of the guest that the claim is for, if known.
     package var vmid: UInt32?
 
     package init(
@@ -135,9 +135,9 @@ package struct AddressConflict: Codable, Hashable, Sendable {
     package let reason: Reason
     /// Who or what uses the address, a key or "guest 101"; missing if nobody does.
     package let holder: String?
-    /// The VMID of the guest that uses it.
+    /// The VMID of the guest that uses the address.
     package var vmid: UInt32?
-    /// That guest's name in Proxmox.
+    /// The Proxmox name of the guest that uses the address.
     package var guestName: String?
 
     package init(_ reason: Reason, holder: String? = nil) {

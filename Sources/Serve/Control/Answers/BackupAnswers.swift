@@ -7,7 +7,7 @@ package struct RestoreAnswer: Codable, Hashable, Sendable {
     package let cluster: String
     /// When the backup was made, in seconds since 1970.
     package let time: UInt64
-    /// The hosts that were members of that cluster.
+    /// The hosts that were members of the cluster that was backed up.
     package let members: [String]
     /// How many static zones there are.
     package let zones: Int

@@ -56,11 +56,11 @@ package struct ClusterMember: Codable, Hashable, Sendable {
 }
 
 extension ClusterMember {
-    /// The tasks of a member.
+    /// Whether a member does all tasks or is only a witness.
     package enum Kind: String, Codable, Hashable, Sendable, CaseIterable {
-        /// It reads guests, answers DNS and may vote.
+        /// The member reads guests, answers DNS and may vote.
         case full
-        /// It votes and keeps the log, and does nothing else.
+        /// The member votes and keeps the log, and does nothing else.
         case witness
     }
 
@@ -69,9 +69,9 @@ extension ClusterMember {
         case leader
         case up
         case down
-        /// It is joining, or catches up.
+        /// The member is joining, or catches up.
         case joining
-        /// It has a member's name and waits for `POST /v1/cluster/replace`.
+        /// The member has a member's name and waits for `POST /v1/cluster/replace`.
         case awaitingReplace = "awaiting_replace"
         /// The node that answers is not the leader, and cannot tell.
         case unknown

@@ -88,30 +88,30 @@ package struct ClusterNode: Codable, Hashable, Sendable {
 extension ClusterStatusAnswer {
     /// Whether a node belongs to a cluster.
     package enum Membership: String, Codable, Hashable, Sendable, CaseIterable {
-        /// It waits for `POST /v1/cluster/join`, or for the cluster's directory to appear.
+        /// The node waits for `POST /v1/cluster/join`, or for the cluster's directory to appear.
         case unjoined
-        /// It has asked to join.
+        /// The node has asked to join.
         case joining
         /// A member has its name, so it waits for `POST /v1/cluster/replace`.
         case awaitingReplace = "awaiting_replace"
-        /// It is a member.
+        /// The node is a member.
         case member
-        /// It was removed, and has to join again with another id.
+        /// The node was removed, and has to join again with another id.
         case removed
     }
 
     /// The role of a node in its cluster.
     package enum Role: String, Codable, Hashable, Sendable, CaseIterable {
-        /// It coordinates all changes.
+        /// The node coordinates all changes.
         case leader
-        /// It votes and follows the leader.
+        /// The node votes and follows the leader.
         case follower
-        /// It asks to be elected.
+        /// The node asks to be elected.
         case candidate
-        /// It follows the leader and has no vote.
+        /// The node follows the leader and has no vote.
         case learner
-        /// It votes and keeps the log, and does nothing else. While it is leader or candidate, its
-        /// role is `leader` or `candidate`.
+        /// The node votes and keeps the log, and does nothing else. While it is leader or
+        /// candidate, its role is `leader` or `candidate`.
         case witness
     }
 
@@ -148,7 +148,7 @@ extension ClusterStatusAnswer {
         package let message: String
         /// What a person has to do; missing if nothing.
         package let remedy: String?
-        /// The code of the problem that it is.
+        /// The problem code under which this item is reported.
         package let code: String?
 
         package init(

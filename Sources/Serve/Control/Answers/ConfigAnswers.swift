@@ -54,8 +54,8 @@ package struct HeldSettings: Codable, Hashable, Sendable {
     package let names: Int
     /// The first `listedNames` of these names, sorted.
     package let first: [HeldName]
-    /// The addresses of reverse names in `first` that a name would lose, though it stays; missing
-    /// if there are none.
+    /// The addresses, among the reverse names in `first`, that would be removed from a name that
+    /// stays published; missing if there are none.
     package let addresses: [HeldAddress]?
 
     /// The most names that are listed.
@@ -88,7 +88,7 @@ package struct HeldName: Codable, Hashable, Sendable {
     }
 }
 
-/// An address that new settings would take from a name that stays.
+/// An address that new settings would remove from a name that stays.
 package struct HeldAddress: Codable, Hashable, Sendable {
     /// The name, with the dot at the end.
     package let name: String
@@ -137,11 +137,11 @@ package struct ConfigApplyAnswer: Codable, Hashable, Sendable {
 extension ConfigApplyAnswer {
     /// What happened to the proposed settings.
     package enum Outcome: String, Codable, Hashable, Sendable, CaseIterable {
-        /// They are in force on every node.
+        /// The settings are in force on every node.
         case applied
         /// The file and the cluster's settings were equal already.
         case unchanged
-        /// They wait for `POST /v1/plan/apply`.
+        /// The settings wait for `POST /v1/plan/apply`.
         case held
         /// No valid zones follow from them, or the cluster's settings were changed meanwhile.
         case refused

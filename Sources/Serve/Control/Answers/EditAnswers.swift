@@ -13,7 +13,7 @@ package struct GuestOverridesAnswer: Codable, Hashable, Sendable {
 
 /// What one of the operator's edits has changed, or would change.
 package struct EditAnswer: EditResponse, Codable, Hashable {
-    /// Whether it was made.
+    /// Whether the edit was applied.
     package enum Outcome: String, Codable, Hashable, Sendable, CaseIterable {
         case done
         /// It was a dry run.
@@ -22,7 +22,7 @@ package struct EditAnswer: EditResponse, Codable, Hashable {
         case unchanged
     }
 
-    /// One thing before and after, as the history has it.
+    /// One changed item with its old and new values, as the history records it.
     package struct Change: Codable, Hashable, Sendable {
         package let kind: HistoryItem.Kind
         package let subject: String
@@ -49,12 +49,12 @@ package struct EditAnswer: EditResponse, Codable, Hashable {
         }
     }
 
-    /// The entry of the log that made it, by which it can be undone; else the last one.
+    /// The log index of the edit, which `undo` accepts; the last index if nothing was changed.
     package var index: UInt64
     package var outcome: Outcome
-    /// At most `listed` of them.
+    /// The changes of the edit, at most `listed`.
     package let changes: [Change]
-    /// How many more there are.
+    /// How many changes are left out of `changes`.
     package let furtherChanges: Int
     package var warnings: [String] = []
     /// The address of an entry that was added or moved.

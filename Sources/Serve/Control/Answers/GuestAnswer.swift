@@ -2,7 +2,7 @@
 package struct GuestAnswer: Codable, Hashable, Sendable {
     /// The log index of the state that this answer describes.
     package let index: UInt64
-    /// Its number in Proxmox.
+    /// The guest's ID in Proxmox.
     package let vmid: UInt32
     /// "qemu" or "lxc".
     package let type: String
@@ -31,7 +31,7 @@ package struct GuestAnswer: Codable, Hashable, Sendable {
     package let names: [Item]
     /// Every address that the guest was seen with, published or not.
     package let addresses: [Item]
-    /// Hardware and IP addresses that other guests have too; missing if there are none.
+    /// MAC and IP addresses that other guests have too; missing if there are none.
     package let duplicates: [TopologyAnswer.Duplicate]?
     /// Why it has no name or may have a wrong address, and what to do; missing if all is well.
     package let problem: ReportedProblem?
@@ -92,15 +92,15 @@ extension GuestAnswer {
         /// The links through which its frames leave the host, the guest's own first; missing if the
         /// host has not reported them.
         package let path: [String]?
-        /// The cards, bonds and tunnels at the end of `path`; missing if there are none.
+        /// The NICs, bonds and tunnels at the end of `path`; missing if there are none.
         package let uplinks: [String]?
         /// VLANs whose tags the guest may use itself, "10" or "20-29"; missing if there are none.
         package let trunks: [String]?
         /// How the host's network differs from the guest's configuration; missing if it does not.
         package let drift: String?
-        /// What the host heard on its port; missing if nothing.
+        /// The addresses that the host saw in frames on this NIC's port; missing if none.
         package var heard: [Heard]?
-        /// The last question that the host asked on its port; missing if there was none.
+        /// The host's last ARP probe on this NIC's port; missing if there was none.
         package var question: Question?
 
         package init(
@@ -124,11 +124,11 @@ extension GuestAnswer {
     /// An address in the frames that a guest sent.
     package struct Heard: Codable, Hashable, Sendable {
         package let address: String
-        /// What it was heard in, as a phrase.
+        /// The kind of traffic in which the address was seen, as a phrase.
         package let evidence: String
         /// When it was first heard, in seconds since 1970.
         package let since: UInt64
-        /// Why it is not taken for the guest's; missing if it is.
+        /// Why the address is not accepted as the guest's; missing if it is accepted.
         package let reason: String?
         /// The VLAN tag that the guest put on the frames; missing if none.
         package var vlan: Int?
@@ -141,13 +141,13 @@ extension GuestAnswer {
         }
     }
 
-    /// The host asked a VM by ARP which addresses it has.
+    /// An ARP probe that the host sent to find out which addresses a VM has.
     package struct Question: Codable, Hashable, Sendable {
-        /// What it asked for, the address that the VM was known by first.
+        /// The probed addresses, beginning with the one that the VM was known by.
         package let addresses: [String]
-        /// What came back, as a phrase.
+        /// The result of the probe, as a phrase.
         package let answer: String
-        /// When, in seconds since 1970.
+        /// The time of the probe, in seconds since 1970.
         package let time: UInt64
 
         package init(addresses: [String], answer: String, time: UInt64) {
@@ -204,7 +204,7 @@ extension GuestAnswer {
         package let name: String
         /// "A", "AAAA", "CNAME", "PTR".
         package let type: String
-        /// In seconds.
+        /// The TTL in seconds.
         package let ttl: UInt32
         /// The data in presentation form.
         package let data: String

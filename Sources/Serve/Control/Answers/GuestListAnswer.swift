@@ -2,7 +2,7 @@
 package struct GuestListAnswer: Codable, Hashable, Sendable {
     /// The log index of the state that this answer describes.
     package let index: UInt64
-    /// Sorted by number.
+    /// The guests, sorted by VMID.
     package let guests: [GuestSummary]
 
     package init(index: UInt64, guests: [GuestSummary] = []) {
@@ -14,7 +14,7 @@ package struct GuestListAnswer: Codable, Hashable, Sendable {
 extension GuestListAnswer {
     /// One guest in a list.
     package struct GuestSummary: Codable, Hashable, Sendable {
-        /// Its number in Proxmox.
+        /// The guest's ID in Proxmox.
         package let vmid: UInt32
         /// "qemu" or "lxc".
         package let type: String
@@ -37,10 +37,10 @@ extension GuestListAnswer {
         package let reason: String?
         /// The code of the notice about it, if it runs without a name that it should have.
         package let code: String?
-        /// Missing from agents of earlier versions, as are `macs` and `unpublishedAddresses`.
+        /// The guest's tags. Older agents omit this, `macs` and `unpublishedAddresses`.
         package var tags: [String]?
         package var pool: String?
-        /// The hardware addresses of its interfaces.
+        /// The MAC addresses of its interfaces.
         package var macs: [String]?
         /// Every name that leads to it by CNAME records, also the operator's; missing if none does.
         package var aliases: [String]?
@@ -48,7 +48,7 @@ extension GuestListAnswer {
         package var unpublishedAddresses: [String]?
         /// The VLAN tags of its interfaces, sorted.
         package var vlans: [Int]?
-        /// Missing unless an operator has hidden it.
+        /// `true` if an operator has hidden the guest; otherwise missing.
         package var isHidden: Bool?
 
         package init(

@@ -73,8 +73,8 @@ package struct HistoryItem: Codable, Hashable, Sendable {
         self.guest = guest
     }
 
-    /// It is about the claim by which `address add` finds a network's next address. That tells
-    /// people nothing, since the entry has an item of its own.
+    /// Whether this item records the temporary claim with which `address add` finds a network's
+    /// next address. Such an item is noise, since the entry has an item of its own.
     package var isInterimClaim: Bool {
         cause == "addresses add" && subject.hasPrefix("address ")
             && (from + to).contains { $0.hasPrefix(EntryRequest.claimKeyPrefix) }
@@ -133,7 +133,7 @@ package struct HistoryAnswer: Codable, Hashable, Sendable {
     /// The beginning of the history that was found, in seconds since 1970; missing if it reaches
     /// back to the beginning of the cluster.
     package var begins: UInt64?
-    /// Gaps after that, which no host that answered could fill.
+    /// Gaps after `begins`, which no host that answered could fill.
     package var gaps: [HistoryGap]
     /// The other hosts that were asked to fill gaps, and answered.
     package var hosts: [String]

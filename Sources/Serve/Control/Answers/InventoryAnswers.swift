@@ -84,7 +84,7 @@ package struct AnsibleInventory: Encodable, Sendable {
         String(text.map { $0.isASCII && ($0.isLetter || $0.isNumber) ? $0 : "_" })
     }
 
-    /// Prometheus wants the list alone.
+    /// Encodes the groups as the top-level JSON object, as Ansible expects.
     package func encode(to encoder: any Encoder) throws {
         var container = encoder.singleValueContainer()
         try container.encode(groups)
@@ -96,7 +96,8 @@ package struct PrometheusTarget: Codable, Hashable, Sendable {
     package let targets: [String]
     package let labels: [String: String]
 
-    /// The guest's name is the instance, so that a new address starts no new series.
+    /// Makes a guest's scrape target. The `instance` label has the guest's name, so that a new
+    /// address starts no new series.
     package init(_ guest: NamedGuest, port: UInt16) {
         targets = [
             guest.address.contains(":") ? "[\(guest.address)]:\(port)" : "\(guest.address):\(port)"

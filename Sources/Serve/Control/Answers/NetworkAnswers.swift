@@ -1,11 +1,11 @@
-/// One reason to take an address for used.
+/// One use of an address, such as by a guest, a claim or a DHCP range, with its evidence.
 package struct AddressHolder: Codable, Hashable, Sendable {
     /// The kinds of uses.
     package enum Kind: String, Codable, Hashable, Sendable, CaseIterable {
         case host, gateway, guest, record, claim
-        /// One of the operator's.
+        /// An address entry that the operator made.
         case entry
-        /// One of Foreman's.
+        /// A reservation that Foreman made.
         case reservation
         case nameServer = "name_server"
         /// An entry in the IPAM of Proxmox's SDN.
@@ -54,14 +54,15 @@ package struct AddressRow: Codable, Hashable, Sendable {
     package var last: String?
     /// How many addresses the row stands for, at most `NetworkSummary.largestCount`.
     package var count: UInt64 = 1
-    /// Missing in a gap outside all ranges, and if several guests have an equal right.
+    /// The use that holds the address; missing in a gap outside all ranges, and if several guests
+    /// have an equal right.
     package var holder: AddressHolder?
     /// Its other uses, at most `maximumOthers`.
     package var others: [AddressHolder] = []
-    /// Two users cannot both have it.
+    /// Whether two uses of the address exclude each other.
     package var isConflict = false
 
-    /// Further uses of one address are left out.
+    /// The most uses that `others` lists.
     package static let maximumOthers = 32
 
     package init(address: String, routingDomain: String = "global") {
@@ -82,7 +83,7 @@ package struct NetworkSummary: Codable, Hashable, Sendable {
     package var isAdded: Bool?
     /// `true` if its guests get no names, on purpose; otherwise missing.
     package var noNames: Bool?
-    /// The most usual one first.
+    /// The network's bridges, the most common one first.
     package var bridges: [String] = []
     /// The zone of these vnets in Proxmox's SDN; missing for plain bridges.
     package var sdnZone: String?
@@ -96,14 +97,14 @@ package struct NetworkSummary: Codable, Hashable, Sendable {
     package var dhcp: [AddressBounds]?
     /// How many addresses hosts may have.
     package var size: UInt64 = 0
-    /// How many are known to be in use.
+    /// How many addresses are known to be in use.
     package var used: UInt64 = 0
-    /// How many claims can still get.
+    /// How many addresses can still be claimed.
     package var available: UInt64 = 0
-    /// How many are in conflict.
+    /// How many addresses are in conflict.
     package var conflicts = 0
 
-    /// Greater counts are given as this one, which every reader of JSON takes exactly.
+    /// The cap on address counts: the largest integer that is safe in every JSON parser.
     package static let largestCount: UInt64 = (1 << 53) - 1
 
     package init(prefix: String, routingDomain: String = "global") {
@@ -165,13 +166,13 @@ package struct SearchAnswer: Codable, Hashable, Sendable {
         package let type: String
         /// In presentation form.
         package let data: [String]
-        /// Foreman or a key made it.
+        /// Whether Foreman or a dynamic update made the record set.
         package var isProvisioned = false
         /// The key whose dynamic update made it; missing for all others.
         package var key: String?
-        /// Whose records keep a key's from being published, such as "guest 101".
+        /// Whose records hide this one from a dynamic update, such as "guest 101".
         package var coveredBy: String?
-        /// What a change of the operator's records may be conditional on.
+        /// The version of static records, which a request can give as its precondition.
         package var version: UInt64?
         /// The operator's comment; missing if there is none.
         package var comment: String?
@@ -193,7 +194,7 @@ package struct SearchAnswer: Codable, Hashable, Sendable {
     package var addresses: [AddressRow] = []
     package var networks: [NetworkSummary] = []
     package var records: [Record] = []
-    /// Missing if none matches.
+    /// The matching hosts; missing if there are none.
     package var hosts: [HostListAnswer.Host]?
     /// Every kind of result, the one with the best match first; missing from earlier versions.
     package var order: [Section]?

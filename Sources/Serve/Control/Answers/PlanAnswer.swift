@@ -15,7 +15,7 @@ package struct PlanAnswer: Codable, Hashable, Sendable {
 /// The plan for one zone of one provider. Our own name server is the provider "pipam".
 package struct ZonePlan: Codable, Hashable, Sendable {
     package let provider: String
-    /// As the provider names it.
+    /// The zone's name as the provider spells it.
     package let zone: String
     /// The first plan was approved; before that, nothing is written.
     package let isApproved: Bool
@@ -69,7 +69,7 @@ extension ZonePlan {
     /// The change of one entry.
     package struct Step: Codable, Hashable, Sendable {
         package let action: Action
-        /// The name of the entry: the owner of a record set, an address, a machine.
+        /// The name of the entry: the owner of a record set, an address, a VM.
         package let name: String
         /// A record type, or the kind of the object.
         package let type: String
@@ -107,7 +107,7 @@ extension ZonePlan {
 /// An entry that should be at a provider and cannot be written.
 package struct Conflict: Codable, Hashable, Sendable {
     package let provider: String
-    /// As the provider names it.
+    /// The zone's name as the provider spells it.
     package let zone: String
     /// The entry's name.
     package let name: String

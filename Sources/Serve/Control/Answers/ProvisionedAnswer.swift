@@ -10,7 +10,7 @@ package struct ProvisionedAnswer: Codable, Hashable, Sendable {
         package let type: String
         /// The record's data, or an address.
         package let data: String
-        /// The hardware address, if it is known.
+        /// The MAC address, if it is known.
         package let mac: String?
         /// The name in the client certificate of the request.
         package let requester: String

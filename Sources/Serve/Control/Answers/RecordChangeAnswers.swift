@@ -72,7 +72,7 @@ package struct RecordDifference: Codable, Hashable, Sendable {
     /// The owner, with the dot at the end.
     package let name: String
     package let type: String
-    /// In seconds; missing for a set that was removed.
+    /// The TTL in seconds; missing for a set that was removed.
     package let ttl: UInt32?
     /// The data before.
     package let from: [String]

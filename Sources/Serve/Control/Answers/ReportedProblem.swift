@@ -14,7 +14,7 @@ package struct ReportedProblem: Codable, Hashable, Sendable {
         package init() {}
     }
 
-    /// The change that mends a problem, for programs.
+    /// The change that fixes a problem, for programs.
     package struct Action: Codable, Hashable, Sendable {
         /// Such as "name_network". Later versions add more.
         package let kind: String
@@ -43,7 +43,7 @@ package struct ReportedProblem: Codable, Hashable, Sendable {
     package let subject: Subject?
     /// Since when the agent has known it, in seconds since 1970.
     package let since: UInt64?
-    /// Missing if no operation mends it.
+    /// The operation that fixes the problem; missing if there is none.
     package var action: Action?
 
     package init(

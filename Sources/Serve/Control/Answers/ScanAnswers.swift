@@ -14,17 +14,17 @@ package struct NetworkScanAnswer: Codable, Hashable, Sendable {
     /// The log index of the state that has these devices.
     package let index: UInt64
     package let prefix: String
-    /// The host that asked.
+    /// The host that sent the ARP requests.
     package let host: String
-    /// Its address that it asked from.
+    /// The sender address of the ARP requests.
     package let sender: String
     /// How many addresses were asked for, up to the end of this step.
     package var asked = 0
-    /// How many the network has.
+    /// How many addresses the network has.
     package var total = 0
     /// Where the next step begins; missing after the last one.
     package var next: String?
-    /// Those of this step, in the order of their addresses.
+    /// The devices found in this step of the scan, sorted by address.
     package var devices: [Device] = []
     /// MAC addresses that answer for too many addresses, and are not recorded.
     package var proxies: [String] = []

@@ -24,7 +24,7 @@ package struct StatusAnswer: Codable, Hashable, Sendable {
     package let problems: [ReportedProblem]
     /// What a person should know, and fails no check; missing before 0.3.0.
     package let notices: [ReportedProblem]?
-    /// Missing before 0.3.0.
+    /// How many running guests have a name; missing before 0.3.0.
     package let guests: GuestCount?
 
     package init(
@@ -53,9 +53,9 @@ extension StatusAnswer {
     /// How many running guests have a name.
     package struct GuestCount: Codable, Hashable, Sendable {
         package var running = 0
-        /// Those of them that have a name.
+        /// How many running guests have a name in DNS.
         package var named = 0
-        /// Those that have none since somebody chose so.
+        /// How many running guests were deliberately left without a name.
         package var leftOut = 0
 
         package init() {}
@@ -117,7 +117,7 @@ extension StatusAnswer {
         package let problem: String?
         /// What a person can do about it.
         package let remedy: String?
-        /// Missing unless that is the problem, and the agent cannot see which program it is.
+        /// The endpoint that another program occupies; set only if the agent cannot identify it.
         package let taken: TakenEndpoint?
 
         package init(
@@ -142,13 +142,13 @@ extension StatusAnswer {
         case awaitingApproval = "awaiting_approval"
         /// The brake holds changes.
         case braked
-        /// It does not answer, or refuses.
+        /// The provider does not answer, or refuses.
         case failing
         /// Publishing is paused.
         case paused
     }
 
-    /// A server of somebody else's that records are written to.
+    /// An external DNS or IPAM server that pipam writes to.
     package struct Provider: Codable, Hashable, Sendable {
         /// The provider's name in the settings: "powerdns".
         package let name: String
@@ -191,7 +191,7 @@ extension StatusAnswer {
 
     /// One zone of a provider.
     package struct ProviderZone: Codable, Hashable, Sendable {
-        /// As the provider names it.
+        /// The zone's name as the provider spells it.
         package let name: String
         /// The zone's first plan was approved.
         package let isApproved: Bool

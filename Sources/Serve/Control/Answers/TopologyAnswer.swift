@@ -4,7 +4,7 @@ package struct TopologyAnswer: Codable, Hashable, Sendable {
     package let index: UInt64
     /// Sorted by name.
     package let hosts: [Host]
-    /// Hardware and IP addresses that several guests have.
+    /// MAC and IP addresses that several guests have.
     package let duplicates: [Duplicate]
 
     package init(index: UInt64, hosts: [Host] = [], duplicates: [Duplicate] = []) {
@@ -23,7 +23,7 @@ extension TopologyAnswer {
         package let isReported: Bool
         /// The host's network was changed in Proxmox, and the changes were not applied yet.
         package let hasPendingChanges: Bool
-        /// The host's bridges, bonds, VLANs and cards, sorted by name.
+        /// The host's bridges, bonds, VLANs and NICs, sorted by name.
         package let links: [Link]
         /// The interfaces of the host's guests, sorted by the guest's number and the interface's
         /// key.
@@ -46,13 +46,13 @@ extension TopologyAnswer {
 
     /// The kinds of links.
     package enum LinkType: String, Codable, Hashable, Sendable, CaseIterable {
-        /// A network card.
+        /// A NIC.
         case card
         /// A bridge without VLANs of its own.
         case bridge
         /// A bridge whose ports have VLANs.
         case vlanBridge = "vlan_bridge"
-        /// Several cards that act as one.
+        /// Several NICs that act as one.
         case bond
         case vlan
         /// A tunnel (RFC 7348).
@@ -101,7 +101,7 @@ extension TopologyAnswer {
         package let vlan: Int?
         /// VLANs whose tags the guest may use itself: "10", "20-29".
         package let trunks: [String]
-        /// The cards, bonds and tunnels through which its frames leave the host.
+        /// The NICs, bonds and tunnels through which its frames leave the host.
         package let uplinks: [String]
         /// The links between the guest and `uplinks`, the guest's own first.
         package let path: [String]
@@ -131,7 +131,7 @@ extension TopologyAnswer {
 
     /// An address that several guests have.
     package struct Duplicate: Codable, Hashable, Sendable {
-        /// The hardware or IP address.
+        /// The MAC or IP address.
         package let address: String
         /// At least two of the guests are running, and disturb each other.
         package let isInUseTwice: Bool

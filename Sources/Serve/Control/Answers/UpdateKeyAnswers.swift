@@ -1,4 +1,4 @@
-/// The kinds of client that a key for dynamic updates can be made for.
+/// The kinds of client that a TSIG key for dynamic updates can be made for.
 package enum UpdateClient: String, Codable, Hashable, Sendable, CaseIterable {
     case kea, traefik, certbot
     case externalDNS = "external-dns"
@@ -38,9 +38,9 @@ package struct UpdateKeyListAnswer: Codable, Hashable, Sendable {
 /// The answer of `POST /v1/keys/add`, `set` and `remove`.
 package struct UpdateKeyAnswer: EditResponse, Codable, Hashable {
     package let key: UpdateKeyItem
-    /// In base64; missing for a key that was removed.
+    /// The TSIG secret in base64; missing for a key that was removed.
     package let secret: String?
-    /// What its client needs, with the secret; missing likewise.
+    /// The client's configuration, including the secret; missing for a key that was removed.
     package let settings: String?
     package var edit: EditReport?
 

@@ -84,14 +84,14 @@ package struct RecordItem: Codable, Hashable, Sendable {
     package let name: String
     /// "A", "AAAA", "CNAME", "PTR" and so on.
     package let type: String
-    /// In seconds.
+    /// The TTL in seconds.
     package let ttl: UInt32
     /// The data in presentation form.
     package let data: String
     /// The number of the guest that it belongs to; missing for records of the zone itself and of
     /// hosts.
     package let guest: UInt32?
-    /// If not given, `guest` for a record of a guest, else `zone`.
+    /// What the record was made for; by default `guest` for a guest's record, else `zone`.
     package let origin: Origin
     /// The operator's comment on a static record; missing if there is none.
     package let comment: String?
@@ -101,11 +101,11 @@ package struct RecordItem: Codable, Hashable, Sendable {
     package let since: UInt64?
     /// For a provisioned host's record, the name in the client certificate of the request.
     package let requester: String?
-    /// For a provisioned host's record, the host's hardware address, if it is known.
+    /// For a provisioned host's record, the host's MAC address, if it is known.
     package let mac: String?
     /// The key whose dynamic update made it; missing for all others.
     package var key: String?
-    /// Whose records keep a key's from being published, such as "guest 101".
+    /// Whose records hide this one from a dynamic update, such as "guest 101".
     package var coveredBy: String?
     /// The record's state at the providers; empty if none of them gets it.
     package let providers: [EntryState]

@@ -1,10 +1,10 @@
 /// Talks to a running agent over its control socket. It speaks HTTP/1.1 itself: loading a library
-/// for all of HTTP and TLS would take longer than most questions.
+/// for all of HTTP and TLS would take longer than most requests.
 package struct ControlClient: Sendable {
     /// The path that agents use unless they are configured otherwise.
     package static let defaultSocketPath = "/run/pipam/control.sock"
 
-    /// The default deadline of a question.
+    /// The default deadline of a read request.
     package static let readDeadline: Duration = .seconds(60)
     /// The longest answer that is accepted.
     private static let maximumAnswerOctets = 256 << 20
@@ -16,8 +16,8 @@ package struct ControlClient: Sendable {
     private let path: String
     private let readDeadline: Duration
 
-    /// - `socketPath`: where the agent listens.
-    /// - `readDeadline`: a shorter one for callers that cannot wait.
+    /// Makes a client for the agent at `socketPath`. Callers that cannot wait pass a shorter
+    /// `readDeadline`.
     package init(
         socketPath: String = defaultSocketPath,
         readDeadline: Duration = readDeadline

@@ -31,8 +31,8 @@ extension ControlClient {
         return number
     }
 
-    /// The same, but without a text the first guest that has a published name, preferably one that
-    /// is running. Throws `notFound` if there is none.
+    /// Looks up a guest's VMID like `guestNumber(_:)`. For `nil`, picks the first guest with a
+    /// published name, preferably a running one. Throws `notFound` if there is none.
     package func publishedGuest(_ text: String?) async throws(ControlError) -> UInt32 {
         if let text { return try await guestNumber(text) }
         let published = try await answer(to: GuestAPI.list(.init())).guests.filter { guest in

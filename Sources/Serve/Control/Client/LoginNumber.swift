@@ -6,7 +6,7 @@ package enum LoginNumber {
     /// The content of the file if nobody logged in: for a service or a timer.
     private static let nobody = UInt32.max
 
-    /// The user's number in such a file; `nil` if there is none.
+    /// Reads the UID from a `loginuid` file; `nil` if there is none.
     package static func read(_ path: String) -> UInt32? {
         let file = open(path, O_RDONLY | O_CLOEXEC)
         guard file >= 0 else { return nil }
@@ -19,13 +19,13 @@ package enum LoginNumber {
         return number == nobody ? nil : number
     }
 
-    /// The number for this process, or else the one that `sudo` passes on.
+    /// The login UID of this process, or else the one that `sudo` passes on.
     package static var ofThisProcess: UInt32? {
         read("/proc/self/loginuid")
             ?? getenv("SUDO_UID").flatMap { UInt32(String(cString: $0)) }
     }
 
-    /// The header in which a client sends the number. An agent that may not read other processes'
-    /// files trusts it from root, who could change the agent's files anyway.
+    /// The header in which a client sends its login UID. An agent that may not read other
+    /// processes' files trusts it from root, who could change the agent's files anyway.
     package static let header = "Pipam-Login"
 }

@@ -20,10 +20,9 @@ package struct ZoneFileReader {
     private static let portionOctets = 1 << 20
     private static let directive = "$INCLUDE"
 
-    /// - `path`: the file; "-" for standard input, whose text cannot include files.
-    ///
-    /// The result is UTF-8, whatever the file's encoding, and ends with a comment that names the
-    /// zone if the file's name does.
+    /// Reads the zone file at `path` with its includes; "-" is standard input, which cannot include
+    /// files. The result is UTF-8, whatever the file's encoding, and ends with a comment that names
+    /// the zone if the file's name does.
     package static func read(_ path: String) throws(ControlError) -> [UInt8] {
         var reader = ZoneFileReader(folder: path == "-" ? nil : folder(of: path))
         let text = try reader.text(of: path, depth: 0)

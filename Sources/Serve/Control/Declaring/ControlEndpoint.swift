@@ -27,13 +27,14 @@ package struct ControlEndpoint: Hashable, Sendable {
 
     /// Who may call an operation through `pipam web`.
     package enum Remote: String, Hashable, Sendable {
-        /// It stays on the control socket.
+        /// The operation is available on the control socket only.
         case nobody
         /// Users with `Sys.Audit` on `/` and `VM.Audit` on `/vms`.
         case readOnly = "looking"
-        /// Users who also have `Sys.Modify` on `/`.
+        /// Users who have `Sys.Modify` on `/` as well as the privileges for `readOnly`.
         case changing
-        /// Those, and every API token: for the claims of its own user, and for the API's document.
+        /// The users of `changing`, and every API token: for the claims of its own user, and for
+        /// the OpenAPI document.
         case claiming
         /// `pipam web` itself, and none of its users.
         case server

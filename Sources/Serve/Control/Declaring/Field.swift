@@ -1,7 +1,7 @@
 /// One field of a request: its name on the wire, the rule for its values, and the property that
 /// holds it.
 package struct Field<Request: Sendable>: Sendable {
-    /// The way from a request to one of its properties.
+    /// The key path to a property of the request.
     package typealias Path<Value> = any WritableKeyPath<Request, Value> & Sendable
     /// Throws if fields of a request do not go together.
     package typealias Check = @Sendable (Request) throws(ControlError) -> Void

@@ -26,7 +26,7 @@ package struct ListFilter: Hashable, Sendable {
 
     package init() {}
 
-    /// It selects everything.
+    /// Whether the filter has no conditions, and so selects everything.
     package var isEmpty: Bool { self == ListFilter() }
 }
 

@@ -2,7 +2,7 @@ import FoundationEssentials
 
 /// Messages as JSON: names in snake case and sorted, so that equal messages have equal texts.
 package enum JSONText {
-    /// One line of JSON with its end.
+    /// Encodes a message as one line of JSON, including the newline.
     package static func encode(_ message: some Encodable) throws(ControlError) -> [UInt8] {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]

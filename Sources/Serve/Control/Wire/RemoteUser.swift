@@ -1,12 +1,12 @@
-/// A user who calls through `pipam web`, which has checked the login and tells the agent in
-/// headers. Neither ticket nor token is among them.
+/// A user who calls through `pipam web`, which checks the login and identifies the user to the
+/// agent in HTTP headers. These contain neither ticket nor token.
 package struct RemoteUser: Hashable, Sendable {
-    /// What a user may do everywhere, the least first.
+    /// A user's cluster-wide access level, in ascending order.
     package enum Right: String, Hashable, Sendable {
         case nothing, look, change
     }
 
-    /// Such as "anna@pve"; of a token, its user.
+    /// The user's name, such as "anna@pve"; for an API token, its owner's.
     package let name: String
     package let right: Right
     /// The user came with an API token, and not with a browser.
@@ -14,8 +14,8 @@ package struct RemoteUser: Hashable, Sendable {
     /// The paths in Proxmox on which the user was found to have `privilege(on:)`.
     package var granted: [String]
 
-    /// The names of the headers. With `needs`, a refusal names the paths that would do for
-    /// `granted`.
+    /// The HTTP headers that carry a remote user. In a refusal, `needs` lists the Proxmox paths
+    /// that would suffice in `granted`.
     package static let headers = (
         name: "Pipam-User", right: "Pipam-Right", token: "Pipam-Token", granted: "Pipam-Granted",
         needs: "Pipam-Needs"
@@ -28,12 +28,12 @@ package struct RemoteUser: Hashable, Sendable {
         self.granted = granted
     }
 
-    /// What a claim needs on a path: that of a guest, or that of a bridge.
+    /// The Proxmox privilege that a claim needs on a guest's or a bridge's ACL path.
     package static func privilege(on path: String) -> String {
         path.hasPrefix("/vms/") ? "VM.Config.Network" : "SDN.Use"
     }
 
-    /// The user as the agent gets it.
+    /// The HTTP header fields that identify this user to the agent.
     package var fields: [(name: String, value: String)] {
         [
             (Self.headers.name, PercentCoding.encoded(name)), (Self.headers.right, right.rawValue),

@@ -84,7 +84,8 @@ package final class EventBuffer: Sendable {
         return events
     }
 
-    /// The same, but waits if there is none yet. Empty only if the task was cancelled.
+    /// Returns up to `limit` events from `index` on, waiting if there is none yet. Empty only if
+    /// the task was cancelled.
     package func nextEvents(
         from index: UInt64, limit: Int
     ) async throws(ControlError) -> [Event] {

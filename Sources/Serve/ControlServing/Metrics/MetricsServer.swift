@@ -30,6 +30,7 @@ package struct MetricsServer: Service {
     private let holder: @Sendable (UInt16) -> String?
     private let whenListening: @Sendable (Int) -> Void
 
+    /// Makes a server that calls `metrics` for each scrape.
     /// - `holder`: the name of the program that listens at a port; `nil` if it cannot be found out.
     /// - `whenListening`: called once, with the port, when clients can connect.
     package init(

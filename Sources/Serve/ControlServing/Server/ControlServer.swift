@@ -9,9 +9,8 @@ package struct ControlServer: Service {
     private let logger: Logger
     private let whenListening: @Sendable () -> Void
 
-    /// - `router`: supplies the answers.
-    /// - `logger`: gets a line for each action, with its author.
-    /// - `whenListening`: called once, when clients can connect.
+    /// Makes a server that answers with `router` and logs each action with its author.
+    /// `whenListening` is called once, when clients can connect.
     package init(
         router: Router, settings: ControlSettings = ControlSettings(),
         logger: Logger, whenListening: @escaping @Sendable () -> Void = {}

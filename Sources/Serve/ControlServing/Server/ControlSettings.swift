@@ -10,7 +10,7 @@ package struct ControlSettings: Hashable, Sendable {
     /// The socket is that of `pipam web`: every request is a remote user's, and gets only the
     /// operations that are open to these. Its directory is the group's too.
     package var isForWeb = false
-    /// How long a question may take. Default 30 s.
+    /// How long a read request may take. Default 30 s.
     package var readDeadline: Duration = .seconds(30)
     /// How long an action may take. Default 10 min.
     package var actionDeadline: Duration = .seconds(600)
@@ -31,7 +31,7 @@ package struct ControlSettings: Hashable, Sendable {
         SocketAccess.groupNumber(name) != nil
     }
 
-    /// More than one user can take, see `RequestShares`.
+    /// The default connection limit, which exceeds one user's share (see `RequestShares`).
     package static let maximumConnections = 512
     /// The longest body of a request; operations that take text have limits of their own.
     package static let maximumBodyOctets = 1 << 20

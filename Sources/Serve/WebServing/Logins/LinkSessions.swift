@@ -2,8 +2,8 @@ import Control
 import HTTPServer
 import OpenSSL
 
-/// The sessions that links open. A cookie has its user and its end, and is signed, so the server
-/// keeps nothing, and its restart logs nobody out.
+/// Issues and verifies the session cookies of one-time login links. A signed cookie holds the user
+/// and expiry, so the server keeps no state and its restart logs nobody out.
 struct LinkSessions: Sendable {
     /// How long a link lets its browser in.
     static let lifeSeconds: UInt64 = 12 * 3_600

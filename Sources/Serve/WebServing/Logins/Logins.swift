@@ -50,7 +50,8 @@ actor Logins {
         return RemoteUser(credential.user, right: right, hasToken: credential.isToken)
     }
 
-    /// Throws if the login is not valid. Requests that come together share one question.
+    /// Returns a login's privileges on a path, or throws if the login is not valid. Concurrent
+    /// callers share one request to Proxmox.
     func privileges(
         of credential: Credential, on path: String, from client: String
     ) async throws(WebRefusal) -> Set<String> {

@@ -2,7 +2,7 @@ import Control
 import HTTPClient
 import Threads
 
-/// Tells which privileges a login has on a path.
+/// Looks up which privileges a login has on a path.
 protocol PermissionSource: Sendable {
     /// `nil` if the login is not valid.
     func privileges(of credential: Credential, on path: String) async throws(WebRefusal) -> Set<
@@ -13,8 +13,8 @@ protocol PermissionSource: Sendable {
     func listedGuests(of credential: Credential) async -> Set<UInt32>
 }
 
-/// Asks Proxmox's API, with the login itself. A check of the ticket's signature would miss disabled
-/// users, and tell no privileges.
+/// Reads a login's privileges from Proxmox's API, authenticating with that login. Checking only the
+/// ticket's signature would miss disabled users and yield no privileges.
 struct ProxmoxPermissions: PermissionSource {
     /// Proxmox delays each refusal by three seconds.
     private static let deadline = Duration.seconds(10)
