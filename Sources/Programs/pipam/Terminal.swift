@@ -1,7 +1,7 @@
 import Glibc
 import TerminalText
 
-/// The person who runs a command.
+/// Prompts the user on the terminal.
 enum Terminal {
     /// Asks a question. Without a terminal the answer is no.
     static func agrees(to question: String) -> Bool {

@@ -7,7 +7,7 @@ struct Web: AsyncParsableCommand {
         abstract: "Serve the page, as pipam-web.service does.",
         subcommands: [Prepare.self, Serve.self])
 
-    /// The option of both commands.
+    /// The `--directory` option of `pipam web prepare` and `pipam web serve`.
     struct Directory: ParsableArguments {
         @Option(help: "Where the server's settings and certificate are.", completion: .directory)
         var directory = "/var/lib/pipam-web"

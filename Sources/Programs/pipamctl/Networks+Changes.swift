@@ -3,7 +3,7 @@ import Control
 import ControlText
 
 extension Networks {
-    /// What `add` and `set` say about a network.
+    /// The options with which `network add` and `network set` describe a network.
     struct Properties: ParsableArguments {
         @Option(help: ArgumentHelp("The default gateway for new guests.", valueName: "address"))
         var gateway: [String] = []

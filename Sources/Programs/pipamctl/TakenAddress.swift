@@ -13,7 +13,7 @@ extension StatusAnswer {
 }
 
 extension StatusAnswer.TakenEndpoint {
-    /// Names the program that has it; `nil` if the kernel does not tell.
+    /// A line that names the program on this port; `nil` if the kernel does not report it.
     fileprivate var line: String? {
         guard let place = Endpoint(endpoint, defaultPort: 53) else { return nil }
         let octets = place.address.octets

@@ -1,12 +1,12 @@
 import Inventory
 
-/// A record as people type it. The words may be a line of a zone file, with time to live and class
-/// before the type, and an address needs no type.
+/// A record as people type it. The words may be a line of a zone file, with TTL and class before
+/// the type, and an address needs no type.
 struct TypedRecord {
     private(set) var name: String
     private(set) var type: String
     private(set) var data: [String]
-    /// The time to live that was given before the type; `nil` without one.
+    /// The TTL that was given before the type; `nil` without one.
     private(set) var ttl: TimeSpan?
 
     /// The types that are recognised in another place than the second.
@@ -28,7 +28,7 @@ struct TypedRecord {
         }
     }
 
-    /// Reads time to live, class and type as in "www.example.com. 3600 IN A 192.0.2.1".
+    /// Reads TTL, class and type as in "www.example.com. 3600 IN A 192.0.2.1".
     private mutating func parseLine() {
         let words = [type] + data
         guard let place = words.prefix(3).firstIndex(where: Self.isType), place > 0 else { return }

@@ -4,7 +4,7 @@ import ControlText
 import Glibc
 import TerminalText
 
-/// The option to make a change without a question.
+/// The option that skips the confirmation prompt for a change.
 struct ChangeQuestion: ParsableArguments {
     @Flag(help: "Do not ask for confirmation, even on a terminal.")
     var yes = false
@@ -46,7 +46,7 @@ struct ZoneChangeDialog {
     func run() async throws -> RecordChangeAnswer.Outcome? {
         guard isAsked else { return try await carryOut(shown: nil) }
         let shown = try await client.answer(to: try makeCall(true, nil))
-        // Without changes there is no question. The agent gives the reason for a refusal.
+        // Without changes there is no prompt. The agent gives the reason for a refusal.
         guard shown.outcome == .shown, takesNames || shown.guests.isEmpty,
             removesRecords || shown.removed == 0
         else { return try await carryOut(shown: nil) }

@@ -11,7 +11,7 @@ protocol RecipeKind {
     static var kind: ResolverKind { get }
 }
 
-/// `pipamctl resolver unbound` and the same for other resolvers.
+/// `pipamctl resolver KIND`: prints the forwarding configuration for one kind of resolver.
 struct Recipe<Kind: RecipeKind>: AsyncParsableCommand {
     static var configuration: CommandConfiguration {
         CommandConfiguration(

@@ -52,8 +52,8 @@ struct ProxmoxAccounts {
     struct Requirements {
         /// The token's secret was saved, so no new token is needed.
         var hasSecret = false
-        /// On Proxmox VE 8: read the addresses inside virtual machines, although there is no
-        /// privilege that allows only that.
+        /// On Proxmox VE 8: read the addresses inside VMs, although there is no privilege that
+        /// allows only that.
         var readsAgents = true
         var nowSeconds: Int64 = 0
     }

@@ -10,7 +10,7 @@ struct RemoteAccess {
     let url: String
     /// `user@realm!name=secret`
     let token: String
-    /// SHA-256 of the server's certificate; `nil` if its authority is trusted.
+    /// SHA-256 of the server's certificate; `nil` if its CA is trusted.
     let fingerprint: String?
 
     /// The same commands that setup runs on a Proxmox host.

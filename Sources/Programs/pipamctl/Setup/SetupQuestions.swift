@@ -89,7 +89,7 @@ struct SetupQuestions {
         }
     }
 
-    /// Where to answer DNS. It looks first whether another program does so there.
+    /// Where to answer DNS. It first checks whether another program does so there.
     func listen(
         _ settings: SetupSettings, _ host: SetupHost, _ interfaces: HostInterfaces
     ) throws -> ListenChoice {
@@ -124,7 +124,7 @@ struct SetupQuestions {
             resolver: hasUsualPort ? nil : conflict?.recipe)
     }
 
-    /// Whether addresses inside virtual machines are read. This is only asked on Proxmox VE 8.
+    /// Whether addresses inside VMs are read. This is only asked on Proxmox VE 8.
     ///
     /// - `listens`: hosts listen on the ports of VMs, which names them without that.
     func readsAgents(_ accounts: ProxmoxAccounts, listens: Bool) throws -> Bool {
@@ -152,8 +152,8 @@ struct SetupQuestions {
         return try ask("Read them", accounts.readsAgents ?? !listens ? "yes" : "no", Self.isYes)
     }
 
-    /// Whether hosts listen on machines' ports; `nil` to leave it as it is. It is asked once.
-    /// Without a question, only a new cluster begins to.
+    /// Whether hosts listen on the ports of VMs; `nil` to keep the setting. Setup asks once. When
+    /// it cannot prompt, it turns listening on for a new cluster only.
     func listensToGuests(_ settings: SetupSettings) throws -> Bool? {
         if let answer = given.listensToGuests { return answer }
         guard settings.listensToGuests == nil, commonLevel ?? .max >= 3 else { return nil }
