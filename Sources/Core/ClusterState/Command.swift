@@ -40,8 +40,7 @@ package struct Command: Hashable, Sendable {
         case approve(provider: String, zone: String)
         /// Let pass what the brake holds, since a person wants it.
         case releaseBrake(ReleaseScope)
-        /// Write nothing to the providers. `false` ends that, and every record set is owed to them
-        /// again.
+        /// Pauses writing to providers. `false` resumes it, and marks every record set as pending.
         case pausePublishing(Bool)
         /// A member's version, level, addresses and key.
         case reportMember(MemberReport)
@@ -158,7 +157,7 @@ package enum ClusterStateError: Error, Hashable, Sendable, CustomStringConvertib
     /// A command that was applied outside a log was refused.
     case refused(Refusal)
 
-    /// A program of a later version can read it.
+    /// Whether a later version of pipam can read the command or snapshot.
     package var isOfLaterVersion: Bool {
         switch self {
         case .unknownCommand, .unknownField, .levelTooHigh: true

@@ -3,7 +3,7 @@ package struct CommandAuthor: Hashable, Sendable {
     /// A user of a host.
     package struct User: Hashable, Sendable {
         package let number: UInt32
-        /// Empty if the host has no name for the number.
+        /// The user's name; empty if the host has none for the UID.
         package let name: String
 
         package init(number: UInt32, name: String) {

@@ -42,7 +42,7 @@ extension ReplicatedState {
 }
 
 extension ProviderLedger {
-    /// The sum of the hashes of what is owed, which does not depend on the order.
+    /// The sum of the hashes of what is pending, which does not depend on the order.
     fileprivate var pendingDigest: Digest128 {
         pending.keys.reduce(into: Digest128()) { digest, key in
             digest.add(Digest128(hashing: Wire.encode(message(of: key))))

@@ -28,9 +28,9 @@ package struct ReplicatedState: Sendable {
     package internal(set) var formerCluster: ClusterID?
 
     package internal(set) var members: [NodeID: Member] = [:]
-    /// The replicas that vote, by the log's configuration.
+    /// The voters of the Raft configuration.
     package internal(set) var voters: [UInt64] = []
-    /// The replicas that learn.
+    /// The learners of the Raft configuration.
     package internal(set) var learners: [UInt64] = []
     /// Nodes that may not join as long as another member has their name.
     package internal(set) var pendingJoins: [NodeID: PendingJoin] = [:]
@@ -50,8 +50,8 @@ package struct ReplicatedState: Sendable {
     package internal(set) var sdn = SDNTable() {
         didSet { deriveSettings() }
     }
-    /// The settings in force, in which the two are joined, and networks have the routing domains of
-    /// their bridges.
+    /// The settings in force: those of the file merged with the added networks, and each network in
+    /// the routing domain of its bridge.
     package private(set) var settings = ClusterSettings()
     /// The version of `settings`. Versions count all changes, also those that were never in force.
     package internal(set) var settingsVersion: UInt64 = 0
@@ -66,18 +66,18 @@ package struct ReplicatedState: Sendable {
     package internal(set) var links: [String: HostLinks] = [:]
     package internal(set) var zones: ZoneSet
     package internal(set) var guests: [GuestID: GuestEntry] = [:]
-    /// What is owed to each provider of the settings, by name.
+    /// What is pending for each provider of the settings, by name.
     package internal(set) var providers: [String: ProviderLedger] = [:]
-    /// What is owed to each IPAM server of the settings, by name.
+    /// What is pending for each IPAM server of the settings, by name.
     package internal(set) var guestLedgers: [String: GuestLedger] = [:]
     /// What Proxmox's own networking publishes.
     package internal(set) var sdnPublishing = SDNPublishing()
     /// Nothing is written to providers and IPAM servers.
     package internal(set) var isPublishingPaused = false
 
-    /// What is remembered of providers that left the settings; nothing is owed to them.
+    /// What is remembered of providers that left the settings; nothing is pending for them.
     var formerProviders: [String: ProviderLedger] = [:]
-    /// The same for IPAM servers.
+    /// The ledgers of IPAM servers that left the settings; nothing is pending for them.
     var formerGuestLedgers: [String: GuestLedger] = [:]
     /// The addresses that keys have claimed.
     var claimTable = ClaimTable()
@@ -126,7 +126,7 @@ package struct ReplicatedState: Sendable {
     var guestsByMAC: [MACAddress: Set<GuestID>] = [:]
     /// The guests whose past contains an address.
     var guestsByPast: [ScopedAddress: Set<GuestID>] = [:]
-    /// When a guest has to be looked at again though nothing is reported, in seconds since 1970.
+    /// When a guest has to be checked again though nothing is reported, in seconds since 1970.
     var dueSeconds: [GuestID: UInt64] = [:]
 
     /// The cluster that marks at providers name.
@@ -197,12 +197,12 @@ package struct ReplicatedState: Sendable {
         idsByNumber[vmid].flatMap { guests[$0] }
     }
 
-    /// The guests that have to be looked at again by then, sorted.
+    /// The guests that are due for another check by this time, sorted.
     package func guestsDue(bySeconds seconds: UInt64) -> [GuestID] {
         dueSeconds.filter { $0.value <= seconds }.keys.sorted()
     }
 
-    /// The list of hosts differs from the one in the state, so that a command is due.
+    /// Whether the list of hosts differs from the one in the state, so that a command is due.
     package func isChange(_ hosts: [Host]) -> Bool { merged(hosts) != self.hosts }
 
     /// The new list of hosts. Hosts that were reported without addresses keep those that were
@@ -220,14 +220,14 @@ package struct ReplicatedState: Sendable {
         .sorted { $0.name < $1.name }
     }
 
-    /// The report would change something, and the node may report about this guest.
+    /// Whether the report would change something, and the node may report about this guest.
     package func isChange(
         _ report: GuestReport, from node: NodeID, covering coveredNodes: [String] = []
     ) -> Bool {
         speaker(node, covering: coveredNodes)(report.guest.node) && isChange(report)
     }
 
-    /// The report would change something.
+    /// Whether the report would change something.
     package func isChange(_ report: GuestReport) -> Bool {
         guard let entry = guests[report.guest.id], entry.goneAtSeconds == nil,
             entry.awaitedUntilSeconds == nil

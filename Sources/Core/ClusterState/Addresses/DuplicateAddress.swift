@@ -13,25 +13,25 @@ package struct DuplicateHolder: Hashable, Sendable, Comparable {
     }
 }
 
-/// A hardware address or an IP address that several guests have.
+/// A MAC address or an IP address that several guests have.
 package struct DuplicateAddress: Hashable, Sendable {
-    /// What they share.
+    /// The MAC or IP address that the guests share.
     package enum Subject: Hashable, Sendable {
         case mac(MACAddress)
         case address(ScopedAddress)
     }
 
     package let subject: Subject
-    /// At least two, sorted.
+    /// The interfaces that have the address: at least two, sorted.
     package let holders: [DuplicateHolder]
 
-    /// At least two running guests have it.
+    /// Whether at least two running guests have the address.
     package var isInUseTwice: Bool { Set(holders.filter(\.isRunning).map(\.guest)).count > 1 }
 }
 
 extension ReplicatedState {
-    /// The hardware addresses that several guests have, and the IP addresses at which several
-    /// answer; sorted.
+    /// The MAC addresses that several guests have, and the IP addresses at which several answer;
+    /// sorted.
     package var duplicateAddresses: [DuplicateAddress] {
         let conflicts = addressTable.conflicts(at: guestAddresses.living.shared)
         let addresses = conflicts.filter { $0.answering.count > 1 }.map { conflict in
@@ -46,7 +46,7 @@ extension ReplicatedState {
         return macs.compactMap(duplicate) + addresses
     }
 
-    /// Templates never run, and other cards may be on inner networks: neither counts.
+    /// Templates never run, and other NICs may be on inner networks: neither counts.
     private func duplicate(of mac: MACAddress, among ids: Set<GuestID>) -> DuplicateAddress? {
         let living = ids.compactMap { guests[$0] }.filter { $0.goneAtSeconds == nil }
         let holders = living.map(\.guest).filter { !$0.isTemplate }.flatMap { guest in

@@ -24,7 +24,7 @@ struct GuestAddresses: Sendable {
     private(set) var gateways: [ScopedAddress: Int] = [:]
     /// The addresses of the guests that changed since the address table was last settled.
     var touched: Set<ScopedAddress> = []
-    /// Those of them that a guest has given up.
+    /// The addresses that guests have given up since the address table was last settled.
     var left: Set<ScopedAddress> = []
 
     /// All guests that have an address, living or not; sorted.
@@ -55,7 +55,7 @@ struct GuestAddresses: Sendable {
     }
 
     private mutating func count(_ guest: Guest, by change: Int) {
-        // Other cards may be inner networks, which are nobody else's.
+        // Other NICs may be inner networks, which are nobody else's.
         for interface in guest.interfaces where !interface.isOtherNIC {
             for gateway in interface.gateways {
                 gateways.add(change, to: ScopedAddress(gateway, in: interface.routingDomain))

@@ -1,6 +1,6 @@
 package import Inventory
 
-/// Why an address that was heard on a guest's port is not taken for the guest's.
+/// Why an address that was heard on a guest's port is not accepted as the guest's.
 package enum HearingObjection: Hashable, Sendable, CustomStringConvertible {
     case onlyReply
     case announcedByOthers
@@ -27,29 +27,30 @@ package enum HearingObjection: Hashable, Sendable, CustomStringConvertible {
     }
 }
 
-/// Judges what was heard on guests' ports by the address table. A guest can forge every frame of
-/// its own, so none of those takes anything from anybody.
+/// Checks addresses heard on guests' ports against the address table. A guest can forge any of its
+/// frames, so a heard address never displaces another holder.
 package struct HearingJudge {
     let state: ReplicatedState
     private lazy var networks = KnownNetworkIndex(state.knownNetworks())
     /// What guests were given by reports that the state does not have yet.
     private var given: [ScopedAddress: AddressUse] = [:]
 
-    /// Keep it briefly: it holds the state.
+    /// Do not keep the judge for long: it retains a copy of the state.
     package init(_ state: ReplicatedState) {
         self.state = state
     }
 
     package var rules: DerivationRules { state.rules }
 
-    /// Keeps an address from other guests, until the state has the report with it.
+    /// Holds an address for an interface against other guests, until the state has its report.
     package mutating func give(_ address: IPAddress, to interface: GuestInterface, of guest: Guest)
     {
         given[ScopedAddress(address, in: interface.routingDomain)] =
             AddressUse(heardOn: interface, of: guest.id)
     }
 
-    /// `nil` if the interface may have the address. It gets a name only if it `isMapped` too.
+    /// Why an interface may not have an address that was heard on its port; `nil` if it may. The
+    /// address gets a name only if it `isMapped` too.
     ///
     /// - `hasAnswered`: the VM was asked for it at the interface's MAC address, and answered.
     package mutating func objection(
@@ -71,13 +72,13 @@ package struct HearingJudge {
         return isElsewhere(heard, interface) ? .otherNetwork : nil
     }
 
-    /// The address lies in a network whose guests get names.
+    /// Whether the address lies in a network whose guests get names.
     package func isMapped(_ address: IPAddress, on interface: GuestInterface) -> Bool {
         let address = ScopedAddress(address, in: interface.routingDomain)
         return state.settings.naming.mapping(for: state.published(address)) != nil
     }
 
-    /// The address was heard from another guest too.
+    /// Whether the address was heard from another guest too.
     package func isShared(_ address: IPAddress, on interface: GuestInterface, of guest: Guest)
         -> Bool
     {
@@ -85,7 +86,7 @@ package struct HearingJudge {
             .contains { $0.vmid != guest.id.vmid }
     }
 
-    /// Another guest runs, and a DHCP server has granted it the address.
+    /// Whether another guest runs, and a DHCP server has granted it the address.
     package func isLeasedToOther(
         _ address: IPAddress, on interface: GuestInterface, than guest: Guest
     ) -> Bool {

@@ -1,9 +1,9 @@
 package import Inventory
 import Zones
 
-/// The addresses of one network, by the address table.
+/// Counts and lists the used and free addresses of one network.
 package struct NetworkUsage: Sendable {
-    /// One address with a use, or addresses without one.
+    /// One row of the list: a used address, or a run of unused ones.
     package enum Row: Hashable, Sendable {
         case address(ScopedAddress)
         /// `kept`: the range to keep away from that they are in; `nil` if they are in none.
@@ -13,13 +13,13 @@ package struct NetworkUsage: Sendable {
     private let network: Network
     /// Addresses with a use other than a range, in order.
     private let used: [ClosedRange<UInt128>]
-    /// Those of destroyed guests, which are shown and given out.
+    /// The addresses of destroyed guests, which are listed but can be claimed.
     private let left: [ClosedRange<UInt128>]
     private let kept: [(range: AddressRange, use: AddressUse)]
     /// What no claim is given, and the addresses of devices, also of those behind VMs.
     private let taken: [ClosedRange<UInt128>]
 
-    /// Takes time for each run of neighbouring addresses in the network.
+    /// Computes a network's usage. The cost grows with the number of runs of adjacent addresses.
     ///
     /// - `seen`: that of the whole state, if several networks are counted.
     package init(of network: Network, in state: ReplicatedState, seen: SeenInfrastructure? = nil) {

@@ -1,7 +1,7 @@
 package import Inventory
 import Zones
 
-/// An IPv4 address that a VM was heard to use, and that does not count.
+/// An IPv4 address that a VM was heard to use, but that is not accepted as the VM's.
 package struct RefusedAddress: Hashable, Sendable {
     package let interface: GuestInterface
     package let heard: HeardAddress
@@ -9,8 +9,8 @@ package struct RefusedAddress: Hashable, Sendable {
 }
 
 extension HearingJudge {
-    /// The address for whose sake an interface of the guest has no name; `nil` if there is none.
-    /// What is heard beside an address that counts is not meant.
+    /// The refused address that leaves an interface of the guest without a name; `nil` if there is
+    /// none. Addresses heard beside an accepted one are ignored.
     ///
     /// - `isNamed`: the guest has a name for another address. Then announcements do not matter, nor
     ///   do machines behind it.

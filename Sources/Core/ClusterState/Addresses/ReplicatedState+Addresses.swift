@@ -5,7 +5,7 @@ import Zones
 // `AddressTable` joins them.
 
 extension ReplicatedState {
-    /// Keep it briefly: it holds the state.
+    /// A view of every use of every address. Do not keep it: it retains a copy of the state.
     package var addressTable: AddressTable { AddressTable(state: self) }
 
     /// The living guests that have an address on an interface, sorted.
@@ -13,7 +13,7 @@ extension ReplicatedState {
         guestAddresses.living[address]
     }
 
-    /// The hardware addresses that an address is claimed or reserved for, sorted. An offer is made
+    /// The MAC addresses that an address is claimed or reserved for, sorted. An offer is made
     /// before it is known which interface gets the address, and does not count.
     func macAddresses(keeping address: ScopedAddress) -> [MACAddress] {
         guard let claim = claimTable.claim(on: address) else { return [] }
@@ -87,7 +87,7 @@ extension ReplicatedState {
         keepAllPointers()
     }
 
-    /// Keeps the PTR records of all claims for their hardware addresses.
+    /// Keeps the PTR records of all claims for their MAC addresses.
     mutating func keepAllPointers() {
         guard rules.sharesAddressTable else { return }
         for claim in claimTable.claims.values {

@@ -5,11 +5,11 @@ import Zones
 package struct KnownNetwork: Hashable, Sendable {
     /// What was declared; bridges, VLAN, gateway and domain also as hosts and guests show them.
     package var network: Network
-    /// The operator declared it.
+    /// Whether the operator declared it.
     package var isDeclared = false
     /// How a command declared it; `nil` if none did, or a file does too.
     package var added: AddedNetwork?
-    /// A mapping covers it, or a part of it.
+    /// Whether a mapping covers all or part of the network.
     package var isMapped = false
     /// The bridges and tags that it was declared or seen on.
     package var ports: Set<Port> = []
@@ -173,7 +173,7 @@ extension Network {
 }
 
 extension CIDR {
-    /// It is no wider than networks on one link are.
+    /// Whether the prefix is small enough for a single link: at most a /16, or a /64 in IPv6.
     package var isOneNetwork: Bool { prefixLength >= (network.bitWidth == 32 ? 16 : 64) }
 }
 

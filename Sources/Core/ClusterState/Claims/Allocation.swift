@@ -7,7 +7,7 @@ package import Inventory
 ///     begin ──> (open) ──keep──> (made) ──claim ends──end──> (ending) ──forget──> gone
 ///                  └──────too old───────────────────────────────^
 package struct Allocation: Hashable, Sendable {
-    /// What the server made.
+    /// The address object that the IPAM server created.
     package struct Made: Hashable, Sendable {
         /// The server's own id of the object.
         package let object: String
@@ -27,9 +27,9 @@ package struct Allocation: Hashable, Sendable {
     package let key: ClaimKey
     /// When the server was asked, in seconds since 1970, by the clock of the node that asked.
     package let sinceSeconds: UInt64
-    /// `nil` as long as it is not known whether the server made anything.
+    /// The object that the server created; `nil` while it is not known whether there is one.
     package internal(set) var made: Made?
-    /// It is being removed at the server, and can no longer be claimed.
+    /// Whether the address is being removed at the server, and can no longer be claimed.
     package internal(set) var isEnding = false
 
     /// Longer names of objects are refused.
@@ -75,7 +75,7 @@ extension ReplicatedState {
         allocationTable.allocations.sorted { $0.key < $1.key }.map(\.value)
     }
 
-    /// An IPAM server has the address because of a claim, and is not about to remove it.
+    /// Whether an IPAM server has the address because of a claim, and is not about to remove it.
     package func isAllocated(_ address: ScopedAddress) -> Bool {
         allocationTable.numbers(of: address).contains { !(allocationTable[$0]?.isEnding ?? true) }
     }
@@ -94,7 +94,7 @@ extension ReplicatedState {
         return Array(idle.sorted { $0.number < $1.number }.prefix(limit))
     }
 
-    /// The request would get the address of its own guest, whatever IPAM servers say of that.
+    /// Whether the request would get its own guest's address, whatever IPAM servers say of it.
     package func isGuests(_ request: ClaimRequest) -> Bool {
         let isForGuest = { (address: IPAddress) in
             addressTable.isForGuest(

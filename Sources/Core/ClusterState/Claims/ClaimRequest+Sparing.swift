@@ -45,13 +45,13 @@ extension ClaimRequest {
             first: space.address(numbers.lowerBound), last: space.address(numbers.upperBound))
     }
 
-    /// The address that it asks for by number, if any.
+    /// The specific address that the request asks for, if any.
     package var namedAddress: ScopedAddress? {
         guard case .exactly(let address) = strategy else { return nil }
         return ScopedAddress(address, in: pool.routingDomain)
     }
 
-    /// pipam is to choose the address.
+    /// Whether pipam chooses the address, sequentially or at random.
     package var isChosenHere: Bool {
         switch strategy {
         case .sequential, .random: true
@@ -59,7 +59,7 @@ extension ClaimRequest {
         }
     }
 
-    /// Any address of the network will do, the lowest first.
+    /// Whether the request is for the lowest free address anywhere in the network.
     package var wantsNextFree: Bool {
         guard case .sequential = strategy else { return false }
         guard let range else { return true }

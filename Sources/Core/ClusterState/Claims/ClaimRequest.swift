@@ -1,6 +1,6 @@
 package import Inventory
 
-/// Where addresses are given: a network within a routing domain.
+/// A network within a routing domain, from which addresses are claimed.
 package struct ClaimPool: Hashable, Sendable {
     /// The space in which an address means one interface.
     package let routingDomain: RoutingDomain
@@ -18,7 +18,7 @@ extension ClaimPool {
         [subnet.hostNumbers.lowerBound, subnet.hostNumbers.upperBound].map(space.address)
     }
 
-    /// The two have addresses in common.
+    /// Whether the two pools have addresses in common.
     package func overlaps(_ other: ClaimPool) -> Bool {
         routingDomain == other.routingDomain
             && (subnet.contains(other.subnet) || other.subnet.contains(subnet))
@@ -46,27 +46,27 @@ extension ClaimPool: CustomStringConvertible {
     }
 }
 
-/// Who holds an address.
+/// Identifies the holder of a claim, by MAC address or by token.
 package enum ClaimKey: Hashable, Sendable {
-    /// The interface with this hardware address.
+    /// The interface with this MAC address.
     case mac(MACAddress)
     /// Any client that knows this text: 1...`tokenLimitOctets` octets.
     case token(String)
-    /// The same for a user of Proxmox. Others may use the same text, and never see this one.
+    /// A token private to one Proxmox user. Others may use the same text, and never see this key.
     case owned(String, by: String)
     /// Whoever knows this text, whichever user that is. From level 4 on.
     case id(String)
 
-    /// Longer tokens are refused.
+    /// The longest token that is accepted, in bytes.
     package static let tokenLimitOctets = 128
 
-    /// The hardware address, if it is one.
+    /// The key's MAC address; `nil` for a token.
     package var mac: MACAddress? {
         guard case .mac(let mac) = self else { return nil }
         return mac
     }
 
-    /// The user that it belongs to, if any.
+    /// The Proxmox user who owns the key, if any.
     package var user: String? {
         guard case .owned(_, let user) = self else { return nil }
         return user
@@ -104,7 +104,7 @@ extension ClaimKey: Comparable {
 }
 
 extension ClaimKey: CustomStringConvertible {
-    /// What everybody may know of it: of a user's key only the user, of an id its beginning.
+    /// The key as anybody may see it: only the user of a user's key, only the start of an id.
     package var description: String {
         if case .id(let text) = self { "id \(text.prefix(8))" } else { user ?? text }
     }
@@ -119,7 +119,7 @@ package enum ClaimStrategy: Hashable, Sendable {
     case sequential
     /// A random one that is free; the seed is drawn when the command is made.
     case random(seed: UInt64)
-    /// The one that the hardware address yields in an IPv6 /64 (RFC 4291 appendix A).
+    /// The one that the MAC address yields in an IPv6 /64 (RFC 4291 appendix A).
     case interfaceIdentifier
     case exactly(IPAddress)
     /// The first of these that is free; something outside the cluster named them, such as an IPAM
@@ -179,7 +179,7 @@ package struct ClaimRequest: Hashable, Sendable {
     /// The user of Proxmox that the claim would count for.
     var user: String? { key.user ?? maker }
 
-    /// Whom it is for, as everybody may know it.
+    /// Whom the address is requested for, in a form that anybody may see.
     package var holder: String { key.holder(guest, user: user) }
 }
 
@@ -191,7 +191,8 @@ package struct ClaimSettlement: Hashable, Sendable {
         case confirm
         /// The claim ends.
         case release
-        /// It ends, and is not remembered: its key was never told the address. From level 4 on.
+        /// Ends the claim without remembering it: its client never got the address. From level 4
+        /// on.
         case withdraw
     }
 
@@ -214,23 +215,23 @@ package struct ClaimSettlement: Hashable, Sendable {
 
 /// An address that a key holds.
 package struct Claim: Hashable, Sendable {
-    /// The network in which it was last asked for.
+    /// The network in which the address was last requested.
     package internal(set) var pool: ClaimPool
     package let key: ClaimKey
     package let address: IPAddress
-    /// The index of the command that granted it.
+    /// The log index of the command that granted the claim.
     package let grantedAtIndex: UInt64
-    /// The time of that command, in seconds since 1970.
+    /// When the claim was granted, in seconds since 1970.
     package internal(set) var grantedAtSeconds: UInt64
     /// When the claim expires, or has ended; `nil` once it is confirmed.
     package internal(set) var expiresAtSeconds: UInt64?
-    /// As in `ClaimRequest`; means nothing once the claim is confirmed.
+    /// Whether a reservation for another interface may take the address; ignored once confirmed.
     package internal(set) var isOffer = false
-    /// As in `ClaimRequest`, until somebody confirms the claim for good.
+    /// Whether the claim lasts while a guest shows the address, until it is confirmed for good.
     package internal(set) var followsGuest = false
-    /// As in `ClaimRequest`.
+    /// The guest that the claim is for; `nil` for any.
     package internal(set) var guest: ClaimedGuest?
-    /// As in `ClaimRequest`.
+    /// The Proxmox user who requested the claim with an id.
     package internal(set) var maker: String?
 
     /// How long a claim outlasts the guest that it follows, so that a replacement gets the address.
@@ -243,10 +244,10 @@ package struct Claim: Hashable, Sendable {
         ScopedAddress(address, in: pool.routingDomain)
     }
 
-    /// The user of Proxmox that it counts for; `nil` if it was made on a host.
+    /// The Proxmox user whose limit the claim counts against; `nil` if it was made on a host.
     package var user: String? { key.user ?? maker }
 
-    /// Whom it is for, as everybody may know it.
+    /// Whom the claim is for, in a form that anybody may see.
     package var holder: String { key.holder(guest, user: user) }
 
     var slot: ClaimTable.Slot { ClaimTable.Slot(pool: pool, key: key) }

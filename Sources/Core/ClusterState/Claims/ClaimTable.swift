@@ -21,7 +21,7 @@ struct ClaimTable: Sendable {
     private var numbers: [AddressSpace: NumberRuns] = [:]
     /// How many claims there are in each pool that has any.
     private(set) var poolCounts: [ClaimPool: Int] = [:]
-    /// The same for each user.
+    /// The number of claims of each Proxmox user.
     private(set) var userCounts: [String: Int] = [:]
     /// The addresses whose claims changed since the address table was last settled.
     var touched: Set<ScopedAddress> = []

@@ -2,7 +2,7 @@ package import Inventory
 
 /// The guest that a claim is for.
 package struct ClaimedGuest: Hashable, Sendable {
-    /// If it is given, the name says nothing.
+    /// The guest's VMID. If it is given, `name` is ignored.
     package let vmid: UInt32?
     /// Its name in Proxmox, with or without a domain.
     package let name: String?
@@ -15,7 +15,7 @@ package struct ClaimedGuest: Hashable, Sendable {
         self.name = name
     }
 
-    /// It is that guest.
+    /// Whether `guest` is the one that the claim is for.
     package func matches(_ guest: Guest) -> Bool {
         guest.id.vmid == matchedVMID
             || vmid.map { $0 == guest.id.vmid } ?? name.map(guest.isCalled) ?? false
@@ -27,7 +27,7 @@ extension ClaimedGuest: CustomStringConvertible {
 }
 
 extension Guest {
-    /// It has this name in Proxmox, in any letter case; one of the two may lack the domain.
+    /// Whether this is the guest's name in Proxmox, ignoring case; either may lack the domain.
     package func isCalled(_ text: String) -> Bool {
         guard let name = name?.lowercased() else { return false }
         let text = text.lowercased()

@@ -114,8 +114,8 @@ extension ReplicatedState {
         return objection(to: address, for: request) == nil ? .success(address) : nil
     }
 
-    /// The lowest address in the pool that the guest with this hardware address has and may claim;
-    /// `nil` if there is none.
+    /// The lowest address in the pool that the guest with this MAC address has and may claim; `nil`
+    /// if there is none.
     func own(for request: ClaimRequest) -> Choice? {
         guard let mac = request.key.mac else { return nil }
         let guests = (guestsByMAC[mac] ?? []).filter {

@@ -6,7 +6,7 @@ extension ReplicatedState {
     /// Every claim, in no particular order.
     package var claims: some Collection<Claim> { claimTable.claims.values }
 
-    /// What a key holds in a pool.
+    /// The claim that a key holds in a pool, if any.
     package func claim(of key: ClaimKey, in pool: ClaimPool) -> Claim? {
         claim(of: key, in: pool, among: claimTable)
     }
@@ -26,7 +26,7 @@ extension ReplicatedState {
             }
     }
 
-    /// Who holds an address.
+    /// The claim on an address, if any.
     package func claim(on address: ScopedAddress) -> Claim? { claimTable.claim(on: address) }
 }
 

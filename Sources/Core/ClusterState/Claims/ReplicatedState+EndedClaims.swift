@@ -18,7 +18,7 @@ extension ReplicatedState {
     /// The last claim on an address, if it has ended.
     package func endedClaim(on address: ScopedAddress) -> Claim? { endedClaims.claim(on: address) }
 
-    /// Some addresses of the network are kept for keys that had them.
+    /// Whether some addresses of the network are kept for keys that had them.
     package func hasEndedClaims(in pool: ClaimPool) -> Bool {
         endedClaims.poolCounts.keys.contains(where: pool.overlaps)
     }

@@ -1,7 +1,7 @@
 package import Inventory
 
-/// A device that is no guest, at one address. Anybody on the wire can forge one, so it only keeps
-/// claims away.
+/// A device other than a guest, seen at one address. Anybody on the wire can forge one, so its only
+/// effect is that claims avoid the address.
 package struct Device: Hashable, Sendable {
     /// The device has used the address while a host, a running guest or a claim's holder did.
     package struct Conflict: Hashable, Sendable {
@@ -32,19 +32,19 @@ package struct Device: Hashable, Sendable {
 
     package let address: IPAddress
     package let mac: MACAddress
-    /// It has only answered for the address, as a router with proxy ARP does too.
+    /// Whether the device has only replied for the address, as a router with proxy ARP does too.
     package internal(set) var isReply: Bool
     package var conflict: Conflict?
     /// When it was first seen, in seconds since 1970; 0 in a report.
     package internal(set) var firstSeconds: UInt64 = 0
-    /// When it was first seen on the last day on which it was; 0 in a report.
+    /// The device's first sighting on the last day that it was seen; 0 in a report.
     package internal(set) var lastSeconds: UInt64 = 0
-    /// It was first heard together with many others, as in a flood, and has not answered since.
+    /// Whether the device first appeared among many, as in a flood, and has not answered since.
     var isBulk = false
 
     /// A device is forgotten after so many whole days on which it was not seen.
     package static let keptDays: UInt64 = 30
-    /// The same in the pool of a DHCP server, where phones come with new MAC addresses.
+    /// The days that an unseen device is kept in a DHCP pool, where phones change MAC addresses.
     package static let keptDaysInPool: UInt64 = 1
 
     package init(_ address: IPAddress, mac: MACAddress, isReply: Bool) {
@@ -66,12 +66,12 @@ package struct Device: Hashable, Sendable {
 package struct DeviceReport: Hashable, Sendable {
     package let pool: ClaimPool
     package let devices: [Device]
-    /// They answered a probe or a scan, which a flood of forged frames does not.
+    /// Whether the devices answered a probe or a scan, which a flood of forged frames does not.
     package let wasAsked: Bool
     /// The addresses that a scan asked for.
     package let scanned: AddressRange?
 
-    /// The most devices in one report. More than a flood takes to be known as one.
+    /// The most devices in one report; more than are needed to detect a flood.
     package static let deviceLimit = 2_048
 
     /// Sorts the devices, and keeps no more than `deviceLimit`.
@@ -86,7 +86,7 @@ package struct DeviceReport: Hashable, Sendable {
     }
 }
 
-/// What a host finds when it asks for one address.
+/// The result of a host's probe of one address.
 package enum ProbeResult: Hashable, Sendable {
     case silent
     /// `nil` if the answer does not tell the MAC address.

@@ -17,7 +17,7 @@ package struct DeviceTable: Sendable {
         package let proxies: [MACAddress]
     }
 
-    /// Networks may lie inside each other, and then both have the same device.
+    /// Locates a device by network, since nested networks both list the same device.
     private struct Place: Comparable, Sendable {
         let pool: ClaimPool
         let mac: MACAddress
@@ -69,7 +69,7 @@ package struct DeviceTable: Sendable {
         addressesByMAC[mac]?.contains { $0 != address } ?? false
     }
 
-    /// The MAC address answers for too many addresses of the network to be believed.
+    /// Whether the MAC address answers for too many addresses of the network to be believed.
     package func isProxy(_ mac: MACAddress, in pool: ClaimPool) -> Bool {
         networks[pool]?.proxies[mac] != nil
     }
@@ -83,7 +83,7 @@ package struct DeviceTable: Sendable {
         }.filter { $0.isFlooded || !$0.proxies.isEmpty }.sorted { $0.pool < $1.pool }
     }
 
-    /// Whether hearing a device would change what is known of it; `nil` if nothing is.
+    /// Whether a sighting would change a device's record; `nil` if the device is unknown.
     package func isChange(_ seen: Device, in pool: ClaimPool, atSeconds now: UInt64) -> Bool? {
         networks[pool]?.devices[seen.key].map {
             NetworkDevices.updated($0, by: seen, false, atSeconds: now) != $0

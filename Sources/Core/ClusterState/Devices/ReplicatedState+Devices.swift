@@ -1,6 +1,6 @@
 package import Inventory
 
-/// Somebody who has an address for itself, so that a device there is a duplicate.
+/// An exclusive user of an address, so that any other device there is a duplicate.
 package enum SoleUser: Hashable, Sendable {
     case host(String)
     /// A running guest on its node. `isObserved`: its guest agent or the kernel sees the address.
@@ -8,7 +8,7 @@ package enum SoleUser: Hashable, Sendable {
     /// The interface that the address is claimed or reserved for.
     case claim(MACAddress)
 
-    /// `nil` for a host, which alone knows its MAC addresses.
+    /// The user's MAC address; `nil` for a host, which alone knows its MAC addresses.
     package var mac: MACAddress? {
         switch self {
         case .host: nil
@@ -27,13 +27,13 @@ package struct DeviceConflict: Hashable, Sendable {
 }
 
 extension ReplicatedState {
-    /// The report would change something, and the cluster's level keeps devices.
+    /// Whether the report would change something, and the cluster's level keeps devices.
     package func isChange(_ report: DeviceReport, atSeconds now: UInt64) -> Bool {
         rules.keepsDevices && devices.isChange(report, atSeconds: max(now, clockSeconds))
     }
 
-    /// The MAC address is that of a guest's interface, or of an inner one of a guest that has the
-    /// address.
+    /// Whether the MAC address is that of a guest's interface, or of an inner one of a guest that
+    /// has the address.
     package func isGuests(_ mac: MACAddress, at address: ScopedAddress) -> Bool {
         guestsByMAC[mac] != nil
             || guests(using: address).contains { id in
@@ -44,12 +44,12 @@ extension ReplicatedState {
             }
     }
 
-    /// Only destroyed guests have the MAC address.
+    /// Whether only destroyed guests have the MAC address.
     package func isDestroyedGuests(_ mac: MACAddress) -> Bool {
         guestsByMAC[mac]?.allSatisfy { guests[$0]?.goneAtSeconds != nil } ?? false
     }
 
-    /// Who has an address for itself; `nil` if nobody has, or if it is there to be shared.
+    /// The exclusive user of an address; `nil` if it has none, or is meant to be shared.
     package func soleUser(of address: ScopedAddress) -> SoleUser? {
         if let name = hostAddresses[address] { return .host(name) }
         let running = guests(using: address).compactMap { guests[$0] }

@@ -26,7 +26,7 @@ package enum Edit: Hashable, Sendable {
 /// Replaces what the operator has set for a guest.
 package struct GuestEdit: Hashable, Sendable {
     package let guest: GuestID
-    /// As the caller saw it.
+    /// The guest's overrides as the caller saw them before the edit.
     package let former: GuestOverrides
     package let new: GuestOverrides
     /// Others that have the names or addresses lose them; otherwise the edit is refused.
@@ -45,9 +45,9 @@ package struct GuestEdit: Hashable, Sendable {
 package struct EntryEdit: Hashable, Sendable {
     /// The change of one entry.
     package struct Change: Hashable, Sendable {
-        /// Its address before; `nil` for a new one.
+        /// The entry's address before the change; `nil` for a new entry.
         package let former: ScopedAddress?
-        /// `nil` to remove it.
+        /// The entry after the change; `nil` to remove it.
         package let new: OwnEntry?
 
         package init(from former: ScopedAddress?, to new: OwnEntry?) {
@@ -56,7 +56,7 @@ package struct EntryEdit: Hashable, Sendable {
         }
     }
 
-    /// No address twice.
+    /// The changes to make, at most one for each address.
     package let changes: [Change]
     /// Guests and other addresses that have the names lose them; otherwise the edit is refused.
     package let replaces: Bool
@@ -85,7 +85,7 @@ package struct EntryEdit: Hashable, Sendable {
     }
 }
 
-/// One thing before and after a change of the operator's.
+/// One object that an operator's edit changed, with its values before and after.
 package enum EditStep: Hashable, Sendable {
     /// A record set of the operator's, with its comment.
     package struct Record: Hashable, Sendable {
@@ -142,7 +142,7 @@ package enum EditStep: Hashable, Sendable {
 
 /// A recent change of the operator's, kept for `undo`.
 package struct Revision: Hashable, Sendable {
-    /// Tells it from all others, also after a restore; see `ReplicatedState.order`.
+    /// Identifies the revision uniquely, also after a restore; see `ReplicatedState.order`.
     package let order: UInt64
     /// Its entry in the log, as the history names it; `nil` if it is from a restored backup.
     package internal(set) var index: UInt64?
@@ -172,7 +172,7 @@ package struct Revision: Hashable, Sendable {
 }
 
 extension CommandAuthor {
-    /// Who it was, on whichever host and with or without `sudo`.
+    /// The person behind a command, the same on every host and with or without `sudo`.
     package var person: String {
         let user = login ?? user
         return user.name.isEmpty ? "\(user.number)" : user.name

@@ -63,8 +63,8 @@ extension EditPlan {
 }
 
 extension ReplicatedState {
-    /// What speaks against an entry's address. A note can be put on any address, and an entry stays
-    /// where it is whoever has come there.
+    /// Why an entry cannot have its address; `nil` if it can. A note can be put on any address, and
+    /// an existing entry keeps its address whoever else has come to use it.
     ///
     /// - `claim`: the key of the claim that found the address.
     package func objection(

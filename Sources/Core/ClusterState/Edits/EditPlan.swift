@@ -7,7 +7,7 @@ struct EditPlan {
     let state: ReplicatedState
     /// The own record sets that change; a value of `nil` removes one.
     private(set) var records: ZoneAudit.Changes = [:]
-    /// The same for entries.
+    /// The entries that change, keyed by address; a value of `nil` removes one.
     private(set) var entries: [ScopedAddress: OwnEntry?] = [:]
     /// What is set for guests.
     var overrides: [GuestID: GuestOverrides] = [:]

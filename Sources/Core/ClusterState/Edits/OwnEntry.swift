@@ -27,7 +27,7 @@ package struct OwnEntry: Hashable, Sendable {
         (self.address, self.name, self.mac, self.note) = (address, name, mac, note)
     }
 
-    /// It does not say whose the address is, so it may stand beside any holder.
+    /// Whether the entry is only a note: it names no owner, so it may stand beside any holder.
     package var isNote: Bool { name == nil && mac == nil }
 
     /// Whether both entries are for one device: they agree in name or MAC address, and differ in
@@ -43,7 +43,7 @@ package struct OwnEntry: Hashable, Sendable {
         [name?.description, mac?.description, note.isEmpty ? nil : "\"\(note)\""].compactMap(\.self)
     }
 
-    /// It says nothing against the guest having the address.
+    /// Whether the entry fits the guest, by MAC address or else by name. A note fits any guest.
     func isOf(_ guest: Guest) -> Bool {
         if let mac { return guest.interfaces.contains { $0.mac == mac } }
         return name.map { guest.isCalled(String("\($0)".dropLast())) } ?? true
@@ -92,8 +92,8 @@ extension ReplicatedState {
         return entry
     }
 
-    /// The same; an address that only has a record of the operator's counts as an entry with that
-    /// name.
+    /// The operator's entry for an address, for editing. An address that only has a static record
+    /// counts as an entry with that record's name.
     package func editableEntry(at address: ScopedAddress) -> OwnEntry? {
         ownEntry(at: address)
             ?? zones.statics.addresses[address].first { $0.type != .ptr }

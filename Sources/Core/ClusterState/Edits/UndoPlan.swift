@@ -2,8 +2,8 @@ import Inventory
 import Records
 import Zones
 
-/// How a revision is undone. It is possible if its things are as it left them, and nobody has got
-/// their former names or addresses since.
+/// How a revision is undone. That is possible if the objects that it changed are unchanged since,
+/// and nobody has taken their former names or addresses.
 enum UndoPlan {
     case steps([EditStep])
     case network(NetworkChange)

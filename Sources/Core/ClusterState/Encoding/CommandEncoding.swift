@@ -5,10 +5,10 @@ import SwiftProtobuf
 import Zones
 
 extension Command {
-    /// The command by itself: a `Command` message of cluster.proto.
+    /// Encodes the command as a `Command` message of cluster.proto.
     package func encoded() -> [UInt8] { Wire.encode(message) }
 
-    /// How much it adds to `EncodedCommands`, in octets, computed without encoding.
+    /// The bytes that the command adds to `EncodedCommands`, computed without encoding.
     package var encodedOctets: Int {
         MessageSize.octets(of: MessageProposal.with { $0.commands = [message] })
     }

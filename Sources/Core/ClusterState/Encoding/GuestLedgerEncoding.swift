@@ -20,10 +20,10 @@ extension GuestWriteReport {
 }
 
 extension GuestLedger {
-    /// How many owed guests are in one record of a snapshot.
+    /// How many pending guests are in one record of a snapshot.
     private static let pendingBatch = 1_000
 
-    /// The ledger of one server, in several records if much is owed.
+    /// The ledger of one server, in several records if much is pending.
     fileprivate func records(for name: String, isFormer: Bool) -> [MessageSnapshotRecord] {
         let pending = pending.sorted { $0.key < $1.key }
         return stride(from: 0, to: max(1, pending.count), by: Self.pendingBatch).map { start in

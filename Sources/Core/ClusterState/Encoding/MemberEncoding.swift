@@ -107,7 +107,7 @@ extension PendingJoin {
 }
 
 extension MembershipContext {
-    /// A `MembershipContext` message of cluster.proto.
+    /// Encodes the context as a `MembershipContext` message of cluster.proto.
     package func encoded() -> [UInt8] {
         var message = MessageMembershipContext()
         message.timeSeconds = timeSeconds
@@ -117,8 +117,8 @@ extension MembershipContext {
         return Wire.encode(message)
     }
 
-    /// Reads such a message. An entry without a context has no bytes, which are read as an empty
-    /// one.
+    /// Decodes a `MembershipContext` message. A log entry without a context has no bytes, which
+    /// yield an empty context.
     package init(decoding bytes: [UInt8]) throws(ClusterStateError) {
         let message: MessageMembershipContext = try Wire.decode(bytes, "a change of members")
         self.init(

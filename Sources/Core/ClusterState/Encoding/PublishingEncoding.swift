@@ -64,7 +64,7 @@ extension ProviderLedger {
         return message
     }
 
-    /// The ledger without what is owed, which may be much and is in records of its own.
+    /// The ledger without what is pending, which may be much and is in records of its own.
     func message(for name: String) -> MessageProviderLedger {
         var message = MessageProviderLedger()
         message.name = name

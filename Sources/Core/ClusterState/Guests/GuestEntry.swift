@@ -20,20 +20,20 @@ package struct GuestEntry: Hashable, Sendable {
 
     /// The operator's decision not to publish a guest.
     package struct Hiding: Hashable, Sendable {
-        /// Why, in the operator's words.
+        /// The operator's reason for hiding the guest.
         package let comment: String
-        /// Since when, in seconds since 1970.
+        /// When the guest was hidden, in seconds since 1970.
         package let sinceSeconds: UInt64
     }
 
-    /// Out of line, since few guests have overrides.
+    /// The guest as reported, before overrides. Stored out of line, since few guests have any.
     private indirect enum Original: Hashable {
         case guest(Guest)
     }
 
-    /// The guest with what the operator has set. `set` replaces it.
+    /// The guest with the operator's overrides applied. `set` replaces it.
     package internal(set) var guest: Guest
-    /// `nil` if the operator has set nothing.
+    /// The guest before overrides; `nil` if the operator has set none.
     private var original: Original?
     /// Since when it has claimed each of its names.
     package internal(set) var nameStamps: [DomainName: Stamp] = [:]
@@ -41,8 +41,8 @@ package struct GuestEntry: Hashable, Sendable {
     package internal(set) var addressStamps: [ScopedAddress: Stamp] = [:]
     /// When it was proven to be destroyed; `nil` as long as it lives.
     package internal(set) var goneAtSeconds: UInt64?
-    /// It is from a restored backup and has not been seen since: until when it keeps what it has,
-    /// in seconds since 1970.
+    /// For a guest from a restored backup that has not been seen since: until when it keeps its
+    /// names and addresses, in seconds since 1970.
     package internal(set) var awaitedUntilSeconds: UInt64?
     /// When its claims were last derived, in seconds since 1970.
     package internal(set) var derivedAtSeconds: UInt64 = 0
@@ -76,7 +76,7 @@ package struct GuestEntry: Hashable, Sendable {
     /// How long a guest of a restored backup may take to come back.
     static let awaitedSeconds: UInt64 = 30 * 86_400
 
-    /// It is from a restored backup, and Proxmox does not have it yet.
+    /// Whether the guest is from a restored backup, and Proxmox does not have it yet.
     package var isMissing: Bool { goneAtSeconds != nil && awaitedUntilSeconds != nil }
 
     /// When it is removed, in seconds since 1970; `nil` as long as it lives.

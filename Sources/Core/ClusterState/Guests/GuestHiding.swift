@@ -4,9 +4,9 @@ import Zones
 /// Hides a guest, or publishes it again.
 package struct GuestHiding: Hashable, Sendable {
     package let guest: GuestID
-    /// Whether it is hidden from now on.
+    /// `true` hides the guest; `false` publishes it again.
     package let isHidden: Bool
-    /// Why, in the operator's words; at most `StaticNote.commentLimitOctets`.
+    /// The operator's reason for hiding the guest; at most `StaticNote.commentLimitOctets`.
     package let comment: String
 
     package init(_ guest: GuestID, isHidden: Bool, comment: String = "") {

@@ -117,7 +117,7 @@ extension ReplicatedState {
         derive(entry, atSeconds: clockSeconds)
     }
 
-    /// The same for a changed entry, as of a given time.
+    /// Stores a changed guest entry, derives its claims as of a time, and passes them to the zones.
     ///
     /// - `isRestored`: the entry is from a snapshot, and the zones are built after all guests.
     mutating func derive(

@@ -48,7 +48,7 @@ extension ReplicatedState {
 }
 
 extension Guest {
-    /// It runs and has this very address.
+    /// Whether the guest runs and has exactly this address.
     fileprivate func isSeen(with address: IPAddress) -> Bool {
         interfaces.flatMap(\.addresses).contains { found in
             found.address.address == address && hasInUse(found)

@@ -30,8 +30,8 @@ extension ReplicatedState {
             && entry.past.isSteady(but: address)
     }
 
-    /// The same for addresses that were seen on their new guest first, and only later to be gone
-    /// from this one.
+    /// Records as moved the IPv6 addresses that this guest lost after they had already appeared on
+    /// another guest.
     mutating func noteDepartures(from id: GuestID) {
         guard let addresses = guests[id]?.past.addresses.keys.sorted() else { return }
         for address in addresses where address.address.bitWidth == 128 && hasLost(id, address) {

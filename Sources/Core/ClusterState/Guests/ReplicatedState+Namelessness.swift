@@ -20,7 +20,7 @@ package struct Namelessness: Hashable, Sendable {
     }
 
     package let cause: Cause
-    /// The finding that decides it.
+    /// The finding that determines the cause.
     package let reason: Withholding
     /// With `unmapped`: the network, with the bridge and VLAN that the guest has it on.
     package var network: Network?
@@ -29,7 +29,7 @@ package struct Namelessness: Hashable, Sendable {
 }
 
 extension ReplicatedState {
-    /// `nil` for a guest that has a name, or is not known.
+    /// Why a guest has no name in DNS; `nil` if it has one, or is not known.
     package func namelessness(of id: GuestID) -> Namelessness? {
         var judge = HearingJudge(self)
         return namelessness(of: id, &judge)

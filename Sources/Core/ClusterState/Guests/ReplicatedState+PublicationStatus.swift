@@ -6,13 +6,13 @@ import Zones
 extension ReplicatedState {
     /// What of one guest is published, and what is not.
     package struct PublicationStatus: Hashable, Sendable {
-        /// The claims that hold.
+        /// The guest's claims to records that are published.
         package let published: [Publication.Claim]
-        /// Everything else, with the reason.
+        /// What is not published for the guest, with the reasons.
         package let findings: [Publication.Finding]
     }
 
-    /// `nil` for a guest that is not known.
+    /// What is published and withheld for a guest; `nil` if the guest is not known.
     package func publicationStatus(of id: GuestID) -> PublicationStatus? {
         guard let entry = guests[id] else { return nil }
         let publication = entry.publication(under: settings.naming, rules)

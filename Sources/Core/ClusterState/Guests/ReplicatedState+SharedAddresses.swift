@@ -25,8 +25,8 @@ extension ReplicatedState {
         }
     }
 
-    /// The same for addresses that were seen on their new guest first, and only later to be gone
-    /// from this one.
+    /// Records as moved the shared addresses that this guest lost after they had already appeared
+    /// on another guest.
     mutating func noteSharedDepartures(from id: GuestID) {
         guard rules.detectsFloatingAddresses, let lost = guests[id]?.past.addresses else { return }
         for (address, held) in lost.sorted(by: { $0.key < $1.key }) {

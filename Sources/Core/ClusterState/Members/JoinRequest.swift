@@ -1,4 +1,4 @@
-/// A node that wants to be a member.
+/// A node's request to become a member of the cluster.
 package struct JoinRequest: Hashable, Sendable {
     package let node: NodeID
     /// The name of its host.
@@ -27,10 +27,10 @@ package struct JoinRequest: Hashable, Sendable {
 
 /// A node that may not join as long as another member has its name.
 package struct PendingJoin: Hashable, Sendable {
-    /// What it asked for.
+    /// The node's request to join.
     package let request: JoinRequest
-    /// When it asked first, in seconds since 1970.
+    /// When the node first asked to join, in seconds since 1970.
     package let sinceSeconds: UInt64
-    /// When it asked last.
+    /// When the node last asked to join, in seconds since 1970.
     package let heardSeconds: UInt64
 }

@@ -2,21 +2,21 @@
 package struct Member: Hashable, Sendable {
     /// What a member does.
     package enum Kind: String, Hashable, Sendable {
-        /// It collects, serves and votes.
+        /// Reads guests, serves DNS and votes.
         case full
-        /// It votes and stores the log.
+        /// Only votes and stores the log.
         case witness
     }
 
     package let node: NodeID
-    /// Its number in the log's configuration; never 0, never used again.
+    /// The member's ID in the Raft configuration; never 0, never reused.
     package let replica: UInt64
     /// The name of its host; on Proxmox VE the node's name, which guests are reported with.
     package let name: String
     package let kind: Kind
     /// Where the others reach it, "host:port" each; at most 16.
     package internal(set) var addresses: [String]
-    /// It votes; else it learns.
+    /// Whether the member is a Raft voter rather than a learner.
     package internal(set) var isVoter: Bool
     /// The version of its program.
     package internal(set) var version: String
@@ -42,7 +42,7 @@ package struct Member: Hashable, Sendable {
     /// The length of `sealingKey`; any other counts as none.
     package static let sealingKeyOctets = 32
 
-    /// A learner, until the configuration says that it votes.
+    /// Creates a member, which is a learner until the Raft configuration makes it a voter.
     package init(
         node: NodeID, replica: UInt64, name: String, kind: Kind = .full, addresses: [String] = [],
         version: String = "", level: UInt32 = 1, joinedAtSeconds: UInt64 = 0

@@ -1,10 +1,10 @@
-/// What the log entry of a change of the members carries besides the change itself.
+/// What the log entry of a membership change carries besides the change itself.
 package struct MembershipContext: Hashable, Sendable {
     /// When it was proposed, in seconds since 1970.
     package var timeSeconds: UInt64
     /// The new member; `nil` if a member is promoted or removed.
     package var member: Member?
-    /// Whose place the new member takes, with its name.
+    /// The node whose place and name the new member takes.
     package var replaced: NodeID?
     /// Who asked for it; `nil` for what agents do by themselves, and below level 2.
     package var author: CommandAuthor?
@@ -20,13 +20,13 @@ package struct MembershipContext: Hashable, Sendable {
     }
 }
 
-/// A change of the log's configuration that was committed.
+/// A committed change of the Raft configuration.
 package struct MembershipChange: Hashable, Sendable {
-    /// What its entry carried.
+    /// The context stored in the change's log entry.
     package let context: MembershipContext
-    /// The replicas that vote from then on.
+    /// The Raft voters after the change.
     package let voters: [UInt64]
-    /// The replicas that learn from then on.
+    /// The Raft learners after the change.
     package let learners: [UInt64]
 
     package init(context: MembershipContext, voters: [UInt64], learners: [UInt64]) {
@@ -35,7 +35,7 @@ package struct MembershipChange: Hashable, Sendable {
         self.learners = learners.sorted()
     }
 
-    /// Reads what the entry carried. An entry without a context has no bytes.
+    /// Decodes the context of the change's log entry. An entry without a context has no bytes.
     package init(
         context bytes: [UInt8], voters: [UInt64], learners: [UInt64]
     ) throws(ClusterStateError) {
@@ -46,9 +46,9 @@ package struct MembershipChange: Hashable, Sendable {
 
 /// What happened to the members by a change of the configuration.
 package struct MembershipEffect: Hashable, Sendable {
-    /// Who is new.
+    /// The member that joined, if any.
     package internal(set) var added: Member?
-    /// Who left.
+    /// The members that left.
     package internal(set) var removed: [Member] = []
     /// Why the new node is no member. Its replica is in the configuration all the same, and has to
     /// be removed from it.

@@ -1,8 +1,8 @@
 /// The outcome of one command.
 package enum Outcome: Hashable, Sendable {
-    /// It was carried out.
+    /// The command was carried out.
     case done
-    /// It changed nothing, for a reason that the caller has to know.
+    /// The command changed nothing, for a reason that the caller has to know.
     case refused(Refusal)
     /// The claim that was granted, kept, confirmed or released.
     case claimed(Claim)
@@ -14,7 +14,7 @@ package enum Outcome: Hashable, Sendable {
     /// This many reports were left out, since the proposer may not report these guests or hosts.
     case dropped(reports: UInt32)
 
-    /// Why nothing was changed, if so.
+    /// Why the command was refused; `nil` if it was not.
     package var refusal: Refusal? {
         guard case .refused(let refusal) = self else { return nil }
         return refusal

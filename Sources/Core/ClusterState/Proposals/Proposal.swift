@@ -1,16 +1,16 @@
 package import Zones
 
-/// One entry of the log: commands that apply together, and what makes them apply once.
+/// One log entry: commands that apply together, and the identifiers that detect a duplicate.
 package struct Proposal: Hashable, Sendable {
-    /// Who proposes.
+    /// The proposing node.
     package let node: NodeID
     /// How often the proposer's agent was started.
     package let incarnation: UInt64
-    /// Counts the proposals since that start, from 1.
+    /// Numbers the proposals since the proposer's agent started, from 1.
     package let sequence: UInt64
-    /// The proposer no longer waits for earlier ones than this: they must not be applied any more.
+    /// The lowest sequence number that the proposer still awaits; lower ones must not be applied.
     package let lowestOpen: UInt64
-    /// What to do, in this order.
+    /// The commands to apply, in order.
     package let commands: [Command]
 
     package init(
@@ -31,7 +31,7 @@ package enum ProposalRefusal: Hashable, Sendable {
     case staleIncarnation
     /// Its proposer no longer waits for it; see `Proposal.lowestOpen`.
     case closed
-    /// It is too far ahead of the first one that the proposer waits for.
+    /// The proposal is too far ahead of the first one that the proposer waits for.
     case tooFarAhead
     /// Its proposer is not a member, or no longer one.
     case notMember
@@ -39,7 +39,7 @@ package enum ProposalRefusal: Hashable, Sendable {
 
 /// The outcome of one entry of the log.
 package struct Applied: Sendable {
-    /// One command of it.
+    /// The result of one command of the log entry.
     package struct Step: Sendable {
         package let command: Command
         package let outcome: Outcome
@@ -49,19 +49,19 @@ package struct Applied: Sendable {
 
     /// The index of the entry.
     package let index: UInt64
-    /// Who proposed it.
+    /// The node that proposed the entry.
     package let node: NodeID
     package let incarnation: UInt64
     package let sequence: UInt64
-    /// It had been applied before, under `firstIndex`; nothing was changed this time.
+    /// Whether the proposal had been applied before, at `firstIndex`, so that nothing changed.
     package let isRepeat: Bool
-    /// Where it was applied; 0 if it was refused.
+    /// The log index at which the proposal was first applied; 0 if it was refused.
     package let firstIndex: UInt64
     /// The outcome of each command, also for a repeat; empty if it was refused.
     package let outcomes: [Outcome]
     /// The commands; empty for a repeat and if it was refused.
     package let steps: [Step]
-    /// Why it was left out, if it was.
+    /// Why the whole proposal was refused; `nil` if it was not.
     package let refusal: ProposalRefusal?
 
     /// What happened to the zones, over all commands.

@@ -26,7 +26,7 @@ extension ReplicatedState {
         return member.heardSeconds.adding(Self.advanceIntervalSeconds)
     }
 
-    /// A voter has to propose something now, also since the time that it told last was ahead.
+    /// Whether a voter must report its time: the report is due, or its last time was far ahead.
     package func isReportDue(from node: NodeID, atSeconds now: UInt64) -> Bool {
         guard let due = nextReportSeconds(of: node) else { return false }
         return due <= now || due > now.adding(Self.leapSeconds)

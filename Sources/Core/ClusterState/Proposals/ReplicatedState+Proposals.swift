@@ -9,7 +9,7 @@ extension ReplicatedState {
         try apply(Proposal(decoding: bytes, cluster: cluster), index: index)
     }
 
-    /// The same for a proposal that is already decoded.
+    /// Applies a decoded proposal at a log index: its commands together, and at most once.
     package mutating func apply(
         _ proposal: Proposal, index: UInt64
     ) throws(ClusterStateError) -> Applied {

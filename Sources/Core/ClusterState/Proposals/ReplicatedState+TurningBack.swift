@@ -6,7 +6,7 @@ import Zones
 // future: nothing expires, and nothing can be signed, until it is turned back.
 
 extension ReplicatedState {
-    /// The state's time is well ahead of a time that most voters have just reported.
+    /// Whether the state's time is well ahead of a time that most voters have just reported.
     package func isAhead(ofAgreed now: UInt64) -> Bool {
         guard rules.turnsClockBack, advancedSeconds > now.adding(Self.clockLeadSeconds) else {
             return false
@@ -18,7 +18,8 @@ extension ReplicatedState {
         return 2 * agreeing > voters.count
     }
 
-    /// The state's time has leapt over this time. Otherwise the clocks may just as well be behind.
+    /// Whether the state's time has leapt over this time. Otherwise the clocks may just as well be
+    /// behind.
     package func hasLeapt(over now: UInt64) -> Bool {
         beforeLeapSeconds > 0 && beforeLeapSeconds <= now.adding(Self.leapSeconds)
     }
@@ -68,7 +69,7 @@ extension ReplicatedState {
 }
 
 extension Claim {
-    /// The same claim, with the same life, granted at an earlier time.
+    /// A copy of the claim with an earlier grant time and an unchanged lifetime.
     fileprivate func granted(atSeconds seconds: UInt64) -> Claim {
         var claim = self
         claim.grantedAtSeconds = seconds

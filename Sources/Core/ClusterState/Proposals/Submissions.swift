@@ -14,9 +14,9 @@ package struct Submissions: Sendable {
     package struct Settings: Hashable, Sendable {
         /// Ticks until a proposal is made again.
         package var retryTicks: UInt64 = 10
-        /// Ticks until it is given up.
+        /// Ticks until a submission is given up.
         package var deadlineTicks: UInt64 = 300
-        /// How many may be under way or wait; at most `ProposalLedger.windowSize`.
+        /// The most submissions in flight or queued; at most `ProposalLedger.windowSize`.
         package var limit = 256
 
         package init() {}
@@ -24,11 +24,11 @@ package struct Submissions: Sendable {
 
     /// What happened to a submission.
     package enum Resolution: Hashable, Sendable {
-        /// It was applied, with an outcome for each command.
+        /// The submission was applied, with an outcome for each command.
         case applied(index: UInt64, outcomes: [Outcome])
-        /// It was not applied and never will be.
+        /// The submission was not applied and never will be.
         case refused(ProposalRefusal)
-        /// It was proposed, and nobody can say whether it was applied.
+        /// The submission was proposed, and may or may not have been applied.
         case unknown
         /// Its deadline passed before it was proposed.
         case expired
@@ -61,6 +61,8 @@ package struct Submissions: Sendable {
     private var entries: [UInt64: Entry] = [:]
     private var nextSequence: UInt64 = 1
 
+    /// Creates an empty queue for one run of a node's agent.
+    ///
     /// - `incarnation`: higher than after any earlier start of the node's agent.
     package init(node: NodeID, incarnation: UInt64, settings: Settings = Settings()) {
         precondition(
@@ -71,10 +73,10 @@ package struct Submissions: Sendable {
         self.settings = settings
     }
 
-    /// How many are under way or wait.
+    /// The number of submissions in flight or queued.
     package var count: Int { entries.count }
 
-    /// Takes commands to be proposed as one. `nil` if too many are under way already.
+    /// Queues commands as one proposal. Returns `nil` if too many are in flight already.
     ///
     /// - `ticket`: comes back with the resolution.
     /// - `isOrdered`: these commands wait for all ordered ones before them.
@@ -92,7 +94,7 @@ package struct Submissions: Sendable {
         return proposeWaiting(nowTicks)
     }
 
-    /// Proposes again what is due for it, and gives up what is past its deadline.
+    /// Retries the proposals that are due, and gives up those past their deadline.
     package mutating func tick(nowTicks: UInt64) -> [Action] {
         var actions: [Action] = []
         for sequence in entries.keys.sorted() {

@@ -10,7 +10,7 @@ package struct RecordProvision: Hashable, Sendable {
     /// Who asks for it; at most `requesterLimitOctets`.
     package let requester: String
 
-    /// Longer names are refused.
+    /// The longest `requester` that is accepted, in bytes.
     package static let requesterLimitOctets = 255
     /// The most record sets in all zones together.
     package static let setLimit = 250_000
@@ -29,9 +29,9 @@ package struct RecordProvision: Hashable, Sendable {
 /// Who asked for the records of a provisioned host.
 package struct ProvisionNote: Hashable, Sendable {
     package let requester: String
-    /// The host's hardware address, from a claim on its address or a reservation; `nil` if there is
+    /// The host's MAC address, from a claim on its address or a reservation; `nil` if there is
     /// none.
     package internal(set) var mac: MACAddress?
-    /// Since when, in seconds since 1970.
+    /// When the records were requested, in seconds since 1970.
     package let sinceSeconds: UInt64
 }

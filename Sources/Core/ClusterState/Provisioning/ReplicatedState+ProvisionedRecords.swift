@@ -96,7 +96,7 @@ extension ReplicatedState {
         zones.setProvisioned(nil, at: key, isRequested: isRequested)
     }
 
-    /// The hardware address that has a claim on the address in a record; `nil` if none has.
+    /// The MAC address that has a claim on the address in a record; `nil` if none has.
     private func mac(behind key: RecordSetKey, _ data: [UInt8]) -> MACAddress? {
         let address = key.type == .ptr ? IPAddress(reverseName: key.owner) : IPAddress(octets: data)
         guard let address, key.type != .srv, key.type != .cname else { return nil }
@@ -109,7 +109,7 @@ extension ReplicatedState {
 // MARK: - Hosts that turn out to be guests
 
 extension ReplicatedState {
-    /// Notes a reservation's hardware address for the records that were made for the host before.
+    /// Notes a reservation's MAC address for the records that were made for the host before.
     mutating func updateRecords(of reservation: Reservation) {
         guard let mac = reservation.key.mac, reservation.pool.routingDomain == .global else {
             return
@@ -126,8 +126,8 @@ extension ReplicatedState {
     }
 
     /// Hands the records that were made for a host to the guest that it turns out to be: the one
-    /// with its name, and with its address or hardware address. From then on they stay as long as
-    /// the guest.
+    /// with its name, and with its address or MAC address. From then on they stay as long as the
+    /// guest.
     mutating func takeOver(by guest: Guest) {
         guard !provisionNotes.isEmpty, guests[guest.id]?.goneAtSeconds == nil else { return }
         let macs = Set(guest.interfaces.compactMap(\.mac))

@@ -7,17 +7,17 @@ extension ReplicatedState {
     /// Every reservation, in no particular order.
     package var reservations: some Collection<Reservation> { reservationTable.reservations.values }
 
-    /// `nil` if the key has none in the pool.
+    /// The reservation that a key has in a pool, if any.
     package func reservation(of key: ClaimKey, in pool: ClaimPool) -> Reservation? {
         reservationTable.reservations[ClaimTable.Slot(pool: pool, key: key)]
     }
 
-    /// Sorted by key: several interfaces of one host may share an address.
+    /// The reservations of an address, sorted by key: interfaces of one host may share an address.
     package func reservations(of address: ScopedAddress) -> [Reservation] {
         reservationTable.reservations(of: address)
     }
 
-    /// The address was offered to a host that Foreman is making.
+    /// Whether the address was offered to a host that Foreman is making.
     package func isOffered(_ address: ScopedAddress) -> Bool {
         claim(on: address).map { $0.isOffer && $0.expiresAtSeconds != nil } ?? false
     }

@@ -19,22 +19,22 @@ package struct Reservation: Hashable, Sendable {
     }
 
     package internal(set) var pool: ClaimPool
-    /// A hardware address if a DHCP server gives out the address; a token if the address is only
-    /// noted, which is possible once for each address.
+    /// A MAC address if a DHCP server gives out the address; a token if the address is only noted,
+    /// which is possible once for each address.
     package let key: ClaimKey
     package let address: IPAddress
-    /// Sorted by name, none twice.
+    /// The host's DHCP options, sorted by name, none twice.
     package let options: [Option]
     /// Further interfaces of the host, which may have the same address.
     package let relatedMACs: Set<MACAddress>
     /// Who asked for it.
     package let requester: String
-    /// Since when, in seconds since 1970; the command's time counts.
+    /// The time of the command that made the reservation, in seconds since 1970.
     package internal(set) var sinceSeconds: UInt64
 
     /// The most options, and the most further interfaces.
     package static let itemLimit = 32
-    /// The octets of all names and values together.
+    /// The limit on the total size of all names and values, in bytes.
     package static let octetsLimit = 4_096
 
     package init(
@@ -50,7 +50,7 @@ package struct Reservation: Hashable, Sendable {
         self.sinceSeconds = sinceSeconds
     }
 
-    /// `nil` if the option is not given.
+    /// The value of a DHCP option; `nil` if it is not given.
     package func option(_ name: String) -> String? { options.first { $0.name == name }?.value }
 
     /// The name that Foreman gave the host.
@@ -79,12 +79,12 @@ package struct Reservation: Hashable, Sendable {
     }
 }
 
-/// Which reservations end.
+/// A request to remove reservations.
 package struct ReservationEnd: Hashable, Sendable {
-    /// What they are found by.
+    /// Selects the reservations to remove.
     package enum Subject: Hashable, Sendable {
         case key(ClaimKey)
-        /// All reservations of this address that have a hardware address.
+        /// All reservations of this address that have a MAC address.
         case address(IPAddress)
     }
 

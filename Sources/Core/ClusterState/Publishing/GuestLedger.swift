@@ -4,7 +4,7 @@ package import Inventory
 /// its objects there are computed when a plan is made.
 package struct GuestLedger: Hashable, Sendable {
     /// Guests whose objects at the server may not be as they should, also guests that should have
-    /// none there any more; each with the index of the last command that made it owed.
+    /// none there any more; each with the index of the last command that made it pending.
     package private(set) var pending: [GuestID: UInt64] = [:]
     /// The server's address that the ledger is for.
     package internal(set) var address = ""
@@ -13,7 +13,7 @@ package struct GuestLedger: Hashable, Sendable {
 
     package init() {}
 
-    /// Marks a guest as owed since the command at this index.
+    /// Marks a guest as pending since the command at this index.
     mutating func markPending(_ id: GuestID, since index: UInt64) { pending[id] = index }
 
     /// The guest's objects are as they should be, or the server no longer gets the guest.
@@ -26,7 +26,7 @@ package struct GuestLedger: Hashable, Sendable {
 package struct GuestWriteReport: Hashable, Sendable {
     /// The server's name in the settings.
     package let server: String
-    /// The last command that the plan knew of: what changed after it is still owed.
+    /// The last command that the plan knew of: what changed after it is still pending.
     package let plannedAtIndex: UInt64
     /// Guests that are at the server as they should be, or are not there any more.
     package let done: [GuestID]

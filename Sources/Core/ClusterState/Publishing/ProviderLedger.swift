@@ -7,8 +7,8 @@ package struct ProviderSettings: Hashable, Sendable {
     /// The first plan for a zone is carried out without a person's approval.
     package var isAutomaticallyApproved: Bool
 
-    /// Its address. At another address there is another server, which has nothing of ours and which
-    /// nobody approved.
+    /// The provider's address. Another address means another server, which has none of our records
+    /// and which nobody approved.
     package var address: String
 
     /// The part of our zones that it gets; `nil` for everything.
@@ -27,22 +27,22 @@ package struct ProviderSettings: Hashable, Sendable {
 /// the next leader tries again what failed.
 package struct ProviderLedger: Hashable, Sendable {
     /// Record sets that may not be at the provider as they should, also those that should not be
-    /// there any more; each with the index of the last command that made it owed.
+    /// there any more; each with the index of the last command that made it pending.
     package private(set) var pending: [RecordSetKey: UInt64] = [:]
-    /// Those of them that changed because guests were seen with other addresses: the brake at the
-    /// provider does not count them, nor did that of our own zones.
+    /// The pending record sets that changed because guests were seen with other addresses. Neither
+    /// the provider's brake nor that of our own zones counts them.
     package private(set) var sightings: Set<RecordSetKey> = []
     /// The provider's address that the ledger is for.
     package internal(set) var address = ""
     /// What is known of the provider's zones, by the provider's name for them.
     package internal(set) var zones: [String: ProviderZone] = [:]
-    /// Our marks that the provider has no room for, as they would be there.
+    /// The ownership marks that the provider cannot store, in the form they would have there.
     package internal(set) var marks: [RecordSetKey: String] = [:]
 
     package init() {}
 
-    /// Marks a record set as owed since the command at this index. `isSighting` stays as it is if
-    /// it is `nil`: owing everything again changes no record set.
+    /// Marks a record set as pending since the command at this index. `isSighting` stays as it is
+    /// if it is `nil`: marking everything again changes no record set.
     mutating func markPending(_ key: RecordSetKey, since index: UInt64, isSighting: Bool? = nil) {
         pending[key] = index
         switch isSighting {
@@ -87,7 +87,7 @@ package struct WriteReport: Hashable, Sendable {
     package let provider: String
     /// The provider's name for the zone.
     package let zone: String
-    /// The last command that the plan knew of: what changed after it is still owed.
+    /// The last command that the plan knew of: what changed after it is still pending.
     package let plannedAtIndex: UInt64
     /// Record sets that are at the provider as they should be, or are not there any more.
     package let done: [RecordSetKey]
@@ -105,7 +105,7 @@ package struct WriteReport: Hashable, Sendable {
     }
 }
 
-/// Where a person lets pass what the brake holds.
+/// Where the operator releases the changes that the brake holds.
 package enum ReleaseScope: Hashable, Sendable {
     /// Everything that is held in the zones of the cluster.
     case zones

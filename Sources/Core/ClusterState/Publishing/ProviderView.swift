@@ -19,12 +19,12 @@ package struct ProviderView: Hashable, Sendable {
     /// without a view.
     package var hasNameServers = false
 
-    /// Everything in these zones but private addresses.
+    /// Creates a view of everything in these zones except private addresses.
     package init(zones: [DomainName]) {
         self.zones = zones.sorted()
     }
 
-    /// The name lies in one of the zones, or there is no limit to certain zones.
+    /// Whether the name lies in one of the zones, or there is no limit to certain zones.
     package func holds(_ name: DomainName) -> Bool {
         zones.isEmpty || zones.contains { name.isAtOrBelow($0) }
     }

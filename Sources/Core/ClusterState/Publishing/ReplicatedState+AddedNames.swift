@@ -6,7 +6,7 @@ import Zones
 
 extension ReplicatedState {
     /// Marks the guests that the new level gives a name, and those that have none yet, since their
-    /// next report may have a card that was left out so far. Called after the level rose.
+    /// next report may have a NIC that was left out so far. Called after the level rose.
     mutating func awaitAddedNames() {
         var isAwaited = false
         for name in providers.keys.sorted() {
@@ -25,7 +25,8 @@ extension ReplicatedState {
         }
     }
 
-    /// A guest that existed before the cluster rose to level 3 has the name only by the new rules.
+    /// Whether a guest that existed before the cluster rose to level 3 has the name only by the new
+    /// rules.
     package func isAddedByUpgrade(_ name: DomainName) -> Bool {
         let holders = zones.occupants(of: name).compactMap { guests[$0] }
         return !holders.isEmpty

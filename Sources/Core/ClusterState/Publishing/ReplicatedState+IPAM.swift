@@ -6,7 +6,7 @@ import Zones
 // MARK: - Queries
 
 extension ReplicatedState {
-    /// A person has approved writing to an IPAM server, or the settings do.
+    /// Whether a person has approved writing to an IPAM server, or the settings do.
     package func isApproved(ipamServer name: String) -> Bool {
         guard let ledger = guestLedgers[name] else { return false }
         return settings.ipamServers[name]?.isAutomaticallyApproved ?? false
@@ -14,19 +14,19 @@ extension ReplicatedState {
     }
 }
 
-// MARK: - What is owed
+// MARK: - What is pending
 
 extension ReplicatedState {
-    /// Owes guests to every IPAM server.
+    /// Marks guests as pending for every IPAM server.
     mutating func markPendingForIPAM(_ ids: some Sequence<GuestID>) {
-        // A loop over `guestLedgers` itself would have everything copied that is owed.
+        // A loop over `guestLedgers` itself would copy everything that is pending.
         for name in settings.ipamServers.keys.sorted() {
             for id in ids { guestLedgers[name]?.markPending(id, since: index) }
         }
     }
 
-    /// Owes the guests that claim these names to every IPAM server, which shows the names of
-    /// addresses: also those that have just lost one.
+    /// Marks the guests that claim these names, or have just lost one, as pending for every IPAM
+    /// server, since those show the names of addresses.
     mutating func markNamedGuestsPending(_ keys: [RecordSetKey]) {
         guard !settings.ipamServers.isEmpty else { return }
         var ids: Set<GuestID> = []
@@ -36,8 +36,8 @@ extension ReplicatedState {
         markPendingForIPAM(ids)
     }
 
-    /// Owes every guest to servers that are new or have another address than before. The approval
-    /// of a server that left the settings is kept for when it comes back.
+    /// Marks every guest as pending for servers that are new or have a new address. The approval of
+    /// a server that left the settings is kept for when it comes back.
     mutating func enrolIPAMServers() {
         for name in guestLedgers.keys.sorted() where settings.ipamServers[name] == nil {
             formerGuestLedgers[name] = guestLedgers.removeValue(forKey: name)

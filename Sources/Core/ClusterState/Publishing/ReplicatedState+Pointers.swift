@@ -53,8 +53,8 @@ extension ReplicatedState {
         return view.pointerOwner(of: address)
     }
 
-    /// A provider without a zone for this record set goes without it: it is the PTR set of an
-    /// address that the provider has in place of ours, and its view lists no zones.
+    /// Whether a record set may be skipped if the provider has no zone for it: true for the PTR set
+    /// of a translated address, if the provider's view lists no zones.
     package func isOptional(_ key: RecordSetKey, at provider: String) -> Bool {
         key.type == .ptr && !zones.holds(key.owner)
             && settings.providers[provider]?.view?.zones.isEmpty ?? true
@@ -70,8 +70,8 @@ extension ReplicatedState {
         }
     }
 
-    /// Owes what followed from a former view, so that it is removed. It stays in zones that the
-    /// provider no longer gets.
+    /// Marks the PTR sets of a former view as pending, so that they are removed. They stay in zones
+    /// that the provider no longer gets.
     mutating func markFormerPointersPending(_ pointers: [String: [RecordSetKey]]) {
         for (name, keys) in pointers.sorted(by: { $0.key < $1.key }) {
             let view = settings.providers[name]?.view

@@ -35,9 +35,9 @@ extension ReplicatedState {
         return viewed(set, in: view)
     }
 
-    /// A zone of a provider may hold records that it gets from us: it is one of our zones, lies in
-    /// one or around one, or is a reverse zone for addresses that the provider has in place of
-    /// ours.
+    /// Whether a zone of a provider may hold records that it gets from us: it is one of our zones,
+    /// lies in one or around one, or is a reverse zone for addresses that the provider has in place
+    /// of ours.
     ///
     /// - `zone`: the provider's name for it.
     package func concernsOurZones(_ zone: String, at provider: String) -> Bool {
@@ -51,7 +51,7 @@ extension ReplicatedState {
             || settings.providers[provider]?.view?.hasTranslations(in: name) ?? false
     }
 
-    /// A person has approved writing to a zone of a provider, or the settings do.
+    /// Whether a person has approved writing to a zone of a provider, or the settings do.
     ///
     /// - `zone`: the provider's name for it.
     package func isApproved(provider: String, zone: String) -> Bool {
@@ -64,7 +64,7 @@ extension ReplicatedState {
 // MARK: - The ledger
 
 extension ReplicatedState {
-    /// Owes what changed in the zones to every provider.
+    /// Marks the record sets in these zone changes as pending for every provider.
     mutating func markPending(_ changes: [ZoneChange]) {
         for change in changes {
             switch change {
@@ -78,7 +78,7 @@ extension ReplicatedState {
         }
     }
 
-    /// The same after the zones were built again: owes what differs.
+    /// Marks the record sets that differ after a rebuild of the zones as pending for providers.
     ///
     /// - `before`: the zones before that.
     mutating func markPending(_ changes: [ZoneChange], since before: [DomainName: Zone]) {
@@ -102,7 +102,7 @@ extension ReplicatedState {
         forgetForeignSets(since: before)
     }
 
-    /// Owes everything to providers that are new or have another address than before. Of those that
+    /// Marks everything as pending for providers that are new or have a new address. Of those that
     /// left the settings, approvals and brake windows are kept: when one comes back, what is there
     /// is compared and not written again, and nobody has to approve it again.
     private mutating func enrolProviders() {
@@ -121,9 +121,9 @@ extension ReplicatedState {
         }
     }
 
-    /// Clears what is owed in none of our zones any more: when a zone leaves the settings, nothing
-    /// is removed at a provider. PTR records of translated addresses stay owed, since they need not
-    /// lie in our zones.
+    /// Drops pending record sets that lie in none of our zones any more: when a zone leaves the
+    /// settings, nothing is removed at a provider. PTR records of translated addresses stay
+    /// pending, since they need not lie in our zones.
     private mutating func forgetForeignSets(since before: [DomainName: Zone]) {
         for (name, provider) in settings.providers.sorted(by: { $0.key < $1.key }) {
             let foreign = (providers[name]?.pending ?? [:]).keys.filter { key in
@@ -137,10 +137,10 @@ extension ReplicatedState {
         }
     }
 
-    /// Owes what just changed in the zones to every provider that gets it.
+    /// Marks changed record sets as pending for every provider that gets them.
     private mutating func markPending(_ keys: some Sequence<RecordSetKey>) {
         // A loop over `providers` itself would hold a second reference to it, and everything that
-        // is owed would be copied.
+        // is pending would be copied.
         for (name, provider) in settings.providers.sorted(by: { $0.key < $1.key }) {
             for key in keys {
                 let isSighting = zones.origins.isSighting(key)
@@ -193,7 +193,7 @@ extension ReplicatedState {
         providers[report.provider]?.zones[report.zone] = zone
     }
 
-    /// Marks record sets as owed to one provider.
+    /// Marks record sets as pending for one provider.
     mutating func markPending(_ keys: some Sequence<RecordSetKey>, to provider: String) {
         let view = settings.providers[provider]?.view
         for key in keys {
@@ -224,7 +224,7 @@ extension ReplicatedState {
         providers[provider]?.zones[zone]?.awaitsAddedNames = false
     }
 
-    /// After a pause nobody knows what the providers have, so everything is owed again.
+    /// Pauses or resumes publishing. Resuming marks everything pending, as providers may differ.
     mutating func pausePublishing(_ isPaused: Bool) {
         isPublishingPaused = isPaused
         guard !isPaused else { return }

@@ -64,16 +64,16 @@ extension ReplicatedState {
 }
 
 extension RecordSet {
-    /// The same name, type and time to live with other data.
+    /// A copy of the record set with other data; name, type and TTL stay.
     fileprivate func replacing(_ data: [[UInt8]]) -> RecordSet {
         RecordSet(owner: key.owner, type: key.type, ttlSeconds: ttlSeconds, data: data)
     }
 }
 
-// MARK: - What is owed because of a view
+// MARK: - What is pending because of a view
 
 extension ReplicatedState {
-    /// Owes everything to providers whose view has changed.
+    /// Marks everything as pending for providers whose view has changed.
     mutating func markViewsPending(since former: [String: ProviderSettings]) {
         for (name, provider) in settings.providers.sorted(by: { $0.key < $1.key }) {
             guard let before = former[name], before.address == provider.address,
@@ -83,9 +83,9 @@ extension ReplicatedState {
         }
     }
 
-    /// Owes record sets to providers that choose guests or mappings. Settings, hosts and static
-    /// records may change which guest a set belongs to, though the set stays the same in our own
-    /// zones.
+    /// Marks record sets as pending for providers that filter by guest or mapping. Settings, hosts
+    /// and static records may change which guest a set belongs to, though the set stays the same in
+    /// our own zones.
     mutating func markPendingForChoosers(after body: Command.Body) {
         let choosers = settings.providers.filter { _, provider in
             provider.view.map { !$0.filter.isEmpty || !$0.mappings.isEmpty } ?? false
@@ -107,8 +107,8 @@ extension ReplicatedState {
         for name in choosers { markPending(keys, to: name) }
     }
 
-    /// Changes what a guest claims. Its names are owed to providers that choose guests even if our
-    /// own zones stay the same, because the brake holds the change or only a tag is new.
+    /// Changes what a guest claims. Its names are pending for providers that choose guests even if
+    /// our own zones stay the same, because the brake holds the change or only a tag is new.
     ///
     /// - `isMoved`: its tags or its pool have changed.
     mutating func setClaims(_ claims: [StampedClaim], of id: GuestID, isMoved: Bool = true) {
@@ -121,7 +121,7 @@ extension ReplicatedState {
         for name in choosers.sorted() { markPending(Set(former + present).sorted(), to: name) }
     }
 
-    /// Owes the aliases of these names: a provider gets an alias only together with its target.
+    /// Marks the aliases of these names as pending: a provider gets an alias only with its target.
     mutating func markAliasesPending(of keys: some Sequence<RecordSetKey>) {
         let names = settings.providers.filter { $0.value.view != nil }.keys
         guard !names.isEmpty else { return }
@@ -134,14 +134,14 @@ extension ReplicatedState {
 
 // MARK: - Marks
 
-/// A mark of ours that a provider has no room for, in the form that it would have there.
+/// An ownership mark that a provider cannot store, in the form that it would have there.
 package struct KeptMark: Hashable, Sendable {
     /// The record set that it marks.
     package let key: RecordSetKey
     /// Its text, at most `limitOctets`; empty for one that is to be forgotten.
     package let text: String
 
-    /// A TXT string holds no more (RFC 1035 section 3.3).
+    /// The longest mark, which is the limit of a TXT string (RFC 1035 section 3.3).
     package static let limitOctets = 255
 
     package init(_ key: RecordSetKey, text: String) {

@@ -1,5 +1,5 @@
 extension Refusal {
-    /// The numbers are stored in snapshots: none may ever change its meaning.
+    /// The kind of a refusal. The numbers are stored in snapshots: none may change its meaning.
     package enum Reason: UInt32, Hashable, Sendable, CaseIterable {
         // Settings.
         case settingsUnusable = 1

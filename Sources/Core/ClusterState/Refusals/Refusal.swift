@@ -97,7 +97,7 @@ extension Refusal {
         case zone(DomainName)
     }
 
-    /// What there would be too many of.
+    /// The limit that a refused command would exceed.
     package enum Limit: Hashable, Sendable {
         case pendingJoins, backupBytes, secrets, networks, keys, entries, overrides
     }

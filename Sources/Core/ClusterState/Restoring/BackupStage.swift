@@ -3,9 +3,9 @@ import Zones
 
 /// A part of the snapshot in a backup, as much as fits into one command.
 package struct BackupPart: Hashable, Sendable {
-    /// Tells one restore from another.
+    /// Identifies the restore that the part belongs to.
     package let number: UInt64
-    /// How many parts come before it.
+    /// The part's position in the backup, from 0.
     package let place: UInt32
     package let octets: [UInt8]
 }
@@ -30,7 +30,7 @@ extension ReplicatedState {
     /// The commands that make another cluster continue from this state. Nothing changes there
     /// before the last one.
     ///
-    /// - `number`: tells this restore from others.
+    /// - `number`: identifies this restore.
     package func restoringCommands(as number: UInt64) -> [Command.Body] {
         var writer = snapshotChunks()
         var commands: [Command.Body] = []

@@ -26,7 +26,7 @@ package struct Restoration: Hashable, Sendable {
 }
 
 extension Command.Body {
-    /// Marks of another cluster at providers may count as ours after this command.
+    /// Whether marks of another cluster at providers may count as ours after this command.
     package var bringsMarks: Bool {
         if case .restoreBackup = self { return true }
         guard case .restoreState(let restoration) = self else { return false }

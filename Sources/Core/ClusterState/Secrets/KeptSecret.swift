@@ -7,7 +7,7 @@ package struct KeptSecret: Hashable, Sendable {
     package let madeAtSeconds: UInt64
     /// The encrypted copies, by member.
     package internal(set) var copies: [NodeID: SecretCopy] = [:]
-    /// A former member knows it, so that a new one is due.
+    /// Whether a former member knows the secret, so that a new one is due.
     package internal(set) var isStale = false
 
     init(id: UInt64, madeAtSeconds: UInt64) {
@@ -45,10 +45,10 @@ package struct SecretOffer: Hashable, Sendable {
     }
 }
 
-/// What is encrypted with a secret begins with an octet for the form and the secret's id in 8
-/// octets, so that the state knows which secrets are still needed.
+/// The header of data encrypted with a cluster secret: a format byte and the secret's id in 8
+/// bytes. From it the state knows which secrets are still needed.
 package enum SealedForm {
-    /// The only form that there is.
+    /// The format byte; only this one format exists.
     package static let number: UInt8 = 1
 
     /// The secret that something was encrypted with; `nil` if it is of another form.

@@ -8,7 +8,8 @@ extension ReplicatedState {
     /// The cluster's secret; `nil` before one was made.
     package var secret: KeptSecret? { secrets.last }
 
-    /// A new secret is due: there is none, no member can decrypt it, or a former member knows it.
+    /// Whether a new secret is due: there is none, no member can decrypt it, or a former member
+    /// knows it.
     package var needsSecret: Bool {
         secret.map { $0.isStale || $0.copies.isEmpty } ?? true
     }

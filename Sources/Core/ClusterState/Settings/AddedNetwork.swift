@@ -5,14 +5,14 @@ import Zones
 package struct AddedNetwork: Hashable, Sendable {
     /// Which names its guests get.
     package enum Names: Hashable, Sendable {
-        /// Those that the file's mappings give them, if any.
+        /// The names that the file's mappings give the guests, if any.
         case unsaid
         case inDomain(DomainName)
         /// None, on purpose.
         case leftOut
     }
 
-    /// It has a name.
+    /// The added network, which always has a name.
     package var network: Network
     package var names: Names
 
@@ -23,7 +23,7 @@ package struct AddedNetwork: Hashable, Sendable {
 
     package var name: String { network.name ?? "" }
 
-    /// The two have one name, or the same addresses.
+    /// Whether the two networks have the same name or the same addresses.
     package func clashes(with other: Network) -> Bool {
         other.name == network.name || other.pool == network.pool
     }
@@ -33,7 +33,7 @@ package struct AddedNetwork: Hashable, Sendable {
 package struct NetworkChange: Hashable, Sendable {
     /// The network as the caller saw it; `nil` to add one.
     package let former: AddedNetwork?
-    /// `nil` to remove it.
+    /// The network after the change; `nil` to remove it.
     package let new: AddedNetwork?
 
     package init(from former: AddedNetwork?, to new: AddedNetwork?) {

@@ -5,7 +5,7 @@ package struct ConfigureTerms: Hashable, Sendable {
     /// The version that the change was made from. If somebody else has changed the settings since,
     /// they are not replaced. `nil` to replace them in any case.
     package var base: UInt64?
-    /// A person has seen which names would go, and wants that.
+    /// Whether the operator has seen which names would be removed, and approved that.
     package var isApproved: Bool
 
     package init(base: UInt64? = nil, isApproved: Bool = false) {
@@ -19,17 +19,17 @@ package struct PendingSettings: Hashable, Sendable {
     /// The names that would go from one zone.
     package struct Loss: Hashable, Sendable {
         package let apex: DomainName
-        /// How many names.
+        /// How many names the zone would lose.
         package let count: Int
-        /// The first of them in canonical order, at most `nameLimit`.
+        /// The first lost names in canonical order, at most `nameLimit`.
         package let names: [DomainName]
     }
 
-    /// The version that they get, and by which they are approved or dropped.
+    /// The version that the settings get, and by which they are approved or dropped.
     package let version: UInt64
-    /// As `ReplicatedState.givenSettings`.
+    /// The proposed settings of the file, and beside them the networks that commands added.
     package let settings: ClusterSettings
-    /// Since when they have been waiting, in seconds since 1970.
+    /// When the settings began to wait for approval, in seconds since 1970.
     package let sinceSeconds: UInt64
     /// What would go, sorted by zone; at most `zoneLimit` zones.
     package let losses: [Loss]

@@ -3,7 +3,7 @@ import Inventory
 import Records
 import Zones
 
-// The records of a snapshot, except guests, claims and what is owed.
+// The records of a snapshot, except guests, claims and what is pending.
 
 extension ReplicatedState {
     /// The header, members, nodes that wait to join, proposals and secrets.

@@ -28,7 +28,7 @@ package struct SnapshotReader {
         state = ReplicatedState(knownLevels: knownLevels)
     }
 
-    /// Takes the next chunk. The reader is of no use after an error.
+    /// Parses the next chunk. The reader is unusable after an error.
     package mutating func append(_ chunk: [UInt8]) throws(ClusterStateError) {
         buffer += chunk
         var start = 0
@@ -201,7 +201,7 @@ extension SnapshotReader {
     }
 
     /// Checks the order of records: the header comes first and once, the other kinds in the order
-    /// of the numbers here. What is owed comes with its provider.
+    /// of the numbers here. What is pending comes with its provider.
     private mutating func order(
         _ record: MessageSnapshotRecord.OneOf_Record
     ) throws(ClusterStateError) {

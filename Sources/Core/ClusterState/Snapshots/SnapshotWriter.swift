@@ -49,7 +49,7 @@ package struct SnapshotWriter: Sendable {
     private var written: UInt64 = 0
     private var buffer: [UInt8] = []
 
-    /// Keeps the state as it is now.
+    /// Captures the current state for encoding.
     package init(_ state: ReplicatedState) {
         self.state = state
         let providers = state.providers.keys.sorted().flatMap {

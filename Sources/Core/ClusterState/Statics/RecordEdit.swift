@@ -44,7 +44,7 @@ package struct RecordEdit: Hashable, Sendable {
     /// The changes are from a zone file, and can be undone together. From level 2 on.
     package let isImport: Bool
 
-    /// An import needs a zone.
+    /// Creates an edit. `isImport` requires a `zone`.
     package init(
         _ changes: [Change], takesNames: Bool = false, in zone: DomainName? = nil,
         isImport: Bool = false

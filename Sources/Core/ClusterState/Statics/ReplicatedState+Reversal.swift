@@ -10,12 +10,12 @@ extension ReplicatedState {
         staticIndex.zoneChanges[apex]?.version
     }
 
-    /// That change took back another one.
+    /// Whether the last import, addition or removal of a zone was itself an undo.
     package func isUndone(_ apex: DomainName) -> Bool {
         staticIndex.zoneChanges[apex]?.isUndo ?? false
     }
 
-    /// What undoing that change would do; `nil` if there is nothing to undo.
+    /// What undoing a zone's last import, addition or removal would do; `nil` if there is none.
     ///
     /// - `takesNames`: guests that have the names by now lose them.
     package func reversal(of apex: DomainName, takesNames: Bool) -> ZoneReversalPlan? {

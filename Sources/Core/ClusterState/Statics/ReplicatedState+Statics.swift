@@ -8,10 +8,10 @@ extension ReplicatedState {
     /// The index of the last command that changed static records.
     package var staticVersion: UInt64 { staticIndex.version }
 
-    /// Who gave a static set, when and why; `nil` if there is no such set.
+    /// Who added a static set, when and why; `nil` if there is no such set.
     package func staticNote(of key: RecordSetKey) -> StaticNote? { staticNote(of: StaticKey(key)) }
 
-    /// The same for a set in a given zone.
+    /// Who added a static set in a given zone, when and why; `nil` if there is no such set.
     package func staticNote(of place: StaticKey) -> StaticNote? { staticIndex.notes[place] }
 
     /// The static sets in one zone, in no particular order.
@@ -282,7 +282,7 @@ extension ReplicatedState {
     /// zones are built again.
     mutating func regroupStatics() { regroupStatics(under: resolvedSettings) }
 
-    /// The same for other settings.
+    /// Moves static sets to the zones that they belong to under the given zone settings.
     mutating func regroupStatics(under resolved: ZoneSettings) {
         let moves = zones.staticMoves(under: resolved)
         for move in moves {

@@ -3,13 +3,13 @@ import Inventory
 import Records
 import Zones
 
-/// Who gave a static set, when and why.
+/// Who added a static record set, when and why.
 package struct StaticNote: Hashable, Sendable {
     /// The operator's comment.
     package let comment: String
     /// The node that proposed it; `nil` outside a log.
     package let node: NodeID?
-    /// When, in seconds since 1970.
+    /// When the set was written, in seconds since 1970.
     package let seconds: UInt64
     /// The index of the command that last changed the set.
     package let version: UInt64

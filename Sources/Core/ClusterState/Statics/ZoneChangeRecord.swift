@@ -25,7 +25,7 @@ struct ZoneChangeRecord: Hashable, Sendable {
     var version: UInt64
     /// When it was made, in seconds since 1970.
     let seconds: UInt64
-    /// It took back another change.
+    /// Whether this change undid another one.
     var isUndo = false
 
     /// How many zones have a change that can be undone.
@@ -47,9 +47,9 @@ package struct ZoneReversalPlan: Sendable {
     package let apex: DomainName
     /// The version of the change that is undone.
     package let version: UInt64
-    /// When that was made, in seconds since 1970.
+    /// When the change to be undone was made, in seconds since 1970.
     package let seconds: UInt64
-    /// That change took back another one, which this would make again.
+    /// Whether the change to be undone was itself an undo, so that this plan is a redo.
     package let isRedo: Bool
     /// The sets before that change, with their comments.
     let formers: [ZoneChangeRecord.Former]
@@ -69,11 +69,11 @@ package struct ZoneReversalPlan: Sendable {
         package let key: RecordSetKey
         package let reason: Reason
 
-        /// Why something stays.
+        /// Why the undo leaves a record set as it is.
         package enum Reason: Hashable, Sendable {
             /// Somebody changed it since.
             case edited
-            /// It cannot exist beside records that were given since.
+            /// The former set cannot exist beside records that were added since.
             case excluded
             /// A guest has the name by now.
             case ofGuest(UInt32)

@@ -1,7 +1,7 @@
 package import Inventory
 
 extension ReplicatedState {
-    /// The links differ from those in the state, and the cluster's level keeps links.
+    /// Whether the links differ from those in the state, and the cluster's level keeps links.
     package func isChange(_ links: HostLinks) -> Bool {
         rules.keepsAttachments && self.links[links.node] != links
     }

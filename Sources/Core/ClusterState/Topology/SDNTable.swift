@@ -2,7 +2,7 @@ package import Inventory
 
 /// A change of what is known of Proxmox's SDN. From level 4 on.
 package struct SDNChange: Hashable, Sendable {
-    /// `nil` if it stays.
+    /// The new SDN layout; `nil` if it is unchanged.
     package var layout: SDNLayout?
     /// Entries that are new or have changed.
     package var entries: [SDNEntry] = []

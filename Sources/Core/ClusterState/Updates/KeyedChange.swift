@@ -13,7 +13,7 @@ package enum KeyedChange: Hashable, Sendable {
     case reseal(String, former: [UInt8], sealed: [UInt8])
     case update(ZoneUpdate)
 
-    /// The key that it is about.
+    /// The name of the TSIG key that the change concerns.
     package var keyName: String {
         switch self {
         case .add(let key), .setRights(let key, _): key.name
@@ -25,7 +25,7 @@ package enum KeyedChange: Hashable, Sendable {
 
 /// A dynamic update (RFC 2136) whose signature was verified.
 package struct ZoneUpdate: Hashable, Sendable {
-    /// The numbers are in the log: none may ever change its meaning.
+    /// The kind of an update's step. The numbers are in the log: none may change its meaning.
     package enum Kind: UInt32, Hashable, Sendable {
         // Prerequisites, RFC 2136 section 2.4.
         case nameInUse = 1
@@ -48,7 +48,7 @@ package struct ZoneUpdate: Hashable, Sendable {
 
         package var isChange: Bool { kind.rawValue >= Kind.add.rawValue }
 
-        /// Its record as a set.
+        /// The step's record as a record set.
         package var record: RecordSet {
             RecordSet(owner: key.owner, type: key.type, ttlSeconds: ttlSeconds, data: [data])
         }

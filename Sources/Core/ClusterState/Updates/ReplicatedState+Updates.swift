@@ -115,7 +115,7 @@ extension ReplicatedState {
     }
 
     /// RFC 2136 section 3.4.2: a CNAME beside other records is ignored, and they beside it. The
-    /// latest time to live is that of the whole set.
+    /// latest TTL is that of the whole set.
     private static func carryOut(_ step: ZoneUpdate.Step, in sets: inout [RecordType: RecordSet]) {
         let (owner, type) = (step.key.owner, step.key.type)
         switch step.kind {

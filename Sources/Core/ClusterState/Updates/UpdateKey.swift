@@ -10,14 +10,14 @@ package struct UpdateKey: Hashable, Sendable {
     package var client = ""
     /// The secret, encrypted with one of the cluster's.
     package var sealedSecret: [UInt8] = []
-    /// It may write at and below these names.
+    /// The names at and below which the key may write.
     package var subtrees: [DomainName] = []
-    /// It may write at and below the reverse names of these addresses.
+    /// The networks at and below whose reverse names the key may write.
     package var networks: [CIDR] = []
     package var types: [RecordType] = []
-    /// It may write TXT records only at the names of ACME's challenges.
+    /// Whether the key may write TXT records only at the names of ACME challenges.
     package var isForChallenges = false
-    /// It may also write TXT records directly below the apex of its zones, at labels that begin so.
+    /// Prefixes of labels directly below its zones' apexes where the key may also write TXT.
     package var apexPrefixes: [String] = []
 
     /// How many keys there can be.
@@ -25,7 +25,7 @@ package struct UpdateKey: Hashable, Sendable {
     package static let setLimit = 10_000
     /// The most data in all sets of a key.
     package static let dataLimitOctets = 4 << 20
-    /// The most that one set may take in an answer.
+    /// The largest size of one record set in a DNS response, in bytes.
     package static let setLimitOctets = 16 << 10
     /// The types that a key can be given.
     package static let possibleTypes: [RecordType] = KeyedRecords.types
@@ -48,7 +48,7 @@ package struct UpdateKey: Hashable, Sendable {
         }
     }
 
-    /// The zones that it may write to, and so may transfer.
+    /// The zones that the key may write to, and so may transfer.
     package func apexes(in zones: ZoneSet) -> Set<DomainName> {
         let inner = zones.zones.keys.filter {
             $0 != zones.catalog && subtrees.contains(where: $0.isAtOrBelow)
@@ -83,6 +83,6 @@ package struct UpdateKey: Hashable, Sendable {
 }
 
 extension DomainName {
-    /// ACME's DNS-01 challenge is at such a name (RFC 8555 section 8.4).
+    /// Whether this is the name of an ACME DNS-01 challenge (RFC 8555 section 8.4).
     package var isOfChallenge: Bool { labels.first?.elementsEqual("_acme-challenge".utf8) ?? false }
 }

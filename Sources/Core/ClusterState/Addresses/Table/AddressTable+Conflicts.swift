@@ -4,13 +4,13 @@ import Zones
 /// Users of one address that cannot all have it. At least one of them is a guest.
 package struct UseConflict: Hashable, Sendable {
     package let address: ScopedAddress
-    /// Sorted by their numbers.
+    /// The guests in the conflict, sorted by VMID.
     package let guests: [AddressUse]
-    /// Those of them that answer at the address now.
+    /// The guests in the conflict that currently answer at the address.
     package let answering: [AddressUse]
     /// What else has the address: a host, or another's claim, reservation or entry.
     package let other: AddressUse?
-    /// Two machines answer at the address now.
+    /// Whether two machines answer at the address now.
     package let isInUseTwice: Bool
 }
 
@@ -46,7 +46,7 @@ extension AddressTable {
             .compactMap(conflict)
     }
 
-    /// `nil` if the address is in no conflict.
+    /// The conflict at an address; `nil` if there is none.
     package func conflict(at address: ScopedAddress) -> UseConflict? {
         conflict(at: address, among: uses(of: address))
     }
@@ -58,7 +58,7 @@ extension AddressTable {
         guard !rivals.isEmpty else { return nil }
         let other = uses.first { use in
             switch use.usedBy {
-            // A node of the cluster may itself be a virtual machine in it.
+            // A node of the cluster may itself be a VM in it.
             case .host(let name): rivals.contains { !$0.entry.guest.isCalled(name) }
             case .sdnEntry(let entry):
                 !rivals.contains { entry.fits($0.entry.guest.id, mac: $0.interface.mac) }

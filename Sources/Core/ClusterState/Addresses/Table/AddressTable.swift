@@ -10,7 +10,7 @@ package struct AddressTable {
     let state: ReplicatedState
 
     /// An address with its holder: the first use in the order of `UseKind`. Of several guests that
-    /// is the one that gets the address, and none if it is claimed for another hardware address.
+    /// is the one that gets the address, and none if it is claimed for another MAC address.
     package func entry(of address: ScopedAddress) -> AddressEntry {
         var uses = uses(of: address).filter { $0.useKind != .endedClaim }
         let isConflict = conflict(at: address, among: uses) != nil
@@ -43,7 +43,7 @@ package struct AddressTable {
         return use?.useKind == .guest ? use : nil
     }
 
-    /// The address is claimed or reserved for other hardware addresses than the guest's.
+    /// Whether the address is claimed or reserved for other MAC addresses than the guest's.
     func isDisplaced(_ guest: AddressUse?, at address: ScopedAddress) -> Bool {
         let kept = state.macAddresses(keeping: address)
         guard let guest, !kept.isEmpty else { return false }
@@ -98,8 +98,8 @@ struct GuestUse {
     var isLeased: Bool { interface.isLeased(address) }
     var isConfigured: Bool { interface.isConfigured(address) }
 
-    /// The guest has the address for itself. Templates never run, other cards may be inner
-    /// networks, and a virtual router's address is there to be shared.
+    /// The guest has the address for itself. Templates never run, other NICs may be inner networks,
+    /// and a virtual router's address is there to be shared.
     var isRival: Bool {
         !entry.guest.isTemplate && !interface.isOtherNIC && !address.isLinkLocal
             && found.contains { $0.deviceMAC == nil && !$0.isGivenUp }

@@ -1,9 +1,9 @@
 package import Inventory
 package import Records
 
-/// One reason to take an address for used.
+/// One use of an address, such as by a guest, a claim or a gateway.
 package struct AddressUse: Hashable, Sendable {
-    /// Who or what uses it.
+    /// Who or what uses an address.
     package enum User: Hashable, Sendable {
         case host(String)
         /// A guest's interface, and how the address was found there.
@@ -26,7 +26,7 @@ package struct AddressUse: Hashable, Sendable {
         case range(AddressRange, RangePurpose)
     }
 
-    /// Why an address is taken for a gateway's.
+    /// Why an address is considered a gateway's.
     package enum GatewayEvidence: Hashable, Sendable {
         case declared
         /// A subnet of Proxmox's SDN has it.
@@ -46,9 +46,9 @@ package struct AddressUse: Hashable, Sendable {
 
     /// Its row in the matrix. Only the table decides by it.
     let useKind: UseKind
-    /// Only the table decides by it; the control API puts it into words.
+    /// Who or what uses the address. Only the table decides by this; the control API words it.
     package let usedBy: User
-    /// Since when, in seconds since 1970; `nil` if that is not kept.
+    /// When the use began, in seconds since 1970; `nil` if that is not recorded.
     package var sinceSeconds: UInt64?
 
     init(_ useKind: UseKind, _ user: User, sinceSeconds: UInt64? = nil) {
@@ -63,7 +63,7 @@ package struct AddressUse: Hashable, Sendable {
             .guest, .guest(guest, interface: interface.key, mac: interface.mac, origin: .heard))
     }
 
-    /// The guest, if it is one.
+    /// The guest that uses the address; `nil` for other kinds of use.
     package var guest: GuestID? {
         guard case .guest(let id, _, _, _) = usedBy else { return nil }
         return id
@@ -75,28 +75,28 @@ package struct AddressUse: Hashable, Sendable {
         return (key, mac)
     }
 
-    /// The claim, if it is one.
+    /// The claim on the address; `nil` for other kinds of use.
     package var claim: Claim? {
         guard case .claim(let claim) = usedBy else { return nil }
         return claim
     }
 
-    /// The operator's entry, if it is one.
+    /// The operator's entry for the address; `nil` for other kinds of use.
     package var entry: OwnEntry? {
         guard case .entry(let entry) = usedBy else { return nil }
         return entry
     }
 
-    /// `pipamctl address release` would end it.
+    /// Whether `pipamctl address release` would end this use.
     package var canBeReleased: Bool { useKind == .claim || useKind == .reservation }
 
     /// The rest of a sentence that begins with its address: "belongs to guest 101".
     package var phrase: String { useKind == .range ? "is \(self)" : "belongs to \(self)" }
 
-    /// It is a gateway's, and nobody's in particular.
+    /// Whether this use only marks the address as a gateway, without naming a holder.
     var isGateway: Bool { useKind == .gateway }
 
-    /// It keeps a guest from having the address at an IPAM server.
+    /// Whether this use keeps a guest from having the address at an IPAM server.
     ///
     /// - `isDestroyed`: what waits for the end of a grace time is in no claim's way.
     func isRivalAtServers(of id: GuestID, isDestroyed: Bool) -> Bool {
@@ -128,13 +128,13 @@ extension AddressUse: CustomStringConvertible {
     }
 }
 
-/// One address of the table.
+/// One address of the address table, with its holder and its other uses.
 package struct AddressEntry: Hashable, Sendable {
     package let address: ScopedAddress
-    /// The use that holds it; `nil` if it has none, or if several guests have an equal right.
+    /// The use that holds the address; `nil` if unused, or if several guests have an equal right.
     package let holder: AddressUse?
-    /// Every other use.
+    /// The uses of the address other than `holder`.
     package let others: [AddressUse]
-    /// Two users cannot both have it.
+    /// Whether the address has two users that cannot both have it.
     package let isConflict: Bool
 }

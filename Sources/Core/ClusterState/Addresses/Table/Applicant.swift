@@ -22,7 +22,7 @@ package enum Applicant {
 }
 
 extension AddressTable {
-    /// What speaks against giving an address to an applicant; `nil` if nothing does.
+    /// The use that prevents giving an address to an applicant; `nil` if there is none.
     package func objection(to address: ScopedAddress, for applicant: Applicant) -> AddressUse? {
         objections(to: address, for: applicant).first
     }
@@ -123,7 +123,7 @@ extension AddressTable {
         }
     }
 
-    /// A guest has the hardware address on an interface that carries the address.
+    /// A guest has the MAC address on an interface that carries the address.
     private func has(_ guest: GuestID, _ mac: MACAddress?, at address: ScopedAddress) -> Bool {
         guard let mac else { return false }
         return state.guests[guest]?.guest.interfaces.contains { interface in

@@ -117,7 +117,7 @@ struct TakenNumbers {
 }
 
 extension Network {
-    /// Those of the addresses that lie in the network.
+    /// The given addresses that lie in the network, each with its routing domain.
     fileprivate func scoped(_ addresses: [IPAddress]) -> [ScopedAddress] {
         addresses.filter(prefix.contains).map { ScopedAddress($0, in: routingDomain) }
     }

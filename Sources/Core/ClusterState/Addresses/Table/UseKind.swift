@@ -23,7 +23,7 @@ enum UseKind: CaseIterable, Sendable {
         let chosen: Verdict
         /// A claim or reservation that names the address, or has had it.
         let byNumber: Verdict
-        /// Foreman's question whether the address is free.
+        /// The verdict when Foreman asks whether the address is free.
         let foreman: Verdict
         /// A guest that was heard with the address.
         let heard: Verdict
