@@ -27,9 +27,9 @@ package struct Lead: Hashable, Sendable {
     package var term: UInt64
     /// The leader; `nil` while none is known.
     package var leader: ReplicaID?
-    /// This node leads.
+    /// Whether this node is the leader.
     package var isOurs: Bool
-    /// This node is the only voter.
+    /// Whether this node is the only voter.
     package var isAlone: Bool
     package var since: ContinuousClock.Instant
 

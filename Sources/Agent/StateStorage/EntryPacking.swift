@@ -9,8 +9,8 @@ package enum EntryPacking {
     /// delay other entries.
     private static let octets = 512 << 10
 
-    /// Portions for one entry each, in the order of the elements. An element larger than that gets
-    /// a portion of its own.
+    /// Splits elements, in order, into portions that fit one log entry each. An oversized element
+    /// gets a portion of its own.
     ///
     /// - `count`: how many elements a portion may have.
     /// - `size`: an upper limit for the element's size in a command, in octets.

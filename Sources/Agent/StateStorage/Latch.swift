@@ -11,7 +11,7 @@ package final class Latch: Sendable {
 
     private let state = Mutex(State())
 
-    /// It is closed at first.
+    /// Creates a closed latch.
     package init() {}
 
     package var isOpen: Bool { state.withLock { $0.isOpen == true } }
@@ -22,7 +22,7 @@ package final class Latch: Sendable {
     /// Ends all waits with `false`, unless it is open already.
     package func abandon() { settle(isOpen: false) }
 
-    /// Returns whether it is open: `false` after the timeout, or when the task is cancelled.
+    /// Waits until the latch opens. Returns `false` after the timeout, or if the task is cancelled.
     ///
     /// - `timeout`: `nil` for none.
     package func wait(within timeout: Duration? = nil) async -> Bool {

@@ -15,7 +15,7 @@ extension StateStore {
         /// That snapshot is of a cluster into which a backup was restored.
         package var hasFormerCluster = false
 
-        /// Reservations may have changed.
+        /// Whether reservations may have changed.
         package var changesReservations: Bool {
             isRestored || commands.contains { $0.body.concernsReservations }
         }

@@ -64,7 +64,7 @@ extension StateStore: StateMachine {
         return SnapshotCapture(appliedIndex: state.index) { chunks.next() }
     }
 
-    /// This node's state, changed to that of a cluster of one, with its index.
+    /// A snapshot of the state with this node as the only member, and its log index.
     ///
     /// - `serials`: the serials that secondaries have, so that the zones continue with later ones.
     package func alone(

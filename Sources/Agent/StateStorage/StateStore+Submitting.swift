@@ -130,7 +130,7 @@ package struct Receipt: Hashable, Sendable {
     /// The outcome of each command.
     package let outcomes: [Outcome]
 
-    /// - `index`: 0 if no entry was written.
+    /// Creates a receipt. `index` is 0 if no log entry was written.
     package init(index: UInt64, outcomes: [Outcome]) {
         self.index = index
         self.outcomes = outcomes

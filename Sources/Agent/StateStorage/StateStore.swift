@@ -74,7 +74,7 @@ package actor StateStore {
     /// How many callers may wait at a time; further ones fail.
     static let maximumReaders = 1_024
 
-    /// The state is empty until a log is attached.
+    /// Creates a store, whose state is empty until a log is attached.
     ///
     /// - `incarnation`: higher than at any earlier start of the node.
     /// - `elapsed`: a clock that never goes back; `nil` for the system's.
@@ -94,7 +94,7 @@ package actor StateStore {
         self.publish = publish
     }
 
-    /// No submission waits for its outcome.
+    /// Whether no submission waits for its outcome.
     package var isIdle: Bool { submissions.count == 0 }
 
     /// Submits commands to this log from now on.
@@ -102,12 +102,12 @@ package actor StateStore {
         self.log = log
     }
 
-    /// Sets what is called after commands were applied.
+    /// Sets the callback that runs after commands were applied.
     package func listen(_ listener: @escaping Listener) {
         self.listener = listener
     }
 
-    /// Sets what has to be up to date before anybody sees a change, and calls it at once.
+    /// Sets the callback that runs before a change is published, and calls it at once.
     package func prepare(with preparer: @escaping Preparer) {
         self.preparer = preparer
         preparer(state)
@@ -141,7 +141,7 @@ package actor StateStore {
         stop()
     }
 
-    /// Called when there is a new leader, which may not have got earlier proposals.
+    /// Proposes everything in flight again. Call it for a new leader, which may have missed some.
     package func proposeAgain() {
         wakeLeadWaiters()
         perform(submissions.proposeAgain(nowTicks: nowTicks))

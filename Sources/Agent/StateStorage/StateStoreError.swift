@@ -13,7 +13,7 @@ package enum StateStoreError: Error, Hashable, Sendable {
     case expired
     /// This node's disk cannot be written, for this reason, and nothing was proposed.
     case notWritable(reason: String)
-    /// The same after the commands were proposed: they may still be applied.
+    /// This node's disk became unwritable after the commands were proposed: they may still apply.
     case interrupted(reason: String)
     /// This node was removed from the cluster, and nothing was proposed.
     case removed

@@ -5,7 +5,7 @@ import Threads
 package struct TaskTimer: Sendable {
     private let stateChanged = Signal()
 
-    /// The store keeps the timer's signal for good, so make one for each task, and not per round.
+    /// Creates a timer. Make one per task, not per round: the store keeps its signal for good.
     package init(_ stateStore: StateStore) async {
         await stateStore.sendAtEachChange(stateChanged)
     }

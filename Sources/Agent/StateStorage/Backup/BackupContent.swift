@@ -25,7 +25,7 @@ package struct BackupContent: Sendable {
         return octets + copy.snapshot()
     }
 
-    /// Throws if the octets are no backup, or one of a later version.
+    /// Decodes a backup. Throws if the bytes are not a backup, or one of a later version.
     package init(decoding octets: [UInt8]) throws {
         let size = 8 + ClusterSecret.octets
         let count = Int(octets.first ?? 0)

@@ -20,6 +20,8 @@ package enum BackupFile {
     private static let headLimitOctets = 8_192
     private static let remedy = "give the whole file that pipamctl backup wrote"
 
+    /// Formats a backup's content as the text of its file.
+    ///
     /// - `lines`: further lines for people, by name.
     /// - `reader`: the public key that the backup is encrypted for; `nil` for no encryption.
     /// - `holdsKeys`: the backup contains private keys of zones.
@@ -46,7 +48,7 @@ package enum BackupFile {
                 options: [.lineLength76Characters, .endLineWithLineFeed]) + "\n"
     }
 
-    /// The content of a file. Before an encrypted one, the private key has to stand in PEM form.
+    /// Decodes a backup file. An encrypted one must be preceded by the private key in PEM form.
     package static func content(of octets: [UInt8]) throws(ControlError) -> [UInt8] {
         guard var text = String(validating: octets, as: UTF8.self)?[...] else { throw unreadable }
         var key: AgreementKey?

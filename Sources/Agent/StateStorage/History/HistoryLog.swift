@@ -38,7 +38,7 @@ package final class HistoryLog: Sendable {
     private let logger: Logger
     private let clock: @Sendable () -> UInt64
 
-    /// Opens no file before `begin`.
+    /// Creates the history writer. No file is opened before `begin`.
     ///
     /// - `directory`: has a subdirectory for each cluster that this host has belonged to.
     /// - `keptSeconds`: how long the history is kept.

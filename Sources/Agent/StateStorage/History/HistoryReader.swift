@@ -11,6 +11,8 @@ package struct HistorySubject: Sendable {
     /// The VMIDs of guests with this number or name.
     let guests: Set<UInt32>
 
+    /// Parses the name, address or guest that a query asks about.
+    ///
     /// - `guests`: the VMIDs of guests that have this name now.
     package init(_ text: String, guests: some Sequence<UInt32>) {
         let number = UInt32(text)
@@ -44,6 +46,8 @@ package struct HistoryReader: Sendable {
     let query: HistoryQuery
     let subject: HistorySubject?
 
+    /// Creates a reader that runs one query over these files.
+    ///
     /// - `subject`: `nil` to find everything.
     package init(segments: [HistoryFiles.Segment], query: HistoryQuery, subject: HistorySubject?) {
         self.segments = segments

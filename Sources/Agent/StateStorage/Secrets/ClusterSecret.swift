@@ -13,7 +13,7 @@ package struct ClusterSecret: Hashable, Sendable {
     /// The length of a secret.
     package static let octets = 32
 
-    /// Throws if the octets have another length.
+    /// Creates a secret from its bytes. Throws unless there are exactly 32.
     package init(
         id: UInt64, octets: [UInt8], madeAtSeconds: UInt64 = 0
     ) throws(SecretError) {

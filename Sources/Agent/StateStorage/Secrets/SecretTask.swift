@@ -21,6 +21,8 @@ package struct SecretTask: Sendable {
     private var misses = 0
     private var unreadable: Set<SecretCopy> = []
 
+    /// Creates the task for one node.
+    ///
     /// - `key`: decrypts the copies for `node`.
     package init(
         stateStore: StateStore, node: NodeID, key: AgreementKey, secretStore: SecretStore,
@@ -52,7 +54,7 @@ package struct SecretTask: Sendable {
         }
     }
 
-    /// Checks once, and does what is due.
+    /// Runs one round: decrypts this node's copies, makes a secret if due, and shares copies.
     package mutating func perform() async throws(StateStoreError) {
         guard var view = await currentView() else { return }
         learn(from: view)
@@ -67,7 +69,7 @@ package struct SecretTask: Sendable {
 
     // MARK: Copies for this node
 
-    /// Opens this node's copies, and proposes nothing.
+    /// Decrypts this node's copies of the secrets, and proposes nothing.
     package func openCopies() async {
         var task = self
         if let view = await currentView() { task.learn(from: view) }
