@@ -3,7 +3,7 @@ package import Inventory
 package import StateStorage
 import Threads
 
-/// Tells whether a device answers at an address.
+/// Checks whether a device answers at an address.
 package typealias DeviceProbe = @Sendable (IPAddress) async -> Bool
 
 extension ClaimKey {
@@ -58,7 +58,7 @@ extension AddressClaims {
 package enum DeviceWarning: Hashable, Sendable {
     /// `nil` if the answer does not tell the MAC address.
     case answers(MACAddress?)
-    /// It did not answer now, or was not asked.
+    /// A device was seen at the address earlier, but did not answer this time or was not probed.
     case seen(Device)
     case notProbed(reason: String)
 }

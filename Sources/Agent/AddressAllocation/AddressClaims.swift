@@ -11,7 +11,7 @@ package struct AddressClaims: Sendable {
     let stateStore: StateStore
     let servers: AddressServers
 
-    /// Several may work on the same state: the cluster decides before a server is asked.
+    /// Several instances may share a state store: the cluster decides before a server is asked.
     package init(stateStore: StateStore, servers: AddressServers) {
         self.stateStore = stateStore
         self.servers = servers
@@ -288,7 +288,7 @@ package struct AddressClaims: Sendable {
 
     // MARK: Asking the cluster
 
-    /// Takes back a claim whose key was never told the address.
+    /// Withdraws a claim whose address was never sent to its client.
     package func withdraw(_ claim: Claim) async throws(ClaimFailure) {
         let remembers = await stateStore.read(\.rules.tiesClaimsToGuests)
         _ = try await submit(

@@ -12,7 +12,7 @@ package final class AddressServers: Sendable {
         let networks: [CIDR]
         let reader: HeldAddressReader
 
-        /// - `networks`: empty for a server that is only asked which addresses are held.
+        /// Creates an entry. `networks` is empty for a server that is only asked what is held.
         package init(_ server: any AddressServer, givesIn networks: [CIDR] = []) {
             self.server = server
             self.networks = networks
@@ -22,7 +22,7 @@ package final class AddressServers: Sendable {
 
     private let entries: Mutex<[Entry]?>
 
-    /// - `isAwaited`: the servers are not known yet; until `replace`, no address can be claimed.
+    /// Creates an empty list. With `isAwaited`, no address can be claimed until `replace`.
     package init(isAwaited: Bool = false) {
         entries = Mutex(isAwaited ? nil : [])
     }

@@ -17,7 +17,7 @@ package struct AllocationService: Service {
     let changed: Signal
     let logger: Logger
 
-    /// - `changed`: sent when claims may have ended.
+    /// Creates the service. `changed` signals that claims may have ended.
     package init(
         stateStore: StateStore, servers: AddressServers, changed: Signal, logger: Logger
     ) {
