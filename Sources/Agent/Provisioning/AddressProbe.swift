@@ -5,9 +5,9 @@ import Threads
 
 /// Checks whether a device answers at an address, since printers and the like are in no inventory.
 /// An accepted or refused connection to TCP port 7 counts, an echo reply (RFC 792), and in the
-/// host's own networks a known hardware address, which no firewall hides.
+/// host's own networks a known MAC address, which no firewall hides.
 package enum AddressProbe {
-    /// The same time that Foreman's own Smart Proxy waits.
+    /// How long to wait for an answer; as long as Foreman's own Smart Proxy does.
     private static let timeout = Duration.seconds(1)
     /// How often the sockets are checked: waiting for both at once would block a thread.
     private static let interval = Duration.milliseconds(20)
@@ -25,13 +25,15 @@ package enum AddressProbe {
         return attempt.hasAnswer || isNeighbour(address)
     }
 
-    /// The kernel knows the address's hardware address.
+    /// The kernel knows the address's MAC address.
     private static func isNeighbour(_ address: IPAddress) -> Bool {
         let table = try? FileContent(path: "/proc/self/net/arp", maximumOctets: 4 << 20)
         return isNeighbour(address, in: String(decoding: table?.octets ?? [], as: UTF8.self))
     }
 
-    /// - `table`: address, type, flags, hardware address, mask, interface. Flag 2: complete.
+    /// Whether the kernel's ARP table has a complete entry for the address.
+    ///
+    /// - `table`: address, type, flags, MAC address, mask, interface. Flag 2: complete.
     static func isNeighbour(_ address: IPAddress, in table: String) -> Bool {
         table.split(separator: "\n").dropFirst().contains { line in
             let words = line.split(whereSeparator: \.isWhitespace)

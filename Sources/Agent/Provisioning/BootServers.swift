@@ -13,12 +13,12 @@ struct BootServers {
     /// Further names are not looked up.
     private static let limit = 256
 
-    /// By name. A name that cannot be looked up for the moment keeps its last address.
+    /// The boot servers' addresses, keyed by name. A name whose lookup fails keeps its last one.
     private(set) var addresses: [String: IPAddress] = [:]
     private var names: [String] = []
     private var checkedAt = ContinuousClock.now
 
-    /// How soon to look again; `nil` if there are no names.
+    /// How soon to check again; `nil` if there are no names.
     var nextCheck: Duration? {
         names.isEmpty ? nil : problem == nil ? Self.life : Self.retryInterval
     }

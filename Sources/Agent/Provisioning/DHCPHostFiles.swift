@@ -30,7 +30,7 @@ package struct DHCPHostFiles: Service {
     let report: @Sendable ((any Error)?) -> Void
     let logger: Logger
 
-    /// Writes nothing before `run`.
+    /// Creates the service. No file is written before `run`.
     package init(
         hostsDirectory: String, optionsDirectory: String?, stateStore: StateStore, loading: Latch,
         changed: Signal, report: @escaping @Sendable ((any Error)?) -> Void, logger: Logger

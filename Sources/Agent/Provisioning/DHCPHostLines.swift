@@ -3,14 +3,14 @@ import Inventory
 
 /// The lines for dnsmasq about one host.
 struct DHCPHostLines: Equatable, Sendable {
-    /// The hardware address without colons, which is part of the file's name and of the tag.
+    /// The MAC address without colons, which is part of the file's name and of the tag.
     let name: String
     /// A line as after `dhcp-host=`.
     let host: String
     /// Lines as after `dhcp-option=`; empty if the host boots from its own disk.
     let options: String
 
-    /// `nil` for a reservation without a hardware address or with an IPv6 address.
+    /// Formats a reservation for dnsmasq; `nil` if it has no MAC address or is for IPv6.
     ///
     /// - `hasOptions`: there is a directory for options. Only a host that has some gets a tag:
     ///   dnsmasq 2.90 exits when it is reloaded while a host with a tag has a lease.

@@ -58,7 +58,7 @@ struct DHCPHostSchedule {
         return step
     }
 
-    /// The address in a line: the word after the hardware address and the tag.
+    /// The address in a line: the word after the MAC address and the tag.
     private static func address(in line: String) -> Substring {
         let words = line.split(separator: ",").dropFirst().drop { $0.hasPrefix("set:") }
         return words.first?.prefix { !$0.isNewline } ?? ""

@@ -5,7 +5,7 @@ import SmartProxy
 import Synchronization
 import Threads
 
-/// The leases in dnsmasq's files. Each line has the end in seconds since 1970 or 0, the hardware
+/// The leases in dnsmasq's files. Each line has the end in seconds since 1970 or 0, the MAC
 /// address, the address, the host's name or "*", and the client's identifier.
 package final class DHCPLeaseFiles: Sendable {
     private struct State {
@@ -21,7 +21,7 @@ package final class DHCPLeaseFiles: Sendable {
     private let paths: [String]
     private let state = Mutex(State())
 
-    /// - `paths`: the files. A missing file has no leases.
+    /// Creates a reader of these lease files. A missing file has no leases.
     package init(_ paths: [String]) {
         self.paths = paths
     }

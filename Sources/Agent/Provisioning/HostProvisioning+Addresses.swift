@@ -172,7 +172,7 @@ extension HostProvisioning {
         if let refusal = outcome.refusal { throw Self.error(refusal) }
     }
 
-    // MARK: Addresses without a hardware address
+    // MARK: Addresses without a MAC address
 
     package func isTaken(
         _ address: IPAddress, in network: HostNetwork
@@ -259,7 +259,7 @@ extension HostNetwork {
 }
 
 extension HostReservation {
-    /// `nil` for a reservation without a hardware address.
+    /// Converts a reservation; `nil` if it has no MAC address.
     fileprivate init?(_ reservation: Reservation) {
         guard let mac = reservation.key.mac else { return nil }
         self.init(

@@ -20,7 +20,7 @@ package struct HostProvisioning: ProvisioningService {
     let probe: DeviceProbe?
     let routers: RecentRouters
 
-    /// All data are in the state, since two agents may be asked at the same time.
+    /// Creates the service. Its data are all replicated, since two agents may be asked at once.
     ///
     /// - `routers`: reads the routers that this host uses.
     package init(
@@ -45,7 +45,7 @@ package struct HostProvisioning: ProvisioningService {
         try await submit([body]).outcomes.first ?? .done
     }
 
-    /// The same for several commands, which are applied together.
+    /// Submits commands that are applied together, and returns their receipt.
     func submit(_ bodies: [Command.Body]) async throws(ProvisioningError) -> Receipt {
         let receipt: Receipt
         do throws(StateStoreError) {

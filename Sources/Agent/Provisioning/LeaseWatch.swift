@@ -14,7 +14,7 @@ package struct LeaseWatch: Service {
 
     let provisioning: HostProvisioning
 
-    /// Reads nothing before `run`.
+    /// Creates the service. No lease file is read before `run`.
     package init(provisioning: HostProvisioning) {
         self.provisioning = provisioning
     }

@@ -7,9 +7,9 @@ import ServiceLifecycle
 import Synchronization
 import Threads
 
-/// The certificate of the Smart Proxy, and the authorities that it trusts. The files are read every
-/// few seconds, since renewing a certificate only replaces its file. If the new files cannot be
-/// used, the old certificate stays in use.
+/// The certificate of the Smart Proxy, and the CAs that it trusts. The files are read every few
+/// seconds, since renewing a certificate only replaces its file. If the new files cannot be used,
+/// the old certificate stays in use.
 package final class ProxyCertificates: Service {
     private struct State {
         var context: TLSContext?
