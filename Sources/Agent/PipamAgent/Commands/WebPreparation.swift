@@ -22,7 +22,7 @@ package enum WebPreparation {
     /// A certificate of the cluster's CA that ends sooner is replaced.
     private static let renewalSeconds: Int64 = 40 * 86_400
 
-    /// Returns `false` if the page is off.
+    /// Writes the web server's settings and certificate to `folder`; `false` if the page is off.
     package static func run(path: String?, environment: [String: String], into folder: String)
         throws -> Bool
     {
@@ -41,7 +41,7 @@ package enum WebPreparation {
         return true
     }
 
-    /// `pipam web prepare --follow`: the same again and again, until SIGTERM or SIGINT.
+    /// `pipam web prepare --follow`: keeps the web server's files current until SIGTERM or SIGINT.
     package static func follow(path: String?, environment: [String: String], into folder: String)
         async throws -> Bool
     {

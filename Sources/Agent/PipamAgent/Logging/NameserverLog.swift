@@ -75,7 +75,7 @@ struct NameserverLog {
         }
     }
 
-    /// Logs transfers, and secondaries that do not get notices.
+    /// Logs transfers, and secondaries that do not get NOTIFY messages.
     private func logTransfers(of server: DNSServer) async {
         var reported: [Endpoint: String] = [:]
         var isUsed = false

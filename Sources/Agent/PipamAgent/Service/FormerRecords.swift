@@ -20,7 +20,7 @@ import Zones
 struct FormerRecords: Service {
     private static let backupName = "pipam.backup"
     private static let listName = "records.txt"
-    /// The time between two looks whether the lists are still there.
+    /// The time between two checks whether the lists are still there.
     private static let interval = Duration.seconds(5)
 
     let dataDirectory: String

@@ -10,8 +10,8 @@ package enum JournalStream {
         case warning = 4
     }
 
-    /// `JOURNAL_STREAM` names the device and inode of the unit's output streams (systemd.exec(5)).
-    /// They are compared, since standard error may have been redirected since.
+    /// Whether journald reads standard error. Compares its device and inode with `JOURNAL_STREAM`
+    /// (systemd.exec(5)), since it may have been redirected.
     package static func isStandardError(_ environment: [String: String]) -> Bool {
         guard let parts = environment["JOURNAL_STREAM"]?.split(separator: ":"), parts.count == 2
         else { return false }

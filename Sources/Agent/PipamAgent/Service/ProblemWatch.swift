@@ -3,10 +3,10 @@ import ServiceLifecycle
 import Threads
 
 /// Keeps the registry of problems up to date while nobody asks, so that events, the log and systemd
-/// tell of a problem when it begins.
+/// report a problem when it begins.
 struct ProblemWatch: Service {
     private static let interval = Duration.seconds(10)
-    /// The least time between two looks, however often something happens.
+    /// The least time between two checks, however often something happens.
     private static let rest = Duration.milliseconds(250)
 
     let survey: ProblemSurvey

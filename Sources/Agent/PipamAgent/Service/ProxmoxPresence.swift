@@ -5,8 +5,8 @@ import Proxmox
 import Synchronization
 import Threads
 
-/// Tells which hosts Proxmox sees online: from its file system, else from its API. It is asked only
-/// while members cannot be reached.
+/// Reports which hosts Proxmox sees online: from its file system, else from its API. It is asked
+/// only while members cannot be reached.
 final class ProxmoxPresence: Sendable {
     /// The status waits for the API no longer than this.
     private static let timeout = Duration.seconds(1)

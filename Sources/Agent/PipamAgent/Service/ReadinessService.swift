@@ -2,8 +2,8 @@ import AgentStatus
 import ServiceLifecycle
 import Threads
 
-/// Tells systemd that the agent is ready, once it answers DNS, with or without a quorum. Later it
-/// reports that the agent is alive, and its status in one line.
+/// Notifies systemd that the agent is ready, once it answers DNS, with or without a quorum. Later
+/// it reports that the agent is alive, and its status in one line.
 struct ReadinessService: Service {
     /// The time between two reports without a watchdog.
     private static let usualInterval = Duration.seconds(10)

@@ -8,7 +8,7 @@ package struct ServiceManager: Sendable {
     /// How often systemd expects a sign of life; `nil` without a watchdog.
     package let watchdogInterval: Duration?
 
-    /// `nil` if systemd did not start the agent, or expects no messages.
+    /// Finds systemd's socket; `nil` if systemd did not start the agent, or expects no messages.
     package init?(environment: [String: String]) {
         guard let socket = environment["NOTIFY_SOCKET"] else { return nil }
         var path = Array(socket.utf8)

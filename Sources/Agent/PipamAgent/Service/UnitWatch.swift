@@ -6,7 +6,7 @@ import ServiceLifecycle
 import Threads
 
 /// Reports the package's units that should run and do not. The observer has a problem of its own,
-/// which also tells when it hangs.
+/// which also reports when it hangs.
 struct UnitWatch: Service {
     /// What `systemctl show` says of a unit, by property.
     private typealias Unit = [Substring: Substring]
