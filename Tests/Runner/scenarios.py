@@ -73,6 +73,7 @@ SCENARIOS = [
     script("unreachable_host", seconds=40),
     # commands
     script("control_lists"),
+    script("every_edit", seconds=50),
     *(
         script(
             f"mutated_inputs-{kind}",
