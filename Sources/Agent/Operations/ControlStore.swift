@@ -68,7 +68,6 @@ struct ControlStore: Sendable {
             """,
             remedy: "upgrade all hosts; pipamctl cluster members shows their versions")
     }
-
 }
 
 /// Returns the present time, in seconds since 1970.

@@ -69,5 +69,4 @@ extension Agent {
         reconcilers.wake()
         signing.signal.send()
     }
-
 }

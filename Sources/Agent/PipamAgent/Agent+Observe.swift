@@ -120,5 +120,4 @@ extension Agent {
         guard !addresses.isEmpty else { return [] }
         return [Host(name: LocalHost.name(), addresses: Set(addresses).sorted())]
     }
-
 }

@@ -80,5 +80,4 @@ extension Agent {
             ask: { [cluster] in await cluster.answer(of: $0, to: $1) },
             withhold: { [store] in store.withhold($0) }, results: comparison, logger: logger)
     }
-
 }

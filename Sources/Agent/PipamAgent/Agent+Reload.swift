@@ -73,7 +73,6 @@ extension Agent {
             }
         }
     }
-
 }
 
 extension Configuration {

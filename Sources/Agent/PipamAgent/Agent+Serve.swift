@@ -79,5 +79,4 @@ extension Agent {
             stateStore: stateStore, loading: cluster.loading, addressServers: addressServers,
             parts: parts, log: proxyLog, reservationsChanged: reservationsChanged, logger: logger)
     }
-
 }

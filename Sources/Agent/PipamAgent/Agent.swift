@@ -112,5 +112,4 @@ package struct Agent: Sendable {
         ).run()
         logger.info("pipam stopped")
     }
-
 }

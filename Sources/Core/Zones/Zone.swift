@@ -6,7 +6,7 @@ package struct Zone: Hashable, Sendable {
     package let apex: DomainName
     package internal(set) var serial: SerialNumber
     /// The SOA except its serial.
-    private var authority: Authority
+    package let authority: Authority
     private var content = ZoneContent()
 
     /// The fixed part of the SOA record (RFC 1035 section 3.3.13).

@@ -35,6 +35,10 @@ extension RestoreAnswer {
 
 extension GuestHideAnswer {
     package var text: String {
+        if edit?.outcome == .unchanged {
+            return
+                "Guest \(vmid) is \(isHidden ? "hidden already" : "not hidden"). Nothing was changed.\n"
+        }
         // Names end with a dot, so the sentence needs none.
         let list = names.isEmpty ? "it has no names." : names.joined(separator: ", ")
         return text(after: "Guest \(vmid) is \(isHidden ? "hidden" : "published again"): \(list)\n")

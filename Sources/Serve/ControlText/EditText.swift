@@ -45,7 +45,7 @@ extension EditResponse {
 extension EditAnswer.Undone {
     fileprivate func sentence(isUndone: Bool) -> String {
         let change = index.map { "change \($0)" } ?? "a change"
-        let details = "\(Wording.cause(request)), by \(user) at \(Wording.time(time))"
+        let details = "\(HistoryItem.command(for: request)), by \(user) at \(Wording.time(time))"
         return
             (isUndone ? "Undone already: \(change) (\(details))." : "Undo \(change) (\(details)).")
             .printable

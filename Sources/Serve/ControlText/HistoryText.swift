@@ -9,7 +9,7 @@ extension HistoryItem {
     }
 
     /// The cause of the change, with the operator's comment if there is one.
-    package var why: String { Wording.cause(cause) + (comment.map { ": \($0)" } ?? "") }
+    package var why: String { HistoryItem.command(for: cause) + (comment.map { ": \($0)" } ?? "") }
 
     /// One line, with its end.
     package var line: String {
@@ -78,7 +78,7 @@ extension HistoryAnswer: TabularAnswer {
     private var undoLines: [String] {
         (undoable ?? []).compactMap { index in
             items.first { $0.index == index }.map { item in
-                "pipamctl undo \(index) undoes: \(Wording.cause(item.cause)), \(item.subject)"
+                "pipamctl undo \(index) undoes: \(HistoryItem.command(for: item.cause)), \(item.subject)"
                     .printable
             }
         }

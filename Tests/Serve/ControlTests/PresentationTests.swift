@@ -142,7 +142,7 @@ import control_fixture
             "static-zones import": "zone import", "signing parent": "zone dnssec ds-seen",
             "cluster remove": "cluster remove", "guest destroyed": "guest destroyed",
         ]
-        for (stored, shown) in causes { #expect(Wording.cause(stored) == shown) }
+        for (stored, shown) in causes { #expect(HistoryItem.command(for: stored) == shown) }
         let text = try await service.history(HistoryQuery()).text
         #expect(text.contains("record add: the new web server"))
     }

@@ -87,7 +87,6 @@ struct ClusterStatusOperations: Sendable {
         return .init(
             voters: voters.count, reachable: reachable, isHeld: reachable > voters.count / 2)
     }
-
 }
 
 extension ClusterStatusAnswer.Pending {

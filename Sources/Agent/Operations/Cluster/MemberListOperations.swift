@@ -67,5 +67,4 @@ struct MemberListOperations: Sendable {
                 status.map { $0.last - min($0.last, progress.match) }
             })
     }
-
 }

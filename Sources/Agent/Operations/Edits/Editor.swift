@@ -1,5 +1,6 @@
 import ClusterState
 import Control
+import Inventory
 import StateStorage
 
 /// Runs every edit: plans it, previews or submits its command, plans again after a concurrent
@@ -29,7 +30,7 @@ struct Editor: Sendable {
             let (planned, index) = try await store.read { state throws(ControlError) in
                 (try plan(request, state), state.index)
             }
-            let limit = planned.preparations.isEmpty ? Self.attempts : Self.importAttempts
+            let limit = planned.preparations.count > 1 ? Self.importAttempts : Self.attempts
             // If planning again gives the same command, no race caused the refusal.
             if let refused, planned.command != nil,
                 refused.command == planned.command || refused.times >= limit
@@ -93,6 +94,8 @@ extension PlannedEdit {
         let revision = state.revisions.last { $0.index == (isPreview ? state.index : result.index) }
         switch (command, revision?.isFinal) {
         case (nil, _): break
+        // Below level 5, undo cannot withdraw a change.
+        case _ where result.outcome == .waiting && !state.rules.unifiesEdits: break
         case (_, false?): report.undo = isPreview ? nil : result.index
         // Below level 5, these leave no revision.
         case (_, true?), (.keyed?, nil), (.edit(.forget)?, nil): report.isFinal = true

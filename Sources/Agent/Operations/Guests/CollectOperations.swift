@@ -42,5 +42,4 @@ struct CollectOperations: Sendable {
         }
         if cluster.start.decision == nil { _ = try peers.member() }
     }
-
 }

@@ -161,33 +161,6 @@ struct GuestEditOperations: Sendable {
     }
 }
 
-extension GivenName {
-    /// Validates a host name, and returns it in lower case without a trailing dot.
-    static func checked(_ text: String) throws(ControlError) -> String {
-        if case .failure(let reason) = read(text) {
-            throw .invalid("\(reason)", remedy: "use only letters, digits and hyphens in a name")
-        }
-        return (text.hasSuffix(".") ? String(text.dropLast()) : text).lowercased()
-    }
-}
-
-extension IPAddress {
-    /// Parses a usable host address, with the prefix length if the text has one.
-    static func checked(_ text: String) throws(ControlError) -> (address: IPAddress, length: Int?) {
-        let prefixed = InterfaceAddress(text)
-        guard let address = prefixed?.address ?? IPAddress(text) else {
-            throw .invalid("\"\(text)\" is not an IP address", remedy: "give one such as 10.0.5.30")
-        }
-        guard address.isUsable, !(prefixed?.isEdge ?? false) else {
-            throw .invalid(
-                "\(text) is a loopback, link-local, multicast, broadcast or network address",
-                remedy: "give the address of a host")
-        }
-        return (address, prefixed?.prefixLength)
-    }
-
-}
-
 extension ReplicatedState {
     fileprivate func editableGuest(_ vmid: UInt32) throws(ControlError) -> GuestEntry {
         guard let entry = guest(numbered: vmid), entry.goneAtSeconds == nil || entry.isMissing

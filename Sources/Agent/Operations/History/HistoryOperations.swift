@@ -121,7 +121,6 @@ struct HistoryOperations: Sendable {
             state.memberList.filter { $0.node != own && $0.successor == nil }
         }.sorted { $0.joinedAtSeconds < $1.joinedAtSeconds }
     }
-
 }
 
 extension HistoryAnswer {

@@ -30,7 +30,7 @@ struct UndoOperations: Sendable {
         guard !revision.isFinal else {
             let change = request.index.map { "change \($0)" } ?? "the last change of \(person)"
             throw .conflict(
-                "\(change) (\(revision.request)) cannot be undone",
+                "\(change) (\(HistoryItem.command(for: revision.request))) cannot be undone",
                 remedy: "to undo an earlier one, give its number from pipamctl history")
         }
         try revision.requireAccess()
@@ -41,7 +41,6 @@ struct UndoOperations: Sendable {
             answer.undoes = undone
         }
     }
-
 }
 
 extension Revision {

@@ -18,7 +18,6 @@ extension ClaimPool {
         }
         self = network.pool
     }
-
 }
 
 extension ControlStore {
@@ -32,7 +31,6 @@ extension ControlStore {
         guard let text = filter.network else { return nil }
         return try await pool(text, nil)
     }
-
 }
 
 extension RoutingDomain {
@@ -45,5 +43,4 @@ extension RoutingDomain {
         }
         return domain
     }
-
 }

@@ -45,7 +45,6 @@ struct NetworkOperations: Sendable {
         }
         return await query.limit > Self.quickRows ? answer(store.state) : store.read(answer)
     }
-
 }
 
 extension ReplicatedState {

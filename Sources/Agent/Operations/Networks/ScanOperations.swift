@@ -53,7 +53,7 @@ struct ScanOperations: Sendable {
             )
         }
         let from = text.flatMap { IPAddress($0) } ?? pool.subnet.network
-        let first = max(from.number, hosts.lowerBound)
+        let first = max(min(from.number, all.upperBound), hosts.lowerBound)
         let last = min(first + UInt128(NetworkScanRequest.step - 1), hosts.upperBound)
         guard pool.subnet.contains(from),
             let range = AddressRange(

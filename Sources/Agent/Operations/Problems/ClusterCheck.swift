@@ -120,7 +120,6 @@ struct ClusterCheck: Sendable {
                 : "this host's member certificate expires on \(end), and was not renewed",
             remedy: CertificateIssuer(cluster.configuration).remedy(hasEnded: hasEnded))
     }
-
 }
 
 extension ReturnedHost {

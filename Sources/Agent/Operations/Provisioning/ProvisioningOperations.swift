@@ -40,7 +40,6 @@ struct ProvisioningOperations: Sendable {
         }
         return entries
     }
-
 }
 
 extension ProvisionedAnswer.Entry {

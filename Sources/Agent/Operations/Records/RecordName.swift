@@ -85,5 +85,4 @@ extension RecordType {
         }
         return type
     }
-
 }

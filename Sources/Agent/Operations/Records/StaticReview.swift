@@ -135,5 +135,4 @@ extension StaticReview {
         let rest = items.count > shown ? " and \(items.count - shown) more" : ""
         return items.prefix(shown).joined(separator: ", ") + rest
     }
-
 }

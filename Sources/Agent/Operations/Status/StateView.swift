@@ -20,7 +20,7 @@ struct StateView: Sendable {
     /// The number of pending entries, keyed by provider.
     let pendingWrites: [String: Int]
     /// The number of pending entries that are not known to need the operator, keyed by provider.
-    let pending: [String: Int]
+    let unblockedWrites: [String: Int]
     /// For each provider, its zones that were approved or written to and belong to none of our
     /// zones any more.
     let former: [String: Set<String>]
@@ -54,7 +54,7 @@ struct StateView: Sendable {
         }
         self.former = former
         abandoned = state.abandonedProviders.mapValues { $0.zones.keys.sorted() }
-        pending = statuses.mapValues { provider in
+        unblockedWrites = statuses.mapValues { provider in
             if let ledger = ledgers[provider.name] {
                 // Open entries are kept per object, but pending ones per guest.
                 let open = Set(provider.openObjects.values.compactMap(\.guest))
@@ -80,6 +80,7 @@ extension ProviderStatus {
         if causes.contains(.unapproved) || zones.values.contains(where: { !$0.isApproved }) {
             return .awaitingApproval
         }
-        return (view.pending[name] ?? 0) > 0 || causes.contains(.drifted) ? .behind : .inStep
+        return (view.unblockedWrites[name] ?? 0) > 0 || causes.contains(.drifted)
+            ? .behind : .inStep
     }
 }

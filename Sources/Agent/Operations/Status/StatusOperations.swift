@@ -77,7 +77,7 @@ extension StatusAnswer.Provider {
         let held = provider.entries(.held)
         self.init(
             name: provider.name, server: provider.server, state: provider.state(view),
-            owedEntries: (view.pending[provider.name] ?? 0) + provider.count(.drifted),
+            owedEntries: (view.unblockedWrites[provider.name] ?? 0) + provider.count(.drifted),
             conflicts: provider.count(.conflict), lastSuccessAt: provider.lastSuccessSeconds,
             nextAttemptAt: provider.failure == nil ? nil : provider.nextAttemptSeconds,
             problem: provider.failure?.reason, remedy: provider.failure?.remedy,

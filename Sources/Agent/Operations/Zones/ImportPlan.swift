@@ -31,11 +31,7 @@ struct ImportPlan: Sendable {
         _ file: ZoneFileContent, _ request: ZoneImportRequest, _ state: ReplicatedState
     ) throws(ControlError) {
         version = state.staticVersion
-        if let asked = request.version, asked != version {
-            throw .conflict(
-                "the records have changed in the meantime, to version \(version)",
-                remedy: "review the changes again with --dry-run")
-        }
+        try state.requireRecords(at: request.version)
         apex = file.apex
         guard apex != .root else {
             throw .invalid(

@@ -67,7 +67,7 @@ struct ZoneEditOperations: Sendable {
     {
         // Unlike `apex`, this accepts a root zone, which an earlier version may have made.
         guard let apex = DomainName(request.zone) else { throw Self.noZone(request.zone) }
-        try Self.check(request.version, state)
+        try state.requireRecords(at: request.version)
         let sets = state.staticSets(in: apex)
         guard !sets.isEmpty || state.zones.statics.zones[apex] != nil else {
             throw .notFound(
@@ -104,7 +104,7 @@ struct ZoneEditOperations: Sendable {
                 "zone undo needs cluster level 2; the cluster is at level \(state.level)",
                 remedy: "upgrade every member: pipamctl cluster members shows them")
         }
-        try Self.check(request.version, state)
+        try state.requireRecords(at: request.version)
         guard let plan = state.reversal(of: apex, takesNames: request.replace) else {
             throw ControlError(Refusal.nothingToUndo(apex))
         }
@@ -122,21 +122,13 @@ struct ZoneEditOperations: Sendable {
         if plan.changes.isEmpty, !plan.changesZone {
             return PlannedEdit(nil, review, remarks: remarks)
         }
+        // Refuses if a guest would lose a name without `replace`.
         _ = try review.takesNames(replace: request.replace, isDryRun: request.dryRun)
         let reversal = ZoneReversal(apex, version: plan.version, takesNames: request.replace)
         return PlannedEdit(.reverseZone(reversal), review, remarks: remarks, zone: apex)
     }
 
     // MARK: Helpers
-
-    private static func check(
-        _ version: UInt64?, _ state: ReplicatedState
-    ) throws(ControlError) {
-        guard let version, version != state.staticVersion else { return }
-        throw .conflict(
-            "the records have changed in the meantime, to version \(state.staticVersion)",
-            remedy: "review the changes again with --dry-run")
-    }
 
     /// When a zone expires that is added for this many days, in seconds since 1970.
     private static func end(
@@ -194,5 +186,14 @@ struct ZoneEditOperations: Sendable {
     private static func noZone(_ text: String) -> ControlError {
         .invalid("\"\(text)\" is not a zone name", remedy: "give one such as example.com")
     }
+}
 
+extension ReplicatedState {
+    /// Throws if the static records have changed since the version that a request names.
+    func requireRecords(at version: UInt64?) throws(ControlError) {
+        guard let version, version != staticVersion else { return }
+        throw .conflict(
+            "the records have changed in the meantime, to version \(staticVersion)",
+            remedy: "review the changes again with --dry-run")
+    }
 }

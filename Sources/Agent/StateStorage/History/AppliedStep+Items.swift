@@ -21,6 +21,11 @@ extension AppliedStep {
         items += lostZones.map {
             HistoryItem(origin, .zone, "zone \($0)", from: ["served"], zone: "\($0)")
         }
+        items += authorities.map { apex, former, present in
+            HistoryItem(
+                origin, .zone, "SOA of \(apex)", from: former.phrases, to: present.phrases,
+                zone: "\(apex)")
+        }
         items += sets.map { $0.item(origin) }
         items += expiredClaims.map { HistoryItem(origin, claim: $0, from: $0.holder, to: nil) }
         items += devices.map { HistoryItem(origin, device: $0) }
@@ -289,6 +294,17 @@ extension HistoryItem {
         self.init(
             origin, .claim, "address \(claim.address)", from: from.map { [$0] } ?? [],
             to: to.map { [$0] } ?? [], address: "\(claim.address)")
+    }
+}
+
+extension Zone.Authority {
+    /// A text such as "refresh 7200" for each field of the SOA record.
+    var phrases: [String] {
+        [
+            "primary \(primary)", "contact \(contact)", "refresh \(times.refresh)",
+            "retry \(times.retry)", "expire \(times.expire)", "minimum \(times.negative)",
+            "TTL \(ttlSeconds ?? times.negative)",
+        ]
     }
 }
 

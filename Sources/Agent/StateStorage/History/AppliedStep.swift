@@ -32,6 +32,9 @@ package struct AppliedStep: Sendable {
     /// Zones that the command added or removed.
     private(set) var newZones: [DomainName] = []
     private(set) var lostZones: [DomainName] = []
+    /// Zones whose SOA record changed in more than its serial.
+    private(set) var authorities:
+        [(apex: DomainName, former: Zone.Authority, present: Zone.Authority)] = []
     /// The settings after the command, if it replaced them.
     private(set) var settings: ClusterSettings?
     /// Claims that the command ended.
@@ -113,6 +116,9 @@ package struct AppliedStep: Sendable {
     ) {
         if former == nil { newZones.append(apex) }
         if present == nil { lostZones.append(apex) }
+        if let former, let present, former.authority.phrases != present.authority.phrases {
+            authorities.append((apex, former.authority, present.authority))
+        }
         let keys = present?.keys(differentFrom: former) ?? former?.keys(differentFrom: nil) ?? []
         for key in keys { add(key, former?.set(key), present?.set(key), in: apex, state) }
     }

@@ -28,9 +28,10 @@ extension EditStep {
                 origin, .guest, "guest \(id.vmid)", from: [from == nil ? "shown" : "hidden"],
                 to: [to == nil ? "shown" : "hidden"], guest: id.vmid)
         case .record(let place, let from?, let to?) where from.comment != to.comment:
+            let words = { (comment: String) in comment.isEmpty ? [] : ["comment \"\(comment)\""] }
             return HistoryItem(
                 origin, .record, "\(place.key.owner) \(place.key.type)",
-                from: ["comment \"\(from.comment)\""], to: ["comment \"\(to.comment)\""],
+                from: words(from.comment), to: words(to.comment),
                 name: "\(place.key.owner)")
         case .record, .network, .zone, .rights, .lostSet: return nil
         }

@@ -19,10 +19,11 @@ struct UnpublishedState: Sendable {
             let rights = (key.types.map(\.description) + ["in"] + places).joined(separator: " ")
             settings["key \(key.name)"] = [rights, "for \(key.client)"]
         }
-        for (key, new, _) in state.pendingSettings?.settings.joined.differences(
+        for (key, new, old) in state.pendingSettings?.settings.joined.differences(
             from: state.givenSettings.joined) ?? []
         {
-            settings["\(key) (waits for approval)"] = [new ?? "removed"]
+            let subject = new == nil ? "removal of \(key)" : key
+            settings["\(subject) (waits for approval)"] = [new ?? old ?? ""]
         }
     }
 
