@@ -456,7 +456,8 @@ let benchmarks: [Target] =
     ? []
     : [
         .executableTarget(
-            name: "collect-bench", dependencies: ["Problems", "Proxmox", "Inventory", "HTTPClient"],
+            name: "collect-bench",
+            dependencies: ["Problems", "Proxmox", "Inventory", "HTTPClient"],
             path: "Benchmarks/collect", exclude: ["run"], swiftSettings: strict),
         .executableTarget(
             name: "powerdns-bench",

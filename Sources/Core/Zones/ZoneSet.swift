@@ -381,8 +381,8 @@ extension ZoneSet {
         return changes
     }
 
-    /// Every zone as a whole, for a reader that has none yet. The sets are not sorted: a starting
-    /// agent waits for this, and the name server sorts them faster.
+    /// One `.replaced` change for each zone, for loading the zones from scratch. The sets are
+    /// unsorted, since the name server sorts them faster.
     package var replacements: [ZoneChange] {
         zones.values.sorted { $0.apex < $1.apex }.map { zone in
             let served = isServedSigned(zone.apex) ? signed[zone.apex]?.sets : nil

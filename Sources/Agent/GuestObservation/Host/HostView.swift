@@ -5,8 +5,8 @@ import ProxmoxGuests
 import Synchronization
 import Threads
 
-/// What this host reports about its guests through `pipam-observer`. After 30 s of silence that no
-/// longer counts.
+/// This host's guests as `pipam-observer` reports them. That goes before the Proxmox API until the
+/// observer has been silent for 30 s.
 package final class HostView: Sendable {
     /// The observer's data that is valid at one moment.
     struct Values {

@@ -19,7 +19,8 @@ package struct Progress: Hashable, Sendable {
     package let snapshot: SnapshotDescriptor?
     /// The newly committed entries, in order, each once.
     package let committed: [CommittedEntry]
-    /// Answers to `readIndex`; a request may stay without one.
+    /// For each `readIndex` request answered in this round, the log index that has to be applied
+    /// before reading. Some requests are never answered.
     package let reads: [ReadAnswer]
     /// Role, leader or term changed since the last round.
     package let changesLead: Bool

@@ -13,7 +13,7 @@ package struct DeviceTable: Sendable {
     package struct Overflow: Hashable, Sendable {
         package let pool: ClaimPool
         package let isFlooded: Bool
-        /// The MAC addresses that are at too many addresses, sorted.
+        /// MAC addresses seen with so many IP addresses that they count as proxy ARP; sorted.
         package let proxies: [MACAddress]
     }
 

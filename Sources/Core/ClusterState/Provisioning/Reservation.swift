@@ -4,7 +4,7 @@ package import Inventory
 package struct Reservation: Hashable, Sendable {
     /// A setting that the DHCP server gives to the host.
     package struct Option: Hashable, Sendable, Comparable {
-        /// The name that Foreman uses: `hostname`, `filename`, `nextServer`.
+        /// The DHCP option's name as Foreman spells it, such as `hostname` or `nextServer`.
         package let name: String
         package let value: String
 

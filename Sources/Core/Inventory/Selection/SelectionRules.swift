@@ -3,7 +3,7 @@ package struct SelectionRules: Hashable, Sendable {
     /// One network that is published as another of the same size, host part kept: a network behind
     /// one-to-one address translation.
     package struct Translation: Hashable, Sendable {
-        /// The addresses that the guests see.
+        /// The inside network of the NAT, whose addresses are translated to `published`.
         package let seen: CIDR
         /// The addresses that everybody else sees.
         package let published: CIDR

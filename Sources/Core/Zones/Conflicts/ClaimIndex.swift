@@ -18,7 +18,8 @@ package struct StampedClaim: Hashable, Sendable {
     package let claim: Publication.Claim
     /// The index of the command that brought the guest this name.
     package let nameOrder: UInt64
-    /// The index of the command that brought the guest this address; 0 for a claim without one.
+    /// The order of the command by which the guest got the address, which tells in a conflict who
+    /// had it first; 0 without an address.
     package let addressOrder: UInt64
     /// Whether the guest runs, is stopped or was destroyed.
     package let presence: Presence

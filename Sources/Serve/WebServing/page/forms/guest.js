@@ -86,7 +86,7 @@ export const askToForgetMissing = () =>
 
 /** @param {Guest} guest */
 export async function askToHide(guest) {
-  const answer = await detailsOf(guest);
+  const { names } = await detailsOf(guest);
   const published = names.filter((item) => item.is_published).map((item) => item.value);
   /** @param {Values} values */
   const act = async ({ comment }) => {
@@ -113,7 +113,7 @@ export async function askToHide(guest) {
 export function askToPublish(guest) {
   const act = async () => {
     /** @type {import('../types.js').GuestHideAnswer} */
-    const { names } = await post(`/v1/guests/${guest.vmid}/unhide`);
+    const answer = await post(`/v1/guests/${guest.vmid}/unhide`);
     report(`${guestName(guest)} is published again.`, nameLines(answer.names), undoOf(answer));
   };
   ask(`Publish ${guestName(guest)} again?`, [], [{ text: 'Publish', act }]);
