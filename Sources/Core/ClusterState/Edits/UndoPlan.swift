@@ -20,7 +20,7 @@ enum UndoPlan {
 struct UndoCheck {
     let revision: Revision
     private let state: ReplicatedState
-    /// The orders of the commands that undid later revisions.
+    /// The orders of the later revisions that were undone, and of the commands that undid them.
     private let undoOrders: Set<UInt64>
     /// What later revisions have changed, unless they were undone.
     private let changedLater: Set<Refusal.Subject>
@@ -28,12 +28,15 @@ struct UndoCheck {
     fileprivate init(_ revision: Revision, in state: ReplicatedState) {
         (self.revision, self.state) = (revision, state)
         let later = state.revisions.filter { $0.order > revision.order }
-        undoOrders = Set(later.filter(\.isUndone).compactMap(\.undoneOrder))
+        undoOrders = Set(
+            later.filter(\.isUndone).flatMap { undone in
+                undone.undoneOrder.map { [undone.order, $0] } ?? []
+            })
         changedLater = Set(later.filter { !$0.isUndone }.flatMap(\.steps).map(\.subject))
     }
 
-    /// Whether what a command of this order gave to a holder is new since the revision. What the undo
-    /// of a later revision has put back is not.
+    /// Whether what a command of this order gave to a holder is new since the revision. What the
+    /// undo of a later revision has put back is not.
     func isNew(_ order: UInt64?, for holder: Refusal.Subject) -> Bool {
         guard let order, order > revision.order else { return false }
         return !undoOrders.contains(order) || changedLater.contains(holder)
