@@ -3,13 +3,14 @@ import Control
 import Inventory
 import StateStorage
 
-/// The state store as operations use it: commands get the time of its clock, and failures are errors
-/// of the control API.
+/// The state store as operations use it: commands get the time of its clock, and failures are
+/// errors of the control API.
 struct ControlStore: Sendable {
     let stateStore: StateStore
     let clock: SecondsClock
 
-    /// A copy of the state, for long reads. While it is held, the next command copies what it changes.
+    /// A copy of the state, for long reads. While it is held, the next command copies what it
+    /// changes.
     var state: ReplicatedState { get async { await stateStore.state } }
 
     /// The leader as far as this node knows.
@@ -36,8 +37,8 @@ struct ControlStore: Sendable {
         }
     }
 
-    /// Proposes one command and returns its receipt. An error says whether the command may have been
-    /// applied.
+    /// Proposes one command and returns its receipt. An error says whether the command may have
+    /// been applied.
     func submit(_ body: Command.Body) async throws(ControlError) -> Receipt {
         do { return try await stateStore.submit([body], atSeconds: clock()) } catch {
             throw .init(error)

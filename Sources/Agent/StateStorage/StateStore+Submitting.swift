@@ -19,8 +19,8 @@ extension StateStore {
         return try await submit(commands, isOrdered: isOrdered, reportsStep: false).receipt
     }
 
-    /// Submits one command, and also returns what it changed. The step is `nil` if this node got the
-    /// command's effect within a snapshot.
+    /// Submits one command, and also returns what it changed. The step is `nil` if this node got
+    /// the command's effect within a snapshot.
     package func submitReporting(_ body: Command.Body, atSeconds seconds: UInt64)
         async throws(StateStoreError) -> (receipt: Receipt, step: AppliedStep?)
     {

@@ -33,7 +33,8 @@ package actor StateStore {
     var log: (any CommandLog)?
     var waiters: [UInt64: CheckedContinuation<Submissions.Resolution, Never>] = [:]
     var lastTicket: UInt64 = 0
-    /// The submissions whose callers want to know what their command did, and that once it is known.
+    /// The submissions whose callers want to know what their command did, and that once it is
+    /// known.
     var reportedSteps: [UInt64: AppliedStep?] = [:]
     var readers: [(index: UInt64, continuation: CheckedContinuation<Bool, Never>)] = []
     var leadWaiters: [(endsTicks: UInt64, continuation: CheckedContinuation<Bool, Never>)] =

@@ -36,8 +36,8 @@ extension RestoreAnswer {
 extension GuestHideAnswer {
     package var text: String {
         if edit?.outcome == .unchanged {
-            return
-                "Guest \(vmid) is \(isHidden ? "hidden already" : "not hidden"). Nothing was changed.\n"
+            let status = isHidden ? "hidden already" : "not hidden"
+            return "Guest \(vmid) is \(status). Nothing was changed.\n"
         }
         // Names end with a dot, so the sentence needs none.
         let list = names.isEmpty ? "it has no names." : names.joined(separator: ", ")

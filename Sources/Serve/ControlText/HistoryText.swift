@@ -78,8 +78,8 @@ extension HistoryAnswer: TabularAnswer {
     private var undoLines: [String] {
         (undoable ?? []).compactMap { index in
             items.first { $0.index == index }.map { item in
-                "pipamctl undo \(index) undoes: \(HistoryItem.command(for: item.cause)), \(item.subject)"
-                    .printable
+                let command = HistoryItem.command(for: item.cause)
+                return "pipamctl undo \(index) undoes: \(command), \(item.subject)".printable
             }
         }
     }

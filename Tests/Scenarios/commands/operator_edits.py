@@ -108,9 +108,9 @@ def name_a_guest(site: Site, node: Node) -> None:
         "--address",
         "10.0.5.7",
     )
-    says(run(node, *words, "--dry-run"), "would change", "series.lab.example. A: - -> 10.0.5.7")
+    says(run(node, *words, "--dry-run"), "would change", "+ series.lab.example. A 10.0.5.7")
     site.answers("sonarr", "10.0.5.11")
-    says(run(node, *words), "sonarr.lab.example. A: 10.0.5.11 -> -")
+    says(run(node, *words), "- sonarr.lab.example. A 10.0.5.11")
     says(run(node, *words), "Nothing was changed")
     site.answers("x.apps", "series.lab.example.", "10.0.5.7")
     site.answers("sonarr")
@@ -119,7 +119,7 @@ def name_a_guest(site: Site, node: Node) -> None:
 
     says(run(node, "guest", "set", "101", "--name", "web", status=1), "guest 102", "--replace")
     says(run(node, "guest", "set", "101", "--address", "10.0.5.12", status=1), "guest 102")
-    says(run(node, "guest", "set", "101", "--name", "web", "--replace"), "10.0.5.12 -> 10.0.5.7")
+    says(run(node, "guest", "set", "101", "--name", "web", "--replace"), "- web.lab.example. A")
     site.answers("web", "10.0.5.7")
     says(run(node, "undo"), "guest set")
     says(run(node, "undo"), "Undone already")
@@ -148,7 +148,7 @@ def keep_a_printer(site: Site, node: Node) -> None:
         node.ask("address", "add", "lan", "--name", "nas")["address"],
         "10.0.5.50",
     )
-    says(run(node, "address", "remove", "nas"), "nas.lab.example. A: 10.0.5.50 -> -")
+    says(run(node, "address", "remove", "nas"), "- nas.lab.example. A 10.0.5.50")
     run(node, "undo")
     site.answers("nas", "10.0.5.50")
     run(node, "address", "remove", "10.0.5.50")

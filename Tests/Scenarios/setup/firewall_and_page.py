@@ -55,7 +55,9 @@ def write(path: str, text: str) -> None:
 def firewall() -> None:
     rules = "[OPTIONS]\n\nenable: 1\n\n[RULES]\nIN SSH(ACCEPT) -log nolog\n"
     write("firewall/cluster.fw", rules)
-    message = until("status names the firewall", blocked)["message"]
+    # The agent has just started, and names the port of DNS once it listens there.
+    until("status names the firewall", lambda: "53/udp" in str(blocked()))
+    message = blocked()["message"]
     assert all(port in message for port in ("53/udp", " 53/tcp", "8053/tcp", "8553/tcp")), message
     text = setup()
     assert "answers on this host" in text and (PVE / "firewall/cluster.fw").read_text() == rules

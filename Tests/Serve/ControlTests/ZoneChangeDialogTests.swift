@@ -36,7 +36,7 @@ import control_fixture
             #expect(refused.status == 1)
             #expect(refused.output.contains("this would be: 0 record sets added, 0 changed, 2 rem"))
             #expect(refused.output.contains("Change it? [y/N]"))
-            #expect(refused.output.contains("nothing was changed\r\n"))
+            #expect(refused.output.contains("Nothing was changed.\r\n"))
             let agreed = try await onTerminal(words, typing: "y\n", at: path)
             #expect(agreed.status == 0 && agreed.output.contains("example.com.: 0 record sets"))
             let sure = try await onTerminal(words + " --yes", typing: "", at: path)

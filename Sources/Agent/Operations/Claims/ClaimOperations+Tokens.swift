@@ -32,7 +32,8 @@ extension ClaimOperations {
         let tag = network.vlan.map { "/\($0.number)" } ?? ""
         try RemoteCaller.current?.requireUse(
             ofOne: network.bridges.map { bridge in
-                "/sdn/zones/\(network.zone ?? self.network.zoneOfVNet(bridge) ?? "localnetwork")/\(bridge)\(tag)"
+                "/sdn/zones/\(network.zone ?? self.network.zoneOfVNet(bridge) ?? "localnetwork")"
+                    + "/\(bridge)\(tag)"
             })
     }
 

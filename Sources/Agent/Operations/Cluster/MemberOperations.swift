@@ -23,7 +23,8 @@ struct MemberOperations: Sendable {
         [
             Route(ClusterAPI.leave, leave),
             Route(
-                ClusterAPI.remove, remove, explain: { await withRecoveryRemedy($0, lost: $1.node) }),
+                ClusterAPI.remove, remove,
+                explain: { await withRecoveryRemedy($0, lost: $1.node) }),
             Route(ClusterAPI.replace, replace),
             Route(ClusterAPI.transfer, transfer),
             Route(ClusterAPI.recover, recover),

@@ -75,7 +75,8 @@ struct EntryOperations: Sendable {
                 request, at: likely, in: pool, claim: state.claim(on: likely)?.key, state)
         }
         if request.dryRun { return try await editor.run(request, plan: trial) }
-        // A request that is refused anyway claims nothing. One whose address went meanwhile gets another.
+        // A request that is refused anyway claims nothing. One whose address went meanwhile gets
+        // another.
         try await store.read { state throws(ControlError) in
             if state.addressTable.entry(of: likely).holder == nil { _ = try trial(request, state) }
         }

@@ -117,6 +117,14 @@ extension IPv4Address {
 }
 
 extension StaticReview {
+    /// Throws if the static records have changed since the version that a request names.
+    static func require(version: UInt64?, of state: ReplicatedState) throws(ControlError) {
+        guard let version, version != state.staticVersion else { return }
+        throw .conflict(
+            "the records have changed in the meantime, to version \(state.staticVersion)",
+            remedy: "review the changes again with --dry-run")
+    }
+
     /// Whether the command is to take names from guests. A dry run shows that they would lose them;
     /// otherwise it throws unless the request says `replace`.
     func takesNames(replace: Bool, isDryRun: Bool) throws(ControlError) -> Bool {

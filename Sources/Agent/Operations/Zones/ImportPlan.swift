@@ -31,7 +31,7 @@ struct ImportPlan: Sendable {
         _ file: ZoneFileContent, _ request: ZoneImportRequest, _ state: ReplicatedState
     ) throws(ControlError) {
         version = state.staticVersion
-        try state.requireRecords(at: request.version)
+        try StaticReview.require(version: request.version, of: state)
         apex = file.apex
         guard apex != .root else {
             throw .invalid(

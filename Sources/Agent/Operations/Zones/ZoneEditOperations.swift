@@ -67,7 +67,7 @@ struct ZoneEditOperations: Sendable {
     {
         // Unlike `apex`, this accepts a root zone, which an earlier version may have made.
         guard let apex = DomainName(request.zone) else { throw Self.noZone(request.zone) }
-        try state.requireRecords(at: request.version)
+        try StaticReview.require(version: request.version, of: state)
         let sets = state.staticSets(in: apex)
         guard !sets.isEmpty || state.zones.statics.zones[apex] != nil else {
             throw .notFound(
@@ -104,7 +104,7 @@ struct ZoneEditOperations: Sendable {
                 "zone undo needs cluster level 2; the cluster is at level \(state.level)",
                 remedy: "upgrade every member: pipamctl cluster members shows them")
         }
-        try state.requireRecords(at: request.version)
+        try StaticReview.require(version: request.version, of: state)
         guard let plan = state.reversal(of: apex, takesNames: request.replace) else {
             throw ControlError(Refusal.nothingToUndo(apex))
         }
@@ -185,15 +185,5 @@ struct ZoneEditOperations: Sendable {
 
     private static func noZone(_ text: String) -> ControlError {
         .invalid("\"\(text)\" is not a zone name", remedy: "give one such as example.com")
-    }
-}
-
-extension ReplicatedState {
-    /// Throws if the static records have changed since the version that a request names.
-    func requireRecords(at version: UInt64?) throws(ControlError) {
-        guard let version, version != staticVersion else { return }
-        throw .conflict(
-            "the records have changed in the meantime, to version \(staticVersion)",
-            remedy: "review the changes again with --dry-run")
     }
 }

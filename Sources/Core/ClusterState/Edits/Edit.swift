@@ -103,8 +103,8 @@ package enum EditStep: Hashable, Sendable {
     case zone(DomainName)
     /// What a key for dynamic updates may write. The keys have no secrets.
     case rights(from: UpdateKey, to: UpdateKey)
-    /// A record set that its key lost with the right to write it. Only an undo carries this step out,
-    /// by putting the set back.
+    /// A record set that its key lost with the right to write it. Only an undo carries this step
+    /// out, by putting the set back.
     case lostSet(KeyedSet)
 
     var reversed: EditStep {
@@ -157,7 +157,8 @@ package struct Revision: Hashable, Sendable {
     package internal(set) var isUndone = false
     /// The order of the command that last undid it. From level 5 on.
     var undoneOrder: UInt64?
-    /// What a change of a zone replaced, so that it can be undone after later ones. From level 5 on.
+    /// What a change of a zone replaced, so that it can be undone after later ones. From level 5
+    /// on.
     var zoneChange: ZoneChangeRecord?
 
     /// The change cannot be undone. It is kept so that `undo` does not reach past it.
