@@ -579,6 +579,9 @@ package nonisolated struct MessageHostLinks: Sendable {
   /// The routers that the host uses. From level 3 on.
   package var routers: [String] = []
 
+  /// Sorted by link and prefix. From level 5 on.
+  package var prefixes: [MessageLinkPrefix] = []
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package nonisolated struct Link: Sendable {
@@ -681,6 +684,28 @@ package nonisolated struct MessageHostLinks: Sendable {
     fileprivate var _master: String? = nil
     fileprivate var _below: String? = nil
   }
+
+  package init() {}
+}
+
+package nonisolated struct MessageLinkPrefix: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var bridge: String = String()
+
+  /// 0 for untagged.
+  package var vlan: UInt32 = 0
+
+  package var prefix: String = String()
+
+  package var router: String = String()
+
+  /// 1: preferred, 2: deprecated, 3: ended.
+  package var status: UInt32 = 0
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
 }
@@ -4454,6 +4479,21 @@ package nonisolated struct MessageGuest: @unchecked Sendable {
   /// Clears the value of `addressProblem`. Subsequent reads from it will return its default value.
   package mutating func clearAddressProblem() {_uniqueStorage()._addressProblem = nil}
 
+  /// From level 5 on.
+  package var isBooting: Bool {
+    get {_storage._isBooting}
+    set {_uniqueStorage()._isBooting = newValue}
+  }
+
+  package var stoppedAtSeconds: UInt64 {
+    get {_storage._stoppedAtSeconds ?? 0}
+    set {_uniqueStorage()._stoppedAtSeconds = newValue}
+  }
+  /// Returns true if `stoppedAtSeconds` has been explicitly set.
+  package var hasStoppedAtSeconds: Bool {_storage._stoppedAtSeconds != nil}
+  /// Clears the value of `stoppedAtSeconds`. Subsequent reads from it will return its default value.
+  package mutating func clearStoppedAtSeconds() {_uniqueStorage()._stoppedAtSeconds = nil}
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package nonisolated enum Kind: SwiftProtobuf.Enum, Swift.CaseIterable {
@@ -4642,11 +4682,83 @@ package nonisolated struct MessageInterface: @unchecked Sendable {
   /// Clears the value of `doubt`. Subsequent reads from it will return its default value.
   package mutating func clearDoubt() {_uniqueStorage()._doubt = nil}
 
+  /// From level 5 on.
+  package var leases: [MessageLease] {
+    get {_storage._leases}
+    set {_uniqueStorage()._leases = newValue}
+  }
+
+  package var ended: [MessageEndedAddress] {
+    get {_storage._ended}
+    set {_uniqueStorage()._ended = newValue}
+  }
+
+  package var silent: [String] {
+    get {_storage._silent}
+    set {_uniqueStorage()._silent = newValue}
+  }
+
+  package var lacksDhcpAnswer: Bool {
+    get {_storage._lacksDhcpAnswer}
+    set {_uniqueStorage()._lacksDhcpAnswer = newValue}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
 
   fileprivate var _storage = _StorageClass.defaultInstance
+}
+
+package nonisolated struct MessageLease: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var address: String = String()
+
+  package var lengthSeconds: UInt32 {
+    get {_lengthSeconds ?? 0}
+    set {_lengthSeconds = newValue}
+  }
+  /// Returns true if `lengthSeconds` has been explicitly set.
+  package var hasLengthSeconds: Bool {self._lengthSeconds != nil}
+  /// Clears the value of `lengthSeconds`. Subsequent reads from it will return its default value.
+  package mutating func clearLengthSeconds() {self._lengthSeconds = nil}
+
+  package var isGranted: Bool = false
+
+  package var isReleased: Bool = false
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+
+  fileprivate var _lengthSeconds: UInt32? = nil
+}
+
+package nonisolated struct MessageEndedAddress: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var found: MessageAddress {
+    get {_found ?? MessageAddress()}
+    set {_found = newValue}
+  }
+  /// Returns true if `found` has been explicitly set.
+  package var hasFound: Bool {self._found != nil}
+  /// Clears the value of `found`. Subsequent reads from it will return its default value.
+  package mutating func clearFound() {self._found = nil}
+
+  /// 1: its prefix has ended, 2: its lease is over, 3: another guest has leased it.
+  package var cause: UInt32 = 0
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+
+  fileprivate var _found: MessageAddress? = nil
 }
 
 /// An address in the frames of a virtual machine.
@@ -4826,6 +4938,9 @@ package nonisolated struct MessageAddress: Sendable {
 
   /// It is configured, and the guest uses another one in its place. From level 4 on.
   package var isGivenUp: Bool = false
+
+  /// A Linux guest agent listed it last of several in its prefix. From level 5 on.
+  package var isListedLast: Bool = false
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -7674,7 +7789,7 @@ nonisolated extension MessageCommand: SwiftProtobuf.Message, SwiftProtobuf._Mess
 
 nonisolated extension MessageHostLinks: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".HostLinks"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}node\0\u{1}links\0\u{3}has_pending_changes\0\u{1}routers\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}node\0\u{1}links\0\u{3}has_pending_changes\0\u{1}routers\0\u{1}prefixes\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -7686,6 +7801,7 @@ nonisolated extension MessageHostLinks: SwiftProtobuf.Message, SwiftProtobuf._Me
       case 2: try { try decoder.decodeRepeatedMessageField(value: &self.links) }()
       case 3: try { try decoder.decodeSingularBoolField(value: &self.hasPendingChanges_p) }()
       case 4: try { try decoder.decodeRepeatedStringField(value: &self.routers) }()
+      case 5: try { try decoder.decodeRepeatedMessageField(value: &self.prefixes) }()
       default: break
       }
     }
@@ -7704,6 +7820,9 @@ nonisolated extension MessageHostLinks: SwiftProtobuf.Message, SwiftProtobuf._Me
     if !self.routers.isEmpty {
       try visitor.visitRepeatedStringField(value: self.routers, fieldNumber: 4)
     }
+    if !self.prefixes.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.prefixes, fieldNumber: 5)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -7712,6 +7831,7 @@ nonisolated extension MessageHostLinks: SwiftProtobuf.Message, SwiftProtobuf._Me
     if lhs.links != rhs.links {return false}
     if lhs.hasPendingChanges_p != rhs.hasPendingChanges_p {return false}
     if lhs.routers != rhs.routers {return false}
+    if lhs.prefixes != rhs.prefixes {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -7778,6 +7898,56 @@ nonisolated extension MessageHostLinks.Link: SwiftProtobuf.Message, SwiftProtobu
 
 nonisolated extension MessageHostLinks.Link.Kind: SwiftProtobuf._ProtoNameProviding {
   package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{2}\0KIND_UNSPECIFIED\0\u{1}KIND_CARD\0\u{1}KIND_BRIDGE\0\u{1}KIND_VLAN_BRIDGE\0\u{1}KIND_BOND\0\u{1}KIND_VLAN\0\u{1}KIND_VXLAN\0\u{1}KIND_OTHER\0")
+}
+
+nonisolated extension MessageLinkPrefix: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".LinkPrefix"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}bridge\0\u{1}vlan\0\u{1}prefix\0\u{1}router\0\u{1}status\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularStringField(value: &self.bridge) }()
+      case 2: try { try decoder.decodeSingularUInt32Field(value: &self.vlan) }()
+      case 3: try { try decoder.decodeSingularStringField(value: &self.prefix) }()
+      case 4: try { try decoder.decodeSingularStringField(value: &self.router) }()
+      case 5: try { try decoder.decodeSingularUInt32Field(value: &self.status) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.bridge.isEmpty {
+      try visitor.visitSingularStringField(value: self.bridge, fieldNumber: 1)
+    }
+    if self.vlan != 0 {
+      try visitor.visitSingularUInt32Field(value: self.vlan, fieldNumber: 2)
+    }
+    if !self.prefix.isEmpty {
+      try visitor.visitSingularStringField(value: self.prefix, fieldNumber: 3)
+    }
+    if !self.router.isEmpty {
+      try visitor.visitSingularStringField(value: self.router, fieldNumber: 4)
+    }
+    if self.status != 0 {
+      try visitor.visitSingularUInt32Field(value: self.status, fieldNumber: 5)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageLinkPrefix, rhs: MessageLinkPrefix) -> Bool {
+    if lhs.bridge != rhs.bridge {return false}
+    if lhs.vlan != rhs.vlan {return false}
+    if lhs.prefix != rhs.prefix {return false}
+    if lhs.router != rhs.router {return false}
+    if lhs.status != rhs.status {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
 }
 
 nonisolated extension MessageDevice: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
@@ -13937,7 +14107,7 @@ nonisolated extension MessageHost: SwiftProtobuf.Message, SwiftProtobuf._Message
 
 nonisolated extension MessageGuest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Guest"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}key\0\u{1}kind\0\u{1}node\0\u{1}name\0\u{3}host_name\0\u{3}run_state\0\u{3}is_template\0\u{1}lock\0\u{3}virtual_cpus\0\u{3}memory_bytes\0\u{3}disk_bytes\0\u{1}pool\0\u{1}tags\0\u{1}comment\0\u{1}interfaces\0\u{3}has_been_observed\0\u{1}settings\0\u{3}settings_problem\0\u{3}is_settled\0\u{3}address_problem\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}key\0\u{1}kind\0\u{1}node\0\u{1}name\0\u{3}host_name\0\u{3}run_state\0\u{3}is_template\0\u{1}lock\0\u{3}virtual_cpus\0\u{3}memory_bytes\0\u{3}disk_bytes\0\u{1}pool\0\u{1}tags\0\u{1}comment\0\u{1}interfaces\0\u{3}has_been_observed\0\u{1}settings\0\u{3}settings_problem\0\u{3}is_settled\0\u{3}address_problem\0\u{3}is_booting\0\u{3}stopped_at_seconds\0")
 
   fileprivate class _StorageClass {
     var _key: MessageGuestKey? = nil
@@ -13960,6 +14130,8 @@ nonisolated extension MessageGuest: SwiftProtobuf.Message, SwiftProtobuf._Messag
     var _settingsProblem: String? = nil
     var _isSettled: Bool = false
     var _addressProblem: String? = nil
+    var _isBooting: Bool = false
+    var _stoppedAtSeconds: UInt64? = nil
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -13990,6 +14162,8 @@ nonisolated extension MessageGuest: SwiftProtobuf.Message, SwiftProtobuf._Messag
       _settingsProblem = source._settingsProblem
       _isSettled = source._isSettled
       _addressProblem = source._addressProblem
+      _isBooting = source._isBooting
+      _stoppedAtSeconds = source._stoppedAtSeconds
     }
   }
 
@@ -14028,6 +14202,8 @@ nonisolated extension MessageGuest: SwiftProtobuf.Message, SwiftProtobuf._Messag
         case 18: try { try decoder.decodeSingularStringField(value: &_storage._settingsProblem) }()
         case 19: try { try decoder.decodeSingularBoolField(value: &_storage._isSettled) }()
         case 20: try { try decoder.decodeSingularStringField(value: &_storage._addressProblem) }()
+        case 21: try { try decoder.decodeSingularBoolField(value: &_storage._isBooting) }()
+        case 22: try { try decoder.decodeSingularUInt64Field(value: &_storage._stoppedAtSeconds) }()
         default: break
         }
       }
@@ -14100,6 +14276,12 @@ nonisolated extension MessageGuest: SwiftProtobuf.Message, SwiftProtobuf._Messag
       try { if let v = _storage._addressProblem {
         try visitor.visitSingularStringField(value: v, fieldNumber: 20)
       } }()
+      if _storage._isBooting != false {
+        try visitor.visitSingularBoolField(value: _storage._isBooting, fieldNumber: 21)
+      }
+      try { if let v = _storage._stoppedAtSeconds {
+        try visitor.visitSingularUInt64Field(value: v, fieldNumber: 22)
+      } }()
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -14129,6 +14311,8 @@ nonisolated extension MessageGuest: SwiftProtobuf.Message, SwiftProtobuf._Messag
         if _storage._settingsProblem != rhs_storage._settingsProblem {return false}
         if _storage._isSettled != rhs_storage._isSettled {return false}
         if _storage._addressProblem != rhs_storage._addressProblem {return false}
+        if _storage._isBooting != rhs_storage._isBooting {return false}
+        if _storage._stoppedAtSeconds != rhs_storage._stoppedAtSeconds {return false}
         return true
       }
       if !storagesAreEqual {return false}
@@ -14148,7 +14332,7 @@ nonisolated extension MessageGuest.RunState: SwiftProtobuf._ProtoNameProviding {
 
 nonisolated extension MessageInterface: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Interface"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}key\0\u{1}mac\0\u{3}guest_name\0\u{1}bridge\0\u{1}vlan\0\u{3}routing_domain\0\u{3}is_link_down\0\u{1}addresses\0\u{1}gateways\0\u{1}heard\0\u{1}question\0\u{1}doubt\0\u{2}L\u{4}attachment\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}key\0\u{1}mac\0\u{3}guest_name\0\u{1}bridge\0\u{1}vlan\0\u{3}routing_domain\0\u{3}is_link_down\0\u{1}addresses\0\u{1}gateways\0\u{1}heard\0\u{1}question\0\u{1}doubt\0\u{1}leases\0\u{1}ended\0\u{1}silent\0\u{3}lacks_dhcp_answer\0\u{2}H\u{4}attachment\0")
 
   fileprivate class _StorageClass {
     var _key: String = String()
@@ -14164,6 +14348,10 @@ nonisolated extension MessageInterface: SwiftProtobuf.Message, SwiftProtobuf._Me
     var _heard: [MessageHeardAddress] = []
     var _question: MessageAddressQuestion? = nil
     var _doubt: MessageAddressDoubt? = nil
+    var _leases: [MessageLease] = []
+    var _ended: [MessageEndedAddress] = []
+    var _silent: [String] = []
+    var _lacksDhcpAnswer: Bool = false
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -14187,6 +14375,10 @@ nonisolated extension MessageInterface: SwiftProtobuf.Message, SwiftProtobuf._Me
       _heard = source._heard
       _question = source._question
       _doubt = source._doubt
+      _leases = source._leases
+      _ended = source._ended
+      _silent = source._silent
+      _lacksDhcpAnswer = source._lacksDhcpAnswer
     }
   }
 
@@ -14217,6 +14409,10 @@ nonisolated extension MessageInterface: SwiftProtobuf.Message, SwiftProtobuf._Me
         case 10: try { try decoder.decodeRepeatedMessageField(value: &_storage._heard) }()
         case 11: try { try decoder.decodeSingularMessageField(value: &_storage._question) }()
         case 12: try { try decoder.decodeSingularMessageField(value: &_storage._doubt) }()
+        case 13: try { try decoder.decodeRepeatedMessageField(value: &_storage._leases) }()
+        case 14: try { try decoder.decodeRepeatedMessageField(value: &_storage._ended) }()
+        case 15: try { try decoder.decodeRepeatedStringField(value: &_storage._silent) }()
+        case 16: try { try decoder.decodeSingularBoolField(value: &_storage._lacksDhcpAnswer) }()
         case 280: try { try decoder.decodeSingularMessageField(value: &_storage._attachment) }()
         default: break
         }
@@ -14266,6 +14462,18 @@ nonisolated extension MessageInterface: SwiftProtobuf.Message, SwiftProtobuf._Me
       try { if let v = _storage._doubt {
         try visitor.visitSingularMessageField(value: v, fieldNumber: 12)
       } }()
+      if !_storage._leases.isEmpty {
+        try visitor.visitRepeatedMessageField(value: _storage._leases, fieldNumber: 13)
+      }
+      if !_storage._ended.isEmpty {
+        try visitor.visitRepeatedMessageField(value: _storage._ended, fieldNumber: 14)
+      }
+      if !_storage._silent.isEmpty {
+        try visitor.visitRepeatedStringField(value: _storage._silent, fieldNumber: 15)
+      }
+      if _storage._lacksDhcpAnswer != false {
+        try visitor.visitSingularBoolField(value: _storage._lacksDhcpAnswer, fieldNumber: 16)
+      }
       try { if let v = _storage._attachment {
         try visitor.visitSingularMessageField(value: v, fieldNumber: 280)
       } }()
@@ -14291,10 +14499,102 @@ nonisolated extension MessageInterface: SwiftProtobuf.Message, SwiftProtobuf._Me
         if _storage._heard != rhs_storage._heard {return false}
         if _storage._question != rhs_storage._question {return false}
         if _storage._doubt != rhs_storage._doubt {return false}
+        if _storage._leases != rhs_storage._leases {return false}
+        if _storage._ended != rhs_storage._ended {return false}
+        if _storage._silent != rhs_storage._silent {return false}
+        if _storage._lacksDhcpAnswer != rhs_storage._lacksDhcpAnswer {return false}
         return true
       }
       if !storagesAreEqual {return false}
     }
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageLease: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".Lease"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}address\0\u{3}length_seconds\0\u{3}is_granted\0\u{3}is_released\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularStringField(value: &self.address) }()
+      case 2: try { try decoder.decodeSingularUInt32Field(value: &self._lengthSeconds) }()
+      case 3: try { try decoder.decodeSingularBoolField(value: &self.isGranted) }()
+      case 4: try { try decoder.decodeSingularBoolField(value: &self.isReleased) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    if !self.address.isEmpty {
+      try visitor.visitSingularStringField(value: self.address, fieldNumber: 1)
+    }
+    try { if let v = self._lengthSeconds {
+      try visitor.visitSingularUInt32Field(value: v, fieldNumber: 2)
+    } }()
+    if self.isGranted != false {
+      try visitor.visitSingularBoolField(value: self.isGranted, fieldNumber: 3)
+    }
+    if self.isReleased != false {
+      try visitor.visitSingularBoolField(value: self.isReleased, fieldNumber: 4)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageLease, rhs: MessageLease) -> Bool {
+    if lhs.address != rhs.address {return false}
+    if lhs._lengthSeconds != rhs._lengthSeconds {return false}
+    if lhs.isGranted != rhs.isGranted {return false}
+    if lhs.isReleased != rhs.isReleased {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageEndedAddress: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".EndedAddress"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}found\0\u{1}cause\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularMessageField(value: &self._found) }()
+      case 2: try { try decoder.decodeSingularUInt32Field(value: &self.cause) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    try { if let v = self._found {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
+    } }()
+    if self.cause != 0 {
+      try visitor.visitSingularUInt32Field(value: self.cause, fieldNumber: 2)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageEndedAddress, rhs: MessageEndedAddress) -> Bool {
+    if lhs._found != rhs._found {return false}
+    if lhs.cause != rhs.cause {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -14549,7 +14849,7 @@ nonisolated extension MessageAttachment.Range: SwiftProtobuf.Message, SwiftProto
 
 nonisolated extension MessageAddress: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Address"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}address\0\u{1}origin\0\u{1}device\0\u{3}device_mac\0\u{3}is_also_configured\0\u{3}is_given_up\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}address\0\u{1}origin\0\u{1}device\0\u{3}device_mac\0\u{3}is_also_configured\0\u{3}is_given_up\0\u{3}is_listed_last\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -14563,6 +14863,7 @@ nonisolated extension MessageAddress: SwiftProtobuf.Message, SwiftProtobuf._Mess
       case 4: try { try decoder.decodeSingularFixed64Field(value: &self._deviceMac) }()
       case 5: try { try decoder.decodeSingularBoolField(value: &self.isAlsoConfigured) }()
       case 6: try { try decoder.decodeSingularBoolField(value: &self.isGivenUp) }()
+      case 7: try { try decoder.decodeSingularBoolField(value: &self.isListedLast) }()
       default: break
       }
     }
@@ -14591,6 +14892,9 @@ nonisolated extension MessageAddress: SwiftProtobuf.Message, SwiftProtobuf._Mess
     if self.isGivenUp != false {
       try visitor.visitSingularBoolField(value: self.isGivenUp, fieldNumber: 6)
     }
+    if self.isListedLast != false {
+      try visitor.visitSingularBoolField(value: self.isListedLast, fieldNumber: 7)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -14601,6 +14905,7 @@ nonisolated extension MessageAddress: SwiftProtobuf.Message, SwiftProtobuf._Mess
     if lhs._deviceMac != rhs._deviceMac {return false}
     if lhs.isAlsoConfigured != rhs.isAlsoConfigured {return false}
     if lhs.isGivenUp != rhs.isGivenUp {return false}
+    if lhs.isListedLast != rhs.isListedLast {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -183,4 +183,15 @@ package struct DerivationRules: Hashable, Sendable {
 
     /// NS records name only the hosts that have pipam, and a member can say that it is uninstalled.
     package var delegatesToMembers: Bool { level >= 5 }
+
+    /// Hosts report leases and advertised prefixes, and addresses end with them. An unplugged NIC
+    /// leaves the name, and IPv6 follows IPv4 on each interface inside the guest.
+    package var endsAddresses: Bool { level >= 5 }
+
+    /// A change of settings is charged only with the names that it removes itself, and the brake
+    /// does not hold what was approved.
+    package var chargesOwnRemovals: Bool { level >= 5 }
+
+    /// In an SDN zone without DHCP, the IPAM entry of a guest that is gone blocks nothing.
+    package var ignoresOrphanedSDNEntries: Bool { level >= 5 }
 }

@@ -28,7 +28,7 @@ package struct GuestConfiguration: Hashable, Sendable {
     package let interfaces: [GuestInterface]
     /// For each interface of a container, the families (32, 128) that it asks a DHCP server for.
     /// `nil` for a VM, which decides that itself.
-    let leasedFamilies: [String: [Int]]?
+    package let leasedFamilies: [String: [Int]]?
     /// The guest agent is switched on. False for a container, which has none.
     package let isAgentEnabled: Bool
     /// Whether the VM's `ostype` is a version of Windows.

@@ -18,6 +18,8 @@ struct GuestAddresses: Sendable {
     private(set) var missing = AddressIndex<GuestID>()
     /// What was heard on the ports of living guests, whether it counts or not.
     private(set) var heard = AddressIndex<GuestID>()
+    /// The same, with the addresses that they only replied for.
+    private(set) var heardOrAnswered = AddressIndex<GuestID>()
     /// How many interfaces of living guests show each.
     private(set) var sightings: [Sighting: Int] = [:]
     /// How many of them have each gateway.
@@ -49,7 +51,9 @@ struct GuestAddresses: Sendable {
         missing.move(id, from: wasMissing ? before : [], to: isMissing ? after : [])
         destroyed.move(
             id, from: wasGone && !wasMissing ? before : [], to: isGone && !isMissing ? after : [])
-        heard.move(id, from: former?.heardAddresses ?? [], to: entry?.heardAddresses ?? [])
+        heard.move(
+            id, from: former?.heard(.announcement) ?? [], to: entry?.heard(.announcement) ?? [])
+        heardOrAnswered.move(id, from: former?.heard(.reply) ?? [], to: entry?.heard(.reply) ?? [])
         if let former, !wasGone { count(former.guest, by: -1) }
         if let entry, !isGone { count(entry.guest, by: 1) }
     }
@@ -72,10 +76,11 @@ struct GuestAddresses: Sendable {
 }
 
 extension GuestEntry {
-    fileprivate var heardAddresses: Set<ScopedAddress> {
+    /// The addresses that were heard with this evidence, or better.
+    fileprivate func heard(_ least: HeardAddress.Evidence) -> Set<ScopedAddress> {
         guard goneAtSeconds == nil else { return [] }
         return guest.interfaces.reduce(into: []) { addresses, interface in
-            for heard in interface.heard where heard.evidence > .reply && heard.otherMAC == nil {
+            for heard in interface.heard where heard.evidence >= least && heard.otherMAC == nil {
                 addresses.insert(ScopedAddress(heard.address, in: interface.routingDomain))
             }
         }

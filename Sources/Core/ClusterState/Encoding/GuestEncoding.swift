@@ -36,6 +36,8 @@ extension Guest {
         settingsProblem = message.hasSettingsProblem ? message.settingsProblem : nil
         isSettled = message.isSettled
         addressProblem = message.hasAddressProblem ? AddressSilence(message.addressProblem) : nil
+        isBooting = message.isBooting
+        stoppedAtSeconds = message.hasStoppedAtSeconds ? message.stoppedAtSeconds : nil
         for interface in message.interfaces {
             interfaces.append(try GuestInterface(interface))
         }
@@ -62,6 +64,8 @@ extension Guest {
         message.settings = settings.message
         message.isSettled = isSettled
         if let addressProblem { message.addressProblem = addressProblem.text }
+        message.isBooting = isBooting
+        if let stoppedAtSeconds { message.stoppedAtSeconds = stoppedAtSeconds }
         if let settingsProblem { message.settingsProblem = settingsProblem }
         return message
     }
@@ -122,6 +126,10 @@ extension GuestInterface {
         heard = try message.heard.map(HeardAddress.init)
         question = message.hasQuestion ? try AddressQuestion(message.question) : nil
         doubt = message.hasDoubt ? try AddressDoubt(message.doubt) : nil
+        leases = try message.leases.map(Lease.init)
+        ended = try message.ended.map(EndedAddress.init)
+        silent = try FieldReading.addresses(message.silent, "interface.silent")
+        lacksDHCPAnswer = message.lacksDhcpAnswer
     }
 
     var message: MessageInterface {
@@ -139,6 +147,10 @@ extension GuestInterface {
         message.heard = heard.map(\.message)
         if let question { message.question = question.message }
         if let doubt { message.doubt = doubt.message }
+        message.leases = leases.map(\.message)
+        message.ended = ended.map(\.message)
+        message.silent = silent.map(\.description)
+        message.lacksDhcpAnswer = lacksDHCPAnswer
         return message
     }
 }
@@ -151,6 +163,7 @@ extension GuestAddress {
             deviceMAC: message.hasDeviceMac
                 ? try FieldReading.mac(message.deviceMac, "address.device_mac") : nil)
         (isAlsoConfigured, isGivenUp) = (message.isAlsoConfigured, message.isGivenUp)
+        isListedLast = message.isListedLast
     }
 
     var message: MessageAddress {
@@ -160,6 +173,7 @@ extension GuestAddress {
         message.device = device
         if let deviceMAC { message.deviceMac = deviceMAC.bits }
         (message.isAlsoConfigured, message.isGivenUp) = (isAlsoConfigured, isGivenUp)
+        message.isListedLast = isListedLast
         return message
     }
 }

@@ -64,3 +64,36 @@ extension AddressDoubt {
         return message
     }
 }
+
+extension Lease {
+    init(_ message: MessageLease) throws(ClusterStateError) {
+        self.init(
+            try FieldReading.address(message.address, "lease.address"),
+            lengthSeconds: message.hasLengthSeconds ? message.lengthSeconds : nil,
+            isGranted: message.isGranted)
+        isReleased = message.isReleased
+    }
+
+    var message: MessageLease {
+        var message = MessageLease()
+        message.address = address.description
+        if let lengthSeconds { message.lengthSeconds = lengthSeconds }
+        (message.isGranted, message.isReleased) = (isGranted, isReleased)
+        return message
+    }
+}
+
+extension EndedAddress {
+    init(_ message: MessageEndedAddress) throws(ClusterStateError) {
+        guard let cause = UInt8(exactly: message.cause).flatMap(Cause.init) else {
+            throw .meaningless(field: "ended_address.cause")
+        }
+        self.init(try GuestAddress(message.found), cause)
+    }
+
+    var message: MessageEndedAddress {
+        var message = MessageEndedAddress()
+        (message.found, message.cause) = (found.message, UInt32(cause.rawValue))
+        return message
+    }
+}

@@ -43,6 +43,10 @@ extension HostLinks {
         self.init(
             node: message.node, links: links, hasPendingChanges: message.hasPendingChanges_p)
         routers = try FieldReading.addresses(message.routers, "host_links.routers")
+        for prefix in message.prefixes {
+            let link = LinkPrefix.Link(bridge: prefix.bridge, vlan: VLANID(Int(prefix.vlan)))
+            prefixes[link, default: []].append(try LinkPrefix(prefix))
+        }
     }
 
     var message: MessageHostLinks {
@@ -51,6 +55,28 @@ extension HostLinks {
         message.links = links.map(\.message)
         message.hasPendingChanges_p = hasPendingChanges
         message.routers = routers.map(\.description)
+        message.prefixes = prefixes.sorted { $0.key < $1.key }.flatMap { link, prefixes in
+            prefixes.map { $0.message(on: link) }
+        }
+        return message
+    }
+}
+
+extension LinkPrefix {
+    fileprivate init(_ message: MessageLinkPrefix) throws(ClusterStateError) {
+        guard let status = UInt8(exactly: message.status).flatMap(Status.init) else {
+            throw .meaningless(field: "link_prefix.status")
+        }
+        self.init(
+            try FieldReading.network(message.prefix, "link_prefix.prefix"),
+            router: try FieldReading.address(message.router, "link_prefix.router"), status: status)
+    }
+
+    fileprivate func message(on link: Link) -> MessageLinkPrefix {
+        var message = MessageLinkPrefix()
+        (message.bridge, message.vlan) = (link.bridge, UInt32(link.vlan?.number ?? 0))
+        (message.prefix, message.router) = (prefix.description, router.description)
+        message.status = UInt32(status.rawValue)
         return message
     }
 }

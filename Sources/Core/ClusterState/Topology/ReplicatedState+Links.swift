@@ -8,6 +8,8 @@ extension ReplicatedState {
 
     /// The links without what members of an earlier version cannot read.
     package func readable(_ links: HostLinks) -> HostLinks {
+        var links = links
+        if !rules.endsAddresses { links.prefixes = [:] }
         guard !rules.sharesAddressTable else { return links }
         let plain = links.links.map {
             HostLink(name: $0.name, kind: $0.kind, master: $0.master, below: $0.below)
@@ -17,8 +19,9 @@ extension ReplicatedState {
 
     /// The report without what members of an earlier version cannot read.
     package func readable(_ report: GuestReport) -> GuestReport {
-        guard !rules.weighsEvidence else { return report }
-        var report = report.atLevelThree
+        guard !rules.endsAddresses else { return report }
+        guard !rules.weighsEvidence else { return report.atLevelFour }
+        var report = report.atLevelFour.atLevelThree
         guard !rules.believesEvidence else { return report }
         report.guest = report.guest.judgedByNames
         for index in report.guest.interfaces.indices {
@@ -30,6 +33,18 @@ extension ReplicatedState {
             report.guest.interfaces[index].addresses.removeAll { $0.origin == .neighbour }
         }
         return report
+    }
+
+    /// The status of the advertised prefix that a guest's address is in; `nil` if none was heard. The
+    /// guest's own host decides. Others may hear a VLAN in which that host runs no guest.
+    package func prefixStatus(of address: IPAddress, on nic: GuestInterface, at node: String)
+        -> LinkPrefix.Status?
+    {
+        guard address.bitWidth == 128, !address.isLinkLocal else { return nil }
+        let own = links[node]?.prefixes(around: address, on: nic) ?? []
+        let heard =
+            own.isEmpty ? links.values.flatMap { $0.prefixes(around: address, on: nic) } : own
+        return heard.map(\.status).min { $0.rawValue < $1.rawValue }
     }
 
     /// Stores the links that a host reported.

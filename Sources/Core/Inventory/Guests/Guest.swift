@@ -55,6 +55,12 @@ package struct Guest: Hashable, Sendable {
     package var settings: GuestSettings
     /// What is wrong with the `pipam` block in the notes; `nil` when nothing is.
     package var settingsProblem: String?
+    /// The VM was started less than two minutes ago, and has no IPv4 address yet. `false` before level
+    /// 5.
+    package var isBooting = false
+    /// Since when the guest is known to be stopped, in seconds since 1970; `nil` unless it has an IPv4
+    /// address that may be leased, and before level 5.
+    package var stoppedAtSeconds: UInt64?
     /// What the operator has set. Empty in reports, and before level 4.
     package internal(set) var overrides = GuestOverrides()
 
@@ -132,6 +138,15 @@ package struct GuestInterface: Hashable, Sendable {
     package var question: AddressQuestion?
     /// A suspected address change on this NIC that is not decided yet. `nil` before level 4.
     package var doubt: AddressDoubt?
+    /// The leases of the NIC's addresses, sorted. Empty before level 5.
+    package var leases: [Lease] = []
+    /// Former addresses whose prefix or lease has ended, sorted. Empty before level 5.
+    package var ended: [EndedAddress] = []
+    /// The addresses that the running VM should have, and shows no sign of; sorted. Empty before level
+    /// 5.
+    package var silent: [IPAddress] = []
+    /// The VM asks for a lease on this NIC, and no DHCP server answers. `false` before level 5.
+    package var lacksDHCPAnswer = false
 
     /// An interface of which nothing but its key is known.
     package init(key: String) {
@@ -148,11 +163,15 @@ package struct GuestInterface: Hashable, Sendable {
         }
     }
 
-    /// Whether the interface has the address because a DHCP server was heard to grant it.
+    /// Whether the interface has the address because a DHCP server granted it.
     package func isLeased(_ address: IPAddress) -> Bool {
-        heard.contains { $0.address == address && $0.evidence == .grant }
+        if let lease = lease(of: address) { return lease.isGranted }
+        return heard.contains { $0.address == address && $0.evidence == .grant }
             && addresses.contains { $0.origin == .heard && $0.address.address == address }
     }
+
+    /// The lease of one of the NIC's addresses; `nil` if none is known.
+    package func lease(of address: IPAddress) -> Lease? { leases.first { $0.address == address } }
 
     /// The addresses of a family that were seen in use, without link-local ones.
     ///
@@ -228,6 +247,9 @@ package struct GuestAddress: Hashable, Sendable {
     /// The address is in the configuration, and the guest was heard to use another one in its
     /// place. `false` before level 4.
     package var isGivenUp = false
+    /// A Linux guest agent listed the address last of several in its IPv6 prefix, as it does with the
+    /// one that is not temporary. `false` before level 5.
+    package var isListedLast = false
 
     package init(
         _ address: InterfaceAddress, origin: Origin, device: String = "",

@@ -3,6 +3,16 @@
 // here may change. From level 4 on, `AddressChoice` decides before the report is made.
 
 extension GuestReport {
+    /// The report without the fields of level 5.
+    package var atLevelFour: GuestReport {
+        var report = self
+        (report.guest.isBooting, report.guest.stoppedAtSeconds) = (false, nil)
+        for index in report.guest.interfaces.indices {
+            report.guest.interfaces[index].dropLevelFive()
+        }
+        return report
+    }
+
     /// The report without the fields of level 4.
     package var atLevelThree: GuestReport {
         var report = self
@@ -42,6 +52,11 @@ extension Guest {
 }
 
 extension GuestInterface {
+    fileprivate mutating func dropLevelFive() {
+        (leases, ended, silent, lacksDHCPAnswer) = ([], [], [], false)
+        for index in addresses.indices { addresses[index].isListedLast = false }
+    }
+
     fileprivate mutating func dropLevelFour() {
         (question, doubt) = (nil, nil)
         heard.removeAll { $0.tag != nil || $0.otherMAC != nil }

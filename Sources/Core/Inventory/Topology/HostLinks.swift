@@ -10,6 +10,8 @@ package struct HostLinks: Hashable, Sendable {
     package let hasPendingChanges: Bool
     /// The routers that the host uses in the networks of these links, sorted. Empty before level 3.
     package var routers: [IPAddress] = []
+    /// The IPv6 prefixes that the host has heard on each link, sorted. Empty before level 5.
+    package var prefixes: [LinkPrefix.Link: [LinkPrefix]] = [:]
 
     /// The maximum number of links kept, the first by name: a host may have one for each SDN vnet.
     package static let maximumLinks = 2048

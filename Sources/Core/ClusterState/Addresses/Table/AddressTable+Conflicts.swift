@@ -81,7 +81,9 @@ extension AddressTable {
     /// again.
     private func rivals(among living: [AddressUse], at address: ScopedAddress) -> [GuestUse] {
         let all = living.compactMap { GuestUse($0, at: address, in: state) }.filter(\.isRival)
-        guard all.count > 1, all.contains(where: \.isLeased) else { return all }
+        guard all.count > 1, all.contains(where: { $0.isLeased || $0.isAssigned }) else {
+            return all
+        }
         return all.filter { $0.isRunning || $0.isConfigured }
     }
 

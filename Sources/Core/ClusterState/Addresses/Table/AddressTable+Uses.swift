@@ -72,7 +72,8 @@ extension AddressTable {
 
     /// What was heard on guests' ports, at the levels at which that is a use.
     var heardAddresses: AddressIndex<GuestID> {
-        state.rules.weighsEvidence ? state.guestAddresses.heard : AddressIndex()
+        if state.rules.endsAddresses { return state.guestAddresses.heardOrAnswered }
+        return state.rules.weighsEvidence ? state.guestAddresses.heard : AddressIndex()
     }
 
     private func heardUses(of address: ScopedAddress) -> [AddressUse] {

@@ -97,6 +97,7 @@ struct GuestUse {
     var isRunning: Bool { entry.guest.runState == .running }
     var isLeased: Bool { interface.isLeased(address) }
     var isConfigured: Bool { interface.isConfigured(address) }
+    var isAssigned: Bool { found.contains { $0.origin == .assigned } }
 
     /// The guest has the address for itself. Templates never run, other NICs may be inner networks,
     /// and a virtual router's address is there to be shared.

@@ -1,0 +1,28 @@
+/// An address that the network has taken from a guest. It is kept to explain why the name lost it,
+/// and since a guest agent may list it for another day.
+package struct EndedAddress: Hashable, Sendable {
+    /// What ended the address. The numbers are stored.
+    package enum Cause: UInt8, Hashable, Sendable, CustomStringConvertible {
+        case prefixEnded = 1
+        case leaseOver, leasedToOther
+
+        package var description: String {
+            switch self {
+            case .prefixEnded: "the router has replaced or withdrawn its prefix"
+            case .leaseOver: "its lease is over, and another device uses it"
+            case .leasedToOther: "another guest has leased it"
+            }
+        }
+    }
+
+    package let found: GuestAddress
+    package let cause: Cause
+
+    /// The most that are kept for one NIC.
+    package static let limit = 32
+
+    package init(_ found: GuestAddress, _ cause: Cause) {
+        self.found = found
+        self.cause = cause
+    }
+}
