@@ -12,7 +12,7 @@ struct HostModel {
     /// The containers' namespaces, by number.
     private(set) var namespaces: [Int32: ContainerNamespace] = [:]
     /// How each guest NIC is connected, keyed by VMID and NIC (`net0`).
-    private var attachments: [UInt32: [String: Attachment]] = [:]
+    private(set) var attachments: [UInt32: [String: Attachment]] = [:]
     /// The host's own links that guests' frames can pass through.
     private(set) var links: [HostLink] = []
     /// The host's own addresses, by the name of the link.

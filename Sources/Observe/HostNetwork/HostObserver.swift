@@ -7,7 +7,8 @@ import Inventory
 ///     kernel's events ──> what to list again ──> HostModel ──> FrameServer ──> the agent
 ///     /etc/pve, once a second and at hints ──────────^              ^
 ///     frames on VMs' ports ───────> PortListeners ──────────────────┤
-///     ARP on bridges ──> BridgeListeners, BridgeScanner ────────────┘
+///     ARP on bridges ──> BridgeListeners, BridgeScanner ────────────┤
+///     router advertisements ──> RouterListeners ────────────────────┘
 ///
 /// Only the thread that calls `run` may use it. That thread sleeps unless something happens.
 package final class HostObserver {
@@ -30,6 +31,7 @@ package final class HostObserver {
     private let ports: PortListeners
     private let bridges = BridgeListeners()
     private let scanner = BridgeScanner()
+    private let routers = RouterListeners()
     /// The VMs that `ports` was last told to listen to.
     private var listened: Set<UInt32> = []
     private var model = HostModel()
@@ -164,14 +166,19 @@ package final class HostObserver {
     }
 
     private func turnToBridges(at now: ContinuousClock.Instant) {
-        let (orders, problem) = (server.bridgeOrders, bridges.problem)
+        let (orders, problem) = (server.bridgeOrders, listeningProblem)
         if scanner.turn(orders.scan, on: model, at: now) { server.enqueue(.scanned) }
         let sender = scanner.sender(at: now)
         if bridges.turn(on: orders.bridges, in: model.table, scanner: sender, at: now) {
             server.enqueue(.heard)
         }
-        if bridges.problem != problem { server.enqueue(.listening) }
+        if routers.turn(isWanted: orders.hearsRouters, on: model, at: now) {
+            server.enqueue(.advertised)
+        }
+        if listeningProblem != problem { server.enqueue(.listening) }
     }
+
+    private var listeningProblem: String? { ports.problem ?? bridges.problem ?? routers.problem }
 
     // MARK: Reading
 
@@ -213,6 +220,7 @@ package final class HostObserver {
         let links = model.links
         let found = model.apply(table)
         listen(to: model.replugged, now)
+        if !model.replugged.isEmpty { routers.isOutdated = true }
         if model.links != links { server.enqueue(.links) }
         changes.namespaces.formUnion(found.namespaces)
         // A guest that migrates away loses its configuration before its interfaces. The files are
@@ -344,8 +352,9 @@ package final class HostObserver {
         case .guest(let vmid):
             model.guest(vmid, heard: heard(of: vmid)).map(HostFrame.guest)
                 ?? .departed(vmid: vmid)
-        case .listening: .listening(problem: ports.problem ?? bridges.problem ?? "")
+        case .listening: .listening(problem: listeningProblem ?? "")
         case .heard: .heard(bridges.heard)
+        case .advertised: .advertised(routers.heard)
         case .scanned: scanner.result.map(HostFrame.scanned)
         case .other(let vmid): model.files.other(vmid, in: files)
         case .complete: .complete

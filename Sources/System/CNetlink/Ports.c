@@ -24,14 +24,14 @@ int pipam_port_filter(int socket, const pipam_filter_step *filter, uint16_t coun
     return result(setsockopt(socket, SOL_SOCKET, SO_ATTACH_FILTER, &program, sizeof program));
 }
 
-int pipam_port_open(int32_t link, const pipam_filter_step *filter, uint16_t count)
+static int open_filtered(int32_t link, uint16_t protocol, const pipam_filter_step *filter, uint16_t count)
 {
     /* With protocol 0 nothing arrives before bind(), so no frame of another link gets in. */
     int s = socket(AF_PACKET, SOCK_RAW | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
     if (s < 0)
         return -errno;
     struct sockaddr_ll place = {
-        .sll_family = AF_PACKET, .sll_protocol = htons(ETH_P_ALL), .sll_ifindex = link
+        .sll_family = AF_PACKET, .sll_protocol = htons(protocol), .sll_ifindex = link
     };
     const int on = 1;
     if (pipam_port_filter(s, filter, count) == 0
@@ -42,6 +42,16 @@ int pipam_port_open(int32_t link, const pipam_filter_step *filter, uint16_t coun
     int code = errno;
     close(s);
     return -code;
+}
+
+int pipam_port_open(int32_t link, const pipam_filter_step *filter, uint16_t count)
+{
+    return open_filtered(link, ETH_P_ALL, filter, count);
+}
+
+int pipam_ipv6_open(int32_t link, const pipam_filter_step *filter, uint16_t count)
+{
+    return open_filtered(link, ETH_P_IPV6, filter, count);
 }
 
 int pipam_port_hear_outgoing(int socket, bool wanted)
@@ -106,7 +116,7 @@ int pipam_arp_open(int32_t link)
     return -code;
 }
 
-long pipam_arp_receive(int socket, int32_t link, void *buffer, size_t capacity, bool *was_tagged)
+long pipam_host_receive(int socket, int32_t link, void *buffer, size_t capacity, bool *was_tagged)
 {
     struct sockaddr_ll from = { 0 };
     socklen_t length = sizeof from;

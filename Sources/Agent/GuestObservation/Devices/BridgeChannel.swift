@@ -31,6 +31,11 @@ final class BridgeChannel: Sendable {
         change { $0.orders.bridges = bridges }
     }
 
+    /// Has the observer listen for router advertisements, or stop that.
+    func hearRouters(_ isWanted: Bool) {
+        change { $0.orders.hearsRouters = isWanted }
+    }
+
     /// Has the observer carry out a scan; `nil` if it does not. One task may call it at a time.
     func scan(_ scan: BridgeOrders.Scan) async -> ScanAnswers? {
         guard values.withLock({ $0.connection != nil }) else { return nil }

@@ -21,6 +21,8 @@ package final class HostView: Sendable {
         /// VMs that were started, or whose interfaces changed, so that their guest agents have to
         /// be asked.
         var plugged: Set<UInt32> = []
+        /// The router advertisements that `HostWatch` has not read yet.
+        var advertisements: HostPrefixes.Advertisements = [:]
         /// When a VM with a guest agent was last heard with a new address.
         private(set) var renumberedAt: ContinuousClock.Instant?
         /// Containers whose addresses the host knows.
@@ -35,6 +37,8 @@ package final class HostView: Sendable {
 
         /// How long the host's reports count after the last one.
         static let timeout = ObserverConnection.timeout
+        /// The most unread advertisements of a link.
+        private static let advertisementLimit = 128
         /// Proxmox's list of guests is up to ten seconds old, and the host's copies of it differ.
         private static let quietAfter = Duration.seconds(30)
 
@@ -85,6 +89,9 @@ package final class HostView: Sendable {
 
         private mutating func apply(_ frame: HostFrame) {
             if case .begin = frame { incoming = HostPicture() }
+            if case .advertised(let heard) = frame {
+                advertisements.merge(heard) { ($0 + $1).suffix(Self.advertisementLimit) }
+            }
             guard var new = incoming else {
                 if case .places = frame { changesPlaces = true }
                 if case .guest(let guest) = frame,
@@ -225,7 +232,7 @@ extension HostFrame {
         switch self {
         case .guest(let guest): guest.kind == .qemu
         case .places, .departed, .complete: true
-        case .sdnLayout, .sdnEntries: false
+        case .sdnLayout, .sdnEntries, .advertised: false
         case .begin, .zones, .links, .elsewhere, .heartbeat, .listening, .heard, .scanned: false
         }
     }

@@ -54,6 +54,10 @@ package struct HostWatch: Sendable {
         var contestedIndex: UInt64?
         /// The last turn has changed a guest.
         var hasChanged = false
+        /// This host's prefixes; `nil` before the stored ones were read.
+        var prefixes: HostPrefixes?
+        /// The prefixes of all hosts when the guests with IPv6 were last reported.
+        var judgedPrefixes: [String: [LinkPrefix.Link: [LinkPrefix]]] = [:]
     }
 
     /// Reports this host's guests to the cluster until the task is cancelled.
@@ -70,6 +74,7 @@ package struct HostWatch: Sendable {
             logger.error("cannot read this host's guests: \(error)")
             return
         }
+        view.bridges.hearRouters(configuration.listensToGuests == true)
         view.bridges.use(connection)
         defer { view.bridges.use(nil) }
         var progress = Progress()
@@ -116,6 +121,9 @@ package struct HostWatch: Sendable {
         var findings = heard ?? Findings(time: now, hostNews: .silent)
         if await stateStore.lead.isOurs { findings.sdn = view.sdn(at: now) }
         findings.links?.addRouters(KernelRoutes.routers())
+        if configuration.listensToGuests == true, let links = findings.links {
+            findings.links = await addingPrefixes(to: links, &progress)
+        }
         // If an API is configured, it decides which guests are gone.
         if case .heard(let node, _, let places?)? = findings.hostNews,
             configuration.proxmox.urls.isEmpty
@@ -134,6 +142,25 @@ package struct HostWatch: Sendable {
             if !findings.gone.isEmpty { view.withValues { $0.changesPlaces = true } }
             return false
         }
+    }
+
+    /// The links with their advertised prefixes; `nil` while the stored ones cannot be read.
+    private func addingPrefixes(to links: HostLinks, _ progress: inout Progress) async -> HostLinks?
+    {
+        if progress.prefixes == nil {
+            guard (try? await proposer.catchUp()) != nil else { return nil }
+            let stored = await stateStore.read { $0.links[links.node]?.prefixes }
+            progress.prefixes = HostPrefixes(stored ?? [:], at: .now)
+        }
+        let heard = view.withValues { values in
+            defer { values.advertisements = [:] }
+            return values.advertisements
+        }
+        // The guests follow in the next turn, when the state has the prefixes.
+        if progress.prefixes?.record(heard, on: links, at: .now) == true { view.signal.send() }
+        var links = links
+        links.prefixes = progress.prefixes?.reported ?? [:]
+        return links
     }
 
     /// This host's VMs that are not left out; `nil` if they cannot have changed.

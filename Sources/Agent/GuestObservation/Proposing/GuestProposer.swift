@@ -112,7 +112,7 @@ package final class GuestProposer: Sendable {
 
     /// A report carries on what only the state knows, such as addresses that were heard. Without a
     /// leader this takes seconds, which a stop of the agent does not wait for.
-    private func catchUp() async throws(StateStoreError) {
+    func catchUp() async throws(StateStoreError) {
         guard !values.withLock({ $0.isCurrent }) else { return }
         let (failures, feed) = AsyncStream.makeStream(of: StateStoreError?.self)
         let reader = Task { [stateStore] in

@@ -60,3 +60,17 @@ extension IPAddress {
     /// Whether other hosts can reach a host at this address.
     package var isUsable: Bool { AddressClass.rejection(of: self) == nil }
 }
+
+/// The kinds of address, of which one never takes another's place.
+package enum AddressKind: Hashable, Sendable {
+    case ipv4, global, uniqueLocal, linkLocal
+
+    package init(of address: IPAddress) {
+        self =
+            if address.isLinkLocal {
+                .linkLocal
+            } else if address.bitWidth == 32 {
+                .ipv4
+            } else { AddressClass.isUniqueLocal(address) ? .uniqueLocal : .global }
+    }
+}

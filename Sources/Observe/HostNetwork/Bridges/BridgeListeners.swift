@@ -85,7 +85,7 @@ final class ARPSocket {
         var buffer = [UInt8](repeating: 0, count: ARPFrame.octets)
         for _ in 0..<limit {
             var wasTagged = false
-            let count = pipam_arp_receive(descriptor, link, &buffer, buffer.count, &wasTagged)
+            let count = pipam_host_receive(descriptor, link, &buffer, buffer.count, &wasTagged)
             guard count != -EAGAIN else { return }
             if count > 0, let frame = ARPFrame(buffer[..<count]) { apply(frame, wasTagged) }
         }

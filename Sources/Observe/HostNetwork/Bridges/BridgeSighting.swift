@@ -42,6 +42,8 @@ package struct BridgeOrders: Hashable, Sendable {
     /// The names of the bridges to listen on. Those that the host lacks are left out.
     package var bridges: [String] = []
     package var scan: Scan?
+    /// Whether to listen for router advertisements, on all links of guests.
+    package var hearsRouters = false
 
     /// The most names in `bridges`.
     package static let nameLimit = 8_192

@@ -28,6 +28,13 @@ struct PortFilter {
 
     let steps: [pipam_filter_step]
 
+    /// The program that passes router advertisements to all nodes, and nothing else.
+    static let advertisements = assembled([
+        .load32(0), .equals(0x3333_0000, else: .drop), .load16(12), .equals(0x86DD, else: .drop),
+        .load8(20), .equals(58, else: .drop), .load8(54), .equals(134, else: .drop),
+        .pass(octets: frameOctets), .label(.drop), .pass(octets: 0),
+    ])
+
     /// Builds the filter. With `samples` it also passes the headers of IPv4 packets that the guest
     /// originated, judged by their TTL.
     init(for mac: MACAddress, samples: Bool) {

@@ -136,7 +136,7 @@ struct Octets {
 
     func from(_ offset: Int) -> Octets { Octets(octets.dropFirst(offset)) }
 
-    private func part(_ offset: Int, _ count: Int) -> ArraySlice<UInt8>? {
+    func part(_ offset: Int, _ count: Int) -> ArraySlice<UInt8>? {
         offset + count <= octets.count ? octets.dropFirst(offset).prefix(count) : nil
     }
 

@@ -16,6 +16,7 @@ extension FrameWriter {
 
     mutating func put(_ orders: BridgeOrders) {
         put(orders.bridges.prefix(BridgeOrders.nameLimit)) { $0.put($1) }
+        put(UInt8(orders.hearsRouters ? 1 : 0))
         put([orders.scan].compactMap(\.self)) { writer, scan in
             writer.put(scan.number)
             writer.put(scan.link)
@@ -48,6 +49,7 @@ extension FrameReader {
     mutating func bridgeOrders() throws(FrameError) -> BridgeOrders {
         var orders = BridgeOrders()
         orders.bridges = try list { reader throws(FrameError) in try reader.text() }
+        orders.hearsRouters = try u8() == 1
         orders.scan = try list { reader throws(FrameError) in try reader.scan() }.first
         guard orders.bridges.count <= BridgeOrders.nameLimit else { throw .malformed }
         return orders

@@ -7,7 +7,7 @@ final class FrameServer {
     /// What a frame is about.
     enum Topic: Hashable {
         case begin, places, zones, links, complete, heartbeat, listening, heard, scanned
-        case sdnLayout, sdnEntries
+        case sdnLayout, sdnEntries, advertised
         case guest(UInt32)
         /// A guest of another host.
         case other(UInt32)

@@ -37,14 +37,16 @@ extension FrameWriter {
         put(UInt32(contest.tag?.number ?? 0))
         put(contest.old)
         put(contest.rivals) { $0.put($1) }
-        put(contest.networks) { writer, network in
-            writer.put(network.network)
-            writer.put(UInt8(network.prefixLength))
-        }
+        put(contest.networks) { $0.put(network: $1) }
         put(contest.seenSeconds)
         for flag in [contest.isShared, contest.awaitsGrant, contest.mayAsk] {
             put(UInt8(flag ? 1 : 0))
         }
+    }
+
+    mutating func put(network: CIDR) {
+        put(network.network)
+        put(UInt8(network.prefixLength))
     }
 
     mutating func put(_ address: IPAddress?) {
@@ -98,10 +100,7 @@ extension FrameReader {
             key: try text(), tag: VLANID(Int(try u32())), old: try optionalIP(),
             rivals: try few { reader throws(FrameError) in try reader.ip() })
         contest.networks = try few { reader throws(FrameError) in
-            guard let network = CIDR(try reader.ip(), prefixLength: Int(try reader.u8())) else {
-                throw FrameError.malformed
-            }
-            return network
+            try reader.network()
         }
         contest.seenSeconds = try u64()
         (contest.isShared, contest.awaitsGrant) = (try u8() == 1, try u8() == 1)
@@ -121,6 +120,11 @@ extension FrameReader {
         let elements = try list(read)
         guard elements.count <= HeardAddress.limit else { throw .malformed }
         return elements
+    }
+
+    mutating func network() throws(FrameError) -> CIDR {
+        guard let network = CIDR(try ip(), prefixLength: Int(try u8())) else { throw .malformed }
+        return network
     }
 
     mutating func ip() throws(FrameError) -> IPAddress {

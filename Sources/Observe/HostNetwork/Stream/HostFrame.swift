@@ -32,9 +32,11 @@ package enum HostFrame: Hashable, Sendable {
     /// Who has sent ARP since the last such frame, by bridge. A slow client misses some.
     case heard([String: [BridgeSighting]])
     case scanned(ScanAnswers)
+    /// The router advertisements since the last such frame. A slow client misses some.
+    case advertised([LinkPrefix.Link: [RouterAdvertisement]])
 
     /// The version of this format; it has to be the same at both ends.
-    static let version: UInt8 = 7
+    static let version: UInt8 = 8
     /// A longer frame ends the stream. The largest possible guest takes 2 MiB.
     static let maximumOctets = 4 << 20
     /// Length, number and kind stand before the content.
@@ -56,6 +58,7 @@ package enum HostFrame: Hashable, Sendable {
         case .listening: 10
         case .heard: 11
         case .scanned: 12
+        case .advertised: 13
         }
     }
 
@@ -79,6 +82,7 @@ package enum HostFrame: Hashable, Sendable {
         case .complete: break
         case .heard(let heard): writer.put(heard)
         case .scanned(let scan): writer.put(scan)
+        case .advertised(let heard): writer.put(heard)
         case .heartbeat(let problem), .listening(let problem): writer.put(problem)
         }
         return writer.finished
@@ -105,6 +109,7 @@ package enum HostFrame: Hashable, Sendable {
         case 10: self = .listening(problem: try reader.text())
         case 11: self = .heard(try reader.bridgeSightings())
         case 12: self = .scanned(try reader.scanAnswers())
+        case 13: self = .advertised(try reader.advertisements())
         default: throw .malformed
         }
         guard reader.isAtEnd else { throw .malformed }

@@ -41,7 +41,7 @@ package struct HostPicture: Hashable, Sendable {
         case .departed(let vmid):
             guests[vmid] = nil
             return vmid
-        case .elsewhere, .heard, .scanned: break
+        case .elsewhere, .heard, .scanned, .advertised: break
         case .complete: isWhole = true
         case .listening(let problem): listeningProblem = problem.isEmpty ? nil : problem
         case .heartbeat(let problem): self.problem = problem.isEmpty ? nil : problem

@@ -110,13 +110,12 @@ struct LinkAddress: Hashable {
 }
 
 extension [LinkAddress] {
-    /// Without deprecated IPv6 addresses, if others have taken their place.
+    /// Without deprecated IPv6 addresses, if others of their kind have taken their place.
     fileprivate var current: [InterfaceAddress] {
-        let hasOthers = contains {
-            !$0.isDeprecated && $0.address.address.bitWidth == 128
-                && !$0.address.address.isLinkLocal
-        }
-        return filter { !hasOthers || !$0.isDeprecated || $0.address.address.bitWidth == 32 }
-            .map(\.address)
+        let preferred = Set(filter { !$0.isDeprecated }.map { AddressKind(of: $0.address.address) })
+        return filter { found in
+            let kind = AddressKind(of: found.address.address)
+            return !found.isDeprecated || kind == .ipv4 || !preferred.contains(kind)
+        }.map(\.address)
     }
 }

@@ -60,9 +60,12 @@ int pipam_port_address(int socket, uint8_t address[6]);
    kernel calls it for no other frame. */
 int pipam_arp_open(int32_t link);
 
+/* The same for the IPv6 frames that pass the filter. */
+int pipam_ipv6_open(int32_t link, const pipam_filter_step *filter, uint16_t count);
+
 /* Receives one frame, and returns its length up to `capacity`. The kernel has taken a VLAN tag out
    of the frame, and tells such a socket only that there was one. */
-long pipam_arp_receive(int socket, int32_t link, void *buffer, size_t capacity, bool *was_tagged);
+long pipam_host_receive(int socket, int32_t link, void *buffer, size_t capacity, bool *was_tagged);
 
 /* Makes a set of sockets, which is readable when one of them is (epoll(7)). */
 int pipam_ports_open(void);

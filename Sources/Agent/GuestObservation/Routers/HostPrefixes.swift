@@ -1,0 +1,47 @@
+import HostNetwork
+import Inventory
+
+/// The IPv6 prefixes on the links of this host, as the cluster should know them. It has no clock.
+struct HostPrefixes: Sendable {
+    /// The advertisements on each link, in the order of arrival.
+    typealias Advertisements = [LinkPrefix.Link: [RouterAdvertisement]]
+
+    private static let linkLimit = 256
+    /// So many changes are reported at once; after that, one in each `pause`.
+    private static let changes = (burst: 10, pause: Duration.seconds(10))
+
+    private var lists: [LinkPrefix.Link: PrefixList]
+    private var nextChange: ContinuousClock.Instant
+    /// What belongs into `HostLinks.prefixes`.
+    private(set) var reported: [LinkPrefix.Link: [LinkPrefix]]
+
+    init(_ stored: [LinkPrefix.Link: [LinkPrefix]], at now: ContinuousClock.Instant) {
+        (reported, lists) = (stored, stored.mapValues { PrefixList($0, at: now) })
+        nextChange = now - Self.changes.pause * Self.changes.burst
+    }
+
+    /// Records advertisements and the passing of time. Returns whether `reported` has changed.
+    mutating func record(
+        _ heard: Advertisements, on host: HostLinks, at now: ContinuousClock.Instant
+    ) -> Bool {
+        // A bridge that Proxmox makes for a VLAN is missing until a guest needs it.
+        if lists.count >= Self.linkLimit { lists = lists.filter { host[$0.key.bridge] != nil } }
+        for (link, advertisements) in heard where lists[link] != nil || lists.count < Self.linkLimit
+        {
+            for advertisement in advertisements {
+                lists[link, default: PrefixList(at: now)].record(advertisement, at: now)
+            }
+        }
+        for link in lists.keys { lists[link]?.review(at: now) }
+        let present = lists.mapValues(\.prefixes).filter { !$0.value.isEmpty }
+        // Two routers that take turns with one prefix are no change.
+        let statuses = { (prefixes: [LinkPrefix]) in prefixes.map { [$0.prefix: $0.status] } }
+        guard now >= nextChange, present.mapValues(statuses) != reported.mapValues(statuses) else {
+            return false
+        }
+        reported = present
+        nextChange =
+            max(nextChange, now - Self.changes.pause * Self.changes.burst) + Self.changes.pause
+        return true
+    }
+}

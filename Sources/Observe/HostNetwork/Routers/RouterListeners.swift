@@ -1,0 +1,123 @@
+import CNetlink
+import Glibc
+import Inventory
+
+/// Listens for router advertisements on the links of guests. As with `BridgeListeners`, the sockets are
+/// polled, and the kernel drops a flood. Only one thread may use it.
+final class RouterListeners {
+    /// A bridge or a guest's port on which the advertisements of a link are heard.
+    struct Place: Hashable {
+        let link: LinkPrefix.Link
+        /// The kernel's index of the bridge or port.
+        let index: Int32
+        let isPort: Bool
+    }
+
+    private static let socketLimit = 256
+    /// The most frames that are read from one socket in a turn, and from all.
+    private static let framesInTurn = (each: 64, all: 1_024)
+    private static let interval = Duration.milliseconds(1_500)
+
+    private var sockets: [Place: AdvertisementSocket] = [:]
+    private var nextRead = ContinuousClock.now
+    private var wasWanted = false
+    /// The host's links have changed since the sockets were opened.
+    var isOutdated = false
+    /// What the last turn has heard on each link, in the order of arrival.
+    private(set) var heard: [LinkPrefix.Link: [RouterAdvertisement]] = [:]
+    /// Why a socket could not be opened; `nil` if all could.
+    private(set) var problem: String?
+
+    /// Opens or closes the sockets, and reads them. Returns whether something was heard.
+    func turn(isWanted: Bool, on host: HostModel, at now: ContinuousClock.Instant) -> Bool {
+        guard now >= nextRead || isWanted != wasWanted else { return false }
+        let limit = min(Self.framesInTurn.each, Self.framesInTurn.all / max(1, sockets.count))
+        var found: [LinkPrefix.Link: [RouterAdvertisement]] = [:]
+        for (place, socket) in sockets {
+            for advertisement in socket.read(upTo: limit) {
+                found[place.link, default: []].append(advertisement)
+            }
+        }
+        if isOutdated || isWanted != wasWanted || problem != nil {
+            open(isWanted ? host.routerPlaces : [])
+        }
+        (nextRead, wasWanted, isOutdated) = (now + Self.interval, isWanted, false)
+        if !found.isEmpty { heard = found }
+        return !found.isEmpty
+    }
+
+    private func open(_ places: [Place]) {
+        var kept: [Place: AdvertisementSocket] = [:]
+        problem = nil
+        for place in places.prefix(Self.socketLimit) {
+            do throws(HostNetworkError) {
+                kept[place] = try sockets[place] ?? AdvertisementSocket(place)
+            } catch {
+                problem = problem ?? "cannot listen on \(place.link.bridge): \(error)"
+            }
+        }
+        sockets = kept
+    }
+}
+
+extension HostModel {
+    /// Every bridge, and guests' ports where the bridge itself hears nothing: in its other VLANs, and
+    /// where the host is the router. A link gets two ports, since one may be the router's own.
+    var routerPlaces: [RouterListeners.Place] {
+        var places = links.filter(\.isBridge).compactMap { table[$0.name] }.map {
+            RouterListeners.Place(link: .init(bridge: $0.name), index: $0.index, isPort: false)
+        }
+        var counts: [LinkPrefix.Link: Int] = [:]
+        for port in table.guestPorts {
+            guard let attachment = attachments[port.vmid]?["net\(port.number)"],
+                let bridge = attachment.bridge,
+                attachment.uplinks.isEmpty
+                    || attachment.vlan != nil && table[bridge]?.hasVLANs == true
+            else { continue }
+            let link = LinkPrefix.Link(bridge: bridge, vlan: attachment.vlan)
+            counts[link, default: 0] += 1
+            if counts[link, default: 0] <= 2 {
+                places.append(.init(link: link, index: port.index, isPort: true))
+            }
+        }
+        return places
+    }
+}
+
+/// A packet socket for the untagged advertisements that reach a bridge, or leave it for a guest.
+private final class AdvertisementSocket {
+    private let place: RouterListeners.Place
+    private let descriptor: Int32
+
+    /// Opens the socket; `nil` if the link has gone meanwhile.
+    init?(_ place: RouterListeners.Place) throws(HostNetworkError) {
+        let (open, steps) = (
+            place.isPort ? pipam_port_open : pipam_ipv6_open, PortFilter.advertisements
+        )
+        let descriptor = open(place.index, steps, UInt16(steps.count))
+        guard descriptor != -ENODEV else { return nil }
+        guard descriptor >= 0 else { throw .failed("packet socket", descriptor) }
+        (self.place, self.descriptor) = (place, descriptor)
+    }
+
+    deinit { close(descriptor) }
+
+    func read(upTo limit: Int) -> [RouterAdvertisement] {
+        var buffer = [UInt8](repeating: 0, count: PortFilter.frameOctets)
+        var found: [RouterAdvertisement] = []
+        for _ in 0..<limit {
+            var (isForGuests, wasTagged, tag) = (true, false, UInt16(0))
+            let count =
+                place.isPort
+                ? pipam_port_receive(descriptor, &buffer, buffer.count, &isForGuests, &tag)
+                : pipam_host_receive(descriptor, place.index, &buffer, buffer.count, &wasTagged)
+            guard count != -EAGAIN else { break }
+            guard count > 0, isForGuests, !wasTagged, tag == 0,
+                let advertisement = RouterAdvertisement(buffer[..<count]),
+                !advertisement.prefixes.isEmpty, advertisement != found.last
+            else { continue }
+            found.append(advertisement)
+        }
+        return found
+    }
+}

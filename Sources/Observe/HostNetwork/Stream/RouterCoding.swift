@@ -1,0 +1,44 @@
+import Inventory
+
+extension FrameWriter {
+    mutating func put(_ heard: [LinkPrefix.Link: [RouterAdvertisement]]) {
+        put(heard) { writer, link in
+            writer.put(link.key.bridge)
+            writer.put(UInt32(link.key.vlan?.number ?? 0))
+            writer.put(link.value) { $0.put($1) }
+        }
+    }
+
+    private mutating func put(_ advertisement: RouterAdvertisement) {
+        put(advertisement.router)
+        put(UInt8(advertisement.isDefault ? 1 : 0))
+        put(advertisement.prefixes) { writer, prefix in
+            writer.put(network: prefix.network)
+            writer.put(prefix.validSeconds)
+            writer.put(prefix.preferredSeconds)
+        }
+    }
+}
+
+extension FrameReader {
+    mutating func advertisements() throws(FrameError) -> [LinkPrefix.Link: [RouterAdvertisement]] {
+        let links = try list { reader throws(FrameError) in
+            let link = LinkPrefix.Link(
+                bridge: try reader.text(), vlan: VLANID(Int(try reader.u32())))
+            return (
+                link, try reader.list { reader throws(FrameError) in try reader.advertisement() }
+            )
+        }
+        return Dictionary(links) { $1 }
+    }
+
+    private mutating func advertisement() throws(FrameError) -> RouterAdvertisement {
+        let (router, isDefault) = (try ip(), try u8() == 1)
+        let prefixes = try list { reader throws(FrameError) in
+            RouterAdvertisement.Prefix(
+                try reader.network(), validSeconds: try reader.u32(),
+                preferredSeconds: try reader.u32())
+        }
+        return RouterAdvertisement(router: router, isDefault: isDefault, prefixes: prefixes)
+    }
+}
