@@ -86,7 +86,7 @@ private func readSwitch(_ octets: [UInt8]) {
 /// Frames that can be decoded are the same after they were encoded again.
 private func readFrames(_ octets: [UInt8]) {
     var request = FrameReader(octets[...])
-    _ = try? request.contests()
+    _ = try? request.portOrders()
     var orders = FrameReader(octets[...])
     if let scan = (try? orders.bridgeOrders())?.scan {
         precondition(AddressClass.rejection(of: scan.sender) == nil)
@@ -118,7 +118,7 @@ private func hear(_ octets: [UInt8]) {
         var contest = AddressContest(
             key: "net0", tag: nil, old: known.first, rivals: Array(known.dropFirst()))
         contest.mayAsk = true
-        memory.hold([contest])
+        memory.hold(PortOrders(contests: [contest]))
         for request in memory.advance(to: moment) {
             precondition(request.frame(from: mac, to: mac).count == 60)
         }

@@ -148,8 +148,8 @@ package final class HostObserver {
             listened = server.listened
             listen(to: changed, now)
         }
-        if let contests = server.contests.take() {
-            for vmid in ports.hold(contests, at: now) { server.enqueue(.guest(vmid)) }
+        if let portOrders = server.portOrders.take() {
+            for vmid in ports.hold(portOrders, at: now) { server.enqueue(.guest(vmid)) }
         }
         for vmid in ports.turn(at: now) { server.enqueue(.guest(vmid)) }
         for vmid in model.runs.due(at: now) { pollProcesses(of: vmid, now) }

@@ -72,7 +72,8 @@ import Testing
         hear(after: 86_400)
         #expect(heard == ["10.0.0.5 request"])
         #expect(memory.nextChange(after: now) == nil && !memory.wantsAnswers(at: now))
-        memory.hold([AddressContest(key: "net0", tag: nil, old: old, rivals: [new])])
+        memory.hold(
+            PortOrders(contests: [AddressContest(key: "net0", tag: nil, old: old, rivals: [new])]))
         hear(.request(sender: new))
         hear(after: 299)
         #expect(heard.count == 2 && memory.heard.missing.isEmpty && memory.wantsSample(at: now))
@@ -81,7 +82,8 @@ import Testing
     }
 
     @Test mutating func anAddressInUseStaysBesideANewOne() {
-        memory.hold([AddressContest(key: "net0", tag: nil, old: old, rivals: [new])])
+        memory.hold(
+            PortOrders(contests: [AddressContest(key: "net0", tag: nil, old: old, rivals: [new])]))
         hear(.request(sender: new))
         hear(after: 60)
         #expect(memory.heard.doubts.map(\.old) == [old])

@@ -58,6 +58,8 @@ package struct HostWatch: Sendable {
         var prefixes: HostPrefixes?
         /// The prefixes of all hosts when the guests with IPv6 were last reported.
         var judgedPrefixes: [String: [LinkPrefix.Link: [LinkPrefix]]] = [:]
+        /// The stopped guests whose addresses somebody else uses, and when they were looked for.
+        var displaced: (vmids: Set<UInt32>, index: UInt64, time: ContinuousClock.Instant)?
     }
 
     /// Reports this host's guests to the cluster until the task is cancelled.
@@ -82,10 +84,10 @@ package struct HostWatch: Sendable {
         while !Task.isCancelled {
             let isDone = await turn(&progress)
             if let vmids = await vmsToListenTo(&progress) { connection.listen(to: vmids) }
-            let contests = proposer.contests
-            connection.hold(contests)
+            connection.hold(proposer.orders)
             // A report may have freed the address that another guest of this host waits for.
-            isRepeating = !isRepeating && isDone && progress.hasChanged && !contests.isEmpty
+            isRepeating =
+                !isRepeating && isDone && progress.hasChanged && !proposer.contested.isEmpty
             if isRepeating { continue }
             await view.signal.wait(until: isDone ? nextTurn(progress) : .now + Self.retryInterval)
         }
@@ -182,7 +184,8 @@ package struct HostWatch: Sendable {
     ) async -> Set<UInt32> {
         let (level, index) = await stateStore.read { ($0.level, $0.index) }
         let isNewLevel = level != progress.level
-        let contested = index == progress.contestedIndex ? [] : Set(proposer.contests.keys)
+        let contested = await guestsWithEndings(at: index, &progress).union(
+            index == progress.contestedIndex ? [] : proposer.contested)
         progress.contestedIndex = index
         guard isNewLevel || now >= progress.nextReview else { return contested }
         progress.level = level
@@ -195,6 +198,34 @@ package struct HostWatch: Sendable {
                 return guest.node != node || guest.interfaces.contains(where: \.hasUnusedHearing)
             }.union(contested)
         }
+    }
+
+    /// The guests whose addresses may end without any news of them: those with IPv6 after a change of
+    /// prefixes, and stopped ones whose address somebody else uses.
+    private func guestsWithEndings(at index: UInt64, _ progress: inout Progress) async -> Set<
+        UInt32
+    > {
+        if progress.displaced.map({ $0.index != index && .now > $0.time + Self.retryInterval })
+            ?? true
+        {
+            let stopped = view.withValues {
+                $0.picture.guests.filter { !$0.value.isRunning }.map(\.key)
+            }
+            let vmids = await stateStore.read { state in
+                Set(stopped.filter(HearingJudge(copy state).hasReusedAddress))
+            }
+            progress.displaced = (vmids, index, .now)
+        }
+        let displaced = progress.displaced?.vmids ?? []
+        let prefixes = await stateStore.read { $0.links.mapValues(\.prefixes) }
+        guard prefixes != progress.judgedPrefixes else { return displaced }
+        progress.judgedPrefixes = prefixes
+        let all = view.withValues { Set($0.picture.guests.keys) }
+        return await stateStore.read { state in
+            all.filter {
+                state.guest(numbered: $0)?.guest.interfaces.contains(where: \.hasIPv6) == true
+            }
+        }.union(displaced)
     }
 
     /// Updates the observer's status, and logs changes of it.
@@ -232,6 +263,11 @@ extension HostLinks {
 }
 
 extension GuestInterface {
+    fileprivate var hasIPv6: Bool {
+        ((addresses + ended.map(\.found)).map(\.address.address) + heard.map(\.address))
+            .contains { $0.bitWidth == 128 && !$0.isLinkLocal }
+    }
+
     fileprivate var hasUnusedHearing: Bool {
         heard.contains { $0.evidence > .reply && !has($0.address) }
     }

@@ -7,32 +7,39 @@ import Inventory
 ///   from its bridges, and is shown with them afterwards.
 /// - That a VM runs while it migrates, for half a minute: the host that it leaves sees
 ///   its process end.
+/// - That a VM is booting, for two minutes.
 struct GracePeriods {
     private var addresses = Absences<AddressFacts.Family>(keptFor: .seconds(60))
     /// Since when bridges have been missing, keyed by NIC.
     private var bridges = Absences<String>(keptFor: .seconds(3))
     /// Since when VMs' processes have been missing, keyed by the node that sees none.
     private var processes = Absences<String>(keptFor: .seconds(30))
+    /// When VMs have had their time to boot.
+    private var bootEnds: [UInt32: ContinuousClock.Instant] = [:]
 
     /// When the next period ends; `nil` if none has begun.
     var nextReview: ContinuousClock.Instant? {
-        [addresses.nextReview, bridges.nextReview, processes.nextReview].compactMap(\.self).min()
+        [addresses.nextReview, bridges.nextReview, processes.nextReview, bootEnds.values.min()]
+            .compactMap(\.self).min()
     }
 
     /// The guests with a period that has ended.
     func due(at now: ContinuousClock.Instant) -> Set<UInt32> {
-        addresses.due(at: now).union(bridges.due(at: now)).union(processes.due(at: now))
+        addresses.due(at: now).union(bridges.due(at: now)).union(processes.due(at: now)).union(
+            bootEnds.filter { $0.value <= now }.keys)
     }
 
     /// Whether a period of the guest has begun.
     func runs(for vmid: UInt32) -> Bool {
         addresses.concern(vmid) || bridges.concern(vmid) || processes.concern(vmid)
+            || bootEnds[vmid] != nil
     }
 
     /// Ends the periods of a guest.
     mutating func end(of vmid: UInt32) {
         addresses.end(of: vmid)
         bridges.end(of: vmid)
+        bootEnds[vmid] = nil
         processes.end(of: vmid)
     }
 
@@ -66,6 +73,14 @@ struct GracePeriods {
     ) {
         addresses.end(of: vmid, unless: missing.contains)
         for family in missing { _ = addresses.keep(family, of: vmid, at: now) }
+    }
+
+    /// Has a VM reviewed when its boot is over.
+    mutating func note(
+        bootSince start: ContinuousClock.Instant?, of vmid: UInt32, at now: ContinuousClock.Instant
+    ) {
+        let end = start.map { $0 + .seconds(AddressFacts.Boot.lengthSeconds) }
+        bootEnds[vmid] = end.flatMap { $0 > now ? $0 : nil }
     }
 
     private mutating func keepBridges(

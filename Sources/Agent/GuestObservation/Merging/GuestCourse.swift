@@ -41,6 +41,12 @@ struct GuestCourse {
     var wasHere = false
     /// No fact has come since the last report.
     var isMerged = false
+    /// When the VM began to boot; `nil` if it does not run, or ran before it was first seen.
+    private(set) var bootedAt: ContinuousClock.Instant?
+    /// The guest appeared after this host had listed its guests.
+    private let isNewOnHost: Bool
+
+    init(isNewOnHost: Bool = false) { self.isNewOnHost = isNewOnHost }
 
     mutating func record(_ fact: GuestFact, at time: ContinuousClock.Instant) {
         isMerged = false
@@ -55,7 +61,7 @@ struct GuestCourse {
         case .departure:
             // The file at the guest's new host may have been read before this host let go.
             let arrived = host == nil ? nil : file
-            self = GuestCourse()
+            self = GuestCourse(isNewOnHost: true)
             file = arrived
         }
     }
@@ -72,6 +78,21 @@ struct GuestCourse {
     private var isStarting: Bool {
         guard let startedAt, host?.kind == .qemu else { return false }
         return api?.polledAt.map { $0 < startedAt } ?? true
+    }
+
+    mutating func noteBoot(of guest: Guest, after known: Guest?, at now: ContinuousClock.Instant) {
+        if guest.runState == .stopped { bootedAt = nil }
+        guard guest.kind == .qemu, guest.runState == .running else { return }
+        if known.map({ $0.runState == .stopped }) ?? (isNewOnHost && host != nil) { bootedAt = now }
+    }
+
+    func boot(at now: ContinuousClock.Instant) -> AddressFacts.Boot {
+        guard let end = bootedAt.map({ $0 + .seconds(AddressFacts.Boot.lengthSeconds) }) else {
+            return .over
+        }
+        if now < end { return .underWay }
+        // Later the port's memory may have been lost, as by a restart of the observer.
+        return startedAt != nil && now < end + .seconds(15) ? .justOver : .over
     }
 
     /// Decides what the guest's phase is.

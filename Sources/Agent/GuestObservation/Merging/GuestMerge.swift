@@ -23,9 +23,8 @@ package struct GuestMerge: Sendable {
     private var courses: [UInt32: GuestCourse] = [:]
     /// Where Proxmox's files have the guests; `nil` while the host is silent.
     private var places: GuestPlaces?
-    /// What the observer has to find out, by VMID. The addresses of these guests depend on those of
-    /// others.
-    private(set) var contests: [UInt32: [AddressContest]] = [:]
+    /// What the observer has to find out, by VMID.
+    private(set) var orders: [UInt32: PortOrders] = [:]
 
     /// Creates an empty merge. `isOnce` is for commands that read the guests once, and cannot wait
     /// for the end of a grace period.
@@ -43,6 +42,9 @@ package struct GuestMerge: Sendable {
     /// The routing domains of the configuration, by bridge, VLAN, vnet or zone.
     var routingDomains: [String: RoutingDomain] { builder.routingDomains }
 
+    /// The guests with contests, whose addresses depend on those of others.
+    var contested: Set<UInt32> { Set(orders.filter { !$0.value.contests.isEmpty }.keys) }
+
     /// When time alone may change a report; `nil` if it cannot.
     var nextReview: ContinuousClock.Instant? { gracePeriods?.nextReview }
 
@@ -52,6 +54,7 @@ package struct GuestMerge: Sendable {
     /// Stores the facts. Returns the guests to report, and those that count as gone.
     mutating func add(_ findings: Findings) -> (vmids: [UInt32], gone: [GuestID]) {
         var vmids: Set<UInt32> = []
+        let newCourse = GuestCourse(isNewOnHost: places != nil)
         switch findings.hostNews {
         case .heard(let node, let zones, let new)?:
             (builder.node, builder.zones, places) = (node, zones, new ?? places)
@@ -60,7 +63,7 @@ package struct GuestMerge: Sendable {
         case nil: break
         }
         for fact in findings.facts where !isOutdated(fact) {
-            courses[fact.vmid, default: GuestCourse()].record(fact, at: findings.time)
+            courses[fact.vmid, default: newCourse].record(fact, at: findings.time)
             vmids.insert(fact.vmid)
         }
         let gone = findings.gone.filter { courses[$0.vmid]?.host == nil }
@@ -99,7 +102,7 @@ package struct GuestMerge: Sendable {
     }
 
     private mutating func forget(_ vmid: UInt32) {
-        (courses[vmid], contests[vmid]) = (nil, nil)
+        (courses[vmid], orders[vmid]) = (nil, nil)
         gracePeriods?.end(of: vmid)
     }
 
@@ -135,14 +138,24 @@ package struct GuestMerge: Sendable {
         (course.wasHere, course.isMerged) = (before?.node == report.guest.node, true)
         // What was heard before this agent started may be older than the guest agent's last answer.
         if before?.hasBeenObserved ?? false { course.seenAt = course.seenAt ?? now }
+        course.noteBoot(of: report.guest, after: before, at: now)
         courses[vmid] = course
-        let age = course.seenAt.map { UInt64(clamping: (now - $0).components.seconds) }
+        return facts(of: report, known: before, course, at: moment)
+    }
+
+    private func facts(of report: GuestReport, known: Guest?, _ course: GuestCourse, at now: Moment)
+        -> AddressFacts
+    {
+        let age = course.seenAt.map { UInt64(clamping: (now.instant - $0).components.seconds) }
         return AddressFacts(
-            report: notes.applied(to: report), known: before,
-            seenSeconds: age.map { moment.seconds - min($0, moment.seconds) } ?? 0,
-            overdue: gracePeriods?.overdueAddresses(of: vmid, at: now) ?? [],
+            report: notes.applied(to: report), known: known,
+            seenSeconds: age.map { now.seconds - min($0, now.seconds) } ?? 0,
+            overdue: gracePeriods?.overdueAddresses(of: report.guest.id.vmid, at: now.instant)
+                ?? [],
             ports: keepsHeard ? course.host?.heard ?? [:] : nil,
-            hints: keepsNeighbours ? course.host?.neighbours ?? [:] : nil)
+            hints: keepsNeighbours ? course.host?.neighbours ?? [:] : nil,
+            mayAsk: asksGuests, nowSeconds: now.seconds,
+            boot: gracePeriods == nil ? .over : course.boot(at: now.instant))
     }
 
     /// Chooses the addresses of the drafts. This is apart from `draft`, since it holds the state.
@@ -167,12 +180,10 @@ package struct GuestMerge: Sendable {
     ) {
         guard let course = courses[vmid] else { return }
         gracePeriods?.note(missing: choice.missing, of: vmid, at: now)
-        let open = choice.contests.map { contest in
-            var contest = contest
-            contest.mayAsk = asksGuests
-            return contest
-        }
-        contests[vmid] = open.isEmpty ? nil : open
+        let guest = choice.report.guest
+        let awaitsBoot = guest.isBooting || keepsHeard && !guest.hasBeenObserved
+        gracePeriods?.note(bootSince: awaitsBoot ? course.bootedAt : nil, of: vmid, at: now)
+        orders[vmid] = choice.orders.count == 0 || course.host == nil ? nil : choice.orders
         let isNeeded =
             course.host != nil || course.ranBeforeBackup || gracePeriods?.runs(for: vmid) ?? false
         // A fact that has come since the draft is still to be merged.

@@ -58,7 +58,9 @@ struct HostReport {
         }
         let (interfaces, knowledge) = addresses(
             of: host, on: configured, reported, known, hasAgent: configuration.isAgentEnabled)
-        guest.interfaces = interfaces
+        guest.interfaces = interfaces.map {
+            $0.withLease(if: configuration.leasedFamilies?[$0.key])
+        }
         return GuestReport(guest: guest, addresses: knowledge)
     }
 
@@ -157,6 +159,14 @@ struct HostReport {
 }
 
 extension GuestInterface {
+    /// The only IPv4 address of a container with `ip=dhcp` is a lease, whose length is not known.
+    fileprivate func withLease(if leasedFamilies: [Int]?) -> GuestInterface {
+        guard leasedFamilies?.contains(32) == true, sightings(32).count == 1 else { return self }
+        var interface = self
+        interface.leases = sightings(32).map { Lease($0.address.address, isGranted: true) }
+        return interface
+    }
+
     /// The interface with the addresses that were seen on it. An address that was seen replaces the
     /// same address from the configuration.
     fileprivate func keepingSightings(of others: [GuestInterface]) -> GuestInterface {

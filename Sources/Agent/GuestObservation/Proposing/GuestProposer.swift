@@ -46,7 +46,10 @@ package final class GuestProposer: Sendable {
     }
 
     /// What the observer has to find out, by VMID.
-    var contests: [UInt32: [AddressContest]] { values.withLock { $0.merge.contests } }
+    var orders: [UInt32: PortOrders] { values.withLock { $0.merge.orders } }
+
+    /// The guests with contests, whose addresses depend on those of others.
+    var contested: Set<UInt32> { values.withLock { $0.merge.contested } }
 
     /// Merges findings, and returns when the cluster has what changed.
     ///

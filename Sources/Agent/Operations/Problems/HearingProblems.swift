@@ -127,7 +127,7 @@ struct HearingProblems {
             let all = Set(found.filter { $0.bitWidth == 32 } + [address]).sorted()
             return "if the address is its own, run pipamctl guest set \(guest.id.vmid) "
                 + all.map { "--address \($0)" }.joined(separator: " ") + ", or \(agent)"
-        case .announcedByOthers, .notFromMAC, .unmapped:
+        case .announcedByOthers, .notFromMAC, .unmapped, .prefixEnded:
             return "if the address is its own, ping another device from the VM, or \(agent)"
         }
     }

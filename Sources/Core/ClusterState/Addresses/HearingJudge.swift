@@ -8,6 +8,7 @@ package enum HearingObjection: Hashable, Sendable, CustomStringConvertible {
     case otherMAC(MACAddress)
     case vlanNotCarried(VLANID)
     case unmapped
+    case prefixEnded
     case otherNetwork
     case gateway
     case held(by: AddressUse)
@@ -20,6 +21,7 @@ package enum HearingObjection: Hashable, Sendable, CustomStringConvertible {
         case .otherMAC(let mac): "it comes from \(mac), which is not the NIC's MAC address"
         case .vlanNotCarried(let tag): "it has VLAN tag \(tag), which the port does not carry"
         case .unmapped: "inside no network of [mapping]"
+        case .prefixEnded: EndedAddress.Cause.prefixEnded.description
         case .otherNetwork: "outside the networks of its bridge and VLAN"
         case .gateway: "a gateway's, which counts only from ARP requests"
         case .held(let use): "\(use) has it"
@@ -63,13 +65,18 @@ package struct HearingJudge {
             guard interface.mac.map(address.isEUI64) ?? false else { return .notFromMAC }
         }
         if let tag = heard.tag, !carries(tag, interface, guest) { return .vlanNotCarried(tag) }
-        let mayBeUnmapped = rules.weighsEvidence && heard.address.bitWidth == 32
+        let prefix = prefixStatus(of: heard.address, on: interface, of: guest)
+        if prefix == .ended { return .prefixEnded }
+        let mayBeUnmapped =
+            heard.address.bitWidth == 32
+            ? rules.weighsEvidence
+            : rules.endsAddresses && state.settings.naming.mayInherit(heard.address)
         guard mayBeUnmapped || isMapped(heard.address, on: interface) else { return .unmapped }
         if let held = holder(against: heard, on: interface, of: guest) { return held }
         if !heard.isFirm, !hasAnswered, isShared(heard.address, on: interface, of: guest) {
             return .announcedByOthers
         }
-        return isElsewhere(heard, interface) ? .otherNetwork : nil
+        return prefix == nil && isElsewhere(heard, interface) ? .otherNetwork : nil
     }
 
     /// Whether the address lies in a network whose guests get names.
@@ -84,18 +91,6 @@ package struct HearingJudge {
     {
         state.guestAddresses.heard[ScopedAddress(address, in: interface.routingDomain)]
             .contains { $0.vmid != guest.id.vmid }
-    }
-
-    /// Whether another guest runs, and a DHCP server has granted it the address.
-    package func isLeasedToOther(
-        _ address: IPAddress, on interface: GuestInterface, than guest: Guest
-    ) -> Bool {
-        state.guests(using: ScopedAddress(address, in: interface.routingDomain)).contains { id in
-            guard id.vmid != guest.id.vmid, let other = state.guests[id]?.guest else {
-                return false
-            }
-            return other.runState == .running && other.interfaces.contains { $0.isLeased(address) }
-        }
     }
 
     /// The address with the prefix length of its lease, else of its network. A length that is only

@@ -35,18 +35,6 @@ extension ReplicatedState {
         return report
     }
 
-    /// The status of the advertised prefix that a guest's address is in; `nil` if none was heard. The
-    /// guest's own host decides. Others may hear a VLAN in which that host runs no guest.
-    package func prefixStatus(of address: IPAddress, on nic: GuestInterface, at node: String)
-        -> LinkPrefix.Status?
-    {
-        guard address.bitWidth == 128, !address.isLinkLocal else { return nil }
-        let own = links[node]?.prefixes(around: address, on: nic) ?? []
-        let heard =
-            own.isEmpty ? links.values.flatMap { $0.prefixes(around: address, on: nic) } : own
-        return heard.map(\.status).min { $0.rawValue < $1.rawValue }
-    }
-
     /// Stores the links that a host reported.
     mutating func apply(_ links: HostLinks, _ command: Command, by node: NodeID?) -> Outcome {
         guard speaker(node, covering: command.coveredNodes)(links.node) else {

@@ -34,6 +34,8 @@ package struct HeardAddress: Hashable, Sendable {
 
     /// The maximum number of heard addresses kept for one NIC.
     package static let limit = 8
+    /// How many of them may be of IPv6, where each new prefix brings more.
+    package static let ipv6Limit = 4
 
     package init(
         _ address: IPAddress, evidence: Evidence, prefixLength: Int? = nil, sinceSeconds: UInt64,

@@ -33,6 +33,11 @@ package enum NICName {
         }
     }
 
+    /// Whether the name is that of a VLAN's interface, which need not have its number.
+    package static func isVLAN(_ name: String) -> Bool {
+        name.contains(".") || name.asciiLowercased.contains("vlan")
+    }
+
     /// `lo`, `lo0`, `lo:1`.
     private static func isLoopback(_ name: String) -> Bool {
         name.hasPrefix("lo") && name.dropFirst(2).allSatisfy { $0.isNumber || $0 == ":" }

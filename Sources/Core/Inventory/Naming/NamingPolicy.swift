@@ -146,7 +146,7 @@ package struct NamingPolicy: Hashable, Sendable {
     }
 
     /// An address outside the mappings may have a name that the guest has otherwise.
-    func mayInherit(_ address: IPAddress) -> Bool {
+    package func mayInherit(_ address: IPAddress) -> Bool {
         address.bitWidth == 32 || inheritsIPv4Names ?? !AddressClass.isUniqueLocal(address)
     }
 

@@ -15,9 +15,10 @@ struct Hearing: Sendable {
 ///        ^                               │ asks
 ///        └─ the old one is heard or answers ┴─ only a rival answers ──> decided
 struct AddressTrial: Sendable {
-    /// The ARP inquiries made about one rival address within an hour, and their result.
+    /// The ARP inquiries made about one rival address of late, and their result.
     private struct Attempts {
-        let start: ContinuousClock.Instant
+        /// When they are forgotten.
+        var end: ContinuousClock.Instant
         var count = 0
         /// The rival needs no further inquiry.
         var isSettled = false
@@ -27,8 +28,7 @@ struct AddressTrial: Sendable {
 
     private static let doubtLength = Duration.seconds(60)
     private static let watchLength = Duration.seconds(300)
-    private static let settledLength = Duration.seconds(3_600)
-    /// How often a rival is asked for in that time, while the guest may be changing its addresses.
+    /// How often a rival is asked for in a row, while the guest may be changing its addresses.
     private static let attemptLimit = 3
     /// The most rivals in one inquiry.
     private static let rivalLimit = 3
@@ -40,6 +40,8 @@ struct AddressTrial: Sendable {
     private var suspicion: (rival: IPAddress, since: Moment)?
     private(set) var inquiry: Inquiry?
     private var attempts: [IPAddress: Attempts] = [:]
+    /// People add a new address before they remove the old one, so two answers settle nothing for long.
+    private var pauses: [IPAddress: GrowingPause] = [:]
     /// Only a rival answered, and the old address was not heard since.
     private var isDecided = false
 
@@ -53,6 +55,7 @@ struct AddressTrial: Sendable {
         // An address that turns up at another guest may have moved there.
         if contest.isShared, !self.contest.isShared { attempts = [:] }
         attempts = attempts.filter { contest.rivals.contains($0.key) }
+        pauses = pauses.filter { contest.rivals.contains($0.key) }
         if !contest.mayAsk { inquiry = nil }
         self.contest = contest
     }
@@ -78,7 +81,7 @@ struct AddressTrial: Sendable {
         let since = suspicion?.since.instant
         return [
             inquiry?.nextStep, since.map { $0 + Self.doubtLength },
-            since.map { $0 + Self.watchLength },
+            since.map { $0 + Self.watchLength }, attempts.values.map(\.end).min(),
         ]
         .compactMap(\.self)
     }
@@ -109,7 +112,7 @@ struct AddressTrial: Sendable {
     mutating func advance(
         to now: Moment, heard: [IPAddress: Hearing], isProbed: (IPAddress) -> Bool
     ) -> [ARPRequest] {
-        attempts = attempts.filter { now.instant < $0.value.start + Self.settledLength }
+        attempts = attempts.filter { now.instant < $0.value.end }
         let suspects = suspects(among: heard)
         let own = suspects.first { heard[$0]?.isFromOtherMAC == false }
         if own == nil || contest.old == nil {
@@ -152,7 +155,7 @@ struct AddressTrial: Sendable {
         guard let new = alive ?? rivals.first else { return nil }
         let answer = answer(of: asked, hasRival: alive != nil)
         for rival in rivals {
-            var fared = attempts[rival] ?? Attempts(start: sign.moment.instant)
+            var fared = attempts[rival] ?? Attempts(end: sign.moment.instant + GrowingPause.longest)
             fared.count += 1
             // A guest that answered for one address only may be about to take the other.
             fared.isSettled =
@@ -160,6 +163,9 @@ struct AddressTrial: Sendable {
                 || heard[rival]?.isFromOtherMAC ?? false || answer == .both && rival == alive
                 || !asked.targets.contains(where: asked.didEverAnswer)
             fared.isHarmless = fared.isSettled && (answer == .old || answer == .both)
+            if answer == .both, rival == alive, heard[rival]?.isFromOtherMAC == false {
+                fared.end = sign.moment.instant + pauses[rival, default: GrowingPause()].next()
+            }
             attempts[rival] = fared
         }
         if let old = contest.old, answer == .old || answer == .both { hear(old, sign) }

@@ -4,16 +4,23 @@ import Inventory
 /// each round it asks from a dummy address, and where that stays unanswered, from the network's
 /// own: guests that check the sender's route answer only one of them.
 struct Inquiry: Sendable {
-    private static let rounds = 3
-    /// The pauses after the first and the second half of a round, and for the last answers.
-    private static let pauses = (
-        half: Duration.milliseconds(500), round: Duration.milliseconds(4_500),
-        last: Duration.seconds(1)
-    )
+    /// How often and how fast the guest is asked.
+    struct Pace: Equatable {
+        let rounds: Int
+        /// The pauses after the first half of a round, and for the last answers.
+        let half, last: Duration
+
+        static let thorough = Pace(rounds: 3, half: .milliseconds(500), last: .seconds(1))
+        /// One round, for which a new lease can wait.
+        static let quick = Pace(rounds: 1, half: .milliseconds(50), last: .milliseconds(100))
+    }
+
+    private static let roundPause = Duration.milliseconds(4_500)
 
     /// The addresses that the guest is asked for.
     let targets: [IPAddress]
     let start: ContinuousClock.Instant
+    let pace: Pace
     /// When `advance` has something to do.
     private(set) var nextStep: ContinuousClock.Instant
     private let networks: [CIDR]
@@ -26,15 +33,16 @@ struct Inquiry: Sendable {
 
     /// Starts an inquiry. `networks` need certain prefixes, or their first address may be in use.
     init(
-        for targets: [IPAddress], in networks: [CIDR], tag: VLANID?,
+        for targets: [IPAddress], in networks: [CIDR], tag: VLANID?, pace: Pace = .thorough,
         at now: ContinuousClock.Instant
     ) {
-        (self.targets, self.tag, start, nextStep) = (targets, tag, now, now)
+        (self.targets, self.tag, self.pace, start, nextStep) = (targets, tag, pace, now, now)
         self.networks = networks.filter { network in
             (8...30).contains(network.prefixLength) && !targets.contains(network.network)
         }
+        // A control may be the address that the guest has just leased, and is checking.
         let own = self.networks.first {
-            $0.prefixLength < 30 && targets.contains(where: $0.contains)
+            pace == .thorough && $0.prefixLength < 30 && targets.contains(where: $0.contains)
         }
         controls = (own.map(Self.controls) ?? []).filter { !targets.contains($0) }
     }
@@ -46,7 +54,7 @@ struct Inquiry: Sendable {
     }
 
     /// The last answers have had their time.
-    var isOver: Bool { steps > 2 * Self.rounds }
+    var isOver: Bool { steps > 2 * pace.rounds }
 
     /// Returns what has to be sent now.
     mutating func advance(to now: ContinuousClock.Instant) -> [ARPRequest] {
@@ -56,10 +64,10 @@ struct Inquiry: Sendable {
         let all = targets + controls + [ARPRequest.farTarget]
         guard steps.isMultiple(of: 2) else {
             answers.append([])
-            nextStep = now + Self.pauses.half
+            nextStep = now + pace.half
             return all.map { ARPRequest(sender: ARPRequest.dummySender, target: $0, tag: tag) }
         }
-        nextStep = now + (answers.count == Self.rounds ? Self.pauses.last : Self.pauses.round)
+        nextStep = now + (answers.count == pace.rounds ? pace.last : Self.roundPause)
         return all.filter { !didAnswerLast($0) }.compactMap { target in
             let network = target == ARPRequest.farTarget ? targets.first ?? target : target
             return networks.first { $0.contains(network) }
@@ -90,4 +98,16 @@ struct Inquiry: Sendable {
     func didEverAnswer(_ address: IPAddress) -> Bool { answers.contains { $0.contains(address) } }
 
     func didAnswerLast(_ address: IPAddress) -> Bool { answers.last?.contains(address) ?? false }
+}
+
+/// The pauses between repeated inquiries, which double up to an hour.
+struct GrowingPause: Sendable {
+    static let longest = Duration.seconds(3_600)
+
+    private var length = Duration.seconds(8)
+
+    mutating func next() -> Duration {
+        defer { length = min(length * 2, Self.longest) }
+        return length
+    }
 }

@@ -51,12 +51,16 @@ struct HeardList: Sendable {
 
     /// Removes what a lease outdates in its VLAN. A renewal leaves what is in use beside it. If it
     /// is of a lease that was heard before, two DHCP clients may run, and other leases stay too.
-    mutating func makeWay(for lease: HeardAddress, isRenewal: Bool, at now: ContinuousClock.Instant)
-    {
+    mutating func makeWay(
+        for lease: HeardAddress, isRenewal: Bool, sparing alive: [IPAddress],
+        at now: ContinuousClock.Instant
+    ) {
         let leased = addresses.filter { $0.evidence >= .lease }.map(\.address)
         let isKnown = (leased + outdated).contains(lease.address)
         remove { [hearings] other in
-            guard other.address.bitWidth == 32, other.tag == lease.tag, other.otherMAC == nil else {
+            guard other.address.bitWidth == 32, other.tag == lease.tag, other.otherMAC == nil,
+                !alive.contains(other.address)
+            else {
                 return false
             }
             let isQuiet = now - (hearings[other.address]?.moment.instant ?? now) > Self.quietLength
@@ -83,11 +87,14 @@ struct HeardList: Sendable {
 
     /// Removes the address that is worth least, unless the new one is worth less.
     private mutating func makeRoom(for new: HeardAddress, _ now: ContinuousClock.Instant) -> Bool {
-        guard addresses.count >= HeardAddress.limit else { return true }
+        let ipv6 =
+            new.address.bitWidth == 128 ? addresses.filter { $0.address.bitWidth == 128 } : []
+        let isCrowded = ipv6.count >= HeardAddress.ipv6Limit
+        guard isCrowded || addresses.count >= HeardAddress.limit else { return true }
         let time = { [hearings] (heard: HeardAddress) in
             hearings[heard.address]?.moment.instant ?? now
         }
-        let weaker = addresses.filter { other in
+        let weaker = (isCrowded ? ipv6 : addresses).filter { other in
             guard worth(other) == worth(new) else { return worth(other) < worth(new) }
             return other.tag == new.tag && new.otherMAC == nil
                 || now - time(other) > Self.crowdedLength

@@ -15,8 +15,8 @@ final class Port {
     let socket: Int32
     private let set: Int32
     private var memory: PortMemory
-    /// The guest's address contests, including those of its other ports.
-    var contests: [AddressContest] = []
+    /// The guest's contests and checks, including those of its other ports.
+    var orders = PortOrders()
     /// What was last reported to the agent.
     private(set) var reported = HeardPort()
     private(set) var nextTurn: ContinuousClock.Instant?
@@ -48,6 +48,9 @@ final class Port {
         second = (now, 0)
     }
 
+    /// A new lease waits for a check, so that `nextTurn` is urgent.
+    var holdsLease: Bool { memory.holdsLease }
+
     func read(into buffer: inout [UInt8], at now: ContinuousClock.Instant) {
         if now >= second.end { second = (now + .seconds(1), 0) }
         while second.frames < Self.framesPerSecond {
@@ -68,9 +71,9 @@ final class Port {
         }
     }
 
-    /// Advances the contests and sends due ARP requests. Returns whether there is news to report.
+    /// Advances the contests and checks and sends due ARP requests. Returns whether there is news to report.
     func review(at now: ContinuousClock.Instant) -> Bool {
-        memory.hold(contests.filter { $0.key == tap.key })
+        memory.hold(orders[tap.key])
         for request in memory.advance(to: Moment(now, seconds: WallClock.nowSeconds())) {
             send(request)
         }

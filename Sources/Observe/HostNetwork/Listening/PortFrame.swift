@@ -23,8 +23,10 @@ package enum PortFrame: Hashable, Sendable {
     /// - `isRenewal`: the guest has the address already.
     /// - `isFirmware`: it is for booting over the network, and the system may get another one.
     case leaseRequest(IPAddress, transaction: UInt32, isRenewal: Bool, isFirmware: Bool)
-    /// DHCPACK to the guest.
-    case leaseGrant(IPAddress, transaction: UInt32, prefixLength: Int?)
+    /// DHCPACK to the guest. `seconds` is the lease time; `nil` if that is missing or infinite.
+    case leaseGrant(IPAddress, transaction: UInt32, prefixLength: Int?, seconds: UInt32? = nil)
+    /// DHCPDISCOVER of the guest's operating system.
+    case serverSearch
     /// DHCPDISCOVER that a server may answer with DHCPACK at once (RFC 4039).
     case rapidSearch(transaction: UInt32)
     /// DHCPRELEASE.
@@ -102,16 +104,19 @@ package enum PortFrame: Hashable, Sendable {
         let kind = options.option(53)?.number(0, 1)
         guard !isOutgoing else {
             guard kind == 5, let address = message.address(16, 4) else { return nil }
+            let seconds = options.option(51)?.number(0, 4).flatMap { UInt32(exactly: $0) }
             return .leaseGrant(
                 address, transaction: transaction,
-                prefixLength: options.option(1)?.number(0, 4).flatMap(prefixLength))
+                prefixLength: options.option(1)?.number(0, 4).flatMap(prefixLength),
+                seconds: seconds == .max || seconds == 0 ? nil : seconds)
         }
         let own = message.address(12, 4)
         let isFirmware = ["PXEClient", "HTTPClient"].contains { name in
             options.option(60)?.octets.starts(with: name.utf8) ?? false
         }
-        if kind == 1, options.option(80) != nil, !isFirmware {
-            return .rapidSearch(transaction: transaction)
+        if kind == 1, !isFirmware {
+            return options.option(80) == nil
+                ? .serverSearch : .rapidSearch(transaction: transaction)
         }
         if kind == 7, let own { return .leaseEnd(own) }
         guard kind == 3, let address = own ?? options.option(50)?.address(0, 4) else {

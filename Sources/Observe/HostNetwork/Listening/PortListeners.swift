@@ -4,7 +4,7 @@ import Inventory
 import Threads
 
 /// Listens on the ports of VMs, with one socket for each. It sends nothing but the ARP requests of
-/// address contests. Only one thread may use it.
+/// contests and checks. Only one thread may use it.
 final class PortListeners {
     /// A port to listen on.
     struct Tap: Hashable {
@@ -25,8 +25,8 @@ final class PortListeners {
     private var failures: [UInt32: String] = [:]
     private var buffer = [UInt8](repeating: 0, count: PortFilter.frameOctets)
     private var closer: SocketCloser?
-    /// The address contests that the agent last sent, keyed by VMID.
-    private var contests: [UInt32: [AddressContest]] = [:]
+    /// The contests and checks that the agent last sent, keyed by VMID.
+    private var orders: [UInt32: PortOrders] = [:]
 
     init() throws(HostNetworkError) {
         descriptor = pipam_ports_open()
@@ -46,16 +46,16 @@ final class PortListeners {
 
     /// What was heard of a guest, by the interface's key.
     func heard(of vmid: UInt32) -> [String: HeardPort] {
-        let heard = (portsByGuest[vmid] ?? []).filter { !$0.reported.addresses.isEmpty }
+        let heard = (portsByGuest[vmid] ?? []).filter { $0.reported != HeardPort() }
         return Dictionary(heard.map { ($0.tap.key, $0.reported) }) { $1 }
     }
 
-    /// Replaces the address contests. Returns the guests of which something new is known.
-    func hold(_ new: [UInt32: [AddressContest]], at now: ContinuousClock.Instant) -> Set<UInt32> {
-        let vmids = Set(contests.keys).union(new.keys).filter { contests[$0] != new[$0] }
-        contests = new
+    /// Replaces the contests and checks. Returns the guests of which something new is known.
+    func hold(_ new: [UInt32: PortOrders], at now: ContinuousClock.Instant) -> Set<UInt32> {
+        let vmids = Set(orders.keys).union(new.keys).filter { orders[$0] != new[$0] }
+        orders = new
         let ports = vmids.flatMap { portsByGuest[$0] ?? [] }
-        for port in ports { port.contests = new[port.vmid] ?? [] }
+        for port in ports { port.orders = new[port.vmid] ?? PortOrders() }
         return review(ports, at: now)
     }
 
@@ -70,7 +70,7 @@ final class PortListeners {
             do throws(HostNetworkError) {
                 guard let port = try Port(tap, of: vmid, in: descriptor, at: now)
                 else { continue }
-                port.contests = contests[vmid] ?? []
+                port.orders = orders[vmid] ?? PortOrders()
                 ports[port.socket] = port
                 kept.append(port)
                 schedule(port, after: now)
@@ -79,7 +79,7 @@ final class PortListeners {
             }
         }
         portsByGuest[vmid] = kept.isEmpty ? nil : kept
-        return ended.contains { !$0.reported.addresses.isEmpty }
+        return ended.contains { $0.reported != HeardPort() }
     }
 
     private func end(_ port: Port) {
@@ -116,7 +116,8 @@ final class PortListeners {
 
     /// Ports that are due at about the same time get one turn together.
     private func schedule(_ port: Port, after now: ContinuousClock.Instant) {
-        guard let due = port.nextTurn.map({ max($0, now + .milliseconds(500)) }) else { return }
+        let earliest = port.holdsLease ? now : now + .milliseconds(500)
+        guard let due = port.nextTurn.map({ max($0, earliest) }) else { return }
         nextTurn = min(nextTurn ?? due, due)
     }
 }

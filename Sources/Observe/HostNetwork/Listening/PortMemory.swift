@@ -12,6 +12,11 @@ package struct PortMemory: Sendable {
     /// How long a guest is not asked for an address that it checks itself.
     private static let probeLength = Duration.seconds(10)
 
+    private let openedAt: ContinuousClock.Instant
+    private var leases = PortLeases()
+    private var checks: [LivenessCheck] = []
+    /// A new lease that waits until the guest was asked for its published address.
+    private var heldLease: (heard: HeardAddress, isRenewal: Bool)?
     private var list: HeardList
     /// The trials, keyed by the guest's own VLAN tag. A trial outlasts its contest, so that nothing
     /// settled is asked again when the agent restarts.
@@ -32,7 +37,7 @@ package struct PortMemory: Sendable {
     private var now: ContinuousClock.Instant
 
     package init(of mac: MACAddress, at now: ContinuousClock.Instant) {
-        list = HeardList(of: mac)
+        (list, openedAt) = (HeardList(of: mac), now)
         (nextSample, answersEnd, self.now) = (now, now + Self.answerLength.first, now)
     }
 
@@ -43,8 +48,14 @@ package struct PortMemory: Sendable {
         port.doubts = open.compactMap { $0.doubt(at: now) }.sorted { $0.old < $1.old }
         port.missing = open.filter { $0.missingSince(at: now) != nil }.compactMap(\.contest.old)
             .sorted()
+        port.leases = leases.leases
+        port.lacksDHCPAnswer = leases.unansweredFrom.map { now >= $0 } ?? false
+        for check in checks { port.checks[check.order.address] = check.progress }
         return port
     }
+
+    /// Whether a new lease waits for a check, for less than half a second.
+    package var holdsLease: Bool { heldLease != nil }
 
     private var open: [AddressTrial] { contested.compactMap { trials[$0] } }
 
@@ -65,16 +76,27 @@ package struct PortMemory: Sendable {
 
     /// The next deadline at which `advance` has to be called; `nil` if there is none.
     package func nextChange(after now: ContinuousClock.Instant) -> ContinuousClock.Instant? {
-        let probed = contested.isEmpty ? [] : probes.map(\.until)
-        return
-            ([answersEnd] + (needsSamples ? [nextSample] : []) + probed + open.flatMap(\.changes))
-            .filter { $0 > now }.min()
+        var times = [answersEnd, needsSamples ? nextSample : nil, leases.unansweredFrom]
+        times += checks.map(\.nextStep) + open.flatMap(\.changes)
+        if !contested.isEmpty || !checks.isEmpty { times += probes.map(\.until) }
+        return times.compactMap(\.self).filter { $0 > now }.min()
     }
 
-    // MARK: Contests
+    // MARK: Contests and checks
 
-    /// Replaces the contests: the published addresses to check against others heard on the port.
-    package mutating func hold(_ contests: [AddressContest]) {
+    /// Replaces the orders for this port.
+    package mutating func hold(_ orders: PortOrders) {
+        checks = orders.checks.prefix(HeardAddress.limit).map { order in
+            var check =
+                checks.first { $0.order.address == order.address }
+                ?? LivenessCheck(order, lastSign: list.hearings[order.address]?.moment.instant)
+            check.order = order
+            return check
+        }
+        hold(orders.contests)
+    }
+
+    private mutating func hold(_ contests: [AddressContest]) {
         contested = Set(contests.prefix(HeardAddress.limit).map(\.tag))
         for contest in contests.prefix(HeardAddress.limit) {
             if let trial = trials[contest.tag], trial.contest.old == contest.old {
@@ -90,13 +112,13 @@ package struct PortMemory: Sendable {
         }
     }
 
-    /// Advances the checks of contested addresses, and returns the ARP requests to send. Call it
+    /// Advances contests and checks, and returns the ARP requests to send. Call it
     /// after frames and at `nextChange`.
     package mutating func advance(to now: Moment) -> [ARPRequest] {
         self.now = now.instant
         probes.removeAll { $0.until <= now.instant }
-        var requests: [ARPRequest] = []
-        for tag in contested {
+        var requests = advanceChecks(to: now)
+        for tag in contested where !holdsLease {
             guard var trial = trials[tag] else { continue }
             let isProbed = { [probes] address in probes.contains { $0.address == address } }
             requests += trial.advance(to: now, heard: list.hearings, isProbed: isProbed)
@@ -119,6 +141,18 @@ package struct PortMemory: Sendable {
         return requests
     }
 
+    private mutating func advanceChecks(to now: Moment) -> [ARPRequest] {
+        var requests: [ARPRequest] = []
+        for (index, order) in checks.map(\.order).enumerated() {
+            let renewal = order.isOfLease ? leases.lastMessage(about: order.address) : nil
+            let isProbed = probes.contains { $0.address == order.address }
+            requests += checks[index].advance(
+                to: now.instant, since: renewal ?? openedAt, isProbed: isProbed)
+        }
+        if !checks.contains(where: \.holdsLease) { acceptLease(at: now) }
+        return requests
+    }
+
     // MARK: Frames
 
     /// Records what a frame shows of the guest's addresses. `tag` is its VLAN tag on the port.
@@ -134,7 +168,7 @@ package struct PortMemory: Sendable {
             other.otherMAC = mac
             hear(other, at: now)
         case .reply(let sender, let asker, let isFromOtherMAC):
-            let isAnswer = trials[tag]?.record(replyFor: sender, to: asker) ?? false
+            let isAnswer = record(replyFor: sender, to: asker, tag: tag, at: now.instant)
             guard !isAnswer, !isFromOtherMAC, asker != ARPRequest.dummySender else { return }
             if !list.isFirm(sender) { pendingSamples = 2 }
             hear(heard(sender, .reply), at: now)
@@ -144,7 +178,7 @@ package struct PortMemory: Sendable {
             trials[tag]?.forget(address)
         case .source(let address): sample(heard(address, .traffic), at: now)
         case .discovery(let address): if tag == nil { hear(heard(address, .request), at: now) }
-        case .leaseSearch, .rapidSearch, .leaseRequest, .leaseEnd, .leaseGrant:
+        case .leaseSearch, .serverSearch, .rapidSearch, .leaseRequest, .leaseEnd, .leaseGrant:
             recordDHCP(frame, tag: tag, at: now)
         }
     }
@@ -154,8 +188,21 @@ package struct PortMemory: Sendable {
         nextSample = max(nextSample, now + Self.samplePause)
     }
 
+    /// Returns whether the reply answers a request of ours.
+    private mutating func record(
+        replyFor address: IPAddress, to asker: IPAddress, tag: VLANID?,
+        at now: ContinuousClock.Instant
+    ) -> Bool {
+        var isAnswer = trials[tag]?.record(replyFor: address, to: asker) ?? false
+        for index in checks.indices where checks[index].order.tag == tag {
+            if checks[index].record(replyFor: address, to: asker, at: now) { isAnswer = true }
+        }
+        leases.noteAddress(in: tag)
+        return isAnswer
+    }
+
     private mutating func recordDHCP(_ frame: PortFrame, tag: VLANID?, at now: Moment) {
-        if case .leaseGrant(let address, let transaction, let prefixLength) = frame {
+        if case .leaseGrant(let address, let transaction, let prefixLength, let seconds) = frame {
             guard let request = asked[tag], request.transaction == transaction,
                 request.address ?? address == address
             else { return }
@@ -163,18 +210,24 @@ package struct PortMemory: Sendable {
             let granted = HeardAddress(
                 address, evidence: .grant, prefixLength: prefixLength, sinceSeconds: now.seconds,
                 tag: tag)
-            return lease(granted, isRenewal: request.isRenewal, at: now)
+            return lease(granted, for: seconds, isRenewal: request.isRenewal, at: now)
         }
         answersEnd = max(answersEnd, now.instant + Self.answerLength.later)
         asked[tag] = nil
         if asked.count >= HeardAddress.limit { asked = [:] }
         switch frame {
-        case .rapidSearch(let transaction): asked[tag] = (nil, transaction, false)
-        case .leaseEnd(let address): trials[tag]?.forget(address)
+        case .serverSearch: leases.search(in: tag, at: now.instant)
+        case .rapidSearch(let transaction):
+            asked[tag] = (nil, transaction, false)
+            leases.search(in: tag, at: now.instant)
+        case .leaseEnd(let address):
+            trials[tag]?.forget(address)
+            leases.release(address, at: now.instant)
         case .leaseRequest(let address, _, _, true):
             firmware = (address, now.instant + Self.firmwareLength)
         case .leaseRequest(let address, let transaction, let isRenewal, false):
             (firmware, asked[tag]) = (nil, (address, transaction, isRenewal))
+            leases.endSearch(in: tag)
             guard isRenewal else { return }
             let renewed = HeardAddress(
                 address, evidence: .lease, sinceSeconds: now.seconds, tag: tag)
@@ -210,15 +263,49 @@ package struct PortMemory: Sendable {
         firmware.map { $0.address == address && now.instant < $0.until } ?? false
     }
 
-    /// A new lease outdates all that was heard and asked in its VLAN.
-    private mutating func lease(_ heard: HeardAddress, isRenewal: Bool, at now: Moment) {
+    /// The guest is first asked for the published addresses that a lease would displace.
+    private mutating func lease(
+        _ heard: HeardAddress, for seconds: UInt32? = nil, isRenewal: Bool, at now: Moment
+    ) {
+        let lease = Lease(
+            heard.address, lengthSeconds: seconds, isGranted: heard.evidence == .grant)
+        leases.record(lease, isRenewal: isRenewal, at: now.instant)
+        leases.endSearch(in: heard.tag)
+        if let held = heldLease, held.heard.address == heard.address {
+            if heard.evidence > held.heard.evidence { heldLease?.heard = heard }
+            return
+        }
+        acceptLease(at: now)
+        heldLease = (heard, isRenewal)
+        let isKnown =
+            isRenewal
+            && list.addresses.contains { $0.address == heard.address && $0.evidence >= .lease }
+        for (index, order) in checks.map(\.order).enumerated()
+        where !isKnown && order.tag == heard.tag && order.address != heard.address
+            && !checks[index].holdsLease
+        {
+            checks[index].askBesideLease(at: now.instant)
+        }
+        if !checks.contains(where: \.holdsLease) { acceptLease(at: now) }
+    }
+
+    /// A new lease outdates all that was heard and asked in its VLAN, but what has just answered.
+    private mutating func acceptLease(at now: Moment) {
+        guard let (heard, isRenewal) = heldLease.take() else { return }
         if !isRenewal { (trials[heard.tag], questions[heard.tag], sampled) = (nil, nil, []) }
-        list.makeWay(for: heard, isRenewal: isRenewal, at: now.instant)
+        let alive = checks.filter { $0.progress == .answered }.map(\.order.address).filter {
+            $0 != heard.address
+        }
+        list.makeWay(for: heard, isRenewal: isRenewal, sparing: alive, at: now.instant)
         hear(heard, at: now)
     }
 
     private mutating func hear(_ heard: HeardAddress, at now: Moment) {
         let hearing = list.add(heard, at: now)
         trials[heard.tag]?.hear(heard.address, hearing)
+        if heard.address.bitWidth == 32, heard.otherMAC == nil { leases.noteAddress(in: heard.tag) }
+        for index in checks.indices where checks[index].order.address == heard.address {
+            checks[index].hear(at: now.instant)
+        }
     }
 }

@@ -51,7 +51,8 @@ final class RouterListeners {
         problem = nil
         for place in places.prefix(Self.socketLimit) {
             do throws(HostNetworkError) {
-                kept[place] = try sockets[place] ?? AdvertisementSocket(place)
+                kept[place] =
+                    sockets[place] == nil ? try AdvertisementSocket(place) : sockets[place]
             } catch {
                 problem = problem ?? "cannot listen on \(place.link.bridge): \(error)"
             }

@@ -24,8 +24,8 @@ final class FrameServer {
     /// The VMs to listen to, as a client last named them. They stay when it goes, so that nothing
     /// is missed while the agent restarts.
     private(set) var listened: Set<UInt32> = []
-    /// The contests that a client has just named, by VMID.
-    var contests: [UInt32: [AddressContest]]?
+    /// The contests and checks that a client has just named, by VMID.
+    var portOrders: [UInt32: PortOrders]?
     /// What to do on the bridges, as a client last ordered it.
     private(set) var bridgeOrders = BridgeOrders()
 
@@ -91,7 +91,7 @@ final class FrameServer {
         for (client, wait) in zip(clients, waits.dropFirst(others.count + 1)) {
             if wait.revents & Int16(POLLIN | POLLHUP | POLLERR) != 0 { client.hear() }
             if let named = client.listened.take() { listened = named }
-            if let named = client.contests.take() { contests = named }
+            if let named = client.portOrders.take() { portOrders = named }
             if let orders = client.bridgeOrders.take() { bridgeOrders = orders }
         }
         if waits[others.count].revents != 0 { accept() }
@@ -142,7 +142,7 @@ private final class Client {
     private(set) var wantsNeighbours = false
     /// The VMs that it has just named.
     var listened: Set<UInt32>?
-    var contests: [UInt32: [AddressContest]]?
+    var portOrders: [UInt32: PortOrders]?
     var bridgeOrders: BridgeOrders?
     private var hasNamed = false
     /// The beginning of a request.
@@ -191,15 +191,15 @@ private final class Client {
                 listened = Set((0..<count).compactMap { request[...].u32(at: 5 + 4 * $0) })
                 hasNamed = true
                 if hasBegun { add(.listening) }
-            case .contests, .bridges:
+            case .portOrders, .bridges:
                 guard let octets = request[...].u32(at: 1).map(Int.init) else { return }
                 isGone = !(HostFrame.headerOctets...HostFrame.maximumOctets).contains(octets)
                 length = 1 + octets
                 guard !isGone, request.count >= length else { return }
                 var reader = FrameReader(request[(1 + HostFrame.headerOctets)..<length])
-                if first == HostRequest.contests.rawValue {
-                    contests = try? reader.contests()
-                    isGone = contests == nil
+                if first == HostRequest.portOrders.rawValue {
+                    portOrders = try? reader.portOrders()
+                    isGone = portOrders == nil
                 } else {
                     bridgeOrders = try? reader.bridgeOrders()
                     isGone = bridgeOrders == nil

@@ -23,13 +23,33 @@ extension FrameWriter {
         }
         put(port.missing) { $0.put($1) }
         put(UInt8(port.filtersMACs ? 1 : 0))
+        put(port.leases) { writer, lease in
+            writer.put(lease.address)
+            writer.put(lease.lengthSeconds ?? 0)
+            for flag in [lease.isGranted, lease.isReleased] { writer.put(UInt8(flag ? 1 : 0)) }
+        }
+        put(UInt8(port.lacksDHCPAnswer ? 1 : 0))
+        put(port.checks) { writer, check in
+            writer.put(check.key)
+            writer.put(check.value.rawValue)
+        }
     }
 
-    mutating func put(_ contests: [UInt32: [AddressContest]]) {
-        put(contests) { writer, guest in
+    mutating func put(_ orders: [UInt32: PortOrders]) {
+        put(orders) { writer, guest in
             writer.put(guest.key)
-            writer.put(guest.value) { $0.put($1) }
+            writer.put(guest.value.contests) { $0.put($1) }
+            writer.put(guest.value.checks) { $0.put($1) }
         }
+    }
+
+    private mutating func put(_ check: AddressCheck) {
+        put(check.key)
+        put(UInt32(check.tag?.number ?? 0))
+        put(check.address)
+        put([check.network].compactMap(\.self)) { $0.put(network: $1) }
+        put([check.delaySeconds].compactMap(\.self)) { $0.put($1) }
+        put(UInt8(check.isOfLease ? 1 : 0))
     }
 
     private mutating func put(_ contest: AddressContest) {
@@ -70,17 +90,38 @@ extension FrameReader {
         }
         port.missing = try few { reader throws(FrameError) in try reader.ip() }
         port.filtersMACs = try u8() == 1
+        port.leases = try few { reader throws(FrameError) in try reader.lease() }
+        port.lacksDHCPAnswer = try u8() == 1
+        let checks = try few { reader throws(FrameError) in (try reader.ip(), try reader.u8()) }
+        port.checks = Dictionary(checks) { $1 }.compactMapValues(AddressCheck.Progress.init)
         return port
     }
 
-    mutating func contests() throws(FrameError) -> [UInt32: [AddressContest]] {
+    mutating func portOrders() throws(FrameError) -> [UInt32: PortOrders] {
         let guests = try list { reader throws(FrameError) in
-            (
-                try reader.u32(),
-                try reader.list { reader throws(FrameError) in try reader.contest() }
-            )
+            let vmid = try reader.u32()
+            let contests = try reader.list { reader throws(FrameError) in try reader.contest() }
+            let checks = try reader.list { reader throws(FrameError) in try reader.check() }
+            return (vmid, PortOrders(contests: contests, checks: checks))
         }
         return Dictionary(guests) { $1 }
+    }
+
+    private mutating func lease() throws(FrameError) -> Lease {
+        let (address, length) = (try ip(), try u32())
+        var lease = Lease(
+            address, lengthSeconds: length == 0 ? nil : length, isGranted: try u8() == 1)
+        lease.isReleased = try u8() == 1
+        return lease
+    }
+
+    private mutating func check() throws(FrameError) -> AddressCheck {
+        var check = AddressCheck(key: try text(), tag: VLANID(Int(try u32())), address: try ip())
+        check.network = try few { reader throws(FrameError) in try reader.network() }.first
+        check.delaySeconds = try few { reader throws(FrameError) in try reader.u32() }.first
+        check.isOfLease = try u8() == 1
+        try Self.requireIPv4([check.address, check.network?.network])
+        return check
     }
 
     private mutating func heard() throws(FrameError) -> HeardAddress {
@@ -94,7 +135,6 @@ extension FrameReader {
             otherMAC: MACAddress(bits: try u64()))
     }
 
-    /// Root sends frames about these addresses, so they have to be of IPv4.
     private mutating func contest() throws(FrameError) -> AddressContest {
         var contest = AddressContest(
             key: try text(), tag: VLANID(Int(try u32())), old: try optionalIP(),
@@ -105,12 +145,15 @@ extension FrameReader {
         contest.seenSeconds = try u64()
         (contest.isShared, contest.awaitsGrant) = (try u8() == 1, try u8() == 1)
         contest.mayAsk = try u8() == 1
-        let all =
-            [contest.old].compactMap(\.self) + contest.rivals + contest.networks.map(\.network)
-        guard all.allSatisfy({ $0.bitWidth == 32 && AddressClass.rejection(of: $0) == nil }) else {
+        try Self.requireIPv4([contest.old] + contest.rivals + contest.networks.map(\.network))
+        return contest
+    }
+
+    /// Root sends ARP from and about these addresses, so they have to be usable ones of IPv4.
+    private static func requireIPv4(_ addresses: [IPAddress?]) throws(FrameError) {
+        guard addresses.compactMap(\.self).allSatisfy({ $0.bitWidth == 32 && $0.isUsable }) else {
             throw .malformed
         }
-        return contest
     }
 
     /// A list that is no longer than that of a port's addresses.

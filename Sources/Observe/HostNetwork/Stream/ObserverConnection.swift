@@ -11,15 +11,15 @@ package enum HostRequest: UInt8, Sendable {
     case neighbours = 2
     /// Listen on the ports of these VMs, and of no others. A count and the VMIDs follow.
     case listen = 3
-    /// Replace the address contests. A frame with them follows.
-    case contests = 4
+    /// Replace the contests and checks. A frame with them follows.
+    case portOrders = 4
     /// Replace the `BridgeOrders`. A frame with the orders follows.
     case bridges = 5
 
     /// The most VMIDs in one request.
     static let maximumListened = 100_000
-    /// The most contests in one request, which fit into a frame.
-    static let maximumContests = 10_000
+    /// The most contests and checks in one request, which fit into a frame.
+    static let maximumPortOrders = 10_000
 }
 
 /// Listens to the observer, on a thread of its own, and connects again whenever the stream breaks.
@@ -48,7 +48,7 @@ package final class ObserverConnection: Sendable {
         struct Values: Equatable, Sendable {
             /// The VMs to listen to; `nil` before they are known.
             var vmids: Set<UInt32>?
-            var contests: [UInt32: [AddressContest]] = [:]
+            var portOrders: [UInt32: PortOrders] = [:]
             /// The orders for the bridges; `nil` before they are known.
             var bridges: BridgeOrders?
         }
@@ -67,15 +67,15 @@ package final class ObserverConnection: Sendable {
             guard let all = values.withLock({ $0.vmids }) else { return [] }
             let vmids = all.sorted().prefix(HostRequest.maximumListened)
             let numbers = [UInt32(vmids.count)] + vmids
-            var room = HostRequest.maximumContests
-            let fitting = values.withLock { $0.contests }.filter { _, contests in
-                room -= contests.count
+            var room = HostRequest.maximumPortOrders
+            let fitting = values.withLock { $0.portOrders }.filter { _, portOrders in
+                room -= portOrders.count
                 return room >= 0
             }
-            var writer = FrameWriter(kind: HostRequest.contests.rawValue, number: 0)
+            var writer = FrameWriter(kind: HostRequest.portOrders.rawValue, number: 0)
             writer.put(fitting)
             return [HostRequest.listen.rawValue] + numbers.withUnsafeBytes(Array.init)
-                + [HostRequest.contests.rawValue] + writer.finished
+                + [HostRequest.portOrders.rawValue] + writer.finished
         }
     }
 
@@ -109,9 +109,9 @@ package final class ObserverConnection: Sendable {
         change { $0.vmids = vmids }
     }
 
-    /// Replaces the contested addresses that the observer checks, keyed by VMID.
-    package func hold(_ contests: [UInt32: [AddressContest]]) {
-        change { $0.contests = contests }
+    /// Replaces what the observer has to find out on ports, keyed by VMID.
+    package func hold(_ portOrders: [UInt32: PortOrders]) {
+        change { $0.portOrders = portOrders }
     }
 
     /// Replaces the observer's orders: which bridges to listen on for ARP, and what to scan.

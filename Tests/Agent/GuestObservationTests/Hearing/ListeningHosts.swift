@@ -127,7 +127,8 @@ struct ListeningHosts {
     mutating func tick(_ respond: Responder) throws {
         now = Moment(now.instant + .seconds(1), seconds: now.seconds + 1)
         for vmid in ports.keys.sorted() {
-            ports[vmid]?.hold(guests[vmid].flatMap { merges[$0.node]?.contests[vmid] } ?? [])
+            ports[vmid]?.hold(
+                guests[vmid].flatMap { merges[$0.node]?.orders[vmid] } ?? PortOrders())
             for request in ports[vmid]?.advance(to: now) ?? [] {
                 questions.append(request)
                 guard let answer = respond(vmid, request) else { continue }
@@ -196,7 +197,7 @@ struct ListeningHosts {
             }
         }
         guard hasChanged else { return }
-        for vmid in merges.values.flatMap(\.contests.keys).sorted() { try sendReport(vmid) }
+        for vmid in merges.values.flatMap(\.contested).sorted() { try sendReport(vmid) }
     }
 
     private mutating func report(of vmid: UInt32, on node: String) -> GuestReport? {

@@ -1,0 +1,131 @@
+import ClusterState
+import HostNetwork
+import Inventory
+
+/// What ends an address, in the order in which it is applied. docs/HOST.md has a row for each. Silence
+/// is not among them.
+enum AddressEnd: String, CaseIterable {
+    case prefixEnded = "prefix ended"
+    case notReported = "not reported"
+    case reconfigured
+    case leasedToOther = "leased to another"
+    case leaseOver = "lease over"
+    case newLease = "new lease"
+    case notAnswering = "not answering"
+    case missing
+    case outweighed
+
+    /// The cause that the state keeps; `nil` if it forgets the address.
+    var storedCause: EndedAddress.Cause? {
+        switch self {
+        case .prefixEnded: .prefixEnded
+        case .leasedToOther: .leasedToOther
+        case .leaseOver: .leaseOver
+        case .notReported, .reconfigured, .newLease, .notAnswering, .missing, .outweighed: nil
+        }
+    }
+}
+
+extension NICChoice {
+    func addresses(endedBy rule: AddressEnd, _ judge: inout HearingJudge) -> [GuestAddress] {
+        switch rule {
+        case .prefixEnded: interface.addresses(128).filter { isInEndedPrefix($0, judge) }
+        case .notReported: notReported(judge)
+        case .reconfigured: reconfigured
+        case .leasedToOther:
+            leftBehind.filter {
+                judge.isLeasedToOther($0.address.address, on: interface, than: guest)
+            }
+        case .leaseOver: leftBehind.filter { isReusedAfterLease($0.address.address, judge) }
+        case .newLease: links(judge).flatMap { $0.displacedByLease() }
+        case .notAnswering: links(judge).flatMap { $0.notAnswering() }
+        case .missing: links(judge).flatMap { $0.missing(&judge) }
+        case .outweighed: links(judge).flatMap { $0.outweighed(&judge) } + superseded(&judge)
+        }
+    }
+
+    private func isInEndedPrefix(_ found: GuestAddress, _ judge: HearingJudge) -> Bool {
+        guard !found.origin.isConfigured, !found.isAlsoConfigured else { return false }
+        let address = found.address.address
+        if let status = prefixStatus(of: found, judge) {
+            return status == .ended && !facts.reported.isConfigured(address)
+        }
+        // The link has forgotten the prefix. Hosts that do not listen would never hear of its return.
+        return facts.former?.ended.contains { $0.found.address.address == address } == true
+            && (facts.guest.ports != nil || !facts.isSeen)
+    }
+
+    private func prefixStatus(of found: GuestAddress, _ judge: HearingJudge) -> LinkPrefix.Status? {
+        var nic = interface
+        // A stopped guest is where it last was.
+        if nic.attachment == nil, nic.bridge == facts.former?.bridge {
+            nic.attachment = facts.former?.attachment
+        }
+        return judge.prefixStatus(of: found.address.address, on: nic, of: guest)
+    }
+
+    private func notReported(_ judge: HearingJudge) -> [GuestAddress] {
+        guard facts.isSeen, !earlier.isEmpty else { return [] }
+        let kept = Set(
+            withoutSuccessor.filter {
+                !facts.guest.overdue.contains(facts.family(of: $0))
+                    || prefixStatus(of: $0, judge) == .deprecated
+            })
+        return earlier.filter { !kept.contains($0) }
+    }
+
+    /// The former addresses of which the guest is seen with no other of their kind. They stay for a
+    /// minute: a guest that starts waits for DHCP, and people remove an address before they add the next.
+    private var withoutSuccessor: [GuestAddress] {
+        guard facts.isSeen, !earlier.isEmpty, !guest.isInTransition else { return [] }
+        let kinds = Set(
+            facts.reported.addresses.filter(\.origin.isObserved).map(\.kind) + [.linkLocal])
+        return earlier.filter { $0.origin != .neighbour && !kinds.contains($0.kind) }
+    }
+
+    /// The families whose minute runs. It does not while their router has deprecated the prefix.
+    func outOfSight(_ judge: HearingJudge) -> [AddressFacts.Family] {
+        withoutSuccessor.filter { prefixStatus(of: $0, judge) != .deprecated }.map(facts.family)
+    }
+
+    /// What was seen, if the configuration has taken it back or has a new address of its family; and
+    /// what was only heard or hinted at, if a configured address counts.
+    private var reconfigured: [GuestAddress] {
+        guard !earlier.isEmpty else { return [] }
+        let (follows, new) = (facts.followsConfiguration, facts.newlyConfigured.map(\.bitWidth))
+        let former = (facts.former?.addresses ?? []).filter(\.origin.isConfigured).map(
+            \.address.address)
+        let counting = interface.addresses.filter(counts).map(\.address.address.bitWidth)
+        return earlier.filter { found in
+            let address = found.address.address
+            guard found.origin.isObserved else {
+                return tag(of: address) == nil && counting.contains(address.bitWidth)
+            }
+            return follows && !facts.reported.has(address)
+                && (former.contains(address)
+                    || !address.isLinkLocal && new.contains(address.bitWidth))
+        }
+    }
+
+    /// The IPv4 addresses that a stopped guest had, and is not configured with.
+    private var leftBehind: [GuestAddress] {
+        guard facts.guest.known?.runState == .stopped, let former = facts.former else { return [] }
+        return earlier.filter { $0.kind == .ipv4 && !former.isConfigured($0.address.address) }
+    }
+
+    private func isReusedAfterLease(_ address: IPAddress, _ judge: HearingJudge) -> Bool {
+        guard let known = facts.guest.known, let stop = known.stoppedAtSeconds,
+            let end = facts.former?.lease(of: address)?.end(afterStopAt: stop)
+        else { return false }
+        return end <= facts.guest.nowSeconds
+            && judge.isReused(address, on: interface, ofStopped: known)
+    }
+
+    /// The IPv6 addresses that were heard, and the hint, where their source has a later one.
+    private func superseded(_ judge: inout HearingJudge) -> [GuestAddress] {
+        let later = laterIPv6(&judge) + [hint].compactMap(\.self)
+        return interface.addresses.filter { found in
+            later.contains { $0.kind == found.kind && $0 != found }
+        }
+    }
+}

@@ -1,0 +1,85 @@
+import ClusterState
+import HostNetwork
+import Inventory
+
+extension NICChoice {
+    /// The NIC with the evidence beside its addresses: for `guest show`, for notices, and for the host
+    /// that the guest moves to.
+    func stored(_ judge: HearingJudge) -> GuestInterface {
+        var nic = interface
+        if !facts.isSeen { nic.guestName = nic.guestName ?? facts.former?.guestName }
+        let lostLeases = (facts.former?.ended ?? []).filter {
+            $0.cause != .prefixEnded && guest.runState != .running
+        }
+        nic.ended = Array(
+            Set(nic.ended + lostLeases).sorted { $0.found < $1.found }.prefix(EndedAddress.limit))
+        nic.leases = leases(judge)
+        guard facts.isListenedTo else { return nic }
+        let counted = heard.filter { entry in
+            nic.addresses.contains { $0.origin == .heard && $0.address.address == entry.address }
+        }
+        let others = heard.filter { usesPort && !counted.contains($0) && isCurrent($0) }
+        nic.heard = (counted + others).prefix(HeardAddress.limit).sorted { $0.address < $1.address }
+        nic.lacksDHCPAnswer =
+            isOnWire && facts.port.lacksDHCPAnswer && facts.reported.sightings(32).isEmpty
+        guard usesPort else { return nic }
+        nic.silent = Set(nic.addresses.filter(isSilent).map(\.address.address)).sorted()
+        nic.question = facts.port.questions.last ?? facts.former?.question
+        nic.doubt = (facts.port.doubts + [openDoubt].compactMap(\.self)).first { [nic] doubt in
+            nic.addresses.contains { !$0.isGivenUp && $0.address.address == doubt.old }
+                && nic.heard.contains { $0.address == doubt.new } && !nic.has(doubt.new)
+        }
+        return nic
+    }
+
+    /// The guest can answer on this NIC.
+    var isOnWire: Bool { guest.runState == .running && !interface.isLinkDown }
+
+    /// The leases of the NIC's addresses, each with the best that was ever known of it.
+    func leases(_ judge: HearingJudge) -> [Lease] {
+        let known = facts.former?.leases ?? []
+        let wasStopped = facts.guest.known?.runState == .stopped
+        let ofContainer = facts.reported.leases.filter { lease in
+            let isNew = wasStopped || facts.former?.has(lease.address) != true
+            return judge.mayBeLeased(lease.address, on: interface, to: guest, isNew: isNew)
+        }
+        var leases = known.map { lease in
+            var lease = lease
+            if wasStopped, guest.runState == .running { lease.isReleased = false }
+            return lease
+        }
+        for var lease in facts.port.leases + ofContainer {
+            if !lease.isGranted {
+                lease.lengthSeconds = facts.former?.lease(of: lease.address)?.lengthSeconds
+                lease.isGranted = facts.former?.isLeased(lease.address) ?? false
+            }
+            leases = leases.filter { $0.address != lease.address } + [lease]
+        }
+        return leases.filter { interface.has($0.address) }.sorted { $0.address < $1.address }
+    }
+
+    /// IPv4 is asked for. An IPv6 address is not, but a VM checks it for duplicates when it takes it.
+    /// Either stays silent through a migration, until there is a sign of it.
+    private func isSilent(_ found: GuestAddress) -> Bool {
+        let (address, port) = (found.address.address, facts.port)
+        guard isOnWire, !found.isGivenUp else { return false }
+        let wasSilent = facts.former?.silent.contains(address) == true && port[address] == nil
+        guard address.bitWidth == 128 else {
+            return facts.guest.mayAsk
+                && (port.checks[address] == .silent
+                    || wasSilent && port.checks[address] != .answered)
+        }
+        let isAllHeard =
+            facts.guest.boot == .justOver && (1..<HeardAddress.limit).contains(port.addresses.count)
+            && port.addresses.count { $0.address.bitWidth == 128 } < HeardAddress.ipv6Limit
+        return counts(configured: found) && (wasSilent || isAllHeard && port[address] == nil)
+    }
+
+    /// A doubt from before the observer started or the guest moved, which nothing has ended.
+    private var openDoubt: AddressDoubt? {
+        guard let doubt = facts.former?.doubt, facts.port[doubt.old] == nil,
+            !facts.port.questions.contains(where: { $0.old == doubt.old && $0.answer != .unclear })
+        else { return nil }
+        return doubt
+    }
+}

@@ -1,0 +1,139 @@
+import HostNetwork
+import Inventory
+
+/// The part of `AddressFacts` that is about one NIC.
+struct NICFacts {
+    let guest: AddressFacts
+    /// The NIC as its sources have it now.
+    let reported: GuestInterface
+    /// The NIC as it was known.
+    let former: GuestInterface?
+    let port: HeardPort
+
+    fileprivate init(_ reported: GuestInterface, of guest: AddressFacts) {
+        (self.guest, self.reported) = (guest, reported)
+        former = guest.known?.interfaces.first(where: reported.isSameNIC)
+        port = guest.ports?[reported.key] ?? HeardPort()
+    }
+
+    /// The guest agent or the kernel sees the guest's addresses now.
+    var isSeen: Bool { guest.report.addresses == .observed }
+
+    /// The NIC has a port on the host that may tell its addresses.
+    var hasPort: Bool {
+        guest.report.guest.kind == .qemu && !guest.report.guest.settings.isIgnored
+            && !reported.isOtherNIC
+    }
+
+    var isListenedTo: Bool { hasPort && guest.ports != nil }
+
+    /// What the port has now, and what it had before the observer or the guest started.
+    var heard: [HeardAddress] {
+        guard isListenedTo else { return [] }
+        let earlier = former?.heard ?? []
+        return port.addresses.map { now in
+            earlier.first { $0.address == now.address }.map(now.joined) ?? now
+        }
+            + earlier.filter { port[$0.address] == nil }
+    }
+
+    /// The addresses that began earlier, that no source has now, and whose source is not turned off.
+    /// One whose prefix has ended is among them until its source knows better: the prefix may return.
+    var earlier: [GuestAddress] {
+        guard let former else { return [] }
+        let seen = Set(reported.addresses.filter(\.origin.isObserved).map(\.address.address))
+        let ended = former.ended.filter { ended in
+            !isSeen && ended.cause == .prefixEnded
+                && !former.addresses.contains { $0.origin == .heard && $0.kind == ended.found.kind }
+        }
+        return (former.addresses + ended.map(\.found)).filter { found in
+            guard !seen.contains(found.address.address) else { return false }
+            return switch found.origin {
+            case .agent, .host: true
+            case .heard: isListenedTo
+            case .neighbour: hasPort && guest.hints != nil
+            case .cloudInit, .configured, .assigned: false
+            }
+        }
+    }
+
+    /// The families of the configured addresses that a starting guest has not set yet.
+    var awaited: [AddressFacts.Family] {
+        guard isSeen, guest.known?.hasBeenObserved == false, !guest.report.guest.isInTransition
+        else { return [] }
+        return reported.addresses.filter {
+            $0.origin.isConfigured && reported.sightings($0.address.address.bitWidth).isEmpty
+        }.map(family)
+    }
+
+    func family(of found: GuestAddress) -> AddressFacts.Family {
+        .init(interface: reported.key, kind: found.kind)
+    }
+
+    /// The guest takes its addresses from the configuration at this start or the next, or nothing can
+    /// see it any more.
+    var followsConfiguration: Bool {
+        guard !isSeen || !awaited.isEmpty else { return false }
+        return isBlind || [guest.known?.runState, guest.report.guest.runState].contains(.stopped)
+    }
+
+    private var isBlind: Bool { guest.report.addresses == .unknown(reason: .agentDisabled) }
+
+    /// The configured addresses that are new. Once the guest agent is switched off, so are those that it
+    /// never saw, and that nothing heard has contradicted.
+    var newlyConfigured: [IPAddress] {
+        guard followsConfiguration else { return [] }
+        let known = (former?.addresses ?? []).filter {
+            !isBlind || !$0.origin.isConfigured || $0.isGivenUp
+        }
+        return reported.addresses.filter(\.origin.isConfigured).map(\.address.address).filter {
+            address in
+            !known.contains { $0.address.address == address }
+        }
+    }
+
+    /// The VM was asked for the address since its last new lease, and has answered.
+    func answers(for address: IPAddress) -> Bool {
+        guard let question = port.questions.last(where: { $0.old == address }) else {
+            return port.checks[address] == .answered
+        }
+        return question.answer == .old || question.answer == .both
+    }
+}
+
+extension AddressFacts {
+    /// The guest's NICs, by key. One outside its configuration is reported only while it has an address.
+    var nics: [NICFacts] {
+        var nics = report.guest.interfaces
+        for var nic in known?.interfaces ?? []
+        where nic.isOtherNIC && !nics.contains(where: { $0.key == nic.key }) {
+            nic.addresses = []
+            nics.append(nic)
+        }
+        return nics.sorted { $0.key < $1.key }.map { NICFacts($0, of: self) }
+    }
+}
+
+extension GuestAddress {
+    var kind: AddressKind { AddressKind(of: address.address) }
+}
+
+extension GuestInterface {
+    /// - `bitWidth`: 32 or 128.
+    func addresses(_ bitWidth: Int) -> [GuestAddress] {
+        addresses.filter { $0.address.address.bitWidth == bitWidth }
+    }
+
+    /// It has the address, from any source.
+    func has(_ address: IPAddress) -> Bool { addresses.contains { $0.address.address == address } }
+}
+
+extension HeardAddress {
+    /// With the evidence and the time from before the observer or the guest started.
+    fileprivate func joined(with earlier: HeardAddress) -> HeardAddress {
+        var joined = earlier.weight > weight ? earlier : self
+        joined.sinceSeconds = evidence >= .lease ? sinceSeconds : earlier.sinceSeconds
+        joined.prefixLength = prefixLength ?? earlier.prefixLength
+        return joined
+    }
+}

@@ -1,0 +1,78 @@
+package import Inventory
+import Zones
+
+// What the state knows of the end of prefixes and leases.
+
+extension HearingJudge {
+    /// The status of the advertised prefix that a guest's address is in; `nil` if none was heard. The
+    /// guest's own host decides. Others may hear a VLAN in which that host runs no guest.
+    package func prefixStatus(of address: IPAddress, on nic: GuestInterface, of guest: Guest)
+        -> LinkPrefix.Status?
+    {
+        guard address.bitWidth == 128, !address.isLinkLocal else { return nil }
+        let own = state.links[guest.node]?.prefixes(around: address, on: nic) ?? []
+        let heard =
+            own.isEmpty ? state.links.values.flatMap { $0.prefixes(around: address, on: nic) } : own
+        return heard.map(\.status).min { $0.rawValue < $1.rawValue }
+    }
+
+    /// Whether another guest runs, and a DHCP server has granted it the address.
+    package func isLeasedToOther(_ address: IPAddress, on nic: GuestInterface, than guest: Guest)
+        -> Bool
+    {
+        rules.weighsEvidence
+            && others(than: guest, at: address, on: nic).map(\.guest).contains { other in
+                other.runState == .running && other.interfaces.contains { $0.isLeased(address) }
+            }
+    }
+
+    /// Whether a DHCP server can have given a container its address. It has not while another guest ran
+    /// with it, so a squatter gains nothing by that guest's restart.
+    ///
+    /// - `isNew`: the container has just got the address.
+    package func mayBeLeased(
+        _ address: IPAddress, on nic: GuestInterface, to guest: Guest, isNew: Bool
+    ) -> Bool {
+        others(than: guest, at: address, on: nic).allSatisfy {
+            isNew ? $0.guest.runState == .stopped : $0.presence(by: rules) == .stopped
+        }
+    }
+
+    /// Whether a device or a running guest uses an address of a stopped guest.
+    package func isReused(_ address: IPAddress, on nic: GuestInterface, ofStopped guest: Guest)
+        -> Bool
+    {
+        let scoped = ScopedAddress(address, in: nic.routingDomain)
+        let ids = state.guests(using: scoped) + state.guestAddresses.heard[scoped]
+        return ids.contains { state.guests[$0]?.guest.runState == .running }
+            || device(at: scoped, afterStopOf: guest) != nil
+    }
+
+    /// Whether somebody else uses an address that a stopped guest may have leased.
+    package func hasReusedAddress(_ vmid: UInt32) -> Bool {
+        guard let guest = state.guest(numbered: vmid)?.reported, guest.stoppedAtSeconds != nil
+        else { return false }
+        return guest.interfaces.contains { nic in
+            nic.addresses.map(\.address.address).contains {
+                $0.bitWidth == 32 && isReused($0, on: nic, ofStopped: guest)
+            }
+        }
+    }
+
+    /// The device that was last seen at an address since a guest stopped. Proxy ARP is none.
+    package func device(at address: ScopedAddress, afterStopOf guest: Guest) -> Device? {
+        state.devices.at(address).first { device in
+            device.lastSeconds >= guest.stoppedAtSeconds ?? .max
+                && !state.isGuests(device.mac, at: address)
+                && (!device.isReply || !state.devices.isElsewhere(device.mac, than: address))
+        }
+    }
+
+    private func others(than guest: Guest, at address: IPAddress, on nic: GuestInterface)
+        -> [GuestEntry]
+    {
+        state.guests(using: ScopedAddress(address, in: nic.routingDomain)).filter {
+            $0.vmid != guest.id.vmid
+        }.compactMap { state.guests[$0] }
+    }
+}

@@ -1,0 +1,83 @@
+import Inventory
+
+/// Carries out one `AddressCheck`: asks for the address when that is due, at growing intervals, until
+/// it answers or is heard.
+struct LivenessCheck: Sendable {
+    /// How long a DHCP client may take to drop its former address.
+    private static let settlingLength = Duration.milliseconds(250)
+
+    var order: AddressCheck
+    private(set) var progress: AddressCheck.Progress?
+    /// When the address was last heard, or answered.
+    private var lastSign: ContinuousClock.Instant?
+    private var inquiry: Inquiry?
+    private var pause = GrowingPause()
+    private var nextAttempt: ContinuousClock.Instant?
+    /// When `advance` has something to do; `nil` if never.
+    private(set) var nextStep: ContinuousClock.Instant?
+
+    init(_ order: AddressCheck, lastSign: ContinuousClock.Instant?) {
+        (self.order, self.lastSign) = (order, lastSign)
+    }
+
+    /// A new lease of another address waits for the answer.
+    var holdsLease: Bool { inquiry?.pace == .quick }
+
+    /// Asks once whether the guest keeps the address beside a new lease.
+    mutating func askBesideLease(at now: ContinuousClock.Instant) {
+        progress = nil
+        begin(.quick, at: now + Self.settlingLength)
+    }
+
+    mutating func hear(at now: ContinuousClock.Instant) {
+        guard !holdsLease else { return }
+        (lastSign, inquiry, nextAttempt, pause) = (now, nil, nil, GrowingPause())
+        if progress != nil { progress = .answered }
+    }
+
+    /// Returns whether the reply answers a request of ours.
+    mutating func record(
+        replyFor address: IPAddress, to asker: IPAddress, at now: ContinuousClock.Instant
+    ) -> Bool {
+        let isAnswer = inquiry?.record(replyFor: address, to: asker) ?? false
+        if address == order.address { hear(at: now) }
+        return isAnswer
+    }
+
+    /// Returns what has to be sent now.
+    ///
+    /// - `start`: when the order's delay began.
+    /// - `isProbed`: the guest has just checked the address, and might drop it if it were asked.
+    mutating func advance(
+        to now: ContinuousClock.Instant, since start: ContinuousClock.Instant, isProbed: Bool
+    ) -> [ARPRequest] {
+        if isProbed {
+            inquiry = nil
+        } else if inquiry == nil, let due = due(since: start), now >= due {
+            if progress != .silent { progress = .asked }
+            begin(.thorough, at: now)
+        }
+        let requests = inquiry?.advance(to: now) ?? []
+        if let asked = inquiry, asked.isOver {
+            inquiry = nil
+            if asked.pace == .thorough {
+                (progress, nextAttempt) = (.silent, now + pause.next())
+            } else if asked.didAnswerLast(order.address), !asked.isProxy {
+                (progress, lastSign) = (.answered, now)
+            }
+        }
+        nextStep = inquiry?.nextStep ?? due(since: start)
+        return requests
+    }
+
+    private func due(since start: ContinuousClock.Instant) -> ContinuousClock.Instant? {
+        guard let due = order.delaySeconds.map({ start + .seconds($0) }) else { return nil }
+        if let lastSign, !order.isOfLease || lastSign >= due { return nil }
+        return max(due, nextAttempt ?? due)
+    }
+
+    private mutating func begin(_ pace: Inquiry.Pace, at start: ContinuousClock.Instant) {
+        let networks = [order.network].compactMap(\.self)
+        inquiry = Inquiry(for: [order.address], in: networks, tag: order.tag, pace: pace, at: start)
+    }
+}

@@ -1,0 +1,78 @@
+package import Inventory
+
+/// What the observer has to find out on the ports of one VM.
+package struct PortOrders: Hashable, Sendable {
+    package var contests: [AddressContest]
+    package var checks: [AddressCheck]
+
+    package init(contests: [AddressContest] = [], checks: [AddressCheck] = []) {
+        self.contests = contests
+        self.checks = checks
+    }
+
+    package var count: Int { contests.count + checks.count }
+
+    /// The orders for one NIC, such as `net0`.
+    package subscript(key: String) -> PortOrders {
+        PortOrders(
+            contests: contests.filter { $0.key == key }, checks: checks.filter { $0.key == key })
+    }
+}
+
+/// The agent's request that the observer check whether a VM's published IPv4 address is still in
+/// use, because other addresses are heard on the same NIC.
+package struct AddressContest: Hashable, Sendable {
+    /// The interface's key in the configuration, such as `net0`.
+    package let key: String
+    /// The VLAN tag that the guest itself puts on frames from these addresses; `nil` if untagged.
+    package let tag: VLANID?
+    /// The NIC's published address; `nil` if it has none, and none that was heard is accepted.
+    package let old: IPAddress?
+    /// The other addresses heard on the NIC, which may replace `old`; at most `HeardAddress.limit`.
+    package let rivals: [IPAddress]
+    /// The networks of `old` and `rivals`, where a lease or a configuration gives their prefix.
+    package var networks: [CIDR] = []
+    /// When a guest agent last saw the old address, in seconds since 1970; 0 if that is not known.
+    package var seenSeconds: UInt64 = 0
+    /// The old address was heard from another guest too.
+    package var isShared = false
+    /// Whether to listen for a DHCPACK: a lease is not accepted yet, and might be once confirmed.
+    package var awaitsGrant = false
+    /// Whether the observer may send the guest ARP requests. Otherwise it only listens.
+    package var mayAsk = false
+
+    package init(key: String, tag: VLANID?, old: IPAddress?, rivals: [IPAddress]) {
+        self.key = key
+        self.tag = tag
+        self.old = old
+        self.rivals = rivals
+    }
+}
+
+/// The agent's request that the observer ask a VM for a published IPv4 address: when the VM leases
+/// another one, and when it is due.
+package struct AddressCheck: Hashable, Sendable {
+    /// How far a check has come. The numbers are sent to the agent.
+    package enum Progress: UInt8, Hashable, Sendable {
+        case asked = 1
+        case answered, silent
+    }
+
+    /// The interface's key in the configuration, such as `net0`.
+    package let key: String
+    /// The VLAN tag that the guest itself puts on frames from the address; `nil` if untagged.
+    package let tag: VLANID?
+    package let address: IPAddress
+    /// The address's network, if a lease or a configuration gives its prefix.
+    package var network: CIDR?
+    /// How long after the port was opened the check is due; `nil` for never.
+    package var delaySeconds: UInt32?
+    /// The delay begins anew with each renewal. Otherwise the check is done once the address was heard.
+    package var isOfLease = false
+
+    package init(key: String, tag: VLANID?, address: IPAddress) {
+        self.key = key
+        self.tag = tag
+        self.address = address
+    }
+}
