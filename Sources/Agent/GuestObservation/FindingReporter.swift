@@ -57,7 +57,7 @@ extension Withholding {
             .notReported, .virtualRouter, .hostRoute, .movesAbout, .maturing, .onePerPrefix,
             .noMapping, .template, .ignored, .leftOut, .inTransition, .stopped, .destroyed,
             .noAddress, .hidden, .otherNICUnmapped, .otherNICBesideOwn, .rewritten,
-            .unnamedNetwork, .givenUp, .heardInVain, .overridden:
+            .unnamedNetwork, .givenUp, .heardInVain, .overridden, .linkDown:
             false
         }
     }

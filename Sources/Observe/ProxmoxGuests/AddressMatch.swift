@@ -23,7 +23,7 @@ package enum AddressMatch {
         _ observed: [ObservedInterface], to interfaces: [GuestInterface],
         origin: GuestAddress.Origin
     ) -> (interfaces: [GuestInterface], isCrowded: Bool) {
-        var matches = Matches(interfaces)
+        var matches = Matches(interfaces, listedLast: origin == .agent ? observed.listedLast : [])
         var others = observed.filter { !matches.matchByMAC($0, origin: origin) }
         // A VM's agent reports names that the guest chose, not Proxmox.
         if origin == .host { others = others.filter { !matches.matchByName($0) } }
@@ -53,14 +53,15 @@ private struct Matches {
     /// More addresses were found than there was room for.
     private(set) var isCrowded = false
     private let indexByMAC: [MACAddress: Int]
+    private let listedLast: Set<IPAddress>
     /// The interfaces that were seen with their own MAC address.
     private var foundByMAC: Set<Int> = []
     /// Addresses that were found and are not on the interfaces yet, by interface.
     private var found: [Set<GuestAddress>]
     private var room = Bounds.guestAddresses
 
-    init(_ interfaces: [GuestInterface]) {
-        self.interfaces = interfaces
+    init(_ interfaces: [GuestInterface], listedLast: Set<IPAddress>) {
+        (self.interfaces, self.listedLast) = (interfaces, listedLast)
         found = interfaces.map { _ in [] }
         let pairs = interfaces.enumerated().compactMap { index, interface in
             interface.mac.map { ($0, index) }
@@ -163,7 +164,11 @@ private struct Matches {
     /// Adds the found addresses to the interfaces, as far as there is room.
     mutating func settle() {
         for index in found.indices where !found[index].isEmpty {
-            let added = found[index].sorted().prefix(room)
+            let added = found[index].sorted().prefix(room).map { [listedLast] found in
+                var found = found
+                found.isListedLast = listedLast.contains(found.address.address)
+                return found
+            }
             if added.count < found[index].count { isCrowded = true }
             room -= added.count
             found[index] = []

@@ -17,6 +17,19 @@ package struct ObservedInterface: Hashable, Sendable {
 }
 
 extension [ObservedInterface] {
+    /// The last of several IPv6 addresses in each prefix, if the guest is a Linux. That lists the
+    /// newest first, and makes temporary addresses after the lasting one.
+    var listedLast: Set<IPAddress> {
+        guard contains(where: { $0.name == "lo" }) else { return [] }
+        let groups = flatMap { seen in
+            Dictionary(
+                grouping: seen.addresses.filter { $0.prefixLength == 64 && $0.address.isUsable },
+                by: \.network
+            ).values
+        }
+        return Set(groups.filter { $0.count > 1 }.compactMap(\.last?.address))
+    }
+
     /// Drops the temporary IPv6 addresses of Windows (RFC 8981), which reports them as /128 beside
     /// the lasting /64. Elsewhere such an address is a lease of DHCPv6.
     ///

@@ -111,7 +111,8 @@ extension Withholding {
         case .nameHeld, .addressHeld, .seenOnSeveralGuests, .staticName, .reserved, .nameFull:
             .taken
         case .noName, .illegalName, .tooLong, .outsideZones: .name
-        case .noAddress, .inTransition, .selfAssigned, .notAttached, .notInUse, .notReported,
+        case .noAddress, .inTransition, .selfAssigned, .notAttached, .linkDown, .notInUse,
+            .notReported,
             .maturing, .otherNICUnmapped, .givenUp, .heardInVain, .overridden:
             .address
         case .notTrusted, .delegated, .staticZone, .privateInPublicZone, .braked, .virtualRouter,

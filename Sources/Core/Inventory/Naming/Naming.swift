@@ -9,8 +9,7 @@ package struct Naming {
     /// The claims in `publication`, for quick look-up: a guest may have thousands of addresses.
     private var claimed: Set<Publication.Claim> = []
     private var found: Set<Publication.Finding> = []
-    /// The domain that each interface's first IPv4 address was named in.
-    private var inheritedDomains: [String: DomainName] = [:]
+    private var inherited: InheritedDomains
     /// The families, as 32 and 128, in which the guest has a mapped address. Empty before level 3.
     private var mappedFamilies: Set<Int> = []
     /// The addresses that the operator gave each interface.
@@ -21,6 +20,7 @@ package struct Naming {
         self.policy = policy
         self.rules = rules
         rights = DomainRights(of: guest, under: policy, by: rules)
+        inherited = InheritedDomains(of: guest, by: rules)
         configured = Dictionary(
             guest.interfaces.map { interface in
                 let given = interface.addresses.filter(\.origin.isConfigured)
@@ -197,7 +197,7 @@ extension Naming {
             // A name that is already full needs no mapping, unless a mapped address goes first.
             guard case .full = chosen.given, case .noMapping = reason,
                 !mappedFamilies.contains(verdict.address.address.bitWidth),
-                policy.mayInherit(verdict.address.address)
+                policy.mayInherit(verdict.address.address), !inherited.excludes(verdict)
             else { return .failure(reason) }
             domain = nil
         }
@@ -217,8 +217,8 @@ extension Naming {
         {
             return .failure(reason)
         }
-        if verdict.isIPv4, inheritedDomains[verdict.interface] == nil {
-            inheritedDomains[verdict.interface] = domain ?? name.parent
+        if verdict.isIPv4, let domain = domain ?? name.parent {
+            inherited.note(verdict, in: domain)
         }
         return .success(name)
     }
@@ -267,7 +267,7 @@ extension Naming {
             return .success(mapping.domain)
         }
         guard !verdict.isIPv4, policy.mayInherit(verdict.address.address),
-            let inherited = inheritedDomains[verdict.interface]
+            let inherited = inherited.domain(for: verdict)
         else { return .failure(.noMapping) }
         return .success(inherited)
     }

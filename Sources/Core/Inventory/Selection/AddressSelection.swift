@@ -34,7 +34,21 @@ package struct AddressSelection {
     /// A verdict for each address, by interface and then by address; an address that was found in
     /// several ways counts once per interface.
     package func verdicts() -> [AddressVerdict] {
-        let own = guest.interfaces.filter { !$0.isOtherNIC }.flatMap(verdicts)
+        let all = verdicts(unplugged: [])
+        let unplugged = Set(guest.interfaces.filter(\.isLinkDown).map(\.key))
+        guard rules.endsAddresses, !unplugged.isEmpty else { return all }
+        let plugged = verdicts(unplugged: unplugged)
+        return plugged.contains { $0.isAccepted && policy.mapping(for: $0.address) != nil }
+            ? plugged : all
+    }
+
+    /// - `unplugged`: the keys of the NICs that keep only what the operator has set.
+    private func verdicts(unplugged: Set<String>) -> [AddressVerdict] {
+        let own = guest.interfaces.filter { !$0.isOtherNIC }.flatMap(verdicts(on:)).map { verdict in
+            verdict.isAccepted && verdict.found.origin != .assigned
+                && unplugged.contains(verdict.interface)
+                ? verdict.withheld(.linkDown) : verdict
+        }
         let others = guest.interfaces.filter(\.isOtherNIC)
         guard !others.isEmpty else { return own }
         let served = Set(own.filter(\.isAccepted).compactMap { policy.network(of: $0.address) })
@@ -152,7 +166,8 @@ package struct AddressSelection {
         if let primary = guest.primaryMAC(by: rules), interface.mac != primary {
             return .notPrimary(primary)
         }
-        if candidate.origin == .heard, policy.mapping(for: scoped(candidate, on: interface)) == nil
+        if candidate.origin == .heard, address.bitWidth == 32 || !rules.endsAddresses,
+            policy.mapping(for: scoped(candidate, on: interface)) == nil
         {
             return .noMapping
         }
@@ -225,12 +240,17 @@ package struct AddressSelection {
     }
 
     /// Of the addresses that a guest generated within one prefix, the oldest is published once it
-    /// is mature, unless the prefix has another address that counts.
+    /// is mature, unless the prefix has another address that counts. Of those that came together,
+    /// Linux lists the lasting one last.
     private func judge(
         _ open: [GuestAddress], on interface: GuestInterface, kept: inout [CIDR: IPAddress]
     ) -> [IPAddress: Withholding] {
         let byAge = open.map { (since: firstSeen(scoped($0, on: interface)), candidate: $0) }
-            .sorted { ($0.since, $0.candidate) < ($1.since, $1.candidate) }
+            .sorted {
+                ($0.since, $0.candidate.isListedLast ? 0 : 1, $0.candidate) < (
+                    $1.since, $1.candidate.isListedLast ? 0 : 1, $1.candidate
+                )
+            }
         var verdicts: [IPAddress: Withholding] = [:]
         let prefixes = Dictionary(grouping: byAge, by: \.candidate.address.network)
         for (since, candidate) in byAge {
@@ -239,7 +259,7 @@ package struct AddressSelection {
             let matureAt = maturity(ofAddressSince: since, secondOldestSince: second?.since)
             if let chosen = kept[candidate.address.network] {
                 verdicts[address] = .onePerPrefix(kept: chosen)
-            } else if matureAt > nowSeconds {
+            } else if matureAt > nowSeconds, !candidate.isListedLast {
                 verdicts[address] = .maturing(untilSeconds: matureAt)
             } else {
                 kept[candidate.address.network] = address

@@ -46,6 +46,7 @@ package enum Withholding: Hashable, Sendable {
     case skipped(by: CIDR)
     case unnamedNetwork(String)
     case notAttached
+    case linkDown
     case notPrimary(MACAddress)
     case notInUse
     case givenUp
@@ -106,6 +107,7 @@ extension Withholding: CustomStringConvertible {
         case .skipped(let network): "inside skip_cidrs \(network)"
         case .unnamedNetwork(let name): "network \(name) is set to give no names"
         case .notAttached: "the interface is attached to no bridge"
+        case .linkDown: "its NIC is disconnected in Proxmox (link_down)"
         case .notPrimary(let mac): "the notes name \(mac) as primary_mac"
         case .notInUse: "configured, but not seen in use on the guest"
         case .givenUp: "configured, but the guest was seen to use another address instead"
@@ -118,8 +120,8 @@ extension Withholding: CustomStringConvertible {
         case .movesAbout:
             "floating address: another running guest had it before; give its guests a service name"
         case .maturing(let until):
-            "perhaps a temporary IPv6 address; it is published if it outlives the others, or on "
-                + UTCText.minute(until)
+            "perhaps a temporary IPv6 address: the guest does not tell which one lasts; it is "
+                + "published if it outlives the others, or on \(UTCText.minute(until))"
         case .onePerPrefix(let kept): "\(kept) is published for this prefix"
         case .seenOnSeveralGuests: "in use on several guests; give them a service name"
         case .addressHeld(let guest): "guest \(guest) has this address"
