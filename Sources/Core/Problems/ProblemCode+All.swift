@@ -23,7 +23,8 @@ extension ProblemCode {
         addressInUseTwice, tokenMissing, listeningFailed, publishingPaused, guestsNotRecorded,
         firewallLimits, addressContested, guestsNotBack,
         addressUsedByDevice, tooManyDevices, guestAddressContradicted,
-        guestAddressDoubted, guestAddressRefused, networkUnmapped, guestNoAgent,
+        guestAddressDoubted, guestAddressRefused, guestAddressSilent, guestDHCPUnanswered,
+        guestAddressReused, guestPrefixEnded, networkUnmapped, guestNoAgent,
         guestAgentNotRunning, guestLocked, guestNoAddress, guestNoUsableName, guestNameTaken,
         guestNameWithheld, memberSilent, leaderSilent, versionsDiffer, twoHosts, recordsLeftBehind,
         accessListIgnored, apiCaution, providerLacksPermission,
@@ -387,6 +388,22 @@ extension ProblemCode {
         "guest_address_refused", .notice, .guests,
         "A VM uses an address that pipam rejects, such as another guest's.",
         remedy: "pipamctl guest show VMID says why, and what to do", see: "A name is not answered")
+    package static let guestAddressSilent = Self(
+        "guest_address_silent", .notice, .guests,
+        "A running VM has not taken its configured address, or has let its lease run out.",
+        remedy: "check the network settings inside the VM; if it has the address, ping that")
+    package static let guestDHCPUnanswered = Self(
+        "guest_dhcp_unanswered", .notice, .guests,
+        "A VM asks for a lease, and no DHCP server answers.",
+        remedy: "check the NIC's bridge and VLAN, and that the DHCP server has a free address")
+    package static let guestAddressReused = Self(
+        "guest_address_reused", .notice, .guests,
+        "The name of a stopped guest leads to another device.",
+        remedy: "start the guest, so that it gets another lease, or run pipamctl guest hide VMID")
+    package static let guestPrefixEnded = Self(
+        "guest_prefix_ended", .notice, .guests,
+        "A guest is configured with an IPv6 address whose prefix has ended.",
+        remedy: "give it an address in the present prefix, or let it use SLAAC")
     package static let networkUnmapped = Self(
         "network_unmapped", .notice, .guests,
         "Running guests have no name, since their network has no domain.",

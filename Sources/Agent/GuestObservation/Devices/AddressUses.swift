@@ -89,6 +89,11 @@ struct AddressUses: Sendable {
         answers.compactMap { answer in
             let address = ScopedAddress(answer.address)
             let holder = state.soleUser(of: address)
+            if holder == nil, state.isQuietGuests(answer.mac), let use = uses[address]?[answer.mac]
+            {
+                return Finding(
+                    pool: use.pool, device: Device(answer.address, mac: answer.mac, isReply: true))
+            }
             guard case .host? = holder else {
                 return finding(of: answer.mac, at: address, holder, state, now)
             }

@@ -196,6 +196,17 @@ struct GuestView {
                 interface: address.interface.key,
                 since: entry.addressStamps[address.scoped]?.seconds, claims: claims,
                 reason: finding?.reason.description)
+        } + endedAddresses
+    }
+
+    private var endedAddresses: [GuestAnswer.Item] {
+        guest.interfaces.flatMap { interface in
+            interface.ended.map { ended in
+                item(
+                    "\(ScopedAddress(ended.found.address.address, in: interface.routingDomain))",
+                    origin: ended.found.origin.sentence, interface: interface.key, since: nil,
+                    claims: [], reason: "\(ended.cause)")
+            }
         }
     }
 

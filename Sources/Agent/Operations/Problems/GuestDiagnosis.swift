@@ -27,6 +27,7 @@ struct GuestDiagnosis: Sendable {
         {
             return heard
         }
+        if let ending = EndingProblems(state: state).notice(about: guest) { return ending }
         guard let network = state.namelessness(of: guest.id)?.network else {
             return Problem(nameless: guest, in: state, listening: listening)
         }

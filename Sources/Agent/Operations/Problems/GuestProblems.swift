@@ -33,8 +33,8 @@ struct NamelessGuests: Sendable {
         if !waiting.isEmpty { notices.append(Problem(awaitingUpgrade: waiting.sorted())) }
         count.leftOut = groups[.chosen]?.count ?? 0
         notices += unmapped.notices(in: state, path: path)
-        // `HearingProblems` has one notice for each guest whose address is refused.
-        for cause in Namelessness.Cause.allCases where cause != .refused {
+        // `HearingProblems` has one notice for each guest that is refused or gets no lease.
+        for cause in Namelessness.Cause.allCases where cause != .refused && cause != .noDHCPAnswer {
             guard let code = cause.code, let ids = groups[cause]?.sorted() else { continue }
             notices.append(
                 Problem(
@@ -77,7 +77,7 @@ extension Namelessness {
                 "if no task runs for it, run \(guest.kind == .lxc ? "pct" : "qm") unlock VMID"
             case .other: "correct that"
             case .chosen, .unmapped, .refused, .noAgent, .agentNotRunning, .noAddress,
-                .agentForbidden, .noUsableName, .taken:
+                .agentForbidden, .noUsableName, .taken, .booting, .noDHCPAnswer:
                 cause.remedy
             }
         return Problem(
@@ -90,7 +90,8 @@ extension Namelessness {
     /// The reason in a few words, for a list.
     var words: String {
         switch cause {
-        case .noAgent, .agentNotRunning, .agentForbidden, .locked: cause.words
+        case .noAgent, .agentNotRunning, .agentForbidden, .locked, .booting, .noDHCPAnswer:
+            cause.words
         case .chosen, .unmapped, .refused, .noAddress, .noUsableName, .taken, .other: "\(reason)"
         }
     }
@@ -99,7 +100,8 @@ extension Namelessness {
 extension Namelessness.Cause {
     var code: ProblemCode? {
         switch self {
-        case .chosen: nil
+        case .chosen, .booting: nil
+        case .noDHCPAnswer: .guestDHCPUnanswered
         case .unmapped: .networkUnmapped
         case .refused: .guestAddressRefused
         case .noAgent: .guestNoAgent
@@ -121,6 +123,8 @@ extension Namelessness.Cause {
     fileprivate var words: String {
         switch self {
         case .chosen: "left out"
+        case .booting: "starting"
+        case .noDHCPAnswer: "no DHCP server answers"
         case .unmapped: "its network has no domain"
         case .refused: "its address does not count"
         case .noAgent: "no guest agent"

@@ -4,11 +4,8 @@ import Problems
 import TerminalText
 import Zones
 
-/// Notices about VMs whose traffic shows another address than the published one.
+/// Notices about VMs whose traffic, or lack of it, speaks against what is published.
 struct HearingProblems {
-    /// How many guests get a notice of each kind.
-    private static let shownGuests = 10
-
     let state: ReplicatedState
     /// Hosts may ask VMs; `nil` if nobody has decided.
     let asks: Bool?
@@ -18,35 +15,42 @@ struct HearingProblems {
         var judge = HearingJudge(state)
         let heard = state.guests.values.filter { entry in
             entry.guest.runState == .running && entry.goneAtSeconds == nil
-                && entry.guest.interfaces.contains { !$0.heard.isEmpty }
+                && entry.guest.interfaces.contains {
+                    !$0.heard.isEmpty || !$0.silent.isEmpty || $0.lacksDHCPAnswer
+                        || $0.addresses.isEmpty
+                }
         }
-        let all = heard.map(\.guest).sorted { $0.id < $1.id }.compactMap {
+        return heard.map(\.guest).sorted { $0.id < $1.id }.compactMap {
             notice(about: $0, &judge)
         }
-        return [ProblemCode.guestAddressDoubted, .guestAddressRefused].flatMap { code in
-            let some = all.filter { $0.code == code }
-            guard some.count > Self.shownGuests else { return some }
-            let rest = Wording.count(some.count - Self.shownGuests, "more guest")
-            return some.prefix(Self.shownGuests) + [
-                Problem(
-                    code, .guests, "the same problem affects \(rest)",
-                    remedy: "fix the listed ones first; pipamctl status then lists the next")
-            ]
-        }
+        .limitedByCode
     }
 
     /// The notice about one guest; `nil` if its traffic does not contradict what is published.
     func notice(about guest: Guest, _ judge: inout HearingJudge) -> Problem? {
         guard state.zones.hasName(guest.id) else {
-            return state.namelessness(of: guest.id, &judge)?.refused.map {
-                notice(about: guest, $0)
+            let nameless = state.namelessness(of: guest.id, &judge)
+            if nameless?.cause == .noDHCPAnswer {
+                return guest.interfaces.first(where: \.lacksDHCPAnswer).map {
+                    notice(about: guest, unanswered: $0, at: nil)
+                }
             }
+            return nameless?.refused.map { notice(about: guest, $0) }
         }
-        for interface in guest.interfaces {
-            guard let doubt = interface.doubt else { continue }
-            let old = state.published(ScopedAddress(doubt.old, in: interface.routingDomain))
-            if state.zones.name(of: old, for: guest.id) != nil {
-                return notice(about: guest, doubt, on: interface)
+        for nic in guest.interfaces {
+            let isPublished = { (address: IPAddress) in
+                state.isPublished(address, on: nic, of: guest)
+            }
+            if let doubt = nic.doubt, isPublished(doubt.old) {
+                return notice(about: guest, doubt, on: nic)
+            }
+            if nic.lacksDHCPAnswer,
+                let address = nic.addresses.map(\.address.address).first(where: isPublished)
+            {
+                return notice(about: guest, unanswered: nic, at: address)
+            }
+            if let address = nic.silent.first(where: isPublished) {
+                return notice(about: guest, silent: address, on: nic)
             }
         }
         return judge.refusedAddress(of: guest, isNamed: true).map { notice(about: guest, $0) }
@@ -67,6 +71,47 @@ struct HearingProblems {
                 + "\(doubt.new) and not with that address",
             remedy: "if it still has \(doubt.old), ping that address from its network; if not, "
                 + ending)
+    }
+
+    private func notice(about guest: Guest, unanswered nic: GuestInterface, at address: IPAddress?)
+        -> Problem
+    {
+        let place = (nic.bridge ?? "its bridge") + (nic.vlan.map { ", VLAN \($0)" } ?? "")
+        return Problem(
+            .guestDHCPUnanswered, .guest(guest.id.vmid),
+            "\(state.label(of: [guest.id])) asks for a lease on \(nic.key) (\(place)), and no DHCP "
+                + "server answers; "
+                + (address.map { "its name still leads to \($0)" } ?? "it has no name"))
+    }
+
+    private func notice(about guest: Guest, silent address: IPAddress, on nic: GuestInterface)
+        -> Problem
+    {
+        let isOfCloudInit = nic.addresses.contains {
+            $0.origin == .cloudInit && $0.address.address == address
+        }
+        let (cause, remedy) =
+            if nic.lease(of: address) != nil {
+                (
+                    "has not renewed that lease, and does not answer there",
+                    "restart the DHCP client in it"
+                )
+            } else if isOfCloudInit {
+                (
+                    "has not taken that address from cloud-init",
+                    "install cloud-init in it, or correct ipconfig\(nic.key.dropFirst(3))"
+                )
+            } else {
+                (
+                    "has not fetched that address from Proxmox's SDN",
+                    "turn on \(address.bitWidth == 32 ? "DHCP" : "DHCPv6") in it, or remove the "
+                        + "entry in Proxmox's IPAM"
+                )
+            }
+        return Problem(
+            .guestAddressSilent, .guest(guest.id.vmid),
+            "\(state.label(of: [guest.id])) is published with \(address), but \(cause)",
+            remedy: "if it has \(address), ping that address from its network; if not, \(remedy)")
     }
 
     /// Advice to let hosts probe VMs, to begin a remedy; empty if they do already.
@@ -99,8 +144,12 @@ struct HearingProblems {
         switch refused.objection {
         case .held(let use):
             if let other = use.guest {
-                return "give one of the two guests another address; if guest \(other) has given it "
-                    + "up, start it or ping its new address"
+                let own = "pipamctl guest set \(guest.id.vmid) --address \(address) --replace"
+                return state.guests[other]?.guest.runState == .stopped
+                    ? "if it takes the place of guest \(other), run \(own); if not, give it another "
+                        + "address"
+                    : "give one of the two guests another address; if guest \(other) has given it "
+                        + "up, ping its new address"
             }
             return use.canBeReleased
                 ? "give the guest another address, or free this one with pipamctl address release "
@@ -137,6 +186,12 @@ extension ReplicatedState {
     /// How many guests a notice names, and how many characters of each name.
     private static let labelled = (guests: 3, characters: 24)
 
+    /// Whether a guest has a name for an address of one of its NICs.
+    func isPublished(_ address: IPAddress, on nic: GuestInterface, of guest: Guest) -> Bool {
+        zones.name(of: published(ScopedAddress(address, in: nic.routingDomain)), for: guest.id)
+            != nil
+    }
+
     /// Lists guests for a message: "101 (web), 102 (db), 103 and 4 more".
     func label(of ids: [GuestID]) -> String {
         let names = ids.prefix(Self.labelled.guests).map { id in
@@ -145,5 +200,22 @@ extension ReplicatedState {
         }
         let more = ids.count > names.count ? " and \(ids.count - names.count) more" : ""
         return names.joined(separator: ", ") + more
+    }
+}
+
+extension [Problem] {
+    /// The first ten notices about guests of each code, and one that counts the rest.
+    var limitedByCode: [Problem] {
+        let shown = 10
+        return Dictionary(grouping: self, by: \.code.name).sorted { $0.key < $1.key }.flatMap {
+            _, some in
+            guard some.count > shown else { return some }
+            let rest = Wording.count(some.count - shown, "more guest")
+            return some.prefix(shown) + [
+                Problem(
+                    some[0].code, .guests, "the same problem affects \(rest)",
+                    remedy: "fix the listed ones first; pipamctl status then lists the next")
+            ]
+        }
     }
 }

@@ -188,7 +188,9 @@ package struct ProblemSurvey: Sendable {
         let began = ContinuousClock.now
         let nameless = NamelessGuests(
             state, listening: diagnosis.listening, path: files.settingsPath)
-        let heard = HearingProblems(state: state, asks: diagnosis.asksGuests).notices
+        let heard =
+            HearingProblems(state: state, asks: diagnosis.asksGuests).notices
+            + EndingProblems(state: state).notices
         let network = state.networkProblems(hasAPI: hasAPI, settledSeconds: settled)
         let survey = PartStatus.GuestSurvey(
             count: nameless.count, index: state.index, time: began..<ContinuousClock.now,

@@ -27,20 +27,22 @@ extension HearingJudge {
             }
         }
         return refused.max { $0.heard.weight < $1.heard.weight }
-            ?? (isNamed
-                ? guest.interfaces.compactMap { answeredOnly(on: $0, of: guest) }.first : nil)
+            ?? guest.interfaces.compactMap { answeredOnly(on: $0, of: guest) }.first
     }
 
     /// The one address that an interface without any answers for, and that nobody has. Linux sends
-    /// by the first of two NICs in one network, so the second is heard only in replies.
+    /// by the first of two NICs in one network, so the second is heard only in replies, as a quiet VM is.
     private func answeredOnly(on interface: GuestInterface, of guest: Guest) -> RefusedAddress? {
         guard !interface.addresses.contains(where: { $0.address.address.bitWidth == 32 }) else {
             return nil
         }
-        let open = interface.heard.filter { heard in
+        let scanned = (interface.mac.map(state.devices.addresses(of:)) ?? []).map(\.address)
+            .filter { address in !interface.heard.contains { $0.address == address } }
+            .map { HeardAddress($0, evidence: .reply, sinceSeconds: 0) }
+        let open = (interface.heard + scanned).filter { heard in
             let address = ScopedAddress(heard.address, in: interface.routingDomain)
             return heard.address.bitWidth == 32 && heard.evidence == .reply
-                && !state.addressTable.isUsed(address)
+                && !state.addressTable.isUsed(address, besidesRepliesOf: guest)
         }
         guard open.count == 1, let heard = open.first, isMapped(heard.address, on: interface) else {
             return nil

@@ -62,6 +62,8 @@ package struct DeviceTable: Sendable {
         addressesByMAC.filter { isWanted($0.key) }.flatMap(\.value)
     }
 
+    func addresses(of mac: MACAddress) -> [ScopedAddress] { addressesByMAC[mac] ?? [] }
+
     func numbers(in space: AddressSpace) -> NumberRuns { index.numbers(in: space) }
 
     /// The MAC address is at another address too, so that its answer may be a proxy's.

@@ -44,6 +44,20 @@ extension ReplicatedState {
             }
     }
 
+    /// Whether the MAC address is that of a running guest's NIC of which no IPv4 address is known or
+    /// heard. Its answer to a scan is recorded as a device's, until the NIC changes.
+    package func isQuietGuests(_ mac: MACAddress) -> Bool {
+        let running = (guestsByMAC[mac] ?? []).compactMap { guests[$0]?.guest }.filter {
+            $0.runState == .running
+        }
+        return rules.endsAddresses
+            && running.flatMap(\.interfaces).contains { nic in
+                nic.mac == mac
+                    && (nic.addresses.map(\.address.address) + nic.heard.map(\.address)).allSatisfy
+                    { $0.bitWidth == 128 }
+            }
+    }
+
     /// Whether only destroyed guests have the MAC address.
     package func isDestroyedGuests(_ mac: MACAddress) -> Bool {
         guestsByMAC[mac]?.allSatisfy { guests[$0]?.goneAtSeconds != nil } ?? false
@@ -105,7 +119,9 @@ extension ReplicatedState {
 
     mutating func record(_ report: DeviceReport) {
         guard rules.keepsDevices else { return }
-        let foreignDevices = report.devices.filter { guestsByMAC[$0.mac] == nil }
+        let foreignDevices = report.devices.filter {
+            guestsByMAC[$0.mac] == nil || report.scanned != nil && isQuietGuests($0.mac)
+        }
         devices.record(
             DeviceReport(
                 foreignDevices, in: report.pool, wasAsked: report.wasAsked,

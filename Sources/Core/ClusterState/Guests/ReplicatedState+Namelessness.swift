@@ -11,6 +11,9 @@ package struct Namelessness: Hashable, Sendable {
         case unmapped
         /// The address that it was heard to use does not count.
         case refused
+        /// It is booting, which is no problem yet.
+        case booting
+        case noDHCPAnswer
         case noAgent, agentNotRunning, locked, noAddress, noUsableName
         /// The token may not ask its guest agent.
         case agentForbidden
@@ -42,16 +45,19 @@ extension ReplicatedState {
         let reasons = status.findings.map(\.reason)
         let first = { (kind: Withholding.Kind) in reasons.first { $0.kind == kind } }
         if let reason = first(.chosen) { return Namelessness(cause: .chosen, reason: reason) }
-        if entry.guest.interfaces.contains(where: { !$0.heard.isEmpty }), first(.skipped) == nil {
-            if let refused = judge.refusedAddress(of: entry.guest, isNamed: false) {
-                return Namelessness(
-                    cause: .refused, reason: .heardInVain(refused.heard.address), refused: refused)
-            }
+        if first(.skipped) == nil,
+            let refused = judge.refusedAddress(of: entry.guest, isNamed: false)
+        {
+            return Namelessness(
+                cause: .refused, reason: .heardInVain(refused.heard.address), refused: refused)
         }
         if let reason = first(.taken) { return Namelessness(cause: .taken, reason: reason) }
         // Without a usable name, no address is looked up in the mappings.
         let counted = entry.verdicts(under: settings.naming, rules).filter {
             $0.isAccepted || $0.outcome == .withheld(.noMapping)
+        }.filter {
+            !entry.guest.awaitsIPv4(beside: $0.found)
+                || settings.naming.mapping(for: $0.address) != nil
         }
         let isMapped = counted.contains { settings.naming.mapping(for: $0.address) != nil }
         // Whoever skips a guest's IPv4 network means its IPv6 addresses too.
@@ -92,7 +98,16 @@ extension ReplicatedState {
 }
 
 extension Guest {
+    /// The address is of IPv6, and the guest may well have or get one of IPv4, whose name it would share.
+    fileprivate func awaitsIPv4(beside found: GuestAddress) -> Bool {
+        found.address.address.bitWidth == 128
+            && (found.origin == .heard || isBooting
+                || interfaces.contains(where: \.lacksDHCPAnswer))
+    }
+
     fileprivate var causeOfNoAddress: Namelessness.Cause {
+        if interfaces.contains(where: \.lacksDHCPAnswer) { return .noDHCPAnswer }
+        if isBooting { return .booting }
         if addressProblem == .agentDisabled { return .noAgent }
         if addressProblem == .agentNotRunning { return .agentNotRunning }
         if addressProblem?.isAgentForbidden == true { return .agentForbidden }

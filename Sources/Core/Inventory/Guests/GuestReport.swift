@@ -42,7 +42,11 @@ extension Guest {
             return updated
         }
         if !report.isChosen { updated.keepSightings(of: self, silentFor: reason, under: rules) }
-        if updated.interfaces.allSatisfy(\.addresses.isEmpty) {
+        // An IPv6 address that was only heard says nothing about IPv4.
+        let isHeardIPv6 = { (found: GuestAddress) in
+            rules.endsAddresses && found.origin == .heard && found.address.address.bitWidth == 128
+        }
+        if updated.interfaces.allSatisfy({ $0.addresses.allSatisfy(isHeardIPv6) }) {
             updated.addressProblem = reason
         }
         return updated

@@ -156,6 +156,7 @@ struct ListeningHosts {
     var notices: [Problem] {
         NamelessGuests(state).notices
             + HearingProblems(state: state, asks: configuration.asksGuests).notices
+            + EndingProblems(state: state).notices
     }
 
     // MARK: From the observer to the state

@@ -30,9 +30,15 @@ package struct AddressTable {
         return AddressEntry(address: address, holder: holder, others: uses, isConflict: isConflict)
     }
 
-    /// Somebody is known to use the address.
-    func isUsed(_ address: ScopedAddress) -> Bool {
-        uses(of: address).contains(where: \.useKind.countsAsUsed)
+    /// Whether more is known of an address than that a guest has replied for it.
+    func isUsed(_ address: ScopedAddress, besidesRepliesOf guest: Guest) -> Bool {
+        uses(of: address).contains { use in
+            if case .behind(guest.id, _) = use.usedBy { return false }
+            if case .device(let device) = use.usedBy {
+                return !guest.interfaces.contains { $0.mac == device.mac }
+            }
+            return use.useKind.countsAsUsed
+        }
     }
 
     /// The living guest that answers at an address: its holder, else the first of those that

@@ -1,0 +1,69 @@
+import ClusterState
+import Inventory
+import Problems
+
+/// Notices about published addresses that seem to have ended, and that pipam may not remove.
+struct EndingProblems {
+    let state: ReplicatedState
+
+    /// The notices about all guests, limited in number for each kind.
+    var notices: [Problem] {
+        let hasEndedPrefix = state.links.values.flatMap(\.prefixes.values).joined().contains {
+            $0.status == .ended
+        }
+        return state.guests.values.filter {
+            $0.goneAtSeconds == nil && (hasEndedPrefix || $0.guest.stoppedAtSeconds != nil)
+        }
+        .compactMap { notice(about: $0.guest) }.sorted().limitedByCode
+    }
+
+    /// The notice about one guest; `nil` if nothing speaks against its addresses.
+    func notice(about guest: Guest) -> Problem? {
+        let judge = HearingJudge(state)
+        for nic in guest.interfaces {
+            for address in nic.addresses.map(\.address.address) {
+                let isEnded = judge.prefixStatus(of: address, on: nic, of: guest) == .ended
+                let device = judge.device(
+                    at: ScopedAddress(address, in: nic.routingDomain), afterStopOf: guest)
+                guard isEnded || device != nil, state.isPublished(address, on: nic, of: guest)
+                else { continue }
+                if isEnded, nic.isConfigured(address) {
+                    return notice(about: guest, ended: address, on: nic)
+                }
+                if let device, !nic.isConfigured(address) {
+                    return notice(about: guest, device, on: nic)
+                }
+            }
+        }
+        return nil
+    }
+
+    private func notice(about guest: Guest, ended address: IPAddress, on nic: GuestInterface)
+        -> Problem
+    {
+        let isSet = guest.overrides.addresses.contains { $0.address.address == address }
+        let key = guest.kind == .lxc ? nic.key : "ipconfig\(nic.key.dropFirst(3))"
+        return Problem(
+            .guestPrefixEnded, .guest(guest.id.vmid),
+            "\(state.label(of: [guest.id])) is published with the fixed address \(address), but "
+                + "\(EndedAddress.Cause.prefixEnded)",
+            remedy: isSet
+                ? "set another one, or run pipamctl guest unset \(guest.id.vmid) --address"
+                : "set ip6 of its \(key) in Proxmox to auto, or to an address in the present prefix"
+        )
+    }
+
+    private func notice(about guest: Guest, _ device: Device, on nic: GuestInterface) -> Problem {
+        let end = guest.stoppedAtSeconds.flatMap {
+            nic.lease(of: device.address)?.end(afterStopAt: $0)
+        }
+        return Problem(
+            .guestAddressReused, .guest(guest.id.vmid),
+            "\(state.label(of: [guest.id])) is stopped, and its name leads to \(device.address), "
+                + "which a device with \(device.mac) has used since"
+                + (end.map { "; the name goes when the lease is over, on \(UTCText.minute($0))" }
+                    ?? ""),
+            remedy: ProblemCode.guestAddressReused.remedy.replacing(
+                "VMID", with: "\(guest.id.vmid)"))
+    }
+}
