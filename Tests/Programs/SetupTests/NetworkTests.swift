@@ -36,6 +36,22 @@ import Testing
         #expect(others.candidates.map(\.place) == ["eno1", "vmbr0"])
     }
 
+    @Test func aProvidersPrefixIsOfferedOnlyWithoutIPv4() throws {
+        let fixed = try entry("vmbr0", "2001:db8:f::2/64")
+        let entries = [
+            try entry("vmbr0", "10.0.5.2/24"), try entry("vmbr0", "2001:db8:a::2/64"),
+            try entry("vmbr0", "fd00:5::2/64"), fixed, try entry("vmbr1", "2001:db8:b::2/64"),
+            try entry("vmbr1.20", "2001:db8:c::2/64"),
+        ]
+        var tagged = NetworkSummary(prefix: "10.0.20.0/24")
+        (tagged.bridges, tagged.vlan) = (["vmbr1"], 20)
+        let offered = HostInterfaces(entries: entries) { _ in true }
+            .lastingCandidates(fixed: [fixed.address], known: [tagged])
+        #expect(
+            offered.map(\.network.description)
+                == ["10.0.5.0/24", "fd00:5::/64", "2001:db8:f::/64", "2001:db8:b::/64"])
+    }
+
     @Test func whatGuestsAreToldShowsNetworksToo() {
         let configuration = """
             # net9: ip=10.9.9.9/24

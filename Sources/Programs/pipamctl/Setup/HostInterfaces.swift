@@ -1,3 +1,4 @@
+import Control
 import Glibc
 import GuardedFiles
 import Inventory
@@ -52,6 +53,24 @@ struct HostInterfaces {
         return (bridged.isEmpty ? wide.filter { !Self.isForeign($0.interface) } : bridged)
             .filter { seen.insert($0.network).inserted }
             .map { GuestNetwork(network: $0.network, place: $0.interface) }
+    }
+
+    /// The candidates without global IPv6 prefixes that the provider may replace. Addresses there
+    /// inherit the IPv4 name, so only a link without IPv4 needs such a prefix mapped.
+    ///
+    /// - `fixed`: the host's static addresses, whose prefixes last.
+    /// - `known`: the agent's networks, which show IPv4 on links where only guests have it.
+    func lastingCandidates(fixed: Set<IPAddress>, known: [NetworkSummary]) -> [GuestNetwork] {
+        var ipv4Links = Set(entries.filter(\.address.isIPv4).map(\.interface))
+        for summary in known where CIDR(summary.prefix)?.network.isIPv4 == true {
+            let tag = summary.vlan.map { ".\($0)" } ?? ""
+            ipv4Links.formUnion(summary.bridges.map { $0 + tag })
+        }
+        return candidates.filter { candidate in
+            let prefix = candidate.network
+            return prefix.network.isIPv4 || AddressClass.isUniqueLocal(prefix.network)
+                || fixed.contains(where: prefix.contains) || !ipv4Links.contains(candidate.place)
+        }
     }
 
     /// Whether it is a bridge, or a VLAN on top of one, that was not made by another program.

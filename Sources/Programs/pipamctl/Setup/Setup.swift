@@ -251,7 +251,11 @@ struct Setup: AsyncParsableCommand {
         {
             StandardStreams.complain(warning)
         }
-        let found = interfaces.candidates + GuestNetwork.configured(on: host) + seen
+        let own =
+            settings.inheritsIPv4Names
+            ? interfaces.lastingCandidates(fixed: host.staticAddresses, known: known)
+            : interfaces.candidates
+        let found = own + GuestNetwork.configured(on: host) + seen
         let undecided = GuestNetwork.undecided(found, in: known)
         // The first domain needs a network.
         let offered = undecided.isEmpty && settings.domains.isEmpty ? found : undecided

@@ -93,6 +93,13 @@ struct SetupHost {
                 .compactMap { IPAddress($0[1]) })
     }
 
+    /// The addresses that are configured for the host's interfaces and vnets.
+    var staticAddresses: Set<IPAddress> {
+        sdnGateways.union(
+            words(in: "/etc/network/interfaces").filter { $0.count > 1 && $0[0] == "address" }
+                .compactMap { line in IPAddress(line[1].prefix { $0 != "/" }) })
+    }
+
     /// The words of each line that has any; none if the file cannot be read.
     func words(in path: String) -> [[Substring]] {
         let octets = (try? SettingsFile.read(root + path)) ?? []

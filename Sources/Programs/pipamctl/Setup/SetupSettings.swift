@@ -149,6 +149,12 @@ struct SetupSettings {
 
     // MARK: Switches
 
+    /// Whether unmapped global IPv6 addresses get the name of their NIC's IPv4 address.
+    var inheritsIPv4Names: Bool {
+        let key = ["ipv6_inherit_ipv4_fqdn"]
+        return shared?.text.flag(key) ?? own.text.flag(key) ?? true
+    }
+
     /// `nil` if nobody has decided.
     var listensToGuests: Bool? {
         shared?.text.flag(["listening", "enabled"]) ?? own.text.flag(["listening", "enabled"])
