@@ -64,7 +64,7 @@ private func readLists(_ octets: [UInt8]) {
     _ = FileVersions(octets)
     _ = GuestList(octets)
     _ = MemberList(octets)
-    _ = AssignedAddresses(octets)
+    _ = AssignedAddresses(octets, cache: octets)
 }
 
 /// Reads Open vSwitch's database for some links, of which a few are ports of bridges.

@@ -4024,6 +4024,9 @@ package nonisolated struct MessageChangeSDN: Sendable {
     /// 0 unless the zone is of type "vlan".
     package var vlan: UInt32 = 0
 
+    /// The zone is known to have no "dhcp". From level 5 on.
+    package var lacksDhcp: Bool = false
+
     package var unknownFields = SwiftProtobuf.UnknownStorage()
 
     package init() {}
@@ -13388,7 +13391,7 @@ nonisolated extension MessageChangeSDN: SwiftProtobuf.Message, SwiftProtobuf._Me
 
 nonisolated extension MessageChangeSDN.VNet: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = MessageChangeSDN.protoMessageName + ".VNet"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{1}zone\0\u{1}vlan\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{1}zone\0\u{1}vlan\0\u{3}lacks_dhcp\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -13399,6 +13402,7 @@ nonisolated extension MessageChangeSDN.VNet: SwiftProtobuf.Message, SwiftProtobu
       case 1: try { try decoder.decodeSingularStringField(value: &self.name) }()
       case 2: try { try decoder.decodeSingularStringField(value: &self.zone) }()
       case 3: try { try decoder.decodeSingularUInt32Field(value: &self.vlan) }()
+      case 4: try { try decoder.decodeSingularBoolField(value: &self.lacksDhcp) }()
       default: break
       }
     }
@@ -13414,6 +13418,9 @@ nonisolated extension MessageChangeSDN.VNet: SwiftProtobuf.Message, SwiftProtobu
     if self.vlan != 0 {
       try visitor.visitSingularUInt32Field(value: self.vlan, fieldNumber: 3)
     }
+    if self.lacksDhcp != false {
+      try visitor.visitSingularBoolField(value: self.lacksDhcp, fieldNumber: 4)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -13421,6 +13428,7 @@ nonisolated extension MessageChangeSDN.VNet: SwiftProtobuf.Message, SwiftProtobu
     if lhs.name != rhs.name {return false}
     if lhs.zone != rhs.zone {return false}
     if lhs.vlan != rhs.vlan {return false}
+    if lhs.lacksDhcp != rhs.lacksDhcp {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -198,6 +198,32 @@ import Testing
         #expect(guests.own[100]?.assigned == [:])
     }
 
+    @Test(arguments: ["sdn/mac-cache.json", "priv/macs.db"])
+    func aNICGetsTheEntriesThatProxmoxServes(file: String) throws {
+        let mac = "BC:24:11:AA:BB:01"
+        try write("etc/pve/nodes/pve1/qemu-server/100.conf", "net0: virtio=\(mac),bridge=vnet1\n")
+        try write(
+            "etc/pve/sdn/.running-config", #"{"vnets": {"ids": {"vnet1": {"zone": "blue"}}}}"#)
+        try write(
+            "etc/pve/sdn/pve-ipam-state.json",
+            """
+            {"zones": {"blue": {"subnets": {
+              "10.1.0.0/24": {"ips": {
+                "10.1.0.5": {"vmid": "100", "mac": "\(mac)"}, "10.1.0.9": {"mac": "\(mac)"}}},
+              "fd01::/64": {"ips": {"fd01::5": {"mac": "\(mac)"}, "fd01::9": {"mac": "\(mac)"}}}}}}}
+            """)
+        let cache = #"{"macs": {"\#(mac)": {"ip4": "10.1.0.5", "ip6": "fd01::9"}}}"#
+        for length in 0...cache.count {
+            try write("etc/pve/\(file)", String(cache.prefix(length)))
+            try write("etc/pve/.version", #"{"starttime": 5, "vmlist": 1, "\#(file)": \#(length)}"#)
+            _ = guests.poll(at: files)
+            let wanted =
+                length < cache.count
+                ? ["10.1.0.9/24", "fd01::5/64"] : ["10.1.0.5/24", "fd01::9/64"]
+            #expect(guests.own[100]?.assigned["net0"]?.map(\.description) == wanted)
+        }
+    }
+
     /// Proxmox first releases the addresses of a guest that it destroys, then removes its file.
     @Test func aDestroyedGuestEndsWithItsAssignedAddress() throws {
         let (state, start) = ("etc/pve/sdn/pve-ipam-state.json", ContinuousClock.now)

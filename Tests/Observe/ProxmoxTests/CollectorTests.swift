@@ -47,6 +47,17 @@ import Testing
             .first?.addresses
         #expect(addresses?.map(\.address.description) == ["10.1.0.5/24"])
         #expect(addresses?.map(\.origin) == [.configured])
+        // A mapping that a person adds is served in place of the first.
+        try cluster.answer(
+            list,
+            #"""
+            [{"zone": "blue", "subnet": "10.1.0.0/24", "ip": "10.1.0.5", "vmid": "100",
+              "mac": "BC:24:11:AA:BB:01"},
+             {"zone": "blue", "subnet": "10.1.0.0/24", "ip": "10.1.0.9",
+              "mac": "BC:24:11:AA:BB:01"}]
+            """#)
+        let mapped = try cluster.collect(.full, list: Self.list).reports.last?.guest.interfaces
+        #expect(mapped?.first?.addresses.map(\.address.description) == ["10.1.0.9/24"])
         // Proxmox 8.0 has no such list.
         cluster.fail(list, .refused(call: list, status: 501, message: "not implemented"))
         #expect(try cluster.collect(.full, list: Self.list).problems == [])

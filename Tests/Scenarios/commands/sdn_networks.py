@@ -12,6 +12,7 @@ from page_lab import ROOT, Lab, check, container, wait_for
 RECORDED = ROOT / "Tests/Recordings/access"
 MAPPING = '[mapping."lab.example"]\nnetworks = ["10.0.5.0/24"]\n'
 SUBNETS = "cluster/sdn/vnets/vnet3/subnets?running=1"
+ZONES = "cluster/sdn/zones?running=1"
 ENTRIES = "cluster/sdn/ipams/pve/status"
 
 
@@ -89,6 +90,13 @@ def the_api_shows_subnets(lab):
     restart(node)
     node.ctl("collect")
     check("silence is not absence", holders(node, "10.60.0.0/24")["10.60.0.3"], "sdn")
+    zones = [{**zone, "dhcp": None} for zone in answers[ZONES]["data"]]
+    lab.proxmox.do("sdn", answers={ZONES: {"data": zones}})
+    node.ctl("collect")
+    wait_for(lambda: "10.60.0.3" not in holders(node, "10.60.0.0/24"), "no DHCP and no guest")
+    lab.proxmox.do("sdn", answers={ZONES: answers[ZONES]})
+    node.ctl("collect")
+    wait_for(lambda: "10.60.0.3" in holders(node, "10.60.0.0/24"), "DHCP is back")
     lab.proxmox.do("sdn", answers={SUBNETS: {"data": []}, ENTRIES: {"data": []}})
     node.ctl("collect")
     wait_for(lambda: "10.60.0.3" not in holders(node, "10.60.0.0/24"), "a removed subnet goes")
@@ -138,6 +146,13 @@ def the_host_shows_subnets(directory):
         wait_for(lambda: holders(host, "10.70.0.0/24").get("10.70.0.2") == "sdn", "the entry")
         check("the files' gateway and entry", claim(host, "10.70.0.0/24", "a"), "10.70.0.3")
         check("the files' range", claim(host, "10.60.0.0/24", "a"), "10.60.0.101")
+        check("a gone guest's entry, with DHCP", holders(host, "10.60.0.0/24")["10.60.0.3"], "sdn")
+        applied = json.loads((sdn / ".running-config").read_text())
+        del applied["zones"]["ids"]["zone2"]["dhcp"]
+        host.files.write(sdn / ".running-config", json.dumps(applied))
+        host.files.version += 1
+        host.files.tell()
+        wait_for(lambda: "10.60.0.3" not in holders(host, "10.60.0.0/24"), "and without DHCP")
         host.files.write(sdn / ".running-config", '{"subnets": {"ids"')
         host.files.write(sdn / "pve-ipam-state.json", '{"zones": {}}')
         host.files.version += 1

@@ -39,8 +39,10 @@ struct ProposedChanges: Sendable {
             pieces.append(.reportSDN(publishing))
         }
         if let report = findings.sdn, state.rules.knowsSDN {
-            pieces += state.sdn.changes(by: report, routingDomains: routingDomains)
-                .map(Command.Body.changeSDN)
+            pieces += state.sdn.changes(
+                by: report, routingDomains: routingDomains, rules: state.rules
+            )
+            .map(Command.Body.changeSDN)
         }
         if let links = findings.links.map(state.readable), state.isChange(links) {
             pieces.append(.reportLinks(links))

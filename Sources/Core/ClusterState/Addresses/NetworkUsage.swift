@@ -132,7 +132,7 @@ extension ReplicatedState {
         add(devices.addresses)
         add(addressTable.heardAddresses.all.lazy.map(\.key))
         add(hostAddresses.keys)
-        add(sdn.addresses.all.lazy.map(\.key))
+        add(sdn.addresses.all.lazy.map(\.key).filter(addressTable.hasSDNEntry))
         add(guestAddresses.gateways.keys)
         add(links.values.flatMap(\.routers).map { ScopedAddress($0) })
         for network in settings.networks + sdn.networks {

@@ -20,7 +20,9 @@ extension SDNChange {
 
 extension SDNLayout {
     fileprivate init(_ message: MessageChangeSDN.Layout) throws(ClusterStateError) {
-        let vnets = message.vnets.map { ($0.name, VNet(zone: $0.zone, vlan: VLANID(Int($0.vlan)))) }
+        let vnets = message.vnets.map {
+            ($0.name, VNet(zone: $0.zone, vlan: VLANID(Int($0.vlan)), lacksDHCP: $0.lacksDhcp))
+        }
         var subnets: [Subnet] = []
         for subnet in message.subnets {
             subnets.append(
@@ -44,6 +46,7 @@ extension SDNLayout {
             var message = MessageChangeSDN.VNet()
             (message.name, message.zone) = (name, vnet.zone)
             message.vlan = UInt32(vnet.vlan?.number ?? 0)
+            message.lacksDhcp = vnet.lacksDHCP
             return message
         }
         message.subnets = subnets.map { subnet in

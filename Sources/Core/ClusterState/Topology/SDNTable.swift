@@ -25,6 +25,9 @@ package struct SDNTable: Sendable {
     private(set) var networkIndex = PrefixIndex<Network>()
     /// The entries that lie in a subnet and are not its gateway.
     private(set) var addresses = AddressIndex<SDNEntry.Key>()
+    /// Those of `addresses` that were made for a guest in a zone without DHCP, where Proxmox does
+    /// not remove them with the guest.
+    private(set) var unmanaged = AddressIndex<SDNEntry.Key>()
 
     /// The most entries in one command.
     private static let portionEntries = 4_096
@@ -45,31 +48,41 @@ package struct SDNTable: Sendable {
     }
 
     private mutating func index() {
-        addresses = AddressIndex()
+        (addresses, unmanaged) = (AddressIndex(), AddressIndex())
+        let zonesWithoutDHCP = Set(layout.vnets.values.filter(\.lacksDHCP).map(\.zone))
         networkIndex = PrefixIndex(networks)
         let lengths = Set(networks.map(\.prefix.prefixLength)).sorted(by: >)
         let byPrefix = Dictionary(grouping: networks, by: \.prefix)
-        for key in entries.keys {
+        for (key, entry) in entries {
             let network = lengths.lazy.compactMap { length in
                 CIDR(key.address, prefixLength: length).flatMap { byPrefix[$0] }?
                     .first { $0.zone == key.zone }
             }.first
             guard let network, !network.gateways.contains(key.address) else { continue }
-            addresses.insert(key, at: ScopedAddress(key.address, in: network.routingDomain))
+            let address = ScopedAddress(key.address, in: network.routingDomain)
+            addresses.insert(key, at: address)
+            if entry.vmid != nil, zonesWithoutDHCP.contains(key.zone) {
+                unmanaged.insert(key, at: address)
+            }
         }
     }
 
     /// The changes that a report brings, each small enough for a command.
     ///
     /// - `routingDomains`: those of the reporting host's configuration.
+    /// - `rules`: what their level does not store is left out.
     package func changes(
-        by report: SDNReport, routingDomains: [String: RoutingDomain]
+        by report: SDNReport, routingDomains: [String: RoutingDomain], rules: DerivationRules
     ) -> [SDNChange] {
         var new = report.layout ?? layout
         if report.isLayoutPartial {
             new = SDNLayout(
                 vnets: layout.vnets.merging(new.vnets) { $1 }, subnets: new.subnets + layout.subnets
             )
+        }
+        if !rules.ignoresOrphanedSDNEntries {
+            let vnets = new.vnets.mapValues { SDNLayout.VNet(zone: $0.zone, vlan: $0.vlan) }
+            new = SDNLayout(vnets: vnets, subnets: new.subnets)
         }
         new.routingDomains = routingDomains
         let first = new == layout ? [] : [SDNChange(layout: new)]

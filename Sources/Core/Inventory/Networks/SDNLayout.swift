@@ -6,10 +6,13 @@ package struct SDNLayout: Hashable, Sendable {
         package let zone: String
         /// The VLAN that its frames leave in, if the zone is of type "vlan".
         package let vlan: VLANID?
+        /// Whether the zone is known to have no `dhcp`. Stored from level 5 on.
+        package let lacksDHCP: Bool
 
-        package init(zone: String, vlan: VLANID?) {
+        package init(zone: String, vlan: VLANID?, lacksDHCP: Bool = false) {
             self.zone = zone
             self.vlan = vlan
+            self.lacksDHCP = lacksDHCP
         }
     }
 

@@ -20,8 +20,8 @@ struct FileVersions: Hashable {
         self.start = start
         self.guests = guests
         members = text["clinfo"]?.text ?? ""
-        groups = (["user.cfg", "sdn/.running-config"] + AssignedAddresses.files)
-            .map { text[$0]?.text }
+        let addressFiles = AssignedAddresses.files + AssignedAddresses.cacheFiles
+        groups = (["user.cfg", "sdn/.running-config"] + addressFiles).map { text[$0]?.text }
     }
 }
 
@@ -90,14 +90,24 @@ struct MemberList: Hashable {
 extension AssignedAddresses {
     /// Where Proxmox's IPAM keeps its list; versions before 8.4 had the second one.
     static let files = ["sdn/pve-ipam-state.json", "priv/ipam.db"]
+    /// Where Proxmox keeps its MAC cache; older versions had the second one.
+    static let cacheFiles = ["sdn/mac-cache.json", "priv/macs.db"]
 
-    /// Reads the IPAM's list; a cluster without networks of its own has none.
-    init(_ octets: [UInt8]) {
+    /// Reads the IPAM's list and the MAC cache; a cluster without networks of its own has neither.
+    init(_ octets: [UInt8], cache: [UInt8]) {
         self.init()
+        // Of two spellings of a MAC address, the upper-case one counts, as Proxmox writes NICs.
+        let cached = (JSONText(cache)?["macs"]?.members ?? [:]).sorted { $0.key < $1.key }
+        for (text, item) in cached {
+            guard let mac = MACAddress(text), served[mac] == nil else { continue }
+            served[mac] = ["ip4", "ip6"].compactMap { item[$0]?.text }.compactMap { IPAddress($0) }
+        }
         for (zone, networks) in JSONText(octets)?["zones"]?.members ?? [:] {
             for (network, item) in networks["subnets"]?.members ?? [:] {
                 for (address, holder) in item["ips"]?.members ?? [:] {
-                    add(address, in: network, of: zone, mac: holder["mac"]?.text)
+                    add(
+                        address, in: network, of: zone, mac: holder["mac"]?.text,
+                        hasVMID: holder["vmid"]?.text.flatMap { UInt32($0) } != nil)
                 }
             }
         }

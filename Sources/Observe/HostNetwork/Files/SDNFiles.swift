@@ -19,9 +19,12 @@ struct SDNFiles: Hashable {
         guard text.members != nil else { return nil }
         let vnets = (text["vnets"]?["ids"]?.members ?? [:]).compactMapValues { item in
             item["zone"]?.text.map { zone in
-                let isTagged = text["zones"]?["ids"]?[zone]?["type"]?.text == "vlan"
+                let options = text["zones"]?["ids"]?[zone]
+                let isTagged = options?["type"]?.text == "vlan"
                 let tag = item["tag"]?.text.flatMap { Int($0) }
-                return SDNLayout.VNet(zone: zone, vlan: isTagged ? tag.flatMap { VLANID($0) } : nil)
+                return SDNLayout.VNet(
+                    zone: zone, vlan: isTagged ? tag.flatMap { VLANID($0) } : nil,
+                    lacksDHCP: options.map { $0["dhcp"]?.text?.isEmpty ?? true } ?? false)
             }
         }
         let items = (text["subnets"]?["ids"]?.members ?? [:]).sorted { $0.key < $1.key }

@@ -81,7 +81,8 @@ struct GuestFiles {
         let networks = files.clusterFile("sdn/.running-config") ?? []
         let addresses = AssignedAddresses.files.lazy.compactMap(files.clusterFile).first ?? []
         let groups = GuestGroups(users: files.clusterFile("user.cfg") ?? [], networks: networks)
-        let assigned = AssignedAddresses(addresses)
+        let cache = AssignedAddresses.cacheFiles.lazy.compactMap(files.clusterFile).first ?? []
+        let assigned = AssignedAddresses(addresses, cache: cache)
         // A file that cannot be read counts as absent, unless pmxcfs itself is gone by now.
         guard files.clusterFile(".version") != nil else { return Changes() }
         problem = nil

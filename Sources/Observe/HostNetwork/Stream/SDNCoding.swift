@@ -6,6 +6,7 @@ extension FrameWriter {
             writer.put(vnet.key)
             writer.put(vnet.value.zone)
             writer.put(UInt32(vnet.value.vlan?.number ?? 0))
+            writer.put(UInt8(vnet.value.lacksDHCP ? 1 : 0))
         }
         put(layout.subnets) { writer, subnet in
             writer.put(subnet.vnet)
@@ -30,7 +31,9 @@ extension FrameReader {
         let vnets = try list { reader throws(FrameError) in
             (
                 try reader.text(),
-                SDNLayout.VNet(zone: try reader.text(), vlan: VLANID(Int(try reader.u32())))
+                SDNLayout.VNet(
+                    zone: try reader.text(), vlan: VLANID(Int(try reader.u32())),
+                    lacksDHCP: try reader.u8() != 0)
             )
         }
         let subnets = try list { reader throws(FrameError) in try reader.subnet() }

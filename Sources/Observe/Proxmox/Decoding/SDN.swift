@@ -17,6 +17,7 @@ struct SDN: Hashable {
     private(set) var hasVNets = false
     /// The zones whose entries the API lists: those with Proxmox's own IPAM and DHCP.
     private(set) var listedZones: Set<String> = []
+    private(set) var zonesWithoutDHCP: Set<String> = []
     /// The entries of Proxmox's own IPAM; `nil` before they were read.
     private(set) var entries: [SDNEntry.Key: SDNEntry]?
     /// Each zone's type, keyed by the zone's name.
@@ -48,6 +49,8 @@ struct SDN: Hashable {
         listedZones = Set(
             items.filter { $0["ipam"]?.text == "pve" && $0["dhcp"]?.text?.isEmpty == false }
                 .compactMap { $0["zone"]?.text })
+        zonesWithoutDHCP = Set(
+            items.filter { $0["dhcp"]?.text?.isEmpty ?? true }.compactMap { $0["zone"]?.text })
         publishing = SDNPublishing(
             zones: items.filter { $0["dns"]?.text?.isEmpty == false }
                 .compactMap { $0["dnszone"]?.text.flatMap { DomainName($0) } },
@@ -69,7 +72,9 @@ struct SDN: Hashable {
             guard let address = item["ip"]?.text, let network = item["subnet"]?.text,
                 let zone = item["zone"]?.text
             else { continue }
-            assigned.add(address, in: network, of: zone, mac: item["mac"]?.text)
+            assigned.add(
+                address, in: network, of: zone, mac: item["mac"]?.text,
+                hasVMID: item["vmid"]?.integer != nil)
         }
         return true
     }

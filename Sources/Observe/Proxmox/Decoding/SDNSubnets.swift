@@ -49,7 +49,9 @@ struct SDNSubnets {
         guard sdn.hasVNets, sdn.publishing != nil else { return SDNReport() }
         var vnets: [String: SDNLayout.VNet] = [:]
         for (name, vnet) in sdn.vnets {
-            vnets[name] = SDNLayout.VNet(zone: vnet.zone, vlan: sdn.vlan(ofVNet: name))
+            vnets[name] = SDNLayout.VNet(
+                zone: vnet.zone, vlan: sdn.vlan(ofVNet: name),
+                lacksDHCP: sdn.zonesWithoutDHCP.contains(vnet.zone))
         }
         let layout = SDNLayout(vnets: vnets, subnets: Array(byVNet.values.joined()))
         var report = SDNReport(layout: layout, entries: sdn.entries)

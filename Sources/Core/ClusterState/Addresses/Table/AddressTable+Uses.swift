@@ -33,7 +33,7 @@ extension AddressTable {
         case .endedClaim: claimUses(kind, state.endedClaims.claim(on: address))
         case .gateway:
             gatewayEvidence(of: address, declared).map { [AddressUse(kind, .gateway($0))] } ?? []
-        case .sdnEntry: state.sdn.entries(of: address).map { AddressUse(kind, .sdnEntry($0)) }
+        case .sdnEntry: sdnEntries(of: address).map { AddressUse(kind, .sdnEntry($0)) }
         case .record: records(naming: address)
         case .keyRecord: keyRecords(naming: address)
         case .nameServer: isNameServer(address, declared) ? [AddressUse(kind, .nameServer)] : []

@@ -60,7 +60,7 @@ struct TakenNumbers {
         case .claim: indexes.append(state.claimTable.numbers(in: space))
         case .entry: indexes.append(state.entries.numbers(in: space))
         case .endedClaim: indexes.append(state.endedClaims.numbers(in: space))
-        case .sdnEntry: indexes.append(state.sdn.addresses.numbers(in: space))
+        case .sdnEntry: indexes.append(table.sdnNumbers(in: pool))
         case .device: indexes.append(state.devices.numbers(in: space))
         case .heardAddress: indexes.append(table.heardAddresses.numbers(in: space))
         case .record:
