@@ -14,6 +14,7 @@ QUICK = """
 # The same within a target that `make test` runs whole.
 QUICK_WITHIN = [
     "GuestObservationTests.AddressChoiceTests",
+    "GuestObservationTests.AddressEndTests",
     "GuestObservationTests.VMLifeTests",
 ]
 # These start pipam, pipamctl or pipam-observer. The others run while those are compiled.

@@ -5,56 +5,11 @@ import Problems
 import Testing
 
 /// The rule for an interface's address, row by row.
-@Suite struct AddressChoiceTests {
-    private var hosts: ListeningHosts
-    /// The addresses that VM 100 answers for.
-    private var alive: [String] = []
-    private static let cloudInit = ["ipconfig0: ip=10.0.0.9/24"]
+@Suite struct AddressChoiceTests: WireTests {
+    var hosts: ListeningHosts
+    var alive: [String] = []
 
     init() throws { hosts = try ListeningHosts() }
-
-    private mutating func start(_ lines: [String] = [], _ vmid: UInt32 = 100) throws {
-        if !hosts.isListening { try hosts.start() }
-        try hosts.write(vmid, lines)
-        try hosts.run(vmid)
-    }
-
-    private func ip(_ text: String) throws -> IPAddress { try #require(IPAddress(text)) }
-
-    private mutating func lease(_ text: String, _ vmid: UInt32 = 100, isHeard: Bool = true) throws {
-        let address = try ip(text)
-        let frames: [PortFrame] = [
-            .leaseRequest(address, transaction: 7, isRenewal: false, isFirmware: false),
-            isHeard
-                ? .leaseGrant(address, transaction: 7, prefixLength: 24)
-                : .request(sender: address),
-        ]
-        try hosts.send(frames, from: vmid)
-    }
-
-    private mutating func renew(_ text: String) throws {
-        let address = try ip(text)
-        let frames: [PortFrame] = [
-            .leaseRequest(address, transaction: 8, isRenewal: true, isFirmware: false),
-            .leaseGrant(address, transaction: 8, prefixLength: 24),
-        ]
-        try hosts.send(frames, from: 100)
-    }
-
-    private mutating func speak(_ text: String, _ vmid: UInt32 = 100, tag: Int = 0) throws {
-        try hosts.send([.request(sender: try ip(text))], tag: VLANID(tag), from: vmid)
-    }
-
-    private mutating func wait(_ seconds: Int) throws {
-        for _ in 0..<seconds {
-            try hosts.tick { [alive] _, request in
-                alive.contains("\(request.target)") || alive == ["any"]
-                    ? .reply(sender: request.target, to: request.sender) : nil
-            }
-        }
-    }
-
-    private var codes: [String] { hosts.notices.map(\.code.name) }
 
     // MARK: Leases
 
@@ -96,7 +51,9 @@ import Testing
             try wait(400)
             #expect(hosts.answer(100) == ["10.0.0.6"] && codes == [])
         }
+        alive = ["10.0.0.7"]
         try lease("10.0.0.7")
+        try wait(1)
         #expect(hosts.answer(100) == ["10.0.0.7"])
     }
 
@@ -108,7 +65,9 @@ import Testing
         try renew("10.0.0.5")
         try wait(15)
         #expect(hosts.answer(100) == ["10.0.0.5"])
+        alive = ["10.0.0.8"]
         try renew("10.0.0.8")
+        try wait(1)
         #expect(hosts.answer(100) == ["10.0.0.8"])
     }
 
@@ -139,6 +98,7 @@ import Testing
         try wait(400)
         #expect(hosts.answer(100) == ["10.0.0.7"] && hosts.questions.isEmpty)
         try lease("10.0.0.6")
+        try wait(1)
         #expect(hosts.answer(100) == ["10.0.0.6"])
     }
 
@@ -199,15 +159,19 @@ import Testing
         #expect(Set(hosts.questions.map(\.sender.description)) == ["192.0.0.8", "10.0.0.0"])
     }
 
-    @Test mutating func anAddressThatAnswersStaysAndIsAskedForHourly() throws {
+    @Test mutating func anAddressThatAnswersStaysAndIsAskedForLessAndLess() throws {
         try start()
         try speak("10.0.0.5")
         alive = ["10.0.0.5", "10.0.0.6"]
-        for minute in 0..<70 {
-            try speak("10.0.0.6")
-            try wait(60)
-            #expect(hosts.questions.count { "\($0.target)" == "10.0.0.5" } == (minute < 60 ? 3 : 6))
+        var inquiries: [Int] = []
+        for _ in 0..<3 {
+            for _ in 0..<60 {
+                try speak("10.0.0.6")
+                try wait(60)
+            }
+            inquiries.append(hosts.questions.count { "\($0.target)" == "10.0.0.5" } / 3)
         }
+        #expect(inquiries == [9, 10, 11])
         #expect(hosts.answer(100) == ["10.0.0.5"] && codes == [])
     }
 

@@ -25,7 +25,9 @@ struct ListeningHosts {
     private let configuration: Configuration
     /// By host; empty while pipam does not run.
     private var merges: [String: GuestMerge] = [:]
-    private var ports: [UInt32: PortMemory] = [:]
+    private var prefixes: [String: HostPrefixes] = [:]
+    /// By VMID and NIC.
+    private var ports: [UInt32: [PortMemory]] = [:]
     private var guests: [UInt32: (node: String, guest: HostGuest)] = [:]
 
     init(level: UInt32 = DerivationRules.latest.level, asks: Bool = true, hints: Bool = false)
@@ -40,7 +42,9 @@ struct ListeningHosts {
         try apply(.configure(try SampleCluster().settings()))
     }
 
-    static func mac(_ vmid: UInt32) -> String { "BC:24:11:00:00:\(String(vmid, radix: 16))" }
+    static func mac(_ vmid: UInt32, nic: Int = 0) -> String {
+        "BC:24:11:00:0\(nic):\(String(vmid, radix: 16))"
+    }
 
     var isListening: Bool { !merges.isEmpty }
 
@@ -50,11 +54,12 @@ struct ListeningHosts {
     mutating func start() throws {
         for node in ["pve1", "pve2"] {
             merges[node] = GuestMerge(configuration, cluster: SampleCluster().id)
+            prefixes[node] = HostPrefixes(state.links[node]?.prefixes ?? [:], at: now.instant)
         }
         for vmid in guests.keys.sorted() { try plug(vmid) }
     }
 
-    mutating func stop() { (merges, ports) = ([:], [:]) }
+    mutating func stop() { (merges, ports, prefixes) = ([:], [:], [:]) }
 
     mutating func apply(_ body: Command.Body) throws {
         _ = try state.apply(Command(body, atSeconds: now.seconds))
@@ -79,7 +84,7 @@ struct ListeningHosts {
     mutating func run(_ vmid: UInt32, _ isRunning: Bool = true) throws {
         let port = Attachment(bridge: "vmbr0", vlan: nil, trunks: [20...29], uplinks: [], path: [])
         guests[vmid]?.guest.isRunning = isRunning
-        guests[vmid]?.guest.attachments = isRunning ? ["net0": port] : [:]
+        guests[vmid]?.guest.attachments = isRunning ? ["net0": port, "net1": port] : [:]
         try plug(vmid)
     }
 
@@ -91,15 +96,19 @@ struct ListeningHosts {
     }
 
     /// The API tells what a guest agent says; `nil` if it does not answer.
-    mutating func agent(of vmid: UInt32, says addresses: [String]?) throws {
+    mutating func agent(
+        of vmid: UInt32, says addresses: [String]?, second: [String] = [],
+        in runState: Guest.RunState = .running
+    ) throws {
         guard let (node, host) = guests[vmid], var guest = state.guest(numbered: vmid)?.guest else {
             return
         }
         let nic = Transcript.nic(addresses ?? [], mac: Self.mac(vmid))
         guest.interfaces = AddressMatch.attach(
-            addresses == nil ? [] : [nic],
+            addresses == nil
+                ? [] : [nic, Transcript.nic(second, "eth1", mac: Self.mac(vmid, nic: 1))],
             to: GuestConfiguration(host.settings, kind: .qemu).interfaces, origin: .agent)
-        guest.runState = .running
+        guest.runState = runState
         let report = GuestReport(
             guest: guest,
             addresses: addresses == nil ? .unknown(reason: .agentNotRunning) : .observed)
@@ -114,27 +123,52 @@ struct ListeningHosts {
 
     // MARK: The wire
 
-    mutating func send(_ frames: [PortFrame], tag: VLANID? = nil, from vmid: UInt32) throws {
+    mutating func send(_ frames: [PortFrame], tag: VLANID? = nil, from vmid: UInt32, nic: Int = 0)
+        throws
+    {
         for frame in frames {
             // As the port's filter does.
-            if case .source = frame, ports[vmid]?.wantsSample(at: now.instant) != true { continue }
-            ports[vmid]?.record(frame, tag: tag, at: now)
+            if case .source = frame, ports[vmid]?[nic].wantsSample(at: now.instant) != true {
+                continue
+            }
+            ports[vmid]?[nic].record(frame, tag: tag, at: now)
         }
         try reportChanges(of: vmid)
     }
 
+    /// Both hosts hear these advertisements.
+    mutating func advertise(_ heard: [RouterAdvertisement]) throws {
+        for node in prefixes.keys.sorted() {
+            var links = HostLinks(node: node, links: [], hasPendingChanges: false)
+            guard
+                prefixes[node]?.record([.init(bridge: "vmbr0"): heard], on: links, at: now.instant)
+                    == true
+            else { continue }
+            links.prefixes = prefixes[node]?.reported ?? [:]
+            try apply(.reportLinks(state.readable(links)))
+            for vmid in guests.keys.sorted() { try sendReport(vmid) }
+        }
+    }
+
+    /// A host hears a device that is no guest.
+    mutating func hear(_ device: Device) throws {
+        let network = try #require(CIDR(device.address, prefixLength: 24))
+        try apply(.reportDevices(DeviceReport([device], in: ClaimPool(network))))
+    }
+
     /// Lets a second pass.
     mutating func tick(_ respond: Responder) throws {
-        now = Moment(now.instant + .seconds(1), seconds: now.seconds + 1)
-        for vmid in ports.keys.sorted() {
-            ports[vmid]?.hold(
-                guests[vmid].flatMap { merges[$0.node]?.orders[vmid] } ?? PortOrders())
-            for request in ports[vmid]?.advance(to: now) ?? [] {
-                questions.append(request)
-                guard let answer = respond(vmid, request) else { continue }
-                ports[vmid]?.record(answer, tag: request.tag, at: now)
-            }
-            try reportChanges(of: vmid)
+        let end = Moment(now.instant + .seconds(1), seconds: now.seconds + 1)
+        // The observer wakes at once for a lease that waits.
+        while ports.values.joined().contains(where: \.holdsLease), now.instant < end.instant {
+            now = Moment(now.instant + .milliseconds(125), seconds: now.seconds)
+            try ask(respond)
+        }
+        now = end
+        try ask(respond)
+        try advertise([])
+        for vmid in guests.keys.sorted().filter(HearingJudge(state).hasReusedAddress) {
+            try sendReport(vmid)
         }
         for vmid in merges.values.flatMap({ $0.due(at: now.instant) }).sorted() {
             try sendReport(vmid)
@@ -142,12 +176,27 @@ struct ListeningHosts {
         if state.nextDueSeconds ?? .max <= now.seconds { try apply(.advance) }
     }
 
+    private mutating func ask(_ respond: Responder) throws {
+        for vmid in ports.keys.sorted() {
+            let orders = guests[vmid].flatMap { merges[$0.node]?.orders[vmid] } ?? PortOrders()
+            for nic in (ports[vmid] ?? []).indices {
+                ports[vmid]?[nic].hold(orders["net\(nic)"])
+                for request in ports[vmid]?[nic].advance(to: now) ?? [] {
+                    questions.append(request)
+                    guard let answer = respond(vmid, request) else { continue }
+                    ports[vmid]?[nic].record(answer, tag: request.tag, at: now)
+                }
+            }
+            try reportChanges(of: vmid)
+        }
+    }
+
     // MARK: What is known
 
-    /// The IPv4 addresses that DNS has for a VM.
-    func answer(_ vmid: UInt32) -> [String] {
+    /// The addresses that DNS has for a VM.
+    func answer(_ vmid: UInt32, _ type: RecordType = .a) -> [String] {
         let set = DomainName("g\(vmid).example.com").flatMap {
-            state.zones.set(RecordSetKey(owner: $0, type: .a))
+            state.zones.set(RecordSetKey(owner: $0, type: type))
         }
         return (set?.data ?? []).compactMap { IPAddress(octets: $0)?.description }
     }
@@ -163,18 +212,18 @@ struct ListeningHosts {
 
     private mutating func plug(_ vmid: UInt32) throws {
         let isOpen = isListening && guests[vmid]?.guest.isRunning ?? false
-        ports[vmid] = MACAddress(Self.mac(vmid)).flatMap {
-            isOpen ? PortMemory(of: $0, at: now.instant) : nil
-        }
+        let nics = [0, 1].filter { guests[vmid]?.guest.settings["net\($0)"] != nil }
+        let macs = nics.compactMap { MACAddress(Self.mac(vmid, nic: $0)) }
+        ports[vmid] = isOpen ? macs.map { PortMemory(of: $0, at: now.instant) } : nil
         guests[vmid]?.guest.heard = [:]
         try sendReport(vmid)
     }
 
     private mutating func reportChanges(of vmid: UInt32) throws {
-        guard let heard = ports[vmid]?.heard,
-            heard != guests[vmid]?.guest.heard["net0"] ?? HeardPort()
-        else { return }
-        guests[vmid]?.guest.heard = ["net0": heard]
+        let all = (ports[vmid] ?? []).enumerated().map { ("net\($0)", $1.heard) }
+        let heard = Dictionary(uniqueKeysWithValues: all.filter { $0.1 != HeardPort() })
+        guard ports[vmid] != nil, heard != guests[vmid]?.guest.heard else { return }
+        guests[vmid]?.guest.heard = heard
         try sendReport(vmid)
     }
 
@@ -202,7 +251,7 @@ struct ListeningHosts {
     }
 
     private mutating func report(of vmid: UInt32, on node: String) -> GuestReport? {
-        let known = state.guest(numbered: vmid)?.guest
+        let known = state.guest(numbered: vmid)?.reported
         let draft = merges[node]?.draft(of: vmid, known: known, isGone: false, at: now)
         let reports = merges[node]?.reports(
             of: [draft].compactMap(\.self), in: state, at: now.instant)

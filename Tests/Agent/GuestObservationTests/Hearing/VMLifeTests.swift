@@ -1,10 +1,13 @@
+import ClusterState
 import Inventory
 import Problems
+import Records
 import TestSupport
 import Testing
+import Zones
 
 /// Whatever VMs do, and whenever pipam starts: 90 s later DNS is right, or status says that it may
-/// not be.
+/// not be. About a VM that is right, it says nothing.
 @Suite struct VMLifeTests {
     @Test(arguments: UInt64(1)...40)
     func aVMThatSpeaksGetsItsAddress(seed: UInt64) throws {
@@ -19,6 +22,28 @@ import Testing
     @Test(arguments: UInt64(61)...90)
     func withoutAskingALeaseCountsAndDoubtIsSaid(seed: UInt64) throws {
         try live(seed: seed, mayMuddle: false, asks: false)
+    }
+
+    @Test(arguments: seeds(1...60))
+    func addressesEndWithTheirLeasesAndPrefixes(seed: UInt64) throws {
+        var random = SeededRandom(seed: seed)
+        var home = try ModelHome(seed: seed)
+        for _ in 0..<4 {
+            for _ in 0..<6 {
+                try home.pass(random.pick([1, 5, 20, 60]))
+                try home.stir()
+            }
+            try home.pass(ModelHome.leaseSeconds + 30)
+            let story = Comment(rawValue: home.story.joined(separator: "\n"))
+            for vmid in home.vms.keys {
+                let answer = Set(home.hosts.answer(vmid) + home.hosts.answer(vmid, .aaaa))
+                let wanted = home.addresses(of: vmid)
+                try #require(answer == wanted, story)
+            }
+            let lost = home.vms.filter { home.hasLostAddresses($0.value) }.keys.sorted()
+            let notices = home.hosts.notices.map { "\($0.code.name) \($0.message.prefix(3))" }
+            try #require(notices == lost.map { "guest_address_silent \($0)" }, story)
+        }
     }
 
     private func live(seed: UInt64, mayMuddle: Bool, asks: Bool = true) throws {
@@ -68,9 +93,14 @@ import Testing
             }
             // A lease ends the old address, also where another VM seems to have the new one.
             let needsAsking = !vm.wasHeardLeasing || answer.isEmpty
-            let isExcused =
-                (network.isMuddled || vm.tookUnheard || !asks && needsAsking)
-                && notices.contains { $0.contains("\(vmid) (g\(vmid))") }
+            let isTold = notices.contains {
+                $0.hasPrefix("\(vmid) (g\(vmid))")
+                    || $0.contains("without a name") && $0.contains("g\(vmid)")
+            }
+            let isExcused = (network.isMuddled || vm.tookUnheard || !asks && needsAsking) && isTold
+            #expect(
+                network.isMuddled || answer != ["\(address)"] || !isTold,
+                "\(vmid) is right: \(notices)\n\(story)")
             #expect(
                 answer == ["\(address)"] || isExcused,
                 "\(vmid) has \(address), DNS \(hosts.answer(vmid)); \(notices)\n\(story)")
