@@ -15,14 +15,15 @@ package func fuzzHost(_ start: UnsafePointer<UInt8>?, _ count: Int) -> CInt {
     let octets = Array(UnsafeBufferPointer(start: start, count: count))
     guard let kind = octets.first else { return 0 }
     let rest = Array(octets.dropFirst())
-    switch part ?? kind % 7 {
+    switch part ?? kind % 8 {
     case 0: readLinks(rest)
     case 1: readConfiguration(rest)
     case 2: readLists(rest)
     case 3: readFrames(rest)
     case 4: readSwitch(rest)
     case 5: hear(rest)
-    default: hearOnBridge(rest)
+    case 6: hearOnBridge(rest)
+    default: for frame in [rest, withChecksum(rest)] { hearRouter(frame) }
     }
     return 0
 }
@@ -86,7 +87,9 @@ private func readSwitch(_ octets: [UInt8]) {
 /// Frames that can be decoded are the same after they were encoded again.
 private func readFrames(_ octets: [UInt8]) {
     var request = FrameReader(octets[...])
-    _ = try? request.portOrders()
+    for check in (try? request.portOrders())?.values.flatMap(\.checks) ?? [] {
+        precondition(check.address.bitWidth == 32 && check.address.isUsable)
+    }
     var orders = FrameReader(octets[...])
     if let scan = (try? orders.bridgeOrders())?.scan {
         precondition(AddressClass.rejection(of: scan.sender) == nil)
@@ -118,7 +121,14 @@ private func hear(_ octets: [UInt8]) {
         var contest = AddressContest(
             key: "net0", tag: nil, old: known.first, rivals: Array(known.dropFirst()))
         contest.mayAsk = true
-        memory.hold(PortOrders(contests: [contest]))
+        let checks = known.map { address in
+            var check = AddressCheck(key: "net0", tag: nil, address: address)
+            check.network = CIDR(address, prefixLength: Int(low % 33))
+            check.delaySeconds = memory.heard.leases.first?.lengthSeconds ?? 120
+            check.isOfLease = manner & 2 == 2
+            return check
+        }
+        memory.hold(PortOrders(contests: [contest], checks: checks))
         for request in memory.advance(to: moment) {
             precondition(request.frame(from: mac, to: mac).count == 60)
         }
@@ -128,6 +138,9 @@ private func hear(_ octets: [UInt8]) {
         precondition(heard.count <= HeardAddress.limit)
         precondition(heard.allSatisfy { AddressClass.rejection(of: $0) == nil })
     }
+    var guest = HostGuest(vmid: 100, kind: .qemu, settings: [:], isRunning: true)
+    guest.heard = ["net0": memory.heard]
+    passToAgent(.guest(guest))
 }
 
 /// What is heard on a bridge is a sender that a device can be, and reaches the agent as it is.
@@ -137,6 +150,34 @@ private func hearOnBridge(_ octets: [UInt8]) {
     let heard = HostFrame.heard([
         "vmbr0": [BridgeSighting(frame.sender, mac: frame.mac, isReply: frame.asker != nil)]
     ])
+    passToAgent(heard)
+}
+
+/// An advertisement has only prefixes that a link can have, and reaches the agent as it is.
+private func hearRouter(_ octets: [UInt8]) {
+    guard let advertisement = RouterAdvertisement(octets[...]) else { return }
+    precondition(advertisement.router.isLinkLocal)
+    precondition(70 + 32 * advertisement.prefixes.count <= octets.count)
+    for prefix in advertisement.prefixes {
+        precondition(prefix.network.network.bitWidth == 128 && !prefix.network.network.isLinkLocal)
+        precondition(prefix.preferredSeconds <= prefix.validSeconds)
+    }
+    passToAgent(.advertised([LinkPrefix.Link(bridge: "vmbr0"): [advertisement]]))
+}
+
+/// The frame with the right length and ICMPv6 checksum, which mutations hardly ever find.
+private func withChecksum(_ octets: [UInt8]) -> [UInt8] {
+    guard (58..<65_536).contains(octets.count) else { return octets }
+    let length = octets.count - 54
+    var (frame, sum) = (octets, length + 58)
+    (frame[18], frame[19], frame[56], frame[57]) = (UInt8(length >> 8), UInt8(length & 255), 0, 0)
+    for index in 22..<frame.count { sum += Int(frame[index]) << (index.isMultiple(of: 2) ? 8 : 0) }
+    sum %= 0xFFFF
+    (frame[56], frame[57]) = (~UInt8(sum >> 8), ~UInt8(sum & 255))
+    return frame
+}
+
+private func passToAgent(_ heard: HostFrame) {
     var decoder = FrameDecoder()
     decoder.append(heard.encoded(number: 0))
     let read = try? decoder.next()

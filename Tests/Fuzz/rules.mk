@@ -137,7 +137,7 @@ fuzz-frame:
 	.build/fuzz/frame-reader $(FUZZ_RUN) -max_len=4096 .build/fuzz/frames
 
 # The observer's readers, which run as root, without its sockets and files. PART=0 tests only the
-# kernel's lists, 1 guests' configurations, 2 Proxmox's lists, 6 ARP on bridges.
+# kernel's lists, 1 guests' configurations, 2 Proxmox's lists, 6 ARP on bridges, 7 router advertisements.
 fuzz-host: export PART := $(PART)
 FUZZ_HOST := $(addprefix Sources/Observe/HostNetwork/,HostNetworkError.swift Netlink/NetlinkMessages.swift \
     Netlink/NetlinkSocket.swift Netlink/LinkRequest.swift Links/*.swift Neighbours/Neighbour.swift \
@@ -147,7 +147,8 @@ FUZZ_HOST := $(addprefix Sources/Observe/HostNetwork/,HostNetworkError.swift Net
     Stream/LinkCoding.swift Stream/HeardCoding.swift Listening/PortFrame.swift \
     Listening/PortMemory.swift Listening/HeardList.swift Listening/HeardPort.swift Asking/*.swift \
     Bridges/ARPFrame.swift Bridges/BridgeSighting.swift Stream/BridgeCoding.swift \
-    Stream/SDNCoding.swift)
+    Stream/SDNCoding.swift Listening/PortLeases.swift Routers/RouterAdvertisement.swift \
+    Stream/RouterCoding.swift)
 
 .PHONY: fuzz-host
 fuzz-host: fuzz-core

@@ -98,6 +98,13 @@ import Testing
         #expect(try seen([old, ("2001:db8:2::5/64", 0)]) == ["2001:db8:2::5/64"])
     }
 
+    /// As while the router reboots.
+    @Test(arguments: ["2001:db8:1::5/64": "fd00::5/64", "fd00::5/64": "2001:db8:1::5/64"])
+    func globalAndUniqueLocalDoNotReplaceEachOther(deprecated: String, preferred: String) throws {
+        let found = try seen([(deprecated, Int(IFA_F_DEPRECATED)), (preferred, 0)])
+        #expect(Set(found) == [deprecated, preferred])
+    }
+
     /// keepalived marks the addresses that it moves, and people give them the network's prefix.
     @Test(arguments: [0: "10.0.0.9/24", 2: "10.0.0.9/24", 18: "10.0.0.9/32"])
     func whatKeepalivedCarriesIsSingle(maker: UInt8, expected: String) throws {

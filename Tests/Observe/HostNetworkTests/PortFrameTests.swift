@@ -63,7 +63,7 @@ enum Frames {
 
     private var samples: [(frame: [UInt8], isOutgoing: Bool, meaning: PortFrame?)] {
         let requested: [UInt8] = [53, 1, 3, 50, 4] + octets
-        let grant: [UInt8] = [0, 53, 1, 5, 1, 4, 255, 255, 252, 0]
+        let grant: [UInt8] = [0, 53, 1, 5, 1, 4, 255, 255, 252, 0, 51, 4, 0, 1, 0x51, 0x80]
         let asked = {
             PortFrame.leaseRequest(address, transaction: 7, isRenewal: $0, isFirmware: $1)
         }
@@ -90,7 +90,7 @@ enum Frames {
             (Frames.arp(1, from: octets, for: octets), false, .announcement(address)),
             (Frames.ipv4(from: octets), false, .source(address)),
             (Frames.discovery, false, IPAddress("2001:db8::1").map(PortFrame.discovery)),
-            (Frames.dhcp(isAnswer: false, options: [53, 1, 1]), false, .leaseSearch),
+            (Frames.dhcp(isAnswer: false, options: [53, 1, 1]), false, .serverSearch),
             (Frames.dhcp(isAnswer: false, options: requested), false, asked(false, false)),
             (
                 Frames.dhcp(isAnswer: false, own: octets, options: [53, 1, 3]), false,
@@ -103,7 +103,7 @@ enum Frames {
             ),
             (
                 Frames.dhcp(isAnswer: true, given: octets, options: grant), true,
-                .leaseGrant(address, transaction: 7, prefixLength: 22)
+                .leaseGrant(address, transaction: 7, prefixLength: 22, seconds: 86_400)
             ),
         ]
     }
@@ -113,6 +113,24 @@ enum Frames {
             #expect(read(sample.frame, isOutgoing: sample.isOutgoing) == sample.meaning)
             #expect(read(sample.frame, isOutgoing: !sample.isOutgoing) == nil)
         }
+    }
+
+    /// The time is missing, infinite (RFC 2131 section 3.3), or too short to be one.
+    @Test(arguments: [[UInt8](), [51, 4, 255, 255, 255, 255], [51, 2, 1, 1]])
+    func aLeaseMayHaveNoLength(option: [UInt8]) {
+        let frame = Frames.dhcp(isAnswer: true, given: octets, options: [53, 1, 5] + option)
+        #expect(
+            read(frame, isOutgoing: true)
+                == .leaseGrant(address, transaction: 7, prefixLength: nil, seconds: nil))
+    }
+
+    @Test func informAndFirmwareAreNoSearchOfTheSystem() {
+        let firmware: [UInt8] = [53, 1, 1, 60, 9] + "PXEClient".utf8
+        #expect(read(Frames.dhcp(isAnswer: false, options: firmware)) == .leaseSearch)
+        #expect(
+            read(Frames.dhcp(isAnswer: false, own: octets, options: [53, 1, 8])) == .leaseSearch)
+        let answer = Frames.dhcp(isAnswer: true, own: octets, options: [53, 1, 5])
+        #expect(read(answer, isOutgoing: true) == nil)
     }
 
     @Test func whatMisleadsSaysNothing() {
@@ -167,9 +185,9 @@ extension PortFrame {
         case .request(let address), .otherRequest(let address, _), .reply(let address, _, _),
             .probe(let address), .announcement(let address), .source(let address),
             .discovery(let address), .leaseRequest(let address, _, _, _),
-            .leaseGrant(let address, _, _), .leaseEnd(let address):
+            .leaseGrant(let address, _, _, _), .leaseEnd(let address):
             address
-        case .leaseSearch, .rapidSearch: nil
+        case .leaseSearch, .serverSearch, .rapidSearch: nil
         }
     }
 }

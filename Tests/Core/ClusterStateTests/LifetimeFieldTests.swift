@@ -1,0 +1,64 @@
+import ClusterState
+import Inventory
+import Testing
+
+/// Leases, ended addresses and advertised prefixes are stored from level 5 on.
+@Suite struct LifetimeFieldTests {
+    private let plainLinks = HostLinks(
+        node: "pve1", links: [HostLink(name: "vmbr0", kind: .bridge(hasVLANs: true))],
+        hasPendingChanges: false)
+
+    private func links() throws -> HostLinks {
+        let prefixes = try [LinkPrefix.Status.preferred, .deprecated, .ended].map { status in
+            LinkPrefix(
+                try #require(CIDR("2001:db8:\(status.rawValue)::/64")),
+                router: try #require(IPAddress("fe80::1")), status: status)
+        }
+        var links = plainLinks
+        for vlan in 0..<8 { links.prefixes[.init(bridge: "vmbr0", vlan: VLANID(vlan))] = prefixes }
+        return links
+    }
+
+    private func report(in lab: StateUnderTest) throws -> GuestReport {
+        var report = try lab.report(100)
+        var nic = report.guest.interfaces[0]
+        let (own, other) = (nic.addresses[0].address.address, try #require(IPAddress("10.0.9.9")))
+        nic.leases = [
+            Lease(own, lengthSeconds: 600, isGranted: true), Lease(other, isGranted: false),
+        ]
+        nic.ended = try [EndedAddress.Cause.prefixEnded, .leaseOver, .leasedToOther].map { cause in
+            let address = try #require(InterfaceAddress("2001:db8::\(cause.rawValue)/64"))
+            return EndedAddress(GuestAddress(address, origin: .agent, device: "eth0"), cause)
+        }
+        (nic.leases[1].isReleased, nic.addresses[0].isListedLast) = (true, true)
+        (nic.silent, nic.lacksDHCPAnswer) = ([own], true)
+        (report.guest.isBooting, report.guest.stoppedAtSeconds) = (true, 1_700_000_000)
+        report.guest.interfaces = [nic]
+        return report
+    }
+
+    @Test func theySurviveLogAndSnapshot() throws {
+        var lab = try StateUnderTest(level: 5)
+        let (report, links) = (try report(in: lab), try links())
+        #expect(lab.state.readable(report) == report && lab.state.readable(links) == links)
+        for body in [Command.Body.reportGuests([report]), .reportLinks(links)] {
+            let command = Command(body, atSeconds: 1)
+            #expect(try Command(decoding: command.encoded(), cluster: lab.state.cluster) == command)
+            try lab.apply(body)
+        }
+        let digest = lab.state.digest
+        try lab.restart()
+        let guest = try #require(lab.state.guest(numbered: 100)).guest
+        #expect(guest.interfaces == report.guest.interfaces)
+        #expect(guest.isBooting && guest.stoppedAtSeconds == 1_700_000_000)
+        #expect(lab.state.links["pve1"] == links && lab.state.digest == digest)
+        #expect(!lab.state.isChange(report) && !lab.state.isChange(links))
+    }
+
+    @Test(arguments: UInt32(1)...4)
+    func earlierLevelsLeaveThemOut(level: UInt32) throws {
+        let lab = try StateUnderTest(level: level)
+        #expect(try lab.state.readable(report(in: lab)) == lab.report(100))
+        #expect(try lab.state.readable(links()) == plainLinks)
+    }
+}
