@@ -160,7 +160,7 @@ import Testing
 
     /// A prefix that is back has not appeared for the first time.
     @Test mutating func prefixesThatTakeTurnsSettle() throws {
-        for prefix in [old, new, old, new, old, new] { try hear([prefix]) }
+        for turn in 0..<10 { try hear([turn.isMultiple(of: 2) ? old : new]) }
         #expect(statuses == [.preferred, .preferred])
     }
 

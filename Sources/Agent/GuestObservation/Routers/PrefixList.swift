@@ -21,12 +21,16 @@ struct PrefixList: Sendable {
         /// Its router sends it together with others of its kind. Some send each prefix apart.
         var hasCompany = false
         var leftOutSince: Instant?
+        /// How often in a row it was back soon after it had been left out.
+        var returns = 0
 
         var kind: AddressKind { AddressKind(of: known.prefix.network) }
     }
 
     /// The most prefixes of a link.
     static let limit = 16
+    /// A prefix that returns more often takes turns with another, and is not new.
+    private static let returnLimit = 2
     /// How long a router has to leave a prefix out.
     private static let omissionLength = Duration.seconds(10)
     /// Advertisements that were sent together arrive within this time.
@@ -52,15 +56,18 @@ struct PrefixList: Sendable {
     var prefixes: [LinkPrefix] { entries.map(\.known).sorted { $0.prefix < $1.prefix } }
 
     mutating func record(_ advertisement: RouterAdvertisement, at now: ContinuousClock.Instant) {
-        let preferredKinds = advertisement.prefixes.filter { $0.preferredSeconds > 0 }.map {
-            AddressKind(of: $0.network.network)
-        }
         for prefix in advertisement.prefixes {
             let index = place(of: prefix.network, from: advertisement.router, now)
             var entry = entries[index]
             let valid = now + .seconds(prefix.validSeconds)
             if prefix.preferredSeconds > 0 {
-                let first = entry.known.status == .preferred ? entry.heard?.lowerBound : nil
+                let isBack = entry.known.status != .preferred
+                if isBack {
+                    let wasJustHeard = entry.heard.map { now < $0.upperBound + Self.staleLength }
+                    entry.returns = wasJustHeard == true ? entry.returns + 1 : 0
+                }
+                let first =
+                    isBack && entry.returns <= Self.returnLimit ? nil : entry.heard?.lowerBound
                 (entry.known.status, entry.heard) = (.preferred, (first ?? now)...now)
             } else if entry.known.status == .preferred || now >= entry.validUntil && valid > now {
                 (entry.known.status, entry.heard) = (.deprecated, nil)
@@ -71,10 +78,16 @@ struct PrefixList: Sendable {
             (entry.known.router, entry.isFromDefaultRouter) = (
                 advertisement.router, advertisement.isDefault
             )
-            (entry.hasCompany, entry.leftOutSince) = (
-                preferredKinds.count { $0 == entry.kind } > 1, nil
-            )
+            entry.leftOutSince = nil
             entries[index] = entry
+        }
+        let burst = entries.indices.filter {
+            entries[$0].known.router == advertisement.router
+                && entries[$0].heard.map { now < $0.upperBound + Self.burstLength } == true
+        }
+        for index in burst where burst.count(where: { entries[$0].kind == entries[index].kind }) > 1
+        {
+            entries[index].hasCompany = true
         }
     }
 

@@ -5,15 +5,25 @@ import Zones
 
 extension HearingJudge {
     /// The status of the advertised prefix that a guest's address is in; `nil` if none was heard. The
-    /// guest's own host decides. Others may hear a VLAN in which that host runs no guest.
+    /// guest's own host decides. But it may be deaf to the VLAN of a stopped guest: then a host goes
+    /// first that knows a later prefix there.
     package func prefixStatus(of address: IPAddress, on nic: GuestInterface, of guest: Guest)
         -> LinkPrefix.Status?
     {
         guard address.bitWidth == 128, !address.isLinkLocal else { return nil }
-        let own = state.links[guest.node]?.prefixes(around: address, on: nic) ?? []
-        let heard =
-            own.isEmpty ? state.links.values.flatMap { $0.prefixes(around: address, on: nic) } : own
-        return heard.map(\.status).min { $0.rawValue < $1.rawValue }
+        let status = { (prefixes: [LinkPrefix]) in
+            prefixes.filter { $0.prefix.contains(address) }.map(\.status).min {
+                $0.rawValue < $1.rawValue
+            }
+        }
+        let own = state.links[guest.node]?.prefixes(on: nic) ?? []
+        if let known = status(own), guest.runState != .stopped || nic.vlan == nil { return known }
+        let later = state.links.values.map { $0.prefixes(on: nic) }.filter { others in
+            others.contains { other in
+                other.status == .preferred && !own.contains { $0.prefix == other.prefix }
+            } || status(own) == nil
+        }
+        return status(later.flatMap(\.self)) ?? status(own)
     }
 
     /// Whether another guest runs, and a DHCP server has granted it the address.

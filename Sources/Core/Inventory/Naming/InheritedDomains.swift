@@ -1,9 +1,12 @@
 /// The domains that a guest's IPv6 addresses get from its IPv4 addresses. A NIC may carry several
 /// interfaces inside the guest, such as the VLANs of a firewall. Before level 5 they count as one.
 struct InheritedDomains {
+    /// How many IPv4 networks of a NIC pass on their domain.
+    private static let limit = 64
+
     private let guest: Guest
     private let rules: DerivationRules
-    /// The IPv4 addresses that have a name, by NIC.
+    /// The first IPv4 address with a name in each network, by NIC.
     private var named: [String: [(found: GuestAddress, domain: DomainName)]] = [:]
 
     init(of guest: Guest, by rules: DerivationRules) {
@@ -12,6 +15,10 @@ struct InheritedDomains {
 
     /// Records that an IPv4 address has a name in a domain.
     mutating func note(_ verdict: AddressVerdict, in domain: DomainName) {
+        let known = named[verdict.interface] ?? []
+        guard known.count < Self.limit,
+            !known.contains(where: { $0.found.address.network == verdict.found.address.network })
+        else { return }
         named[verdict.interface, default: []].append((verdict.found, domain))
     }
 
@@ -22,18 +29,20 @@ struct InheritedDomains {
         guard rules.endsAddresses, verdict.found.origin != .assigned,
             let nic = guest.interfaces.first(where: { $0.key == verdict.interface })
         else { return named.first?.domain }
-        let device = verdict.found.device
-        let own = nic.sightings(32).filter {
-            !device.isEmpty && $0.device.prefix { $0 != ":" } == device
-        }
-        let networks = Set(own.map(\.address.network))
+        let (device, seen) = (verdict.found.device, nic.sightings(32).filter { !$0.device.isEmpty })
+        let own = seen.filter { $0.device.prefix { $0 != ":" } == device }
         return named.first { found, _ in
             let address = found.address.address
-            if networks.contains(where: { $0.contains(address) }) { return true }
+            if own.contains(where: { $0.address.network.contains(address) }) { return true }
+            // An address that was set or heard is on the interface that has its network, if any.
+            let home =
+                found.device.isEmpty
+                ? seen.first { $0.address.network.contains(address) }?.device : found.device
+            if home == nil, !own.isEmpty, own.count == seen.count { return true }
             let isTagged =
-                NICName.isVLAN(found.device)
+                NICName.isVLAN(home ?? "")
                 || nic.heard.contains { $0.address == address && $0.tag != nil }
-            return !isTagged && !NICName.isVLAN(device) && (own.isEmpty || found.device.isEmpty)
+            return !isTagged && !NICName.isVLAN(device) && (own.isEmpty || home == nil)
         }?.domain
     }
 

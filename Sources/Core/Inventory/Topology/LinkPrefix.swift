@@ -38,8 +38,8 @@ package struct LinkPrefix: Hashable, Sendable {
 }
 
 extension HostLinks {
-    /// The advertised prefixes that contain an address, on the link of a guest's NIC.
-    package func prefixes(around address: IPAddress, on nic: GuestInterface) -> [LinkPrefix] {
+    /// The advertised prefixes on the link of a guest's NIC.
+    package func prefixes(on nic: GuestInterface) -> [LinkPrefix] {
         guard !prefixes.isEmpty, let bridge = nic.attachment?.bridge ?? nic.bridge else {
             return []
         }
@@ -49,6 +49,6 @@ extension HostLinks {
             let isTagged = nic.attachment.map { $0.tag != nil } ?? true
             links.append(.init(bridge: isTagged ? "\(bridge)v\(vlan)" : bridge))
         }
-        return links.flatMap { prefixes[$0] ?? [] }.filter { $0.prefix.contains(address) }
+        return links.flatMap { prefixes[$0] ?? [] }
     }
 }
