@@ -252,14 +252,19 @@ extension ZoneSet {
     /// - `isOperators`: only static records changed, which the brake lets through.
     /// - `sightings`: held sets whose change is a sighting by the new rules; `nil` if the rules
     ///   stay.
+    /// - `change`: `nil` if the cluster's settings stay.
     package mutating func configure(
         _ settings: ZoneSettings, hosts: [ZoneSettings.NameServer], isOperators: Bool = false,
-        believing sightings: Set<RecordSetKey>? = nil, atSeconds seconds: UInt64
+        believing sightings: Set<RecordSetKey>? = nil, after change: SettingsChange? = nil,
+        atSeconds seconds: UInt64
     ) -> [ZoneChange] {
         let before = zones
         let fixedNames = fixed.names.union(cutOwners)
         origins = ChangeOrigins(sightings: withPointers(sightings ?? []))
         rebuild(settings, hosts: hosts)
+        if let change, rules.chargesOwnRemovals {
+            origins.sightings.formUnion(excused(by: change, since: before))
+        }
         hold(
             since: before, fixedNames: fixedNames, isOperators: isOperators,
             isFirstCheck: sightings != nil, atSeconds: seconds)

@@ -21,7 +21,8 @@ extension ReplicatedState {
         }
         var new = file
         new.addedNetworks = latestSettings.addedNetworks
-        return replaceSettings(by: new, isApproved: terms.isApproved)
+        // A run without an agent approves its file unseen, so the brake still applies.
+        return replaceSettings(by: new, mayWait: !terms.isApproved)
     }
 
     /// Changes the added networks in the same way. A change that removes no name does not wait for
@@ -31,7 +32,9 @@ extension ReplicatedState {
     ) {
         if let refusal = objection(to: change) { return (.refused(refusal), []) }
         let waiting = pendingSettings
-        let result = replaceSettings(by: givenSettings.applying(change), isApproved: isApproved)
+        let result = replaceSettings(
+            by: givenSettings.applying(change), mayWait: !isApproved,
+            as: isApproved ? .approved : .unreviewed)
         guard let waiting, result.outcome.refusal == nil else { return result }
         let isHeld = pendingSettings != nil
         let rest = replaceSettings(by: waiting.settings.applying(change))
@@ -64,14 +67,14 @@ extension ReplicatedState {
 
     /// - `new`: as `givenSettings`.
     mutating func replaceSettings(
-        by new: ClusterSettings, isApproved: Bool = false
+        by new: ClusterSettings, mayWait: Bool = true, as change: SettingsChange = .unreviewed
     ) -> (outcome: Outcome, changes: [ZoneChange]) {
         let resolved: ZoneSettings
         switch Self.resolve(new.joined, by: rules) {
         case .refused(let refusal): return (.refused(refusal), [])
         case .zones(let zones): resolved = zones
         }
-        let losses = isApproved ? [:] : losses(under: new.joined, resolved)
+        let losses = mayWait ? losses(under: new.joined, resolved) : [:]
         lastSettingsVersion += 1
         guard losses.isEmpty else {
             let pending = PendingSettings(
@@ -83,7 +86,7 @@ extension ReplicatedState {
             )
         }
         pendingSettings = nil
-        return put(new, resolved, version: lastSettingsVersion)
+        return put(new, resolved, version: lastSettingsVersion, as: change)
     }
 
     /// Puts the pending settings in force, or drops them.
@@ -97,12 +100,13 @@ extension ReplicatedState {
         guard isApproved else { return (.done, []) }
         switch Self.resolve(pending.settings.joined, by: rules) {
         case .refused(let refusal): return (.refused(refusal), [])
-        case .zones(let resolved): return put(pending.settings, resolved, version: version)
+        case .zones(let resolved):
+            return put(pending.settings, resolved, version: version, as: .approved)
         }
     }
 
     private mutating func put(
-        _ new: ClusterSettings, _ resolved: ZoneSettings, version: UInt64
+        _ new: ClusterSettings, _ resolved: ZoneSettings, version: UInt64, as change: SettingsChange
     ) -> (outcome: Outcome, changes: [ZoneChange]) {
         let former = settings.providers
         let pointers = pointersLeft(by: new.providers)
@@ -113,7 +117,7 @@ extension ReplicatedState {
         enrolIPAMServers()
         // The settings decide which guests IPAM servers show, and with which names.
         markPendingForIPAM(guests.keys)
-        let changes = rederive(resolved)
+        let changes = rederive(resolved, after: change)
         markViewsPending(since: former)
         markFormerPointersPending(pointers)
         return (.settings(version: version, heldNames: 0), changes)
@@ -130,7 +134,8 @@ extension ReplicatedState {
     }
 
     private mutating func rederive(
-        _ resolved: ZoneSettings, believing sightings: Set<RecordSetKey>? = nil
+        _ resolved: ZoneSettings, believing sightings: Set<RecordSetKey>? = nil,
+        after change: SettingsChange? = nil
     ) -> [ZoneChange] {
         for id in guests.keys.sorted() {
             derive(id)
@@ -142,7 +147,7 @@ extension ReplicatedState {
         let before = zones.zones
         let changes = zones.configure(
             resolved, hosts: hostNames(under: settings.naming), believing: sightings,
-            atSeconds: clockSeconds)
+            after: change, atSeconds: clockSeconds)
         markPending(changes, since: before)
         return changes
     }
@@ -172,7 +177,14 @@ extension ReplicatedState {
             names.formUnion(zone.names)
         }.union(firstHostNames)
         return zones.zones.filter { $0.key != zones.catalog }.compactMapValues { zone in
-            let lost = zone.names.subtracting(kept)
+            var lost = zone.names.subtracting(kept)
+            if rules.chargesOwnRemovals {
+                // The brake cannot go on holding a guest's name whose zone leaves.
+                lost.subtract(
+                    zones.heldNames(in: zone.apex).filter {
+                        trial.zones[zone.apex] != nil || zones.address(ofPointer: $0) != nil
+                    })
+            }
             return lost.isEmpty ? nil : lost.sorted()
         }
     }

@@ -1,0 +1,70 @@
+package import Inventory
+import Records
+
+/// A change of the settings, as far as the brakes have to know.
+package enum SettingsChange: Sendable {
+    /// Nobody has looked at what it does.
+    case unreviewed
+    /// A person has approved what it does.
+    case approved
+}
+
+/// What a change of the settings does to one set, apart from what the brake held before.
+private struct Effect {
+    let key: RecordSetKey
+    let published: RecordSet?
+    let held: HeldSet?
+    let wanted: RecordSet?
+
+    var before: Set<[UInt8]> { Set((held == nil ? published : held?.wanted)?.data ?? []) }
+    var after: Set<[UInt8]> { Set(wanted?.data ?? []) }
+    var gained: Set<[UInt8]> { after.subtracting(before) }
+
+    /// Neither these settings nor earlier ones take anything from the set.
+    var takesNothing: Bool { held?.isFromSettings != true && before.isSubset(of: after) }
+
+    /// A name that has lost its address gets one, as when its guest's new network is mapped.
+    var completesMove: Bool {
+        (key.type == .a || key.type == .aaaa) && (published == nil || held != nil)
+            && takesNothing && !gained.isEmpty
+    }
+}
+
+extension ZoneSet {
+    /// The names of a zone that would go under the present settings too, but for the brake.
+    package func heldNames(in apex: DomainName) -> Set<DomainName> {
+        guard let held = brakes[apex]?.held, let zone = zones[apex] else { return [] }
+        let staying = zone.sets.keys.filter { !$0.type.isAuthority && held[$0]?.isRemoval != true }
+        return zone.names.subtracting(staying.map(\.owner))
+    }
+
+    /// The sets of rebuilt zones that no brake counts: those whose change was approved, and those
+    /// of guests that have moved to a network which is mapped only now.
+    func excused(by change: SettingsChange, since before: [DomainName: Zone]) -> Set<RecordSetKey> {
+        let effects = effects(since: before)
+        let moves = effects.filter(\.completesMove)
+        let (names, addresses) = (Set(moves.map(\.key.owner)), Set(moves.flatMap(\.gained)))
+        let excused = effects.filter { effect in
+            if change == .approved, effect.before != effect.after { return true }
+            let isOfMoved = names.contains(effect.published?.hostName ?? effect.key.owner)
+            let isTheirService = !effect.gained.isEmpty && effect.gained.isSubset(of: addresses)
+            return effect.takesNothing && (isOfMoved || isTheirService)
+        }
+        return Set(excused.map(\.key))
+    }
+
+    /// The sets that are not wanted as they were published, in no particular order.
+    private func effects(since before: [DomainName: Zone]) -> [Effect] {
+        let former = before.values.flatMap { zone in
+            zone.sets.values.map {
+                Effect(
+                    key: $0.key, published: $0, held: brakes[zone.apex]?.held[$0.key],
+                    wanted: set($0.key))
+            }
+        }
+        let known = Set(former.map(\.key))
+        let added = contents.filter { !known.contains($0.key) }
+        return former.filter { $0.published?.data != $0.wanted?.data }
+            + added.map { Effect(key: $0.key, published: nil, held: nil, wanted: $0) }
+    }
+}
