@@ -140,6 +140,19 @@ import Testing
         #expect(try await rig.isInStep())
     }
 
+    @Test(arguments: [false, true])
+    func theAddressOfAStoppedGuestCountsUnlessItEnded(hasEnded: Bool) async throws {
+        var rig = try await Rig.started()
+        _ = try await rig.addAdopted(101)
+        try rig.renumber(101, to: [])
+        try rig.change(101) { guest, rig in
+            guest.runState = .stopped
+            if hasEnded { guest.endedAddresses = [try #require(IPAddress(rig.address(101)))] }
+        }
+        let steps = try await rig.run(only: [101])
+        #expect(steps.filter(\.isCounted).map(\.action) == (hasEnded ? [] : [.release]))
+    }
+
     @Test func aMissingAddressWaits() async throws {
         var rig = try await Rig.started()
         let vm = try await rig.addAdopted(101)

@@ -70,6 +70,35 @@ import Testing
         #expect(steps.map(\.shown.action) == [.release, .release, .release])
     }
 
+    @Test(arguments: [false, true])
+    func theAddressOfAStoppedGuestCountsUnlessItEnded(hasEnded: Bool) async throws {
+        var rig = try await rig()
+        for vmid in 101...102 {
+            try rig.change(vmid) { guest, rig in
+                (guest.interfaces, guest.runState) = ([], .stopped)
+                if hasEnded { guest.endedAddresses = [try #require(IPAddress(rig.address(vmid)))] }
+            }
+        }
+        #expect(try await rig.run().map(\.isCounted) == [!hasEnded, !hasEnded])
+    }
+
+    @Test func losingANameCountsAndGettingOneDoesNot() async throws {
+        var rig = try await rig()
+        let named = rig.guests
+        rig.change(101) { guest, _ in
+            guest.interfaces = guest.interfaces.map { nic in
+                IPAMGuest.Interface(
+                    key: nic.key, mac: nic.mac, vlan: nic.vlan, isEnabled: true,
+                    addresses: nic.addresses.map {
+                        .init(scoped: $0.scoped, prefixLength: $0.prefixLength, name: nil)
+                    })
+            }
+        }
+        #expect(try await rig.run().map(\.isCounted) == [true])
+        rig.guests = named
+        #expect(try await rig.run().map(\.isCounted) == [false])
+    }
+
     @Test func aMissingAddressWaits() async throws {
         var rig = try await rig()
         try rig.change(101) { guest, rig in

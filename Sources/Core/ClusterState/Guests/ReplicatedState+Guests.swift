@@ -133,10 +133,25 @@ extension ReplicatedState {
             zones.restoreClaims(claims, of: id)
         } else {
             let isMoved = former?.tags != entry.guest.tags || former?.pool != entry.guest.pool
+            noteEndings(of: entry, after: former, in: claims)
             setClaims(claims, of: id, isMoved: isMoved)
             takeOver(by: entry.guest)
         }
         schedule(id)
+    }
+
+    /// Tells the brake which addresses of a guest may have ended or returned.
+    private mutating func noteEndings(
+        of entry: GuestEntry, after former: Guest?, in claims: [StampedClaim]
+    ) {
+        guard rules.endsAddresses, let former else { return }
+        let ended = former.endedAddresses.union(entry.guest.endedAddresses)
+        guard !ended.isEmpty else { return }
+        let naming = settings.naming
+        zones.noteEndings(
+            Set(ended.map(naming.selection.published)),
+            keeping: Set(entry.publishedAddresses(under: naming).map(\.address)), in: claims,
+            of: entry.guest.id)
     }
 
     /// Gives guests whose host name somebody else has their name in Proxmox, and takes it back from
@@ -191,5 +206,12 @@ extension ReplicatedState {
             return ZoneSettings.NameServer(
                 name: name, addresses: host.addresses, isAnswering: host.isNameServer)
         }
+    }
+}
+
+extension Guest {
+    /// The addresses whose prefix or lease has ended, as the guest had them.
+    var endedAddresses: Set<IPAddress> {
+        Set(interfaces.flatMap(\.ended).map(\.found.address.address))
     }
 }

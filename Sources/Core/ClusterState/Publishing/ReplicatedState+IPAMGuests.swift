@@ -42,6 +42,7 @@ extension ReplicatedState {
         shown.node = guest.node
         shown.isDestroyed = entry.goneAtSeconds != nil
         shown.missingAddresses = Set(entry.past.missing.keys.map(\.address))
+        shown.endedAddresses = guest.endedAddresses
         shown.comment = guest.comment
         let names = names(of: publication, id)
         let verdicts = Dictionary(

@@ -125,10 +125,17 @@ extension ReplicatedState {
     mutating func markAliasesPending(of keys: some Sequence<RecordSetKey>) {
         let names = settings.providers.filter { $0.value.view != nil }.keys
         guard !names.isEmpty else { return }
-        let owners = Set(keys.filter { $0.type == .a || $0.type == .aaaa }.map(\.owner))
-        let aliases = owners.sorted().flatMap(zones.aliases)
+        let targets = keys.filter { $0.type == .a || $0.type == .aaaa }
+        let aliases = Set(targets.map(\.owner)).sorted().flatMap(zones.aliases)
         guard !aliases.isEmpty else { return }
         for name in names.sorted() { markPending(aliases, to: name) }
+        guard rules.endsAddresses else { return }
+        let sighted = targets.filter { zones.origins.isSighting($0) == true }
+        for alias in sighted.map(\.owner).flatMap(zones.aliases) {
+            for name in names where providers[name]?.pending[alias] != nil {
+                providers[name]?.markPending(alias, since: index, isSighting: true)
+            }
+        }
     }
 }
 

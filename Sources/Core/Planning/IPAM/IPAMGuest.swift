@@ -69,6 +69,8 @@ package struct IPAMGuest: Hashable, Sendable {
     package var primary: [ScopedAddress] = []
     /// Addresses that the guest lost a short while ago. Their objects stay as they are.
     package var missingAddresses: Set<IPAddress> = []
+    /// Addresses whose prefix or lease has ended.
+    package var endedAddresses: Set<IPAddress> = []
     /// The Proxmox host that the guest is on; empty when not known.
     package var node = ""
     /// The guest was destroyed, and its objects wait for the end of the grace time.
@@ -80,6 +82,19 @@ package struct IPAMGuest: Hashable, Sendable {
         self.kind = kind
         self.name = name
         self.runState = runState
+    }
+
+    /// Whether the guest was seen without an address, or the address has ended. The brake does not
+    /// count its removal then.
+    package func isKnownToLack(_ address: IPAddress) -> Bool {
+        runState == .running || endedAddresses.contains(address)
+    }
+
+    /// Whether an IPv6 address is without a name while an IPv4 address, whose name it would
+    /// inherit, has ended. The brake does not count that as a renaming.
+    package func hasEndedName(_ address: Address) -> Bool {
+        address.name == nil && address.scoped.address.bitWidth == 128
+            && endedAddresses.contains { $0.bitWidth == 32 }
     }
 
     /// The guest by its name and number, for people.

@@ -10,6 +10,7 @@ struct GuestChanges: Sendable {
     /// Addresses that a name lost after its guest was seen with later ones: while a network is
     /// renumbered, guests have both.
     private var outdated: [DomainName: Set<IPAddress>] = [:]
+    var endings = AddressEndings()
 
     /// A guest gave up an address under a name after it was seen with a later one there.
     func isOutdated(_ octets: [UInt8], at name: DomainName) -> Bool {

@@ -67,6 +67,7 @@ extension ZoneSet {
 extension ZoneSet {
     /// The set as a sighting if it is one, else with what the brake has to remember of it.
     private func judged(_ set: HeldSet, in apex: DomainName) -> HeldSet {
+        if followsEnding(set) { return set.asSighting }
         guard let current = set.current, current.data != set.wanted?.data,
             set.key.type != .cname
         else { return set }
@@ -163,7 +164,8 @@ extension ZoneSet {
 
 /// Why record sets changed, as far as the brake at a provider has to know.
 package struct ChangeOrigins: Sendable {
-    /// Sets that changed because guests were seen to have other addresses.
+    /// Sets that changed because guests were seen to have other addresses, because addresses
+    /// ended, or with approval.
     var sightings: Set<RecordSetKey> = []
     /// Sets that did not exist before.
     var additions: Set<RecordSetKey> = []

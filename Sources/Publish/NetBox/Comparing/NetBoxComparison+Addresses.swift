@@ -235,7 +235,7 @@ extension NetBoxComparison {
             Plan.Step(
                 IPAMStep(
                     .change, object(address, guest), of: guest.id, fields: Self.reported(shown),
-                    isCounted: isRenamed), operations))
+                    isCounted: isRenamed && !guest.hasEndedName(address)), operations))
     }
 
     private func isMadeNow(_ interface: NetBoxReference) -> Bool {

@@ -106,7 +106,7 @@ extension NetBoxComparison {
         let reason = reasonToRelease(
             row, .address, end, withVM: withVM,
             below: isElsewhere ? "somebody assigned it to something else" : nil)
-        let isCounted = end == .gone && !withVM && !isSeen(row)
+        let isCounted = end == .gone && !withVM && !isKnownLost(row)
         guard let reason else {
             guard end != .disowned else { return false }
             add(
@@ -148,16 +148,17 @@ extension NetBoxComparison {
         let reason = reasonToRelease(
             row, .interface, end, withVM: withVM,
             below: left.map { "it has the address \($0.fields[.address] ?? "")" })
+        let isCounted = !isSeen(row) && (addresses.isEmpty || !addresses.allSatisfy(isKnownLost))
         if let reason {
             let operation = release(
                 row, .interface, at: .removeInterface, end, written: row.written)
             // The brake holds it together with its addresses.
             add(
                 .release, object, row, [.releasing(since: reason)],
-                isCounted: end == .gone && !isSeen(row), [operation])
+                isCounted: end == .gone && isCounted, [operation])
         } else if end != .disowned {
             add(
-                .remove, object, row, [], isCounted: !isSeen(row),
+                .remove, object, row, [], isCounted: isCounted,
                 [removal(row, .interface, at: .removeInterface, end)])
         }
     }
@@ -191,6 +192,10 @@ extension NetBoxComparison {
     private func isAwaited(_ address: NetBoxRow) -> Bool {
         guard request.purpose == .bringIntoStep, let host = address.host else { return false }
         return shownGuest(of: address)?.missingAddresses.contains(host) ?? false
+    }
+
+    private func isKnownLost(_ address: NetBoxRow) -> Bool {
+        address.host.flatMap { shownGuest(of: address)?.isKnownToLack($0) } ?? isSeen(address)
     }
 
     /// The guest runs, and was seen without the object.

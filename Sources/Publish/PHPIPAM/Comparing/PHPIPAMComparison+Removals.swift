@@ -68,7 +68,8 @@ extension PHPIPAMComparison {
                     of: guest(of: mark),
                     fields: [.releasing(since: reason)]
                         + self.shown(merge.writes, from: row.fields),
-                    isCounted: end == .gone && shown?.runState != .running), [operation]))
+                    isCounted: end == .gone && shown?.isKnownToLack(row.address) != true),
+                [operation]))
     }
 
     private func guest(of mark: GuestMark) -> GuestID? {
@@ -88,9 +89,8 @@ extension PHPIPAMComparison {
         let object = IPAMObjectName(kind: "address", name: "\(guest.label) \(row.address)")
         plan.steps.append(
             Plan.Step(
-                // The brake does not count an address that a running guest was seen without.
                 IPAMStep(
-                    .remove, object, of: guest.id, isCounted: guest.runState != .running),
+                    .remove, object, of: guest.id, isCounted: !guest.isKnownToLack(row.address)),
                 [PHPIPAMOperation(action: .remove(row))]))
     }
 

@@ -268,14 +268,17 @@ extension PHPIPAMComparison {
             operation.body[PHPIPAMField.owner.rawValue] = .string("")
         }
         operation.mark(mark, networks)
-        let isRenamed = merge.writes[.hostname] != nil && row.fields[.hostname] != ""
+        // The guest's label only stands in until the address has a name in DNS.
+        let name = row.fields[.hostname] ?? ""
+        let isUnnamed = name.isEmpty || name == guest.name.lowercased() && !name.contains(".")
+        let isRenamed = merge.writes[.hostname] != nil && !isUnnamed
         let fields = shown(merge.writes, from: row.fields)
         plan.steps.append(
             Plan.Step(
                 IPAMStep(
                     .change, object(address, guest), of: guest.id,
                     fields: fields.isEmpty ? [.init("mark", to: "as it stands")] : fields,
-                    isCounted: isRenamed), [operation]))
+                    isCounted: isRenamed && !guest.hasEndedName(address)), [operation]))
     }
 }
 

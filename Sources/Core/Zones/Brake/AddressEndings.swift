@@ -1,0 +1,46 @@
+package import Inventory
+import Records
+
+/// What changed since the last commit because a prefix or a lease ended, or came back. It counts as
+/// a sighting, whether the guest runs or not.
+struct AddressEndings: Sendable {
+    fileprivate var addresses: Set<IPAddress> = []
+    fileprivate var aliases: Set<DomainName> = []
+}
+
+extension ZoneSet {
+    /// Notes which of a guest's claims go or come with an ended address. Call it before
+    /// `setClaims`, with the addresses as they are published.
+    ///
+    /// - `ended`: the addresses that have ended, or had ended until now.
+    /// - `kept`: those that the guest has. Their names may depend on an ended one.
+    package mutating func noteEndings(
+        _ ended: Set<IPAddress>, keeping kept: Set<IPAddress>, in claims: [StampedClaim],
+        of guest: GuestID
+    ) {
+        let former = index.claims(of: guest)
+        func difference<Part: Hashable>(_ part: (Publication.Claim) -> Part?) -> Set<Part> {
+            Set(former.map(\.claim).compactMap(part))
+                .symmetricDifference(claims.map(\.claim).compactMap(part))
+        }
+        let changed = difference { $0.address?.address }
+        guard !changed.isDisjoint(with: ended) else { return }
+        let explained = changed.intersection(ended.union(kept))
+        guestChanges.endings.addresses.formUnion(explained)
+        guard explained == changed else { return }
+        guestChanges.endings.aliases.formUnion(difference { $0.target == nil ? nil : $0.name })
+    }
+
+    /// Whether endings explain all of a set's change.
+    func followsEnding(_ set: HeldSet) -> Bool {
+        let endings = guestChanges.endings
+        guard !endings.addresses.isEmpty, set.isCounted else { return false }
+        switch set.key.type {
+        case .cname: return endings.aliases.contains(set.key.owner)
+        case .ptr: return address(ofPointer: set.key.owner).map(endings.addresses.contains) ?? false
+        default:
+            return Set(set.current?.data ?? []).symmetricDifference(set.wanted?.data ?? [])
+                .allSatisfy { IPAddress(octets: $0).map(endings.addresses.contains) ?? false }
+        }
+    }
+}
