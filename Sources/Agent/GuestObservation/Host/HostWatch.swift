@@ -200,8 +200,8 @@ package struct HostWatch: Sendable {
         }
     }
 
-    /// The guests whose addresses may end without any news of them: those with IPv6 after a change of
-    /// prefixes, and stopped ones whose address somebody else uses.
+    /// The guests whose addresses may end without any news of them: those with IPv6 after a change
+    /// of prefixes, and stopped ones whose address somebody else uses.
     private func guestsWithEndings(at index: UInt64, _ progress: inout Progress) async -> Set<
         UInt32
     > {

@@ -6,8 +6,8 @@ import Inventory
 ///     preferred ── preferred time 0 ──> deprecated ── valid time over ──> ended
 ///         └── left out, or past its time ──┴── and there is a successor ────^
 ///
-/// A successor is a prefix of the same kind that a default router advertises as preferred. Any prefix
-/// that is advertised so is back. Silence ends none.
+/// A successor is a prefix of the same kind that a default router advertises as preferred. Any
+/// prefix that is advertised so is back. Silence ends none.
 struct PrefixList: Sendable {
     private typealias Instant = ContinuousClock.Instant
 
@@ -15,7 +15,8 @@ struct PrefixList: Sendable {
         var known: LinkPrefix
         var preferredUntil: Instant
         var validUntil: Instant
-        /// When it was first and last heard as preferred; `nil` if it is not, or comes from the state.
+        /// When it was first and last heard as preferred; `nil` if it is not, or comes from the
+        /// state.
         var heard: ClosedRange<Instant>?
         var isFromDefaultRouter = false
         /// Its router sends it together with others of its kind. Some send each prefix apart.
@@ -91,8 +92,8 @@ struct PrefixList: Sendable {
         }
     }
 
-    /// Ends the prefixes that are replaced or have run out. Call it after advertisements, and every few
-    /// seconds.
+    /// Ends the prefixes that are replaced or have run out. Call it after advertisements, and every
+    /// few seconds.
     mutating func review(at now: ContinuousClock.Instant) {
         for (index, entry) in entries.enumerated() where entry.known.status != .ended {
             let successors = entries.filter {

@@ -146,8 +146,8 @@ struct HearingProblems {
             if let other = use.guest {
                 let own = "pipamctl guest set \(guest.id.vmid) --address \(address) --replace"
                 return state.guests[other]?.guest.runState == .stopped
-                    ? "if it takes the place of guest \(other), run \(own); if not, give it another "
-                        + "address"
+                    ? "if it takes the place of guest \(other), run \(own); if not, give it "
+                        + "another address"
                     : "give one of the two guests another address; if guest \(other) has given it "
                         + "up, ping its new address"
             }

@@ -4,9 +4,9 @@ import Zones
 // What the state knows of the end of prefixes and leases.
 
 extension HearingJudge {
-    /// The status of the advertised prefix that a guest's address is in; `nil` if none was heard. The
-    /// guest's own host decides. But it may be deaf to the VLAN of a stopped guest: then a host goes
-    /// first that knows a later prefix there.
+    /// The status of the advertised prefix that a guest's address is in; `nil` if none was heard.
+    /// The guest's own host decides. But it may be deaf to the VLAN of a stopped guest: then a host
+    /// goes first that knows a later prefix there.
     package func prefixStatus(of address: IPAddress, on nic: GuestInterface, of guest: Guest)
         -> LinkPrefix.Status?
     {
@@ -36,8 +36,8 @@ extension HearingJudge {
             }
     }
 
-    /// Whether a DHCP server can have given a container its address. It has not while another guest ran
-    /// with it, so a squatter gains nothing by that guest's restart.
+    /// Whether a DHCP server can have given a container its address. It has not while another guest
+    /// ran with it, so a squatter gains nothing by that guest's restart.
     ///
     /// - `isNew`: the container has just got the address.
     package func mayBeLeased(

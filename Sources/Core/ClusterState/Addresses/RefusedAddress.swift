@@ -31,7 +31,8 @@ extension HearingJudge {
     }
 
     /// The one address that an interface without any answers for, and that nobody has. Linux sends
-    /// by the first of two NICs in one network, so the second is heard only in replies, as a quiet VM is.
+    /// by the first of two NICs in one network, so the second is heard only in replies, as a quiet
+    /// VM is.
     private func answeredOnly(on interface: GuestInterface, of guest: Guest) -> RefusedAddress? {
         guard !interface.addresses.contains(where: { $0.address.address.bitWidth == 32 }) else {
             return nil

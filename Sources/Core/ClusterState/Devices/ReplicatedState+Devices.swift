@@ -44,8 +44,8 @@ extension ReplicatedState {
             }
     }
 
-    /// Whether the MAC address is that of a running guest's NIC of which no IPv4 address is known or
-    /// heard. Its answer to a scan is recorded as a device's, until the NIC changes.
+    /// Whether the MAC address is that of a running guest's NIC of which no IPv4 address is known
+    /// or heard. Its answer to a scan is recorded as a device's, until the NIC changes.
     package func isQuietGuests(_ mac: MACAddress) -> Bool {
         let running = (guestsByMAC[mac] ?? []).compactMap { guests[$0]?.guest }.filter {
             $0.runState == .running

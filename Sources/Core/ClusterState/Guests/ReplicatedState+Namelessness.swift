@@ -98,7 +98,8 @@ extension ReplicatedState {
 }
 
 extension Guest {
-    /// The address is of IPv6, and the guest may well have or get one of IPv4, whose name it would share.
+    /// The address is of IPv6, and the guest may well have or get one of IPv4, whose name it would
+    /// share.
     fileprivate func awaitsIPv4(beside found: GuestAddress) -> Bool {
         found.address.address.bitWidth == 128
             && (found.origin == .heard || isBooting

@@ -55,11 +55,11 @@ package struct Guest: Hashable, Sendable {
     package var settings: GuestSettings
     /// What is wrong with the `pipam` block in the notes; `nil` when nothing is.
     package var settingsProblem: String?
-    /// The VM was started less than two minutes ago, and has no IPv4 address yet. `false` before level
-    /// 5.
+    /// The VM was started less than two minutes ago, and has no IPv4 address yet. `false` before
+    /// level 5.
     package var isBooting = false
-    /// Since when the guest is known to be stopped, in seconds since 1970; `nil` unless it has an IPv4
-    /// address that may be leased, and before level 5.
+    /// Since when the guest is known to be stopped, in seconds since 1970; `nil` unless it has an
+    /// IPv4 address that may be leased, and before level 5.
     package var stoppedAtSeconds: UInt64?
     /// What the operator has set. Empty in reports, and before level 4.
     package internal(set) var overrides = GuestOverrides()
@@ -142,8 +142,8 @@ package struct GuestInterface: Hashable, Sendable {
     package var leases: [Lease] = []
     /// Former addresses whose prefix or lease has ended, sorted. Empty before level 5.
     package var ended: [EndedAddress] = []
-    /// The addresses that the running VM should have, and shows no sign of; sorted. Empty before level
-    /// 5.
+    /// The addresses that the running VM should have, and shows no sign of; sorted. Empty before
+    /// level 5.
     package var silent: [IPAddress] = []
     /// The VM asks for a lease on this NIC, and no DHCP server answers. `false` before level 5.
     package var lacksDHCPAnswer = false
@@ -247,8 +247,8 @@ package struct GuestAddress: Hashable, Sendable {
     /// The address is in the configuration, and the guest was heard to use another one in its
     /// place. `false` before level 4.
     package var isGivenUp = false
-    /// A Linux guest agent listed the address last of several in its IPv6 prefix, as it does with the
-    /// one that is not temporary. `false` before level 5.
+    /// A Linux guest agent listed the address last of several in its IPv6 prefix, as it does with
+    /// the one that is not temporary. `false` before level 5.
     package var isListedLast = false
 
     package init(

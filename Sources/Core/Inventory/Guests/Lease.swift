@@ -3,7 +3,8 @@ package struct Lease: Hashable, Sendable {
     package let address: IPAddress
     /// The lease time; `nil` if it is infinite, or if no server's answer was heard.
     package var lengthSeconds: UInt32?
-    /// More than the guest's own frames speaks for it: a server's answer, or a container's `ip=dhcp`.
+    /// More than the guest's own frames speaks for it: a server's answer, or a container's
+    /// `ip=dhcp`.
     package var isGranted: Bool
     /// The guest has given the lease back (DHCPRELEASE).
     package var isReleased = false

@@ -23,7 +23,8 @@ struct InheritedDomains {
     }
 
     /// The domain of the first named IPv4 address of the same interface; `nil` if there is none. An
-    /// interface without IPv4 that is no VLAN, such as the NIC below a bridge, shares the untagged one.
+    /// interface without IPv4 that is no VLAN, such as the NIC below a bridge, shares the untagged
+    /// one.
     func domain(for verdict: AddressVerdict) -> DomainName? {
         let named = named[verdict.interface] ?? []
         guard rules.endsAddresses, verdict.found.origin != .assigned,

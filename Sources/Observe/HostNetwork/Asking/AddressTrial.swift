@@ -40,7 +40,8 @@ struct AddressTrial: Sendable {
     private var suspicion: (rival: IPAddress, since: Moment)?
     private(set) var inquiry: Inquiry?
     private var attempts: [IPAddress: Attempts] = [:]
-    /// People add a new address before they remove the old one, so two answers settle nothing for long.
+    /// People add a new address before they remove the old one, so two answers settle nothing for
+    /// long.
     private var pauses: [IPAddress: GrowingPause] = [:]
     /// Only a rival answered, and the old address was not heard since.
     private var isDecided = false

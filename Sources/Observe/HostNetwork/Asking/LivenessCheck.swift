@@ -1,7 +1,7 @@
 import Inventory
 
-/// Carries out one `AddressCheck`: asks for the address when that is due, at growing intervals, until
-/// it answers or is heard.
+/// Carries out one `AddressCheck`: asks for the address when that is due, at growing intervals,
+/// until it answers or is heard.
 struct LivenessCheck: Sendable {
     /// How long a DHCP client may take to drop its former address.
     private static let settlingLength = Duration.milliseconds(250)

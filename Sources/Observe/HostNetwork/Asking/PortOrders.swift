@@ -67,7 +67,8 @@ package struct AddressCheck: Hashable, Sendable {
     package var network: CIDR?
     /// How long after the port was opened the check is due; `nil` for never.
     package var delaySeconds: UInt32?
-    /// The delay begins anew with each renewal. Otherwise the check is done once the address was heard.
+    /// The delay begins anew with each renewal. Otherwise the check is done once the address was
+    /// heard.
     package var isOfLease = false
 
     package init(key: String, tag: VLANID?, address: IPAddress) {

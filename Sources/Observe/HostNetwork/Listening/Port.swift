@@ -71,7 +71,8 @@ final class Port {
         }
     }
 
-    /// Advances the contests and checks and sends due ARP requests. Returns whether there is news to report.
+    /// Advances the contests and checks and sends due ARP requests. Returns whether there is news
+    /// to report.
     func review(at now: ContinuousClock.Instant) -> Bool {
         memory.hold(orders[tap.key])
         for request in memory.advance(to: Moment(now, seconds: WallClock.nowSeconds())) {

@@ -1,7 +1,8 @@
 package import Inventory
 
-/// The prefixes in a router advertisement to all nodes (RFC 4861 section 4.2). The frame is hostile,
-/// and is read by root: every read is checked, and nothing but addresses and numbers is kept.
+/// The prefixes in a router advertisement to all nodes (RFC 4861 section 4.2). The frame is
+/// hostile, and is read by root: every read is checked, and nothing but addresses and numbers is
+/// kept.
 package struct RouterAdvertisement: Hashable, Sendable {
     /// A prefix information option (RFC 4861 section 4.6.2).
     package struct Prefix: Hashable, Sendable {
@@ -28,8 +29,8 @@ package struct RouterAdvertisement: Hashable, Sendable {
         self.prefixes = prefixes
     }
 
-    /// Parses an Ethernet frame; `nil` unless every guest of the link would get and accept it (RFC 4861
-    /// section 6.1.2).
+    /// Parses an Ethernet frame; `nil` unless every guest of the link would get and accept it (RFC
+    /// 4861 section 6.1.2).
     package init?(_ octets: ArraySlice<UInt8>) {
         let (frame, packet) = (Octets(octets), Octets(octets).from(14))
         guard frame.number(0, 6) == 0x3333_0000_0001, frame.number(12, 2) == 0x86DD,

@@ -2,8 +2,8 @@ import CNetlink
 import Glibc
 import Inventory
 
-/// Listens for router advertisements on the links of guests. As with `BridgeListeners`, the sockets are
-/// polled, and the kernel drops a flood. Only one thread may use it.
+/// Listens for router advertisements on the links of guests. As with `BridgeListeners`, the sockets
+/// are polled, and the kernel drops a flood. Only one thread may use it.
 final class RouterListeners {
     /// A bridge or a guest's port on which the advertisements of a link are heard.
     struct Place: Hashable {
@@ -62,8 +62,8 @@ final class RouterListeners {
 }
 
 extension HostModel {
-    /// Every bridge, and guests' ports where the bridge itself hears nothing: in its other VLANs, and
-    /// where the host is the router. A link gets two ports, since one may be the router's own.
+    /// Every bridge, and guests' ports where the bridge itself hears nothing: in its other VLANs,
+    /// and where the host is the router. A link gets two ports, since one may be the router's own.
     var routerPlaces: [RouterListeners.Place] {
         var places = links.filter(\.isBridge).compactMap { table[$0.name] }.map {
             RouterListeners.Place(link: .init(bridge: $0.name), index: $0.index, isPort: false)

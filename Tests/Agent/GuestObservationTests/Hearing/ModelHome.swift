@@ -4,8 +4,8 @@ import Inventory
 import TestSupport
 import Testing
 
-/// A home whose leases run out, whose provider replaces the IPv6 prefix, and whose owner pulls cables.
-/// It knows what is true, and shows `hosts` only what a wire and Proxmox would.
+/// A home whose leases run out, whose provider replaces the IPv6 prefix, and whose owner pulls
+/// cables. It knows what is true, and shows `hosts` only what a wire and Proxmox would.
 struct ModelHome {
     struct VM {
         let hasAgent: Bool
@@ -53,7 +53,8 @@ struct ModelHome {
 
     // MARK: The truth
 
-    /// The addresses that the VM's name should lead to: those it has, or last had and nobody else has.
+    /// The addresses that the VM's name should lead to: those it has, or last had and nobody else
+    /// has.
     func addresses(of vmid: UInt32) -> Set<String> {
         guard let vm = vms[vmid] else { return [] }
         let plugged = vm.leases.filter { $0.key == 0 || !vm.isUnplugged }

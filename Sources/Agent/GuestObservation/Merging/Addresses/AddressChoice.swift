@@ -2,8 +2,8 @@ import ClusterState
 import HostNetwork
 import Inventory
 
-/// Chooses the addresses of a guest's NICs. It is a pure function of the facts and the state, and the
-/// only place that keeps what was known. `NICChoice` has the rule.
+/// Chooses the addresses of a guest's NICs. It is a pure function of the facts and the state, and
+/// the only place that keeps what was known. `NICChoice` has the rule.
 struct AddressChoice {
     private(set) var report: GuestReport
     /// The families whose addresses are out of sight, kept or not.

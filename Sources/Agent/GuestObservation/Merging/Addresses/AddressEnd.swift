@@ -2,8 +2,8 @@ import ClusterState
 import HostNetwork
 import Inventory
 
-/// What ends an address, in the order in which it is applied. docs/HOST.md has a row for each. Silence
-/// is not among them.
+/// What ends an address, in the order in which it is applied. docs/HOST.md has a row for each.
+/// Silence is not among them.
 enum AddressEnd: String, CaseIterable {
     case prefixEnded = "prefix ended"
     case notReported = "not reported"
@@ -50,7 +50,8 @@ extension NICChoice {
         if let status = prefixStatus(of: found, judge) {
             return status == .ended && !facts.reported.isConfigured(address)
         }
-        // The link has forgotten the prefix. Hosts that do not listen would never hear of its return.
+        // The link has forgotten the prefix. Hosts that do not listen would never hear of its
+        // return.
         return facts.former?.ended.contains { $0.found.address.address == address } == true
             && (facts.guest.ports != nil || !facts.isSeen)
     }
@@ -75,7 +76,8 @@ extension NICChoice {
     }
 
     /// The former addresses of which the guest is seen with no other of their kind. They stay for a
-    /// minute: a guest that starts waits for DHCP, and people remove an address before they add the next.
+    /// minute: a guest that starts waits for DHCP, and people remove an address before they add the
+    /// next.
     private var withoutSuccessor: [GuestAddress] {
         guard facts.isSeen, !earlier.isEmpty, !guest.isInTransition else { return [] }
         let kinds = Set(
@@ -88,8 +90,8 @@ extension NICChoice {
         withoutSuccessor.filter { prefixStatus(of: $0, judge) != .deprecated }.map(facts.family)
     }
 
-    /// What was seen, if the configuration has taken it back or has a new address of its family; and
-    /// what was only heard or hinted at, if a configured address counts.
+    /// What was seen, if the configuration has taken it back or has a new address of its family;
+    /// and what was only heard or hinted at, if a configured address counts.
     private var reconfigured: [GuestAddress] {
         guard !earlier.isEmpty else { return [] }
         let (follows, new) = (facts.followsConfiguration, facts.newlyConfigured.map(\.bitWidth))

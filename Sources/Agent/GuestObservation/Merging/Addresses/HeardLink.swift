@@ -48,7 +48,8 @@ struct HeardLink {
 
     // MARK: What ends
 
-    /// A lease ends all that was known earlier and does not answer, even if it does not count itself.
+    /// A lease ends all that was known earlier and does not answer, even if it does not count
+    /// itself.
     func displacedByLease() -> [GuestAddress] {
         guard let lease = port.addresses.first(where: { $0.tag == tag && $0.evidence >= .lease }),
             lease.sinceSeconds >= choice.facts.guest.seenSeconds
@@ -73,7 +74,8 @@ struct HeardLink {
             unheard.filter { found in answered.contains { $0.old == found.address.address } })
     }
 
-    /// The addresses that are not configured, have been missing for five minutes, and have a successor.
+    /// The addresses that are not configured, have been missing for five minutes, and have a
+    /// successor.
     func missing(_ judge: inout HearingJudge) -> [GuestAddress] {
         let missing = unheard.filter {
             !$0.origin.isConfigured && port.missing.contains($0.address.address)
@@ -181,8 +183,8 @@ struct HeardLink {
         return contest
     }
 
-    /// The checks of the link's addresses. That of a lease is due when it is not renewed in time, that
-    /// of a configured address when the VM has had time to boot.
+    /// The checks of the link's addresses. That of a lease is due when it is not renewed in time,
+    /// that of a configured address when the VM has had time to boot.
     func checks(_ judge: inout HearingJudge) -> [AddressCheck] {
         guard choice.facts.guest.mayAsk, choice.isOnWire else { return [] }
         let leases = choice.leases(judge)

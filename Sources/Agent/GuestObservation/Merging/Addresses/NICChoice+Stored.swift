@@ -3,8 +3,8 @@ import HostNetwork
 import Inventory
 
 extension NICChoice {
-    /// The NIC with the evidence beside its addresses: for `guest show`, for notices, and for the host
-    /// that the guest moves to.
+    /// The NIC with the evidence beside its addresses: for `guest show`, for notices, and for the
+    /// host that the guest moves to.
     func stored(_ judge: HearingJudge) -> GuestInterface {
         var nic = interface
         if !facts.isSeen { nic.guestName = nic.guestName ?? facts.former?.guestName }
@@ -58,8 +58,8 @@ extension NICChoice {
         return leases.filter { interface.has($0.address) }.sorted { $0.address < $1.address }
     }
 
-    /// IPv4 is asked for. An IPv6 address is not, but a VM checks it for duplicates when it takes it.
-    /// Either stays silent through a migration, until there is a sign of it.
+    /// IPv4 is asked for. An IPv6 address is not, but a VM checks it for duplicates when it takes
+    /// it. Either stays silent through a migration, until there is a sign of it.
     private func isSilent(_ found: GuestAddress) -> Bool {
         let (address, port) = (found.address.address, facts.port)
         guard isOnWire, !found.isGivenUp else { return false }

@@ -36,8 +36,8 @@ struct NICChoice {
         interface.addresses = Set(interface.addresses).sorted()
     }
 
-    /// A lease may supply the prefix of an address that was heard without one. A configured address that
-    /// was given up begins again when it is heard or answers.
+    /// A lease may supply the prefix of an address that was heard without one. A configured address
+    /// that was given up begins again when it is heard or answers.
     private func updated(_ found: GuestAddress) -> GuestAddress {
         guard usesPort, facts.isListenedTo else { return found }
         var (found, address) = (found, found.address.address)
@@ -87,8 +87,8 @@ struct NICChoice {
         return ([nil] + tags).map { HeardLink(self, tag: $0) }
     }
 
-    /// The latest global and the latest unique local address that were heard, where the NIC lacks them,
-    /// unless IPv6 is known otherwise.
+    /// The latest global and the latest unique local address that were heard, where the NIC lacks
+    /// them, unless IPv6 is known otherwise.
     func laterIPv6(_ judge: inout HearingJudge) -> [GuestAddress] {
         guard usesPort, isAwake, !guest.hasBeenObserved,
             interface.addresses(128).allSatisfy({ $0.origin == .heard })
@@ -104,8 +104,8 @@ struct NICChoice {
         }
     }
 
-    /// The neighbour table's address. It may be long out of date, so it counts only where nothing else
-    /// does.
+    /// The neighbour table's address. It may be long out of date, so it counts only where nothing
+    /// else does.
     var hint: GuestAddress? {
         guard usesPort, let hint = facts.guest.hints?[interface.key], !guest.hasBeenObserved,
             interface.addresses(32).allSatisfy({ $0.origin == .neighbour }),

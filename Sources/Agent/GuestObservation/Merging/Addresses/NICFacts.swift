@@ -37,8 +37,9 @@ struct NICFacts {
             + earlier.filter { port[$0.address] == nil }
     }
 
-    /// The addresses that began earlier, that no source has now, and whose source is not turned off.
-    /// One whose prefix has ended is among them until its source knows better: the prefix may return.
+    /// The addresses that began earlier, that no source has now, and whose source is not turned
+    /// off. One whose prefix has ended is among them until its source knows better: the prefix may
+    /// return.
     var earlier: [GuestAddress] {
         guard let former else { return [] }
         let seen = Set(reported.addresses.filter(\.origin.isObserved).map(\.address.address))
@@ -70,8 +71,8 @@ struct NICFacts {
         .init(interface: reported.key, kind: found.kind)
     }
 
-    /// The guest takes its addresses from the configuration at this start or the next, or nothing can
-    /// see it any more.
+    /// The guest takes its addresses from the configuration at this start or the next, or nothing
+    /// can see it any more.
     var followsConfiguration: Bool {
         guard !isSeen || !awaited.isEmpty else { return false }
         return isBlind || [guest.known?.runState, guest.report.guest.runState].contains(.stopped)
@@ -79,8 +80,8 @@ struct NICFacts {
 
     private var isBlind: Bool { guest.report.addresses == .unknown(reason: .agentDisabled) }
 
-    /// The configured addresses that are new. Once the guest agent is switched off, so are those that it
-    /// never saw, and that nothing heard has contradicted.
+    /// The configured addresses that are new. Once the guest agent is switched off, so are those
+    /// that it never saw, and that nothing heard has contradicted.
     var newlyConfigured: [IPAddress] {
         guard followsConfiguration else { return [] }
         let known = (former?.addresses ?? []).filter {
@@ -102,7 +103,8 @@ struct NICFacts {
 }
 
 extension AddressFacts {
-    /// The guest's NICs, by key. One outside its configuration is reported only while it has an address.
+    /// The guest's NICs, by key. One outside its configuration is reported only while it has an
+    /// address.
     var nics: [NICFacts] {
         var nics = report.guest.interfaces
         for var nic in known?.interfaces ?? []
