@@ -119,6 +119,9 @@ SCENARIOS = [
     ),
     # hosts
     script("host_devices", seconds=60),
+    script("host_leases-changes", "changes", seconds=90),
+    script("host_leases-ends", "ends", seconds=150),
+    script("host_leases-owners", "owners", seconds=60),
     script("host_life", expect=says("queries="), seconds=40),
     script("host_listening", seconds=70),
     script("host_machines", requires="kernel/vmlinuz", seconds=60, computes=True),
@@ -128,6 +131,7 @@ SCENARIOS = [
         script(f"host_moves-{n}", f"--rounds 8 --agents {n}", expect=says("wrong_answers=0\n"))
         for n in (1, 2)
     ),
+    *(script(f"host_prefixes-{way}", way, seconds=120) for way in ("radvd", "dnsmasq", "flood")),
     script("host_replay", seconds=200, computes=True),
     script("host_replay-pauses", "--pauses", tiers=LONG, seconds=600),
     # ipam

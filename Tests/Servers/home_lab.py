@@ -1,0 +1,254 @@
+"""One Proxmox host with an API, behind the router of home_network.py."""
+
+import contextlib
+import http.client
+import json
+import pathlib
+import re
+import socket
+import subprocess
+import sys
+import tempfile
+import threading
+import time
+
+import cluster_scenario
+import host_lab
+from children import ProxmoxServer
+from cluster_scenario import TIMED_OUT, NotYet, WaitTimedOut
+from home_network import GATEWAY, Router, Stack, Wire
+
+DOMAIN = "home.example"
+NETWORK = "192.168.1.0/24"
+ULA = "fd12:3456:789a:1"
+A, AAAA = 1, 28
+PAUSE_SECONDS = 0.5
+SETTINGS = f"""\
+[proxmox]
+url = "{{url}}"
+fingerprint = "{{fingerprint}}"
+token_id = "{{token}}"
+token_uuid = "{{secret}}"
+[cluster]
+node = "pve1"
+listen = "127.0.0.1:8553"
+[nameserver]
+listen = ["127.0.0.1:5300", "192.168.1.2:53"]
+[dns.name_servers]
+ns1 = ["192.168.1.2"]
+[mapping."{DOMAIN}"]
+networks = ["{NETWORK}", "{ULA}::/64"]
+"""
+LISTENING = "[listening]\nenabled = true\nask = true\ndevices = true\n"
+
+
+def becomes(what: str, look, wanted=True, seconds: float = host_lab.DEADLINE) -> None:
+    """Waits until `look` returns what is wanted, and prints how long that took."""
+
+    def is_there() -> bool:
+        if (found := look()) != wanted:
+            time.sleep(min(PAUSE_SECONDS, (time.monotonic() - begun) / 4))
+            raise NotYet(f"{found}, and not {wanted}")
+        return True
+
+    begun = time.monotonic()
+    cluster_scenario.wait(what, is_there, seconds)
+    print(f"{what} ({time.monotonic() - begun:.1f} s)", flush=True)
+
+
+def stays(what: str, look, wanted, seconds: float) -> None:
+    """Checks for so long that `look` returns what is wanted."""
+    end = time.monotonic() + seconds
+    while (found := look()) == wanted and time.monotonic() < end:
+        time.sleep(2 * PAUSE_SECONDS)
+    host_lab.check(what, found, wanted)
+
+
+class Guest(Stack):
+    """A container or a VM, stopped at first. Each of `nics` is the end of a NIC's line."""
+
+    def __init__(self, home: "Home", vmid: int, kind: str, nics=("",), **config: str):
+        super().__init__(f"g{vmid}", host_lab.mac(vmid), home.host.directory)
+        self.home, self.vmid, self.kind = home, vmid, kind
+        self.address = f"192.168.1.{vmid}"
+        self.config = {"hostname" if kind == "lxc" else "name": self.name, **config}
+        self.wires: list[Wire] = []
+        self.is_running = False
+        listed = {"vmid": vmid, "type": kind, "name": self.name, "status": "stopped"}
+        home.tell_api(do="add", guest=listed)
+        self.set_nics(*nics)
+
+    def set_nics(self, *nics: str) -> None:
+        self.numbers = range(len(nics))
+        for number, options in enumerate(nics):
+            model = f"name=eth{number},hwaddr" if self.kind == "lxc" else "virtio"
+            line = f"{model}={host_lab.mac(self.vmid, number).upper()},bridge=vmbr0,{options}"
+            self.config[f"net{number}"] = line.rstrip(",")
+        self.home.tell_api(do="set", vmid=self.vmid, config=self.config)
+        text = "".join(f"{key}: {value}\n" for key, value in self.config.items())
+        self.home.host.files.put(self.vmid, self.kind, text)
+        self.home.host.files.tell()
+
+    def start(self, sysctls: str = "") -> "Guest":
+        """Starts it without an address."""
+        self._set_running(True)
+        lines = [f"netns add {self.name}"]
+        for number in self.numbers:
+            card = f"name eth{number} address {host_lab.mac(self.vmid, number)} netns {self.name}"
+            if self.kind == "lxc":
+                port = f"veth{self.vmid}i{number}"
+                lines.append(f"link add {port} type veth peer {card}")
+            else:
+                port = f"tap{self.vmid}i{number}"
+                self.wires.append(Wire(port, f"card{number}"))
+                lines.append(f"link set card{number} {card}")
+            lines.append(f"link set {port} master vmbr0 up")
+        host_lab.ip(*lines)
+        self.run(f"sysctl -w net.ipv4.conf.all.promote_secondaries=1 {sysctls}")
+        if self.kind == "qemu" and self.home.is_listening and "agent" not in self.config:
+            # A real VM's firmware leaves the observer time for this.
+            cluster_scenario.wait(f"a socket on {port}", lambda: has_socket(port))
+        self.ip("link set lo up", *(f"link set eth{number} up" for number in self.numbers))
+        return self
+
+    def stop(self) -> None:
+        for role in list(self.programs):
+            self.kill(role)
+        self._set_running(False)
+        while self.wires:
+            self.wires.pop().cut()
+        ports = [f"link delete veth{self.vmid}i{n}" for n in self.numbers if self.kind == "lxc"]
+        host_lab.ip(*ports, f"netns delete {self.name}")
+
+    def _set_running(self, is_running: bool) -> None:
+        self.is_running = is_running
+        self.home.host.set_processes(self.vmid, self.kind, is_running)
+        status = "running" if is_running else "stopped"
+        self.home.tell_api(do="set", vmid=self.vmid, status=status)
+
+    def update_agent(self) -> None:
+        """Its guest agent lists what the kernel has now, in the kernel's order."""
+        families = {"inet": "ipv4", "inet6": "ipv6"}
+        interfaces = [
+            {
+                "name": link["ifname"],
+                "hardware-address": link["address"],
+                "ip-addresses": [
+                    {
+                        "ip-address": one["local"],
+                        "ip-address-type": families[one["family"]],
+                        "prefix": one["prefixlen"],
+                    }
+                    for one in link["addr_info"]
+                ],
+            }
+            for link in self.links()
+        ]
+        self.home.tell_api(do="set", vmid=self.vmid, agent={"interfaces": interfaces})
+
+    def answer(self, kind: int = A):
+        return host_lab.ask(f"{self.name}.{DOMAIN}", kind=kind, seconds=10)
+
+    def status(self):
+        return self.home.host.guest(self.vmid).get("status")
+
+    def show(self) -> str:
+        return self.home.type(f"pipamctl guest show {self.vmid}")
+
+    def notices(self) -> list[str]:
+        """The codes of the problems that name it."""
+        problems = self.home.problems()
+        return sorted(one["code"] for one in problems if self.name in one["message"])
+
+
+def has_socket(port: str) -> bool:
+    index = str(socket.if_nametoindex(port))
+    lines = pathlib.Path("/proc/net/packet").read_text().splitlines()
+    return any(line.split()[4] == index for line in lines)
+
+
+class Home:
+    """The host, its API and the router."""
+
+    def __init__(self, directory: pathlib.Path):
+        self.host = host_lab.Host("pve1", directory)
+        self.host.files.tell()
+        host_lab.ip(
+            "link add vmbr0 address 02:00:00:00:00:02 up type bridge forward_delay 0",
+            "address add 192.168.1.2/24 dev vmbr0",
+            f"route add default via {GATEWAY}",
+        )
+        self.router = Router(directory)
+        self.api = ProxmoxServer(directory / "guests.json", [], "--nodes", "1")
+        self.api_lock = threading.Lock()
+        self.is_listening = False
+
+    def tell_api(self, **fields) -> None:
+        with self.api_lock:
+            self.api.command(**fields)
+
+    def start_pipam(self, settings: str = LISTENING) -> None:
+        self.is_listening = LISTENING in settings
+        self.host.configure(SETTINGS.format(**self.api.ready) + settings)
+        self.host.start_observer()
+        self.host.start_agent()
+        becomes("pipam answers", lambda: self.ask("/v1/cluster")["role"], "leader")
+
+    def stop_pipam(self) -> None:
+        host_lab.end(self.host.agent)
+        host_lab.end(self.host.observer)
+
+    def ask(self, path: str) -> dict:
+        """Reads from the control API, which costs less than a start of pipamctl."""
+        with contextlib.closing(http.client.HTTPConnection("pipam")) as connection:
+            connection.sock = socket.socket(socket.AF_UNIX)
+            connection.sock.settimeout(host_lab.DEADLINE)
+            connection.sock.connect(str(self.host.directory / "control"))
+            connection.request("GET", path)
+            return json.load(connection.getresponse())
+
+    def log_index(self) -> int:
+        return self.ask("/v1/cluster")["applied_index"]
+
+    def problems(self) -> list[dict]:
+        status = self.ask("/v1/status")
+        return status["problems"] + status.get("notices", [])
+
+    def codes(self) -> list[str]:
+        return sorted(problem["code"] for problem in self.problems())
+
+    def type(self, command: str) -> str:
+        """Runs a line of pipamctl, which has to succeed; returns its words."""
+        program, *words = command.split()
+        line = [host_lab.PROGRAMS / program, *words, "--socket", self.host.directory / "control"]
+        done = subprocess.run(line, stdin=subprocess.DEVNULL, capture_output=True, text=True)
+        if done.returncode:
+            sys.exit(f"{command}: {done.stdout}{done.stderr}")
+        return " ".join(done.stdout.split())
+
+    def remedy(self, code: str, pattern: str) -> str:
+        """Waits for a problem whose remedy has a command, and returns that."""
+
+        def commands() -> list[str]:
+            remedies = [one["remedy"] for one in self.problems() if one["code"] == code]
+            return re.findall(pattern, "; ".join(remedies))
+
+        becomes(f"{code} names a command", lambda: bool(commands()) or self.problems())
+        return commands()[0]
+
+
+def run(variants: dict) -> None:
+    """Runs the function that the command line names, with a new `Home`."""
+    if len(sys.argv) != 2 or sys.argv[1] not in variants:
+        sys.exit(f"name one of: {', '.join(variants)}")
+    host_lab.enter()
+    with tempfile.TemporaryDirectory(prefix="pipam-home-", ignore_cleanup_errors=True) as folder:
+        home = Home(pathlib.Path(folder))
+        try:
+            variants[sys.argv[1]](home)
+        except (SystemExit, TimeoutError) as error:
+            print(home.host.ctl("status"), home.host.log()[-3000:], error, sep="\n")
+            is_whole = home.host.agent.poll() is None and home.host.observer.poll() is None
+            sys.exit(TIMED_OUT if isinstance(error, WaitTimedOut) and is_whole else 1)
+        finally:
+            home.stop_pipam()
