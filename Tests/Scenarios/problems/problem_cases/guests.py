@@ -1,11 +1,32 @@
 """Guests without a name, and the hosts' networks."""
 
+import time
+
 from problem_hosts import write
-from problem_lab import DOMAIN, case, wait
+from problem_lab import DOMAIN, PATIENCE_SECONDS, case, wait
+
+BOOT_SECONDS = 120
 
 
 def is_named(lab, name, address):
     wait(f'{name} is answered', lambda: lab.leader.resolve(f'{name}.{DOMAIN}') == [address])
+
+
+def skip_boot(host, vmid):
+    """Saves the two minutes in which a VM that has just started raises no notice."""
+    wait('the VM runs', lambda: 'running on' in host.run(f'pipamctl guest show {vmid}'))
+    host.run('systemctl restart pipam')
+
+
+@case('guest_agent_not_running', slow=True)
+def a_vm_has_two_minutes_to_start_its_guest_agent(lab):
+    end = time.monotonic() + BOOT_SECONDS
+    lab.proxmox.add_vm(lab.follower, 201, 'late', agent='1')
+    first = wait('a notice', lab.leader.problems, BOOT_SECONDS + PATIENCE_SECONDS)
+    assert time.monotonic() >= end, f'while it boots: {first}'
+    problem = lab.see('guest_agent_not_running')
+    lab.proxmox.start_guest_agent(201, '10.0.5.201')
+    problem.ends()
 
 
 @case('guest_no_agent', 'guest_agent_not_running')
@@ -15,6 +36,7 @@ def a_vm_gets_a_guest_agent(lab):
     problem.type('qm set VMID --agent 1', lab.follower, VMID=200)
     lab.proxmox.restart_vm(200)
     problem.ends()
+    skip_boot(lab.follower, 200)
     problem = lab.see('guest_agent_not_running')
     problem.says('start qemu-guest-agent')
     problem.type('pipamctl guest hide VMID', lab.follower, VMID=200)

@@ -28,10 +28,10 @@ def open_tap(host, vmid):
 class Machine:
     """A VM without a guest agent on the follower, which listens to it."""
 
-    def __init__(self, lab, vmid):
+    def __init__(self, lab, vmid, **config):
         self.lab, self.vmid = lab, vmid
         lab.proxmox.configure({'listening': {'enabled': True}})
-        lab.proxmox.add_vm(lab.follower, vmid, f'vm{vmid}')
+        lab.proxmox.add_vm(lab.follower, vmid, f'vm{vmid}', **config)
         self.tap = open_tap(lab.follower, vmid)
 
     def speak(self, address):

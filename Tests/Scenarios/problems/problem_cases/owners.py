@@ -4,6 +4,7 @@ import json
 import time
 
 import problem_services as services
+from problem_cases.guests import skip_boot
 from problem_hosts import ROOT, write
 from problem_lab import DOMAIN, NETWORK, SETUP, case, shown, wait
 
@@ -162,6 +163,7 @@ def version_8_does_without_commands_in_guests(lab):
     lab.settle()
     lab.proxmox.add_vm(lab.leader, 200, 'silent', agent='1')
     lab.proxmox.start_guest_agent(200, '10.0.5.200')
+    skip_boot(lab.leader, 200)
     problem = lab.see('guest_no_address', words='may not ask its guest agent')
     problem.type('pipamctl setup --guest-agents', lab.leader)
     problem.ends()
