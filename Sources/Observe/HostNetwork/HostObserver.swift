@@ -145,7 +145,7 @@ package final class HostObserver {
         }
         if listened != server.listened {
             let changed = listened.symmetricDifference(server.listened)
-            listened = server.listened
+            (listened, routers.isOutdated) = (server.listened, true)
             listen(to: changed, now)
         }
         if let portOrders = server.portOrders.take() {
@@ -172,7 +172,7 @@ package final class HostObserver {
         if bridges.turn(on: orders.bridges, in: model.table, scanner: sender, at: now) {
             server.enqueue(.heard)
         }
-        if routers.turn(isWanted: orders.hearsRouters, on: model, at: now) {
+        if routers.turn(isWanted: orders.hearsRouters, on: model, vms: listened, at: now) {
             server.enqueue(.advertised)
         }
         if listeningProblem != problem { server.enqueue(.listening) }

@@ -13,7 +13,7 @@ extension NetworkScanAnswer {
         let summary =
             """
             \(host) probed the \(total) addresses of \(prefix) from \(sender). \
-            \(Wording.count(devices.count, "device")) answered, besides guests and hosts.
+            \(Wording.count(devices.count, "device")) answered, besides known guests and hosts.
             """
         let left = proxies.map {
             "\($0) is left out: it answers for too many addresses, as with proxy ARP."

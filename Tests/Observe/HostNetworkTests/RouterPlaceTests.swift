@@ -10,7 +10,7 @@ import Testing
         var model = HostModel()
         _ = model.apply(table)
         return Set(
-            model.routerPlaces.map { place in
+            model.routerPlaces().map { place in
                 let name = table[place.index]?.name ?? "?"
                 #expect(place.isPort == (name != place.link.bridge))
                 return "\(name): \(place.link.bridge) \(place.link.vlan?.number ?? 0)"

@@ -138,8 +138,13 @@ class Lab:
         self.taps[vmid].send(arp(mac(vmid), address or own(vmid), GATEWAY))
 
 
+LISTENED = len(GUESTS) - 1 + 1  # all but the ignored guest, and the bridge
+
+
 def sockets() -> int:
-    return len(pathlib.Path("/proc/net/packet").read_text().splitlines()) - 1
+    """The number of ports and bridges that have a packet socket."""
+    lines = pathlib.Path("/proc/net/packet").read_text().splitlines()[1:]
+    return len({line.split()[4] for line in lines})
 
 
 def begin(lab: Lab) -> None:
@@ -154,7 +159,7 @@ def begin(lab: Lab) -> None:
     host_lab.end(host.agent)
     host.configure(CONFIGURATION + LISTENING)
     host.start_agent()
-    wait_for(lambda: sockets() == len(GUESTS) - 1, "a socket for all but the ignored", pause=0.05)
+    wait_for(lambda: sockets() == LISTENED, "a socket for all but the ignored", pause=0.05)
 
 
 def leases(lab: Lab) -> None:
@@ -253,7 +258,7 @@ def flood(lab: Lab) -> None:
 def reboot(lab: Lab) -> None:
     before = [lab.answer(vmid) for vmid in GUESTS]
     lab.reboot()
-    wait_for(lambda: sockets() == len(GUESTS) - 1, "sockets after a reboot", pause=0.05)
+    wait_for(lambda: sockets() == LISTENED, "sockets after a reboot", pause=0.05)
     lab.lease(BRIDGED, own(BRIDGED))
     lab.named("listening goes on after a reboot", BRIDGED, own(BRIDGED))
     before[GUESTS.index(BRIDGED)] = [own(BRIDGED)]

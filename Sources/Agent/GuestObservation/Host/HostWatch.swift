@@ -58,6 +58,8 @@ package struct HostWatch: Sendable {
         var prefixes: HostPrefixes?
         /// The prefixes of all hosts when the guests with IPv6 were last reported.
         var judgedPrefixes: [String: [LinkPrefix.Link: [LinkPrefix]]] = [:]
+        /// The configured and set IPv6 addresses of these guests.
+        var fixedAddresses: [IPAddress] = []
         /// The stopped guests whose addresses somebody else uses, and when they were looked for.
         var displaced: (vmids: Set<UInt32>, index: UInt64, time: ContinuousClock.Instant)?
     }
@@ -158,6 +160,8 @@ package struct HostWatch: Sendable {
             defer { values.advertisements = [:] }
             return values.advertisements
         }
+        let fixed = progress.fixedAddresses
+        progress.prefixes?.fixedAddresses = fixed
         // The guests follow in the next turn, when the state has the prefixes.
         if progress.prefixes?.record(heard, on: links, at: .now) == true { view.signal.send() }
         var links = links
@@ -221,11 +225,18 @@ package struct HostWatch: Sendable {
         guard prefixes != progress.judgedPrefixes else { return displaced }
         progress.judgedPrefixes = prefixes
         let all = view.withValues { Set($0.picture.guests.keys) }
-        return await stateStore.read { state in
-            all.filter {
-                state.guest(numbered: $0)?.guest.interfaces.contains(where: \.hasIPv6) == true
+        let guests = await stateStore.read { state in
+            all.compactMap { state.guest(numbered: $0)?.guest }.filter {
+                $0.interfaces.contains(where: \.hasIPv6)
             }
-        }.union(displaced)
+        }
+        // One address of each /64 is enough.
+        let fixed = guests.flatMap(\.interfaces).flatMap { $0.addresses(128) }.filter {
+            $0.origin.isConfigured || $0.isAlsoConfigured
+        }
+        progress.fixedAddresses = Array(
+            Set(fixed.compactMap { CIDR($0.address.address, prefixLength: 64)?.network }))
+        return displaced.union(guests.map(\.id.vmid))
     }
 
     /// Updates the observer's status, and logs changes of it.

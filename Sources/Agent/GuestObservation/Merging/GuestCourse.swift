@@ -80,10 +80,14 @@ struct GuestCourse {
         return api?.polledAt.map { $0 < startedAt } ?? true
     }
 
-    mutating func noteBoot(of guest: Guest, after known: Guest?, at now: ContinuousClock.Instant) {
+    mutating func noteBoot(
+        of guest: Guest, after known: Guest?, on node: String, at now: ContinuousClock.Instant
+    ) {
         if guest.runState == .stopped { bootedAt = nil }
         guard guest.kind == .qemu, guest.runState == .running else { return }
-        if known.map({ $0.runState == .stopped }) ?? (isNewOnHost && host != nil) { bootedAt = now }
+        if known.map({ $0.runState == .stopped }) ?? (isNewOnHost && guest.node == node) {
+            bootedAt = now
+        }
     }
 
     func boot(at now: ContinuousClock.Instant) -> AddressFacts.Boot {

@@ -138,7 +138,7 @@ package struct GuestMerge: Sendable {
         (course.wasHere, course.isMerged) = (before?.node == report.guest.node, true)
         // What was heard before this agent started may be older than the guest agent's last answer.
         if before?.hasBeenObserved ?? false { course.seenAt = course.seenAt ?? now }
-        course.noteBoot(of: report.guest, after: before, at: now)
+        course.noteBoot(of: report.guest, after: before, on: builder.node, at: now)
         courses[vmid] = course
         return facts(of: report, known: before, course, at: moment)
     }

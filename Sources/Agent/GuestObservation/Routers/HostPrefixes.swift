@@ -12,6 +12,8 @@ struct HostPrefixes: Sendable {
 
     private var lists: [LinkPrefix.Link: PrefixList]
     private var nextChange: ContinuousClock.Instant
+    /// The configured and set IPv6 addresses of this host's guests.
+    var fixedAddresses: [IPAddress] = []
     /// What belongs into `HostLinks.prefixes`.
     private(set) var reported: [LinkPrefix.Link: [LinkPrefix]]
 
@@ -28,8 +30,9 @@ struct HostPrefixes: Sendable {
         if lists.count >= Self.linkLimit { lists = lists.filter { host[$0.key.bridge] != nil } }
         for (link, advertisements) in heard where lists[link] != nil || lists.count < Self.linkLimit
         {
+            lists[link, default: PrefixList(at: now)].fixedAddresses = fixedAddresses
             for advertisement in advertisements {
-                lists[link, default: PrefixList(at: now)].record(advertisement, at: now)
+                lists[link]?.record(advertisement, at: now)
             }
         }
         for link in lists.keys { lists[link]?.review(at: now) }

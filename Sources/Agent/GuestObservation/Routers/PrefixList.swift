@@ -43,6 +43,8 @@ struct PrefixList: Sendable {
 
     /// In the order in which they appeared.
     private var entries: [Entry]
+    /// Configured and set addresses, whose ended prefixes are remembered for the notice about them.
+    var fixedAddresses: [IPAddress] = []
 
     /// Begins with the prefixes that the state has. Their times are not stored, since each
     /// advertisement changes them.
@@ -125,18 +127,28 @@ struct PrefixList: Sendable {
         return new.upperBound > last + burstLength && (entry.hasCompany || new.lowerBound >= last)
     }
 
-    /// Finds or makes the entry of a prefix. In a flood, the latest entry makes room for the next.
+    /// Finds or makes the entry of a prefix.
     private mutating func place(of prefix: CIDR, from router: IPAddress, _ now: Instant) -> Int {
         if let index = entries.firstIndex(where: { $0.known.prefix == prefix }) { return index }
         if entries.count >= Self.limit {
-            let ended = entries.firstIndex { $0.known.status == .ended }
-            let stale = entries.lastIndex {
-                now > $0.heard.map { $0.upperBound + Self.staleLength } ?? $0.preferredUntil
-            }
-            entries.remove(at: ended ?? stale ?? entries.count - 1)
+            entries.remove(at: leastNeeded(now))
         }
         let known = LinkPrefix(prefix, router: router, status: .preferred)
         entries.append(Entry(known: known, preferredUntil: now, validUntil: now))
         return entries.count - 1
+    }
+
+    /// The entry that makes room: the oldest stale one. In a flood there is none, and the latest
+    /// go.
+    private func leastNeeded(_ now: Instant) -> Int {
+        let free = entries.indices.filter {
+            !fixedAddresses.contains(where: entries[$0].known.prefix.contains)
+        }
+        let stale = free.filter {
+            now > (entries[$0].heard?.upperBound ?? entries[$0].preferredUntil) + Self.staleLength
+        }
+        let isEnded = { (index: Int) in entries[index].known.status == .ended }
+        return stale.first(where: isEnded) ?? free.dropFirst(Self.limit / 4).first(where: isEnded)
+            ?? stale.last ?? entries.count - 1
     }
 }

@@ -199,9 +199,14 @@ struct GuestView {
         } + endedAddresses
     }
 
+    /// Without those that were only heard and have a successor, of which each night may bring one.
     private var endedAddresses: [GuestAnswer.Item] {
         guest.interfaces.flatMap { interface in
-            interface.ended.map { ended in
+            interface.ended.filter { ended in
+                let kinds = interface.addresses.map { AddressKind(of: $0.address.address) }
+                return ended.found.origin != .heard
+                    || !kinds.contains(AddressKind(of: ended.found.address.address))
+            }.map { ended in
                 item(
                     "\(ScopedAddress(ended.found.address.address, in: interface.routingDomain))",
                     origin: ended.found.origin.sentence, interface: interface.key, since: nil,

@@ -60,8 +60,8 @@ struct EndingProblems {
         return Problem(
             .guestAddressReused, .guest(guest.id.vmid),
             "\(state.label(of: [guest.id])) is stopped, and its name leads to \(device.address), "
-                + "which a device with \(device.mac) has used since"
-                + (end.map { "; the name goes when the lease is over, on \(UTCText.minute($0))" }
+                + "which another device (\(device.mac)) now uses"
+                + (end.map { "; the name ends with its lease (\(UTCText.minute($0)))" }
                     ?? ""),
             remedy: ProblemCode.guestAddressReused.remedy.replacing(
                 "VMID", with: "\(guest.id.vmid)"))

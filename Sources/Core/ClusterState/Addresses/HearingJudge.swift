@@ -15,7 +15,7 @@ package enum HearingObjection: Hashable, Sendable, CustomStringConvertible {
 
     package var description: String {
         switch self {
-        case .onlyReply: "only in ARP replies, which VMs also send for others"
+        case .onlyReply: "seen only in ARP replies, which VMs also send for others"
         case .announcedByOthers: "only announced, and another guest announced it too"
         case .notFromMAC: "not derived from the MAC address, so it may be a temporary one"
         case .otherMAC(let mac): "it comes from \(mac), which is not the NIC's MAC address"

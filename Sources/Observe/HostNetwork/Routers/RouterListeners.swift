@@ -21,7 +21,7 @@ final class RouterListeners {
     private var sockets: [Place: AdvertisementSocket] = [:]
     private var nextRead = ContinuousClock.now
     private var wasWanted = false
-    /// The host's links have changed since the sockets were opened.
+    /// The host's links or the VMs have changed since the sockets were opened.
     var isOutdated = false
     /// What the last turn has heard on each link, in the order of arrival.
     private(set) var heard: [LinkPrefix.Link: [RouterAdvertisement]] = [:]
@@ -29,7 +29,11 @@ final class RouterListeners {
     private(set) var problem: String?
 
     /// Opens or closes the sockets, and reads them. Returns whether something was heard.
-    func turn(isWanted: Bool, on host: HostModel, at now: ContinuousClock.Instant) -> Bool {
+    ///
+    /// - `vms`: those whose ports may be listened on.
+    func turn(isWanted: Bool, on host: HostModel, vms: Set<UInt32>, at now: ContinuousClock.Instant)
+        -> Bool
+    {
         guard now >= nextRead || isWanted != wasWanted else { return false }
         let limit = min(Self.framesInTurn.each, Self.framesInTurn.all / max(1, sockets.count))
         var found: [LinkPrefix.Link: [RouterAdvertisement]] = [:]
@@ -39,7 +43,7 @@ final class RouterListeners {
             }
         }
         if isOutdated || isWanted != wasWanted || problem != nil {
-            open(isWanted ? host.routerPlaces : [])
+            open(isWanted ? host.routerPlaces(mayListen: vms.contains) : [])
         }
         (nextRead, wasWanted, isOutdated) = (now + Self.interval, isWanted, false)
         if !found.isEmpty { heard = found }
@@ -64,12 +68,14 @@ final class RouterListeners {
 extension HostModel {
     /// Every bridge, and guests' ports where the bridge itself hears nothing: in its other VLANs,
     /// and where the host is the router. A link gets two ports, since one may be the router's own.
-    var routerPlaces: [RouterListeners.Place] {
+    ///
+    /// - `mayListen`: whether the port of a VM may be used.
+    func routerPlaces(mayListen: (UInt32) -> Bool = { _ in true }) -> [RouterListeners.Place] {
         var places = links.filter(\.isBridge).compactMap { table[$0.name] }.map {
             RouterListeners.Place(link: .init(bridge: $0.name), index: $0.index, isPort: false)
         }
         var counts: [LinkPrefix.Link: Int] = [:]
-        for port in table.guestPorts {
+        for port in table.guestPorts where port.isContainer || mayListen(port.vmid) {
             guard let attachment = attachments[port.vmid]?["net\(port.number)"],
                 let bridge = attachment.bridge,
                 attachment.uplinks.isEmpty

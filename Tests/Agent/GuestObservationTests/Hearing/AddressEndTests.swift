@@ -203,6 +203,35 @@ import Testing
         #expect(hosts.answer(100, .aaaa) == ["2001:db8:1::9", "2001:db8:1::a"] && codes == [])
     }
 
+    @Test mutating func aHeardAddressReturnsAfterForgedPrefixes() throws {
+        try start()
+        try lease("10.0.0.5")
+        for prefix in 1..<8 {
+            try advertise([prefix - 1: 0, prefix: 3_600])
+            try hosts.send(
+                [.discovery(try ip("2001:db8:\(prefix):0:be24:11ff:fe00:64"))], from: 100)
+            try wait(5)
+        }
+        try advertise([1: 3_600])
+        try wait(15)
+        #expect(hosts.answer(100, .aaaa) == ["2001:db8:1:0:be24:11ff:fe00:64"])
+    }
+
+    @Test func thePrefixOfAFixedAddressIsRememberedAfterAMonth() throws {
+        var list = PrefixList(at: hosts.now.instant)
+        list.fixedAddresses = [try ip("2001:db8:1::9")]
+        for night in 1...31 {
+            let network = try #require(CIDR("2001:db8:\(night)::/64"))
+            let prefix = RouterAdvertisement.Prefix(
+                network, validSeconds: 7_200, preferredSeconds: 3_600)
+            let now = hosts.now.instant + .seconds(night * 86_400)
+            list.record(
+                .init(router: try ip("fe80::1"), isDefault: true, prefixes: [prefix]), at: now)
+            list.review(at: now)
+        }
+        #expect(list.prefixes.first.map { "\($0.prefix) \($0.status)" } == "2001:db8:1::/64 ended")
+    }
+
     @Test mutating func anAddressThatIsDroppedWhileTheWANIsDownStays() throws {
         try start(["agent: 1"])
         try hosts.agent(of: 100, says: ["10.0.0.5/24", "fd00::5/64", "2001:db8:1::5/64"])

@@ -33,7 +33,7 @@ import Zones
                 try home.pass(random.pick([1, 5, 20, 60]))
                 try home.stir()
             }
-            try home.pass(ModelHome.leaseSeconds + 30)
+            try home.pass(ModelHome.leaseSeconds + 45)
             let story = Comment(rawValue: home.story.joined(separator: "\n"))
             for vmid in home.vms.keys {
                 let answer = Set(home.hosts.answer(vmid) + home.hosts.answer(vmid, .aaaa))

@@ -56,7 +56,7 @@ extension NICChoice {
             && (facts.guest.ports != nil || !facts.isSeen)
     }
 
-    private func prefixStatus(of found: GuestAddress, _ judge: HearingJudge) -> LinkPrefix.Status? {
+    func prefixStatus(of found: GuestAddress, _ judge: HearingJudge) -> LinkPrefix.Status? {
         var nic = interface
         // A stopped guest is where it last was.
         if nic.attachment == nil, nic.bridge == facts.former?.bridge {
@@ -123,11 +123,14 @@ extension NICChoice {
             && judge.isReused(address, on: interface, ofStopped: known)
     }
 
-    /// The IPv6 addresses that were heard, and the hint, where their source has a later one.
+    /// The hint, if the neighbour table has another. A heard IPv6 address outside the preferred
+    /// prefixes, if the NIC has a later one, or one inside them.
     private func superseded(_ judge: inout HearingJudge) -> [GuestAddress] {
-        let later = laterIPv6(&judge) + [hint].compactMap(\.self)
+        let preferred = preferredIPv6(judge)
+        let better = laterIPv6(&judge) + preferred + [hint].compactMap(\.self)
         return interface.addresses.filter { found in
-            later.contains { $0.kind == found.kind && $0 != found }
+            found.origin <= .neighbour && !preferred.contains(found)
+                && better.contains { $0.kind == found.kind && $0 != found }
         }
     }
 }

@@ -192,9 +192,12 @@ struct HeardLink {
             var check = AddressCheck(key: interface.key, tag: tag, address: found.address.address)
             check.network = network(of: check.address, &judge)
             if let lease = leases.first(where: { $0.address == check.address }) {
-                (check.delaySeconds, check.isOfLease) = (
-                    lease.isReleased ? Self.releaseSeconds : lease.lengthSeconds, true
-                )
+                // Guests drop an address a little after its lease has run out.
+                let overdue = lease.lengthSeconds.map {
+                    UInt32(clamping: Int($0) + min(Int($0) / 8, 120) + 5)
+                }
+                check.delaySeconds = lease.isReleased ? Self.releaseSeconds : overdue
+                check.isOfLease = true
             } else if found.origin.isConfigured {
                 check.delaySeconds = AddressFacts.Boot.lengthSeconds
             }

@@ -8,6 +8,12 @@ extension NICChoice {
     func stored(_ judge: HearingJudge) -> GuestInterface {
         var nic = interface
         if !facts.isSeen { nic.guestName = nic.guestName ?? facts.former?.guestName }
+        // A heard address waits for its prefix to return only while the link remembers that.
+        nic.ended.removeAll { ended in
+            ended.cause == .prefixEnded && ended.found.origin == .heard
+                && prefixStatus(of: ended.found, judge) == nil
+                && interface.addresses.contains { $0.kind == ended.found.kind }
+        }
         let lostLeases = (facts.former?.ended ?? []).filter {
             $0.cause != .prefixEnded && guest.runState != .running
         }
@@ -19,7 +25,8 @@ extension NICChoice {
             nic.addresses.contains { $0.origin == .heard && $0.address.address == entry.address }
         }
         let others = heard.filter { usesPort && !counted.contains($0) && isCurrent($0) }
-        nic.heard = (counted + others).prefix(HeardAddress.limit).sorted { $0.address < $1.address }
+        nic.heard = (counted.sorted { $0.address < $1.address } + others).prefix(HeardAddress.limit)
+            .sorted { $0.address < $1.address }
         nic.lacksDHCPAnswer =
             isOnWire && facts.port.lacksDHCPAnswer && facts.reported.sightings(32).isEmpty
         guard usesPort else { return nic }

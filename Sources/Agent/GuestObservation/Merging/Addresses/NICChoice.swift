@@ -88,19 +88,34 @@ struct NICChoice {
     }
 
     /// The latest global and the latest unique local address that were heard, where the NIC lacks
-    /// them, unless IPv6 is known otherwise.
+    /// them, unless IPv6 is known otherwise. Beside one in a preferred prefix, only another such
+    /// counts.
     func laterIPv6(_ judge: inout HearingJudge) -> [GuestAddress] {
         guard usesPort, isAwake, !guest.hasBeenObserved,
             interface.addresses(128).allSatisfy({ $0.origin == .heard })
         else { return [] }
         let latest = heard.filter { facts.port[$0.address] != nil }
             .sorted { ($0.sinceSeconds, $0.address) > ($1.sinceSeconds, $1.address) }
+        let settled = preferredIPv6(judge).map(\.kind)
         return [AddressKind.global, .uniqueLocal].compactMap { kind in
             latest.filter { AddressKind(of: $0.address) == kind }.prefix {
-                !interface.has($0.address)
+                settled.contains(kind) || !interface.has($0.address)
             }
-            .first { judge.objection(to: $0, on: interface, of: guest) == nil }
-            .flatMap { judge.completed($0, on: interface) }.map { GuestAddress($0, origin: .heard) }
+            .filter {
+                !interface.has($0.address)
+                    && judge.objection(to: $0, on: interface, of: guest) == nil
+            }
+            .compactMap { judge.completed($0, on: interface) }.map {
+                GuestAddress($0, origin: .heard)
+            }
+            .first { !settled.contains(kind) || prefixStatus(of: $0, judge) == .preferred }
+        }
+    }
+
+    /// The NIC's heard addresses in prefixes that routers prefer.
+    func preferredIPv6(_ judge: HearingJudge) -> [GuestAddress] {
+        interface.addresses.filter {
+            $0.origin == .heard && prefixStatus(of: $0, judge) == .preferred
         }
     }
 

@@ -38,15 +38,12 @@ struct NICFacts {
     }
 
     /// The addresses that began earlier, that no source has now, and whose source is not turned
-    /// off. One whose prefix has ended is among them until its source knows better: the prefix may
+    /// off. One whose prefix has ended is among them unless the guest is seen: the prefix may
     /// return.
     var earlier: [GuestAddress] {
         guard let former else { return [] }
         let seen = Set(reported.addresses.filter(\.origin.isObserved).map(\.address.address))
-        let ended = former.ended.filter { ended in
-            !isSeen && ended.cause == .prefixEnded
-                && !former.addresses.contains { $0.origin == .heard && $0.kind == ended.found.kind }
-        }
+        let ended = former.ended.filter { !isSeen && $0.cause == .prefixEnded }
         return (former.addresses + ended.map(\.found)).filter { found in
             guard !seen.contains(found.address.address) else { return false }
             return switch found.origin {
