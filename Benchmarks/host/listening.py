@@ -94,7 +94,8 @@ class Bench:
         self.host.start_agent()
         sockets = pathlib.Path("/proc/net/packet")
         wait_for(lambda: self.host.guest(PLAIN), "the agent", pause=0.1)
-        wait_for(lambda: len(sockets.read_text().splitlines()) == PORTS, "sockets", pause=0.1)
+        # Sockets on ports get all protocols.
+        wait_for(lambda: sockets.read_text().count(" 0003 ") >= PORTS - 1, "sockets", pause=0.1)
 
     def rest(self) -> None:
         for vmid, tap in self.taps.items():

@@ -143,7 +143,7 @@ class Lab:
             wait_for(lambda host=host: "leader" in host.ctl("cluster", "status"), "a leader", 0.1)
         for host in self.hosts:
             sockets = pathlib.Path(f"/proc/{host.observer.pid}/net/packet")
-            wait_for(lambda s=sockets: len(s.read_text().splitlines()) > 1, "a socket", 0.1)
+            wait_for(lambda s=sockets: " 0806 " in s.read_text(), "a socket", 0.1)
             wait_for(lambda host=host: WEB_ADDRESS in str(host.guest(WEB)), "the guest", 0.1)
         wait_for(lambda: self.uses("10.20.1.2") and self.uses("10.20.0.3"), "the hosts", 0.1)
 

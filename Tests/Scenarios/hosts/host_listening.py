@@ -138,7 +138,7 @@ class Lab:
         self.taps[vmid].send(arp(mac(vmid), address or own(vmid), GATEWAY))
 
 
-LISTENED = len(GUESTS) - 1 + 1  # all but the ignored guest, and the bridge
+LISTENED = len(GUESTS)  # the bridge, and all guests but the ignored one
 
 
 def sockets() -> int:

@@ -54,14 +54,7 @@ package struct HostWatch: Sendable {
         var contestedIndex: UInt64?
         /// The last turn has changed a guest.
         var hasChanged = false
-        /// This host's prefixes; `nil` before the stored ones were read.
-        var prefixes: HostPrefixes?
-        /// The prefixes of all hosts when the guests with IPv6 were last reported.
-        var judgedPrefixes: [String: [LinkPrefix.Link: [LinkPrefix]]] = [:]
-        /// The configured and set IPv6 addresses of these guests.
-        var fixedAddresses: [IPAddress] = []
-        /// The stopped guests whose addresses somebody else uses, and when they were looked for.
-        var displaced: (vmids: Set<UInt32>, index: UInt64, time: ContinuousClock.Instant)?
+        var endings = EndingWatch()
     }
 
     /// Reports this host's guests to the cluster until the task is cancelled.
@@ -126,7 +119,7 @@ package struct HostWatch: Sendable {
         if await stateStore.lead.isOurs { findings.sdn = view.sdn(at: now) }
         findings.links?.addRouters(KernelRoutes.routers())
         if configuration.listensToGuests == true, let links = findings.links {
-            findings.links = await addingPrefixes(to: links, &progress)
+            findings.links = await progress.endings.addingPrefixes(to: links, of: self)
         }
         // If an API is configured, it decides which guests are gone.
         if case .heard(let node, _, let places?)? = findings.hostNews,
@@ -148,27 +141,6 @@ package struct HostWatch: Sendable {
         }
     }
 
-    /// The links with their advertised prefixes; `nil` while the stored ones cannot be read.
-    private func addingPrefixes(to links: HostLinks, _ progress: inout Progress) async -> HostLinks?
-    {
-        if progress.prefixes == nil {
-            guard (try? await proposer.catchUp()) != nil else { return nil }
-            let stored = await stateStore.read { $0.links[links.node]?.prefixes }
-            progress.prefixes = HostPrefixes(stored ?? [:], at: .now)
-        }
-        let heard = view.withValues { values in
-            defer { values.advertisements = [:] }
-            return values.advertisements
-        }
-        let fixed = progress.fixedAddresses
-        progress.prefixes?.fixedAddresses = fixed
-        // The guests follow in the next turn, when the state has the prefixes.
-        if progress.prefixes?.record(heard, on: links, at: .now) == true { view.signal.send() }
-        var links = links
-        links.prefixes = progress.prefixes?.reported ?? [:]
-        return links
-    }
-
     /// This host's VMs that are not left out; `nil` if they cannot have changed.
     private func vmsToListenTo(_ progress: inout Progress) async -> Set<UInt32>? {
         guard configuration.listensToGuests == true else { return [] }
@@ -188,8 +160,8 @@ package struct HostWatch: Sendable {
     ) async -> Set<UInt32> {
         let (level, index) = await stateStore.read { ($0.level, $0.index) }
         let isNewLevel = level != progress.level
-        let contested = await guestsWithEndings(at: index, &progress).union(
-            index == progress.contestedIndex ? [] : proposer.contested)
+        var contested = await progress.endings.guestsToReport(of: self, at: index)
+        if index != progress.contestedIndex { contested.formUnion(proposer.contested) }
         progress.contestedIndex = index
         guard isNewLevel || now >= progress.nextReview else { return contested }
         progress.level = level
@@ -200,43 +172,8 @@ package struct HostWatch: Sendable {
             guests.filter { vmid in
                 guard let guest = state.guest(numbered: vmid)?.guest else { return true }
                 return guest.node != node || guest.interfaces.contains(where: \.hasUnusedHearing)
-            }.union(contested)
-        }
-    }
-
-    /// The guests whose addresses may end without any news of them: those with IPv6 after a change
-    /// of prefixes, and stopped ones whose address somebody else uses.
-    private func guestsWithEndings(at index: UInt64, _ progress: inout Progress) async -> Set<
-        UInt32
-    > {
-        if progress.displaced.map({ $0.index != index && .now > $0.time + Self.retryInterval })
-            ?? true
-        {
-            let stopped = view.withValues {
-                $0.picture.guests.filter { !$0.value.isRunning }.map(\.key)
             }
-            let vmids = await stateStore.read { state in
-                Set(stopped.filter(HearingJudge(copy state).hasReusedAddress))
-            }
-            progress.displaced = (vmids, index, .now)
-        }
-        let displaced = progress.displaced?.vmids ?? []
-        let prefixes = await stateStore.read { $0.links.mapValues(\.prefixes) }
-        guard prefixes != progress.judgedPrefixes else { return displaced }
-        progress.judgedPrefixes = prefixes
-        let all = view.withValues { Set($0.picture.guests.keys) }
-        let guests = await stateStore.read { state in
-            all.compactMap { state.guest(numbered: $0)?.guest }.filter {
-                $0.interfaces.contains(where: \.hasIPv6)
-            }
-        }
-        // One address of each /64 is enough.
-        let fixed = guests.flatMap(\.interfaces).flatMap { $0.addresses(128) }.filter {
-            $0.origin.isConfigured || $0.isAlsoConfigured
-        }
-        progress.fixedAddresses = Array(
-            Set(fixed.compactMap { CIDR($0.address.address, prefixLength: 64)?.network }))
-        return displaced.union(guests.map(\.id.vmid))
+        }.union(contested)
     }
 
     /// Updates the observer's status, and logs changes of it.
@@ -274,11 +211,6 @@ extension HostLinks {
 }
 
 extension GuestInterface {
-    fileprivate var hasIPv6: Bool {
-        ((addresses + ended.map(\.found)).map(\.address.address) + heard.map(\.address))
-            .contains { $0.bitWidth == 128 && !$0.isLinkLocal }
-    }
-
     fileprivate var hasUnusedHearing: Bool {
         heard.contains { $0.evidence > .reply && !has($0.address) }
     }

@@ -1,0 +1,78 @@
+import ClusterState
+import HostNetwork
+import Inventory
+import StateStorage
+import Threads
+
+/// The part of `HostWatch` that follows prefixes, and finds the guests whose addresses may end
+/// without any news of them.
+struct EndingWatch {
+    /// The shortest time between two searches of the stopped guests.
+    private static let searchPause = Duration.seconds(1)
+
+    /// This host's prefixes; `nil` before the stored ones were read.
+    private var prefixes: HostPrefixes?
+    /// The prefixes of all hosts when the guests with IPv6 were last reported.
+    private var judgedPrefixes: [String: [LinkPrefix.Link: [LinkPrefix]]] = [:]
+    /// The /64 networks of those guests' configured and set addresses.
+    private var fixedNetworks: Set<CIDR> = []
+    /// The stopped guests whose addresses somebody else uses, and when they were searched.
+    private var displaced: (vmids: Set<UInt32>, index: UInt64, time: ContinuousClock.Instant)?
+
+    /// The links with their advertised prefixes; `nil` while the stored ones cannot be read.
+    mutating func addingPrefixes(to links: HostLinks, of host: HostWatch) async -> HostLinks? {
+        if prefixes == nil {
+            guard (try? await host.proposer.catchUp()) != nil else { return nil }
+            let stored = await host.stateStore.read { $0.links[links.node]?.prefixes }
+            prefixes = HostPrefixes(stored ?? [:], at: .now)
+        }
+        let heard = host.view.withValues { values in
+            defer { values.advertisements = [:] }
+            return values.advertisements
+        }
+        prefixes?.fixedAddresses = fixedNetworks.map(\.network)
+        // The guests follow in the next turn, when the state has the prefixes.
+        if prefixes?.record(heard, on: links, at: .now) == true { host.view.signal.send() }
+        var links = links
+        links.prefixes = prefixes?.reported ?? [:]
+        return links
+    }
+
+    /// The stopped guests whose address somebody else uses, and those with IPv6 after a change of
+    /// prefixes.
+    mutating func guestsToReport(of host: HostWatch, at index: UInt64) async -> Set<UInt32> {
+        if displaced.map({ $0.index != index && .now > $0.time + Self.searchPause }) ?? true {
+            let stopped = host.view.withValues {
+                $0.picture.guests.filter { !$0.value.isRunning }.map(\.key)
+            }
+            let vmids = await host.stateStore.read { state in
+                Set(stopped.filter(HearingJudge(copy state).hasReusedAddress))
+            }
+            displaced = (vmids, index, .now)
+        }
+        return await renumberedGuests(of: host).union(displaced?.vmids ?? [])
+    }
+
+    private mutating func renumberedGuests(of host: HostWatch) async -> Set<UInt32> {
+        let present = await host.stateStore.read { $0.links.mapValues(\.prefixes) }
+        let all =
+            present == judgedPrefixes ? [] : host.view.withValues { Array($0.picture.guests.keys) }
+        guard !all.isEmpty else { return [] }
+        judgedPrefixes = present
+        let guests = await host.stateStore.read { state in
+            all.compactMap { state.guest(numbered: $0)?.guest }
+                .filter { $0.interfaces.contains(where: \.hasIPv6) }
+        }
+        let fixed = guests.flatMap(\.interfaces).flatMap { $0.addresses(128) }
+            .filter { $0.origin.isConfigured || $0.isAlsoConfigured }
+        fixedNetworks = Set(fixed.compactMap { CIDR($0.address.address, prefixLength: 64) })
+        return Set(guests.map(\.id.vmid))
+    }
+}
+
+extension GuestInterface {
+    fileprivate var hasIPv6: Bool {
+        ((addresses + ended.map(\.found)).map(\.address.address) + heard.map(\.address))
+            .contains { $0.bitWidth == 128 && !$0.isLinkLocal }
+    }
+}
