@@ -85,6 +85,8 @@ struct GuestCourse {
     ) {
         if guest.runState == .stopped { bootedAt = nil }
         guard guest.kind == .qemu, guest.runState == .running else { return }
+        // A VM that gets its memory back does not boot.
+        if known?.lock == "suspended" || known?.lock == "rollback" { return }
         if known.map({ $0.runState == .stopped }) ?? (isNewOnHost && guest.node == node) {
             bootedAt = now
         }

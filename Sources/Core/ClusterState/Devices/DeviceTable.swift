@@ -132,6 +132,18 @@ package struct DeviceTable: Sendable {
         }
     }
 
+    /// Removes the devices that were last recorded at an address before a time. Their next sighting
+    /// is news then, even on the same day.
+    mutating func forget(at address: ScopedAddress, before seconds: UInt64) {
+        for pool in Set(index[address].map(\.pool)) {
+            guard var network = networks[pool] else { continue }
+            network.devices = network.devices.filter {
+                $0.key.address != address.address || $0.value.lastSeconds >= seconds
+            }
+            replace(pool, with: network)
+        }
+    }
+
     mutating func turnClockBack(to now: UInt64) {
         for pool in networks.keys { networks[pool]?.turnClockBack(to: now) }
     }

@@ -67,6 +67,9 @@ extension ReplicatedState {
         let (former, used) = (entry.guest, awaitsAddresses ? entry.usedAddresses : [])
         entry.set(entry.reported.updated(by: report, under: rules), overrides)
         (entry.goneAtSeconds, entry.awaitedUntilSeconds) = (nil, nil)
+        if former.stoppedAtSeconds == nil, let stop = entry.guest.stoppedAtSeconds {
+            for address in entry.usedAddresses { devices.forget(at: address, before: stop) }
+        }
         guard rules.remembersGuests else { return derive(entry, atSeconds: clockSeconds) }
         entry.past.note(entry.guest, after: former, atSeconds: clockSeconds)
         if awaitsAddresses {

@@ -43,6 +43,8 @@ struct AddressTrial: Sendable {
     /// People add a new address before they remove the old one, so two answers settle nothing for
     /// long.
     private var pauses: [IPAddress: GrowingPause] = [:]
+    /// The rivals that are asked for again even if the guest is quiet, during the first pauses.
+    private var repeated: Set<IPAddress> = []
     /// Only a rival answered, and the old address was not heard since.
     private var isDecided = false
 
@@ -57,6 +59,7 @@ struct AddressTrial: Sendable {
         if contest.isShared, !self.contest.isShared { attempts = [:] }
         attempts = attempts.filter { contest.rivals.contains($0.key) }
         pauses = pauses.filter { contest.rivals.contains($0.key) }
+        repeated.formIntersection(contest.rivals)
         if !contest.mayAsk { inquiry = nil }
         self.contest = contest
     }
@@ -121,9 +124,13 @@ struct AddressTrial: Sendable {
         } else if let own, !(suspicion.map { suspects.contains($0.rival) } ?? false) {
             suspicion = (own, suspicion?.since ?? now)
         }
-        let targets = [contest.old].compactMap(\.self) + suspects.prefix(Self.rivalLimit)
+        let quiet = contest.rivals.filter {
+            repeated.contains($0) && !suspects.contains($0) && attempts[$0]?.isSettled != true
+        }
+        let asked = (suspects + quiet).prefix(Self.rivalLimit)
+        let targets = [contest.old].compactMap(\.self) + asked
         if inquiry == nil, contest.mayAsk, !targets.contains(where: isProbed),
-            suspects.prefix(Self.rivalLimit).contains(where: { attempts[$0]?.isSettled != true })
+            asked.contains(where: { attempts[$0]?.isSettled != true })
         {
             inquiry = Inquiry(for: targets, in: contest.networks, tag: contest.tag, at: now.instant)
         }
@@ -164,8 +171,10 @@ struct AddressTrial: Sendable {
                 || heard[rival]?.isFromOtherMAC ?? false || answer == .both && rival == alive
                 || !asked.targets.contains(where: asked.didEverAnswer)
             fared.isHarmless = fared.isSettled && (answer == .old || answer == .both)
+            if fared.isSettled { repeated.remove(rival) }
             if answer == .both, rival == alive, heard[rival]?.isFromOtherMAC == false {
                 fared.end = sign.moment.instant + pauses[rival, default: GrowingPause()].next()
+                if pauses[rival]?.isShort == true { repeated.insert(rival) }
             }
             attempts[rival] = fared
         }
@@ -173,7 +182,7 @@ struct AddressTrial: Sendable {
         let question = AddressQuestion(
             old: contest.old, new: new, answer: answer, seconds: sign.moment.seconds)
         guard answer == .new else { return (question, []) }
-        (isDecided, suspicion) = (true, nil)
+        (isDecided, suspicion, repeated) = (true, nil, [])
         let outdated = ([contest.old].compactMap(\.self) + contest.rivals).filter { address in
             !asked.didAnswerLast(address) && heard[address]?.isFromOtherMAC != true
                 && heard[address]?.moment.instant ?? asked.start <= asked.start

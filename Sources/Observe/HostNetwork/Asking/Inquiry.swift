@@ -106,6 +106,9 @@ struct GrowingPause: Sendable {
 
     private var length = Duration.seconds(8)
 
+    /// The pauses so far were about a minute at most.
+    var isShort: Bool { length <= .seconds(128) }
+
     mutating func next() -> Duration {
         defer { length = min(length * 2, Self.longest) }
         return length

@@ -23,8 +23,8 @@ struct LivenessCheck: Sendable {
     /// A new lease of another address waits for the answer.
     var holdsLease: Bool { inquiry?.pace == .quick }
 
-    /// Asks once whether the guest keeps the address beside a new lease.
-    mutating func askBesideLease(at now: ContinuousClock.Instant) {
+    /// Asks once whether the guest keeps the address while it gets or looks for a lease.
+    mutating func askOnce(at now: ContinuousClock.Instant) {
         progress = nil
         begin(.quick, at: now + Self.settlingLength)
     }

@@ -5,13 +5,16 @@ struct PortLeases: Sendable {
     /// The guest's DHCPDISCOVERs in one VLAN since its last request.
     private struct Search {
         let start: ContinuousClock.Instant
+        /// How many it has sent since it last used an address.
         var count = 0
-        /// It has used an address meanwhile, and so needs no lease.
-        var hasAddress = false
+        /// How many show that it has none. A guest that keeps using one needs more each time.
+        var limit = 3
+        /// When `count` reached `limit`.
+        var reached: ContinuousClock.Instant?
     }
 
-    /// So many searches, and so much time, show that nobody answers.
-    private static let unanswered = (count: 3, length: Duration.seconds(20))
+    /// How long a server may take to answer, and the guest when it is asked for its address.
+    private static let timeouts = (server: Duration.seconds(20), guest: Duration.seconds(2))
 
     /// Each lease with the guest's last message about it, the latest last.
     private var entries: [(lease: Lease, time: ContinuousClock.Instant)] = []
@@ -21,8 +24,11 @@ struct PortLeases: Sendable {
 
     /// From when on the guest's search counts as unanswered; `nil` if there is no such search.
     var unansweredFrom: ContinuousClock.Instant? {
-        searches.values.filter { $0.count >= Self.unanswered.count && !$0.hasAddress }
-            .map { $0.start + Self.unanswered.length }.min()
+        searches.values.compactMap { search in
+            search.reached.map {
+                max(search.start + Self.timeouts.server, $0 + Self.timeouts.guest)
+            }
+        }.min()
     }
 
     /// When the guest last got, renewed or released an address.
@@ -49,13 +55,23 @@ struct PortLeases: Sendable {
         record(lease, isRenewal: true, at: now)
     }
 
-    mutating func search(in tag: VLANID?, at now: ContinuousClock.Instant) {
-        guard searches[tag] != nil || searches.count < HeardAddress.limit else { return }
-        searches[tag, default: Search(start: now)].count += 1
+    /// Counts a DHCPDISCOVER. Returns whether it is time to ask the guest if it has an address.
+    mutating func search(in tag: VLANID?, at now: ContinuousClock.Instant) -> Bool {
+        guard searches[tag] != nil || searches.count < HeardAddress.limit else { return false }
+        var search = searches[tag] ?? Search(start: now)
+        search.count += 1
+        if search.count == search.limit { search.reached = now }
+        searches[tag] = search
+        return search.count == search.limit
     }
 
     /// A server has answered.
     mutating func endSearch(in tag: VLANID?) { searches[tag] = nil }
 
-    mutating func noteAddress(in tag: VLANID?) { searches[tag]?.hasAddress = true }
+    /// The guest has used an address, and so needs no lease.
+    mutating func noteAddress(in tag: VLANID?) {
+        guard let search = searches[tag] else { return }
+        searches[tag] = Search(
+            start: search.start, limit: search.limit * (search.reached == nil ? 1 : 4))
+    }
 }

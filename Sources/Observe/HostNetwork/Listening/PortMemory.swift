@@ -216,10 +216,10 @@ package struct PortMemory: Sendable {
         asked[tag] = nil
         if asked.count >= HeardAddress.limit { asked = [:] }
         switch frame {
-        case .serverSearch: leases.search(in: tag, at: now.instant)
+        case .serverSearch: search(in: tag, at: now.instant)
         case .rapidSearch(let transaction):
             asked[tag] = (nil, transaction, false)
-            leases.search(in: tag, at: now.instant)
+            search(in: tag, at: now.instant)
         case .leaseEnd(let address):
             trials[tag]?.forget(address)
             leases.release(address, at: now.instant)
@@ -233,6 +233,13 @@ package struct PortMemory: Sendable {
                 address, evidence: .lease, sinceSeconds: now.seconds, tag: tag)
             lease(renewed, isRenewal: true, at: now)
         default: break
+        }
+    }
+
+    private mutating func search(in tag: VLANID?, at now: ContinuousClock.Instant) {
+        guard leases.search(in: tag, at: now) else { return }
+        for index in checks.indices where checks[index].order.tag == tag {
+            checks[index].askOnce(at: now)
         }
     }
 
@@ -284,7 +291,7 @@ package struct PortMemory: Sendable {
         where !isKnown && order.tag == heard.tag && order.address != heard.address
             && !checks[index].holdsLease
         {
-            checks[index].askBesideLease(at: now.instant)
+            checks[index].askOnce(at: now.instant)
         }
         if !checks.contains(where: \.holdsLease) { acceptLease(at: now) }
     }

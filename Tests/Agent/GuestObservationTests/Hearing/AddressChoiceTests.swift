@@ -171,7 +171,7 @@ import Testing
             }
             inquiries.append(hosts.questions.count { "\($0.target)" == "10.0.0.5" } / 3)
         }
-        #expect(inquiries == [9, 10, 11])
+        #expect(inquiries == [9, 10, 11] && hosts.state.index < 12)
         #expect(hosts.answer(100) == ["10.0.0.5"] && codes == [])
     }
 

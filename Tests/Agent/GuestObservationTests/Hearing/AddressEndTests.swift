@@ -80,6 +80,9 @@ import Testing
         if isProxy { try phone(at: "10.0.0.5", isReply: true) }
         try wait(100)
         #expect(hosts.answer(100) == ["10.0.0.5"] && codes == [])
+        try phone(at: "10.0.0.5")
+        try wait(1)
+        #expect(hosts.answer(100) == [])
     }
 
     @Test mutating func aRebuiltVMIsToldHowToTakeItsAddress() throws {
@@ -180,6 +183,51 @@ import Testing
             #expect(second >= seconds || hosts.answer(100) == ["10.0.0.5"])
         }
         #expect(hosts.answer(100) == ["10.0.0.6"] && codes == [])
+    }
+
+    @Test mutating func aQuietVMIsAskedAgainAfterBothAnswered() throws {
+        try start()
+        try speak("10.0.0.5")
+        try wait(1)
+        alive = ["10.0.0.5", "10.0.0.6"]
+        try lease("10.0.0.6")
+        try wait(18)
+        alive = ["10.0.0.6"]
+        try wait(30)
+        #expect(hosts.answer(100) == alive)
+    }
+
+    @Test mutating func oneOfTwoAddressesIsReplaced() throws {
+        try start(["agent: 1"])
+        try hosts.agent(of: 100, says: ["10.0.0.5/24", "192.168.9.5/24"])
+        try hosts.agent(of: 100, says: nil)
+        alive = ["10.0.0.6", "192.168.9.5"]
+        try speak("10.0.0.6")
+        try wait(20)
+        #expect(hosts.answer(100) == ["10.0.0.6"])
+    }
+
+    @Test(arguments: [["10.0.0.5"], []])
+    mutating func unansweredDHCPIsNotToldBesideAnAddressThatAnswers(inUse: [String]) throws {
+        try start()
+        alive = inUse
+        for turn in 0..<12 {
+            try hosts.send([.serverSearch], from: 100)
+            if turn == 0 { try speak("10.0.0.5") }
+            try wait(3)
+        }
+        #expect(codes == (inUse.isEmpty ? ["guest_dhcp_unanswered"] : []))
+    }
+
+    @Test mutating func theIPv6AddressOfAnInstallerGoesAtTheNextBoot() throws {
+        for (suffix, count) in [("be24:11ff:fe00:64", 1), ("9a1c:77e2:5b0d:e431", 0)] {
+            try start()
+            try lease("10.0.0.5")
+            try hosts.send([.discovery(try ip("2001:db8:1:0:\(suffix)"))], from: 100)
+            try wait(125)
+            try hosts.run(100, false)
+            #expect(hosts.answer(100, .aaaa).count == count)
+        }
     }
 
     @Test mutating func aReplyIsAUseAndNoName() throws {

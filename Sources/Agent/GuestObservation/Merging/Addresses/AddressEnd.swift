@@ -39,7 +39,7 @@ extension NICChoice {
         case .leaseOver: leftBehind.filter { isReusedAfterLease($0.address.address, judge) }
         case .newLease: links(judge).flatMap { $0.displacedByLease() }
         case .notAnswering: links(judge).flatMap { $0.notAnswering() }
-        case .missing: links(judge).flatMap { $0.missing(&judge) }
+        case .missing: links(judge).flatMap { $0.missing(&judge) } + missingIPv6
         case .outweighed: links(judge).flatMap { $0.outweighed(&judge) } + superseded(&judge)
         }
     }
@@ -121,6 +121,15 @@ extension NICChoice {
         else { return false }
         return end <= facts.guest.nowSeconds
             && judge.isReused(address, on: interface, ofStopped: known)
+    }
+
+    /// The heard addresses in whose prefix the VM has booted with another, as after its installer.
+    private var missingIPv6: [GuestAddress] {
+        earlier.filter { found in
+            found.origin == .heard && found.kind != .ipv4
+                && facts.hasBootedWithout(found.address.address)
+                && facts.port.addresses.contains { found.address.network.contains($0.address) }
+        }
     }
 
     /// The hint, if the neighbour table has another. A heard IPv6 address outside the preferred

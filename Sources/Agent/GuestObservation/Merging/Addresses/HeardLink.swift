@@ -31,8 +31,10 @@ struct HeardLink {
     private var port: HeardPort { choice.facts.port }
 
     /// The addresses that the link is known by.
-    private var present: [GuestAddress] {
-        interface.addresses(32).filter { found in
+    private var present: [GuestAddress] { own(among: interface.addresses(32)) }
+
+    private func own(among addresses: [GuestAddress]) -> [GuestAddress] {
+        addresses.filter { found in
             guard found.deviceMAC == nil, !found.address.address.isLinkLocal else { return false }
             switch found.origin {
             case .heard: return choice.tag(of: found.address.address) == tag
@@ -108,9 +110,10 @@ struct HeardLink {
 
     // MARK: What begins
 
-    /// The address that a link without any gets.
+    /// The address that the link gets, if it has none or one was replaced.
     func beginning(_ judge: inout HearingJudge) -> GuestAddress? {
-        guard present.isEmpty, let best = best(&judge) else { return nil }
+        guard present.isEmpty || !own(among: choice.replaced).isEmpty, let best = best(&judge)
+        else { return nil }
         return judge.completed(best, on: interface).map { GuestAddress($0, origin: .heard) }
     }
 

@@ -31,7 +31,7 @@ extension NICChoice {
             isOnWire && facts.port.lacksDHCPAnswer && facts.reported.sightings(32).isEmpty
         guard usesPort else { return nic }
         nic.silent = Set(nic.addresses.filter(isSilent).map(\.address.address)).sorted()
-        nic.question = facts.port.questions.last ?? facts.former?.question
+        nic.question = question
         nic.doubt = (facts.port.doubts + [openDoubt].compactMap(\.self)).first { [nic] doubt in
             nic.addresses.contains { !$0.isGivenUp && $0.address.address == doubt.old }
                 && nic.heard.contains { $0.address == doubt.new } && !nic.has(doubt.new)
@@ -76,10 +76,16 @@ extension NICChoice {
                 && (port.checks[address] == .silent
                     || wasSilent && port.checks[address] != .answered)
         }
-        let isAllHeard =
-            facts.guest.boot == .justOver && (1..<HeardAddress.limit).contains(port.addresses.count)
-            && port.addresses.count { $0.address.bitWidth == 128 } < HeardAddress.ipv6Limit
-        return counts(configured: found) && (wasSilent || isAllHeard && port[address] == nil)
+        return counts(configured: found) && (wasSilent || facts.hasBootedWithout(address))
+    }
+
+    /// The last question. The same answer within an hour is not worth an entry in the log.
+    private var question: AddressQuestion? {
+        guard let last = facts.port.questions.last, let known = facts.former?.question else {
+            return facts.port.questions.last ?? facts.former?.question
+        }
+        let isSame = (known.old, known.new, known.answer) == (last.old, last.new, last.answer)
+        return isSame && last.seconds < known.seconds + 3_600 ? known : last
     }
 
     /// A doubt from before the observer started or the guest moved, which nothing has ended.

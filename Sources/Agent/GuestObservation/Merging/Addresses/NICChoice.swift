@@ -14,6 +14,8 @@ struct NICChoice {
     /// The addresses that only memory had at the beginning.
     let earlier: [GuestAddress]
     private(set) var heard: [HeardAddress]
+    /// The addresses that have given way to one that was heard.
+    private(set) var replaced: [GuestAddress] = []
 
     init(_ facts: NICFacts, of report: GuestReport, judge: inout HearingJudge) {
         (self.facts, guest, interface) = (facts, report.guest, facts.reported)
@@ -64,6 +66,7 @@ struct NICChoice {
             givenUp.isGivenUp = true
             return found.origin.isConfigured ? givenUp : nil
         }
+        if rule == .notAnswering || rule == .missing { replaced += ended }
         guard let cause = rule.storedCause else { return }
         interface.ended += ended.map { EndedAddress($0, cause) }
         let numbers = Set(ended.map(\.address.address))

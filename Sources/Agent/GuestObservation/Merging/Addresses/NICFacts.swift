@@ -90,6 +90,14 @@ struct NICFacts {
         }
     }
 
+    /// The VM has just booted, and has not checked an IPv6 address for duplicates as it would its
+    /// own. A port that is full may have forgotten that.
+    func hasBootedWithout(_ address: IPAddress) -> Bool {
+        guest.boot == .justOver && port[address] == nil
+            && (1..<HeardAddress.limit).contains(port.addresses.count)
+            && port.addresses.count { $0.address.bitWidth == 128 } < HeardAddress.ipv6Limit
+    }
+
     /// The VM was asked for the address since its last new lease, and has answered.
     func answers(for address: IPAddress) -> Bool {
         guard let question = port.questions.last(where: { $0.old == address }) else {
