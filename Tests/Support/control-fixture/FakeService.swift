@@ -91,7 +91,7 @@ package final class FakeService: ControlHost {
                     isGone: true, unpublished: 0),
                 .init(
                     vmid: 104, type: "lxc", node: "pve2", status: "stopped", name: "twin",
-                    isGone: false, unpublished: 1, reason: "query.name taken"),
+                    isGone: false, unpublished: 1, reason: "name taken"),
             ].filter {
                 query.name == nil || $0.name == query.name
                     || $0.names.contains("\(query.name ?? "").")
