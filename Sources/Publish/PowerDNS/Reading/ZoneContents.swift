@@ -55,6 +55,7 @@ struct ZoneContents {
             if registry[key]?.isForeign != true { registry[key] = entry }
             if !entry.isForeign { return }
         }
+        let set = restoringMarks(of: set)
         if !set.comments.isEmpty {
             let others = set.comments.filter {
                 $0.account != account && $0.account != interim.map(Mark.account)
@@ -86,6 +87,19 @@ struct ZoneContents {
     var unmarkedKeys: [RecordSetKey] {
         sets.filter { RecordType.published.contains($0.key.type) && marks(of: $0).isEmpty }
             .map(\.key)
+    }
+
+    /// The set as it was before an editor such as PowerDNS-Admin saved it, which drops the accounts
+    /// of comments and adds empty ones. The right seal proves a mark: it includes the cluster.
+    private func restoringMarks(of set: FoundSet) -> FoundSet {
+        guard set.comments.contains(where: { $0.account != account }), let content = set.content
+        else { return set }
+        let marks = [cluster, interim].compactMap { $0.map { Mark.comment(content, of: $0) } }
+        let comments = set.comments.filter { !$0.account.isEmpty || !$0.content.isEmpty }
+        return set.commented(
+            comments.map { comment in
+                marks.first { $0.content == comment.content && Mark(comment) == nil } ?? comment
+            })
     }
 
     private func registryEntry(of set: FoundSet) -> (RecordSetKey, RegistryEntry)? {
