@@ -318,7 +318,7 @@ class NetBox(canned.CannedServer):
                 kind = 'virtualization.clustergroup' if (model, name) == (
                     'virtualization.cluster', 'group') else REFERENCES[name]
                 other = self.objects[kind].get(value, {})
-                row[name] = {key: other[key] for key in ('id', 'name', 'address', 'slug')
+                row[name] = {key: other[key] for key in ('id', 'name', 'address', 'slug', 'vid')
                              if key in other}
             elif value is not None and name in CHOICES:
                 row[name] = {'value': value, 'label': value.title()}

@@ -106,7 +106,7 @@ package actor NetBoxProvider: IPAMProvider {
             let guests = only.compactMap { request.guests[$0] }.reduce(into: [:]) {
                 $0[GuestMark($1.id, of: settings.cluster)] = $1
             }
-            let view = try await reader.part(context, marks: marks, guests: guests)
+            var view = try await reader.part(context, marks: marks, guests: guests)
             // If an address moves here from another guest, that guest has to be read too.
             let isMoving = view.addresses.contains { row in
                 row.mark.map { $0.belongs(to: settings.cluster) && !marks.contains($0) } ?? false
@@ -119,7 +119,14 @@ package actor NetBoxProvider: IPAMProvider {
                         || row.mark.map { $0.belongs(to: settings.cluster) && !marks.contains($0) }
                             ?? false
                 }
-            if !isMoving, !mayInherit { return view }
+            if !isMoving, !mayInherit {
+                // The VLAN that a NIC moves to may be newer than the context.
+                if view.lacksVLANs(of: guests) {
+                    try await reader.readVLANs(&view.context, for: context.place(of: settings))
+                    self.context = view.context
+                }
+                return view
+            }
         }
         let needsVLANs = request.guests.values.contains { guest in
             guest.interfaces.contains { $0.vlan != nil }

@@ -63,6 +63,25 @@ import Testing
         #expect(vm["primary_ip4"]?["address"]?.text == "\(rig.address(101))/24")
     }
 
+    @Test func itGoesWhenTheGuestNamesANICWithoutItsFamily() async throws {
+        var rig = try await Rig()
+        try rig.add(101)
+        let six = ScopedAddress(try #require(IPAddress("2001:db8:61::1")), in: .global)
+        rig.change(101) { guest, _ in
+            guest.interfaces.append(
+                IPAMGuest.Interface(
+                    key: "net1", mac: nil, vlan: nil, isEnabled: true,
+                    addresses: [.init(scoped: six, prefixLength: 64, name: nil)]))
+        }
+        try await rig.run()
+        rig.change(101) { guest, _ in guest.primary = [six] }
+        try await rig.run()
+        #expect(try await rig.isInStep())
+        let vm = try await rig.row(.machine, "web101")
+        #expect(vm["primary_ip4"] == nil)
+        #expect(vm["primary_ip6"]?["address"]?.text == "2001:db8:61::1/64")
+    }
+
     /// The plan announces no primary address that another cluster has.
     @Test func itIsNotPromisedWhereAnotherClusterHasIt() async throws {
         var first = try await Rig()

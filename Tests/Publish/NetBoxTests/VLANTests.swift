@@ -79,7 +79,8 @@ import Testing
             wanted[54] = wanted[54] ?? made
         }
         // VLAN 55 is for all places, and two VLANs 56 are equally near.
-        _ = try await places.make(55, for: nil, nil)
+        wanted[55] = try await places.make(55, for: nil, nil)
+        _ = try await places.make(56, for: nil, nil)
         _ = try await places.make(56, for: "dcim.site", site)
         _ = try await rig.make("ipam/vlans/", ["vid": 56, "name": "lan", "site": .integer(site)])
         for number in 50...56 { try rig.add(number) { try $0.putIntoVLAN(number, $1) } }

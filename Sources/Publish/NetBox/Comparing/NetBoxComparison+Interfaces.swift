@@ -80,7 +80,7 @@ extension NetBoxComparison {
                     current: ["interface \(row.fields[.name] ?? "")"]))
             return
         }
-        let fields = wanted.interface(interface, vlan: vlan(of: interface))
+        let fields = fields(of: interface, guest, in: row)
         let merge = FieldMerge(
             current: row.fields, wanted: fields, written: row.written, isTakenOver: true)
         var written = takenOver(row, fields, merge)
@@ -92,9 +92,23 @@ extension NetBoxComparison {
         compareAddresses(of: interface, guest, .known(row.id))
     }
 
-    private func vlan(of interface: IPAMGuest.Interface) -> Int? {
-        guard let cluster, let vlan = interface.vlan else { return nil }
-        return view.context.vlan(vlan, in: cluster)
+    /// The fields that an interface should have. Notes a VLAN for which NetBox has no match.
+    private mutating func fields(
+        of interface: IPAMGuest.Interface, _ guest: IPAMGuest, in row: NetBoxRow?
+    ) -> FieldValues {
+        let nearest = interface.vlan.map { view.context.nearestVLANs($0, to: cluster) } ?? []
+        var fields = wanted.interface(interface, vlan: nearest.count == 1 ? nearest[0] : nil)
+        guard let number = interface.vlan.map({ Int($0.number) }) else { return fields }
+        if let row, row.vlanNumber == number, let id = row.fields[.vlan].flatMap({ Int($0) }),
+            nearest != [id], view.context.hidesScope(ofVLAN: id, from: cluster)
+        {
+            fields[.vlan] = nil
+        }
+        if fields[.vlan] == "" {
+            unmatchedVLANs[number, default: (nearest.count, [])].interfaces
+                .append(object(interface, guest).name)
+        }
+        return fields
     }
 
     private mutating func create(
@@ -102,7 +116,7 @@ extension NetBoxComparison {
         in vm: NetBoxRow?
     ) {
         let mark = mark(of: guest.id)
-        let fields = wanted.interface(interface, vlan: vlan(of: interface))
+        let fields = fields(of: interface, guest, in: nil)
         let merge = FieldMerge(current: [:], wanted: fields, written: [:])
         var operation = NetBoxOperation(.interface, .interface, .create(place))
         operation.body = merge.writes.filter { $0.key != .mac }.body
@@ -148,7 +162,7 @@ extension NetBoxComparison {
         _ interface: IPAMGuest.Interface, of guest: IPAMGuest, _ row: NetBoxRow
     ) {
         let mark = mark(of: guest.id)
-        let fields = wanted.interface(interface, vlan: vlan(of: interface))
+        let fields = fields(of: interface, guest, in: row)
         let merge = FieldMerge(current: row.fields, wanted: fields, written: row.written)
         note(merge.kept, of: "\(guest.label) \(interface.key)")
         guard !merge.writes.isEmpty || merge.written != row.written || row.needsMark else {

@@ -9,7 +9,7 @@ extension NetBoxComparison {
     /// The guest with a primary address of each family for which it names none: the VM's present
     /// one, or else the first one of the NIC that had it.
     func withPrimaries(_ guest: IPAMGuest, in vm: NetBoxRow) -> IPAMGuest {
-        guard guest.interfaces.count > 1 else { return guest }
+        guard guest.interfaces.count > 1, !movesPrimaries(guest, in: vm) else { return guest }
         var guest = guest
         for (field, bits) in Self.families
         where !guest.primary.contains(where: { $0.address.bitWidth == bits }) {
@@ -24,6 +24,22 @@ extension NetBoxComparison {
             if let address = kept ?? next { guest.primary.append(address.scoped) }
         }
         return guest
+    }
+
+    /// The guest names a NIC that has had none of the VM's primary addresses.
+    private func movesPrimaries(_ guest: IPAMGuest, in vm: NetBoxRow) -> Bool {
+        let former = Set(Self.families.compactMap { vm.written[Self.nicName(of: $0.0)] })
+        let named = primaryNICs(of: guest).values
+        return !former.isEmpty && !named.isEmpty && former.isDisjoint(with: named)
+    }
+
+    /// Empty values for the primary addresses that a guest still has, but on a NIC that has ceased
+    /// to be its primary one.
+    func outdatedPrimaries(of guest: IPAMGuest, in vm: NetBoxRow) -> FieldValues {
+        guard movesPrimaries(guest, in: vm) else { return [:] }
+        let addresses = guest.interfaces.flatMap(\.addresses).map(\.scoped.address.description)
+        return vm.fields.filter { $0.key.isPrimary && addresses.contains($0.value) }
+            .mapValues { _ in "" }
     }
 
     /// For `pipam_written`: the NICs that have the primary addresses, if there are several.
@@ -48,5 +64,5 @@ extension NetBoxComparison {
         }?.key
     }
 
-    private static func nicName(of field: NetBoxField) -> String { "\(field.rawValue)_card" }
+    static func nicName(of field: NetBoxField) -> String { "\(field.rawValue)_card" }
 }

@@ -80,7 +80,17 @@ extension NetBoxComparison {
         if !keptFields.isEmpty {
             notes.append("left as people set them: \(Self.list(keptFields, upTo: 5))")
         }
-        return notes
+        return notes + vlanNotes
+    }
+
+    private var vlanNotes: [String] {
+        unmatchedVLANs.sorted { $0.key < $1.key }.map { number, unmatched in
+            "no VLAN for \(Self.list(unmatched.interfaces, upTo: 3)): NetBox has "
+                + (unmatched.candidates == 0
+                    ? "no VLAN \(number) for this cluster or without a scope; create one there"
+                    : "VLAN \(number) \(unmatched.candidates) times, and none is nearer to this "
+                        + "cluster; put one into a VLAN group whose scope is the cluster")
+        }
     }
 
     private static func list(_ texts: [String], upTo limit: Int) -> String {

@@ -166,7 +166,9 @@ extension NetBoxComparison {
     }
 
     private mutating func change(_ guest: IPAMGuest, _ row: NetBoxRow) {
-        let fields = fields(of: guest, in: row)
+        let fields = outdatedPrimaries(of: guest, in: row).merging(fields(of: guest, in: row)) {
+            $1
+        }
         let cleared = fields.filter { isCleared($0.key, $0.value, row) }
         let merge = FieldMerge(
             current: row.fields, wanted: fields.filter { cleared[$0.key] == nil },
@@ -174,7 +176,9 @@ extension NetBoxComparison {
         note(merge.kept + cleared.keys.sorted { $0.rawValue < $1.rawValue }, of: guest.label)
         let before = row.written[TagMerge.name] ?? ""
         let tags = TagMerge(current: row.tags, wanted: self.tags(for: guest), written: before)
-        var written = merge.written.merging(primaryNICs(of: guest)) { $1 }
+        let emptied = merge.writes.filter { $0.key.isPrimary && $0.value.isEmpty }.keys
+        var written = merge.written.filter { !emptied.map(Self.nicName).contains($0.key) }
+            .merging(primaryNICs(of: guest)) { $1 }
         if !tags.written.isEmpty || !before.isEmpty { written[TagMerge.name] = tags.written }
         let changesTags = !tags.added.isEmpty || !tags.removed.isEmpty
         guard !merge.writes.isEmpty || changesTags || written != row.written || row.needsMark else {
@@ -184,7 +188,8 @@ extension NetBoxComparison {
         var operation = NetBoxOperation(
             .vmChange, .machine, .change(.known(row.id)), lastUpdated: row.lastUpdated)
         operation.body = merge.writes.filter { !$0.key.isPrimary }.body
-        for (field, value) in merge.writes where field.isPrimary {
+        for field in emptied { operation.body[field.rawValue] = .null }
+        for (field, value) in merge.writes where field.isPrimary && !value.isEmpty {
             operation.references[field.rawValue] = reference(toPrimary: value, of: guest)
             operation.former[field] = row.written[field.rawValue]
         }

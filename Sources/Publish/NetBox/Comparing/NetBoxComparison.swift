@@ -31,6 +31,8 @@ struct NetBoxComparison {
     var guestsElsewhere: [String: Set<String>] = [:]
     /// Fields that people set and pipam leaves alone: "comments of web (101)".
     var keptFields: [String] = []
+    /// Interfaces that get no VLAN, and how many of NetBox's fit equally well, keyed by number.
+    var unmatchedVLANs: [Int: (candidates: Int, interfaces: [String])] = [:]
     var plan: Plan
 
     /// The cluster that VMs go into.

@@ -88,11 +88,7 @@ struct WantedFields: Sendable {
             .name: interface.key, .isEnabled: interface.isEnabled ? "true" : "false",
         ]
         fields[.mac] = interface.mac?.description
-        if interface.vlan == nil {
-            fields[.vlan] = ""
-        } else if let vlan {
-            fields[.vlan] = "\(vlan)"
-        }
+        fields[.vlan] = vlan.map { "\($0)" } ?? ""
         return chosen(fields)
     }
 

@@ -77,6 +77,10 @@ struct NetBoxContext: Sendable {
     var vlans: [VLAN] = []
     /// The scopes of VLAN groups by id; groups without one are missing.
     var groupScopes: [Int: Scope] = [:]
+    /// The VLAN groups that the token may view.
+    var groups: Set<Int> = []
+    /// Those of `groups` that have no scope at all.
+    var globalGroups: Set<Int> = []
     /// VLANs that NetBox lets the cluster's site use, since they are for its region or site group.
     var vlansAround: Set<Int> = []
     private var prefixes: [Int: Set<CIDR>] = [:]
@@ -145,17 +149,30 @@ struct NetBoxContext: Sendable {
         }
     }
 
-    /// The id of the VLAN with this number that is for the cluster, by its group or site; the
-    /// nearest counts. `nil` if there is none, or several are as near: a number alone says nothing.
-    func vlan(_ number: VLANID, in cluster: Cluster) -> Int? {
-        let places = vlans.filter { $0.number == Int(number.number) }.compactMap { vlan in
-            place(of: vlan, around: cluster).map { (kind: $0, id: vlan.id) }
+    /// The ids of the VLANs with this number that share the nearest scope with the cluster, by
+    /// their group or site; else of those without a scope.
+    ///
+    /// - `cluster`: `nil` if it is yet to be created.
+    func nearestVLANs(_ number: VLANID, to cluster: Cluster?) -> [Int] {
+        let numbered = vlans.filter { $0.number == Int(number.number) }
+        let places = numbered.compactMap { vlan in
+            cluster.flatMap { place(of: vlan, around: $0) }.map { (kind: $0, id: vlan.id) }
         }
         for kind in Scope.Kind.allCases {
             let near = places.filter { $0.kind == kind }
-            if !near.isEmpty { return near.count == 1 ? near[0].id : nil }
+            if !near.isEmpty { return near.map(\.id) }
         }
-        return nil
+        return numbered.filter { $0.site == nil && $0.group.map(globalGroups.contains) ?? true }
+            .map(\.id)
+    }
+
+    /// Whether the token may not view what decides if a VLAN is for the cluster: the VLAN, its
+    /// group, or the site of the cluster's location.
+    func hidesScope(ofVLAN id: Int, from cluster: Cluster?) -> Bool {
+        guard let vlan = vlans.first(where: { $0.id == id }),
+            vlan.group.map(groups.contains) ?? true
+        else { return true }
+        return cluster?.scope?.kind == .location && cluster?.site == nil
     }
 
     /// The scope that a VLAN shares with a cluster; `nil` if they share none.

@@ -14,6 +14,18 @@ struct NetBoxView: Sendable {
     var details: NetBoxDetails?
     /// What speaks against deleting the objects that the plan ends; `nil` before it was read.
     var inspection: NetBoxInspection?
+
+    /// Whether a NIC is in a VLAN whose number its interface does not show.
+    func lacksVLANs(of guests: [GuestMark: IPAMGuest]) -> Bool {
+        guests.contains { mark, guest in
+            guest.interfaces.contains { nic in
+                guard let vlan = nic.vlan else { return false }
+                return !interfaces.contains {
+                    $0.mark == mark && $0.key == nic.key && $0.vlanNumber == Int(vlan.number)
+                }
+            }
+        }
+    }
 }
 
 /// Reads VMs, interfaces, addresses and what they refer to from NetBox, page by page.
@@ -93,13 +105,18 @@ struct NetBoxReader: Sendable {
         }
     }
 
+    /// Reads the VLANs and their groups into a context.
+    ///
     /// - `own`: the index of our cluster.
-    private func readVLANs(
+    func readVLANs(
         _ context: inout NetBoxContext, for own: Int?
     ) async throws(ProviderError) {
+        (context.groups, context.globalGroups, context.groupScopes) = ([], [], [:])
         for value in try await client.list(.vlanGroup, fields: "id,scope_type,scope_id") {
             if let id = value["id"]?.integer {
                 context.groupScopes[id] = NetBoxContext.Scope(value)
+                context.groups.insert(id)
+                if value["scope_id"]?.integer == nil { context.globalGroups.insert(id) }
             }
         }
         context.vlans = try await client.list(.vlan, fields: "id,vid,group,site").compactMap {

@@ -30,6 +30,8 @@ struct NetBoxRow: Sendable {
     var macObjects: [String: Int] = [:]
     /// An interface's mode: "access", "tagged", "tagged-all", "q-in-q" or empty.
     var mode = ""
+    /// The number of an interface's untagged VLAN; `nil` without one.
+    var vlanNumber: Int?
     /// An address's routing table; `nil` for the global one.
     var vrf: Int?
     /// An address's role, such as "vip": with some of them it may exist twice.
@@ -113,6 +115,7 @@ extension NetBoxRow {
             .vlan: value["untagged_vlan"]?["id"]?.text ?? "",
         ]
         row.mode = value["mode"]?["value"]?.text ?? ""
+        row.vlanNumber = value["untagged_vlan"]?["vid"]?.integer
         row.macObject = value["primary_mac_address"]?["id"]?.integer
         for object in value["mac_addresses"]?.elements ?? [] {
             guard let id = object["id"]?.integer else { continue }
