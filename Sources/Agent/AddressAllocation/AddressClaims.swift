@@ -44,14 +44,15 @@ package struct AddressClaims: Sendable {
             state.innerNumbers(of: request.pool).isEmpty
         }
         if request.wantsNextFree, !hasRanges, isWhole,
-            try await choosesFreeAddress(giver, in: request.pool),
             let receipt = try await allocateNext(request, giver)
         {
             return receipt
         }
         for _ in 0..<Self.attempts {
             let (receipt, isNew) = try await choose(request, entries)
-            guard case .claimed(let claim) = receipt.outcomes.first else { return receipt }
+            guard case .claimed(let claim) = receipt.outcomes.first else {
+                return await namingNestedSubnet(in: receipt, request, giver)
+            }
             do throws(ClaimFailure) {
                 if try await isMade(claim, giver) { return receipt }
             } catch {
@@ -81,7 +82,17 @@ package struct AddressClaims: Sendable {
         }
         let receipt = try await claim(
             ClaimRequest(pool: pool, key: key, strategy: .exactly(address)))
-        return receipt.outcomes.first?.refusal != .held(.othersAtServer)
+        return switch receipt.outcomes.first?.refusal {
+        case .held(.othersAtServer), .held(.nestedSubnet): false
+        default: true
+        }
+    }
+
+    /// Creates the address of a claim that a reservation made, where a server gives out addresses.
+    /// `false` if somebody else holds it there.
+    package func allocate(_ claim: Claim) async throws(ClaimFailure) -> Bool {
+        guard let giver = await giver(in: claim.pool, try entries()) else { return true }
+        return try await isMade(claim, giver)
     }
 
     /// Whether others hold the address at an IPAM server.
@@ -113,6 +124,24 @@ package struct AddressClaims: Sendable {
             }
         }
         return (last, false)
+    }
+
+    /// The receipt, with the nested subnet that is the cause of its refusal, if one is.
+    private func namingNestedSubnet(
+        in receipt: Receipt, _ request: ClaimRequest, _ giver: any AddressServer
+    ) async -> Receipt {
+        guard let refusal = receipt.outcomes.first?.refusal,
+            refusal == .held(.othersAtServer) || refusal.reason == .subnetFull,
+            let subnets = try? await giver.nestedSubnets(in: AddressPlace(request.pool))
+        else { return receipt }
+        if refusal.reason == .subnetFull, let subnet = subnets.first {
+            return Self.refused(
+                .subnetFull(.poolAround(request.pool, nested: subnet, server: giver.name)))
+        }
+        let around = request.namedAddress.flatMap { named in
+            subnets.last { $0.contains(named.address) }
+        }
+        return around.map { Self.refused(.held(.nestedSubnet($0, server: giver.name))) } ?? receipt
     }
 
     /// The requests to make in turn. One that may give the key its former address comes first, and
@@ -175,15 +204,15 @@ package struct AddressClaims: Sendable {
         }
     }
 
-    /// Lets the server create the next free address. `nil` if the key has an address already, or
-    /// cannot have the new one.
+    /// Lets the server create the next free address. `nil` if the key has an address already, the
+    /// server cannot choose, or the key cannot have the new one.
     private func allocateNext(
         _ request: ClaimRequest, _ giver: any AddressServer
     ) async throws(ClaimFailure) -> Receipt? {
         let isHolding = await stateStore.read { state in
             state.claim(of: request.key, in: request.pool) != nil || state.isGuests(request)
         }
-        guard !isHolding else { return nil }
+        guard !isHolding, try await choosesFreeAddress(giver, in: request.pool) else { return nil }
         if let found = try await findOpen(request, giver) { return found }
         switch try await make(nil, for: request, giver) {
         case .kept(let receipt): return receipt.outcomes.first?.refusal == nil ? receipt : nil

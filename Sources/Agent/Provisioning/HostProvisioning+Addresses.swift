@@ -60,13 +60,37 @@ extension HostProvisioning {
         return claim.address
     }
 
-    /// Throws if others hold the address at an IPAM server.
-    private func admit(
-        _ address: IPAddress, for key: ClaimKey, in network: HostNetwork
+    /// Makes a reservation, and creates its address at the IPAM server that gives it out.
+    private func reserve(
+        _ wanted: Reservation, acceptsOffer: Bool = false
+    ) async throws(ProvisioningError) {
+        try await requireFree(wanted.address) { () throws(ClaimFailure) in
+            try await claims.admit(wanted.address, for: wanted.key, in: wanted.pool)
+        }
+        let receipt = try await submit([.reserveAddress(wanted, acceptsOffer: acceptsOffer)])
+        if let refusal = receipt.outcomes.first?.refusal { throw Self.error(refusal) }
+        // If the host's DNS records came first, only the reservation could claim their address.
+        let scoped = ScopedAddress(wanted.address, in: wanted.pool.routingDomain)
+        guard let claim = await stateStore.read({ $0.claim(on: scoped) }),
+            claim.grantedAtIndex == receipt.index
+        else { return }
+        do throws(ProvisioningError) {
+            try await requireFree(wanted.address) { () throws(ClaimFailure) in
+                try await claims.allocate(claim)
+            }
+        } catch {
+            _ = try await submit(.freeAddress(ReservationEnd(.key(wanted.key), in: wanted.pool)))
+            throw error
+        }
+    }
+
+    /// Throws if `ask` finds that others hold the address at an IPAM server.
+    private func requireFree(
+        _ address: IPAddress, _ ask: () async throws(ClaimFailure) -> Bool
     ) async throws(ProvisioningError) {
         let isFree: Bool
         do throws(ClaimFailure) {
-            isFree = try await claims.admit(address, for: key, in: network.pool)
+            isFree = try await ask()
         } catch {
             throw ProvisioningError(error)
         }
@@ -149,15 +173,11 @@ extension HostProvisioning {
         {
             throw .taken("\(reservation.address), a router")
         }
-        try await admit(reservation.address, for: .mac(reservation.mac), in: network)
         let options = reservation.options.map { Reservation.Option($0.key, $0.value) }
-        let outcome = try await submit(
-            .reserveAddress(
-                Reservation(
-                    pool: network.pool, key: .mac(reservation.mac), address: reservation.address,
-                    options: options, relatedMACs: Set(reservation.relatedMACs),
-                    requester: requester)))
-        if let refusal = outcome.refusal { throw Self.error(refusal) }
+        try await reserve(
+            Reservation(
+                pool: network.pool, key: .mac(reservation.mac), address: reservation.address,
+                options: options, relatedMACs: Set(reservation.relatedMACs), requester: requester))
     }
 
     package func free(
@@ -205,13 +225,10 @@ extension HostProvisioning {
         guard holder != .foreignDevice(at: address), !isRouter(address, in: network) else {
             throw .taken("\(address)")
         }
-        try await admit(address, for: Self.note(of: address), in: network)
-        let outcome = try await submit(
-            .reserveAddress(
-                Reservation(
-                    pool: network.pool, key: Self.note(of: address), address: address,
-                    requester: requester), acceptsOffer: true))
-        if let refusal = outcome.refusal { throw Self.error(refusal) }
+        try await reserve(
+            Reservation(
+                pool: network.pool, key: Self.note(of: address), address: address,
+                requester: requester), acceptsOffer: true)
     }
 
     package func unregister(

@@ -23,6 +23,8 @@ package struct PHPIPAMSettings: Sendable {
     package var interim: ClusterID?
     /// The sections whose subnets are used, by name; `nil` for all.
     package var sections: Set<String>?
+    /// The networks whose claimed addresses are created at phpIPAM.
+    package var claimNetworks: [CIDR] = []
     /// The fields that are written; the others are left to people.
     package var fields = Set(PHPIPAMField.allCases)
     /// Which TLS certificates of the server are trusted.

@@ -11,6 +11,7 @@ extension PHPIPAMSettings {
         }
         self.init(baseURL: server.url, app: server.app, access: access, cluster: cluster)
         sections = server.sections.map(Set.init)
+        claimNetworks = server.claimNetworks
         if let fields = server.fields { self.fields = Set(fields.compactMap(PHPIPAMField.init)) }
         trust = HTTPTrust(
             caFile: server.caFile, fingerprint: server.fingerprint,

@@ -102,6 +102,9 @@ extension Refusal.Subject: CustomStringConvertible {
         case .ownClaim(let claim): "\(claim.holder) at \(claim.address)"
         case .key(let key, let address): "\(key)" + (address.map { " at \($0)" } ?? "")
         case .reservations(let subject): "\(subject)"
+        case .nestedSubnet(let subnet, let server): "the nested subnet \(subnet) at \(server)"
+        case .poolAround(let pool, let subnet, let server):
+            "\(pool) outside its nested subnets at \(server), such as \(subnet),"
         case .othersAtServer: "others at an IPAM server"
         case .guest(let vmid): "guest \(vmid)"
         case .guests(let vmids):

@@ -82,6 +82,8 @@ extension Refusal {
         case level(UInt32)
         case pool(ClaimPool, range: AddressRange? = nil)
         case poolWithUnknownDevices(ClaimPool)
+        case nestedSubnet(CIDR, server: String)
+        case poolAround(ClaimPool, nested: CIDR, server: String)
         case claim(Claim)
         case ownClaim(Claim)
         case key(ClaimKey, at: IPAddress? = nil)

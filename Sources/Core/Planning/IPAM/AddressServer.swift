@@ -12,6 +12,10 @@ package protocol AddressServer: Sendable {
     /// Whether the server's own choice of the next address avoids everything that `held` returns.
     func choosesFreeAddress(in pool: AddressPlace) async throws(ProviderError) -> Bool
 
+    /// The subnets inside a network that keep their own addresses, and are therefore part of
+    /// `held`; sorted.
+    func nestedSubnets(in pool: AddressPlace) async throws(ProviderError) -> [CIDR]
+
     /// Makes an address at the server that is free there: the given one, or the next one by the
     /// server's own choice. Returns `nil` if somebody has the given one.
     ///
@@ -32,6 +36,9 @@ extension AddressServer {
     package func choosesFreeAddress(in pool: AddressPlace) async throws(ProviderError) -> Bool {
         true
     }
+
+    /// Defaults to none: at most servers, an address shows in every prefix around it.
+    package func nestedSubnets(in pool: AddressPlace) async throws(ProviderError) -> [CIDR] { [] }
 }
 
 /// A network in a routing domain.

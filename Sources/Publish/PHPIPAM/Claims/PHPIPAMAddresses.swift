@@ -19,24 +19,34 @@ package struct PHPIPAMAddresses: AddressServer {
     }
 
     /// Lists what cannot be claimed: all addresses but our own, reserved ones and gateways
-    /// included, and the subnets that are marked as full.
+    /// included, the subnets that are marked as full, and nested ones.
     package func held(
         in place: AddressPlace
     ) async throws(ProviderError) -> [ClosedRange<IPAddress>] {
         let networks = try await networks(for: place)
         let rows = try await reader.everything(networks)
         let vrf = networks.vrf(of: place.routingDomain)
-        let scoped = ScopedAddress(place.network.network, in: place.routingDomain)
-        let around = try? networks.subnet(around: scoped, in: settings.sections)
+        let around = try? subnet(around: place, networks)
         let full = networks.subnets.values.filter { subnet in
             subnet.isFull && subnet.vrf == vrf
                 && (subnet.id == around?.id || place.network.contains(subnet.network))
         }
-        return full.map(\.network.addresses)
+        return (full + nested(in: place, networks).filter { !full.contains($0) })
+            .map(\.network.addresses)
             + rows.filter { row in
                 place.network.contains(row.address) && !row.isOurs(settings)
                     && networks.subnets[row.subnet].map { $0.vrf == vrf } ?? true
             }.map { $0.address...$0.address }
+    }
+
+    /// phpIPAM has no `first_free` in a subnet that has other subnets in it.
+    package func choosesFreeAddress(in place: AddressPlace) async throws(ProviderError) -> Bool {
+        try await nestedSubnets(in: place).isEmpty
+    }
+
+    /// The subnets inside a network of `claim_networks`.
+    package func nestedSubnets(in place: AddressPlace) async throws(ProviderError) -> [CIDR] {
+        nested(in: place, try await networks(for: place)).map(\.network)
     }
 
     /// Allocates `address`, or else phpIPAM's `first_free` in one step. `nil` if none is free.
@@ -54,7 +64,10 @@ package struct PHPIPAMAddresses: AddressServer {
         let answer: PHPIPAMAnswer
         if let address {
             body["ip"] = .string("\(address)")
-            body["subnetId"] = .integer(subnet)
+            // A claim may be older than the nested subnet that it lies in.
+            let inner = nested(in: place, networks).filter { $0.mayHold(address) }
+                .max { $0.network.prefixLength < $1.network.prefixLength }
+            body["subnetId"] = .integer(inner?.id ?? subnet)
             answer = try await client.send(.post, "addresses/", body: body)
             if answer.status == 409 { return nil }
         } else {
@@ -109,13 +122,28 @@ package struct PHPIPAMAddresses: AddressServer {
         try await reader.networks(needsVRFs: place.routingDomain != .global)
     }
 
+    /// Other networks may be divided into subnets altogether, since no claim is written there.
+    private func nested(in place: AddressPlace, _ networks: PHPIPAMNetworks) -> [PHPIPAMSubnet] {
+        guard settings.claimNetworks.contains(where: { $0.contains(place.network) }),
+            let own = try? subnet(around: place, networks), own.network == place.network
+        else { return [] }
+        return networks.subnets(inside: own)
+    }
+
+    private func subnet(
+        around place: AddressPlace, _ networks: PHPIPAMNetworks
+    ) throws(PHPIPAMNetworks.Obstacle) -> PHPIPAMSubnet {
+        try networks.subnet(
+            around: ScopedAddress(place.network.network, in: place.routingDomain),
+            in: settings.sections, longest: place.network.prefixLength)
+    }
+
     private func subnet(
         of place: AddressPlace, _ networks: PHPIPAMNetworks
     ) throws(ProviderError) -> Int {
-        let scoped = ScopedAddress(place.network.network, in: place.routingDomain)
         let reason: String
         do throws(PHPIPAMNetworks.Obstacle) {
-            let subnet = try networks.subnet(around: scoped, in: settings.sections)
+            let subnet = try subnet(around: place, networks)
             if subnet.network == place.network { return subnet.id }
             reason = "phpIPAM has no subnet \(place.network)"
         } catch {

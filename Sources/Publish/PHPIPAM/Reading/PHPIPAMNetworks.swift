@@ -91,8 +91,9 @@ package struct PHPIPAMNetworks: Sendable {
     /// The smallest subnet around an address. Throws if there is none, or more than one.
     ///
     /// - `names`: the sections that count; `nil` for all.
+    /// - `longest`: subnets with a longer prefix do not count.
     package func subnet(
-        around address: ScopedAddress, in names: Set<String>?
+        around address: ScopedAddress, in names: Set<String>?, longest: Int? = nil
     ) throws(Obstacle) -> PHPIPAMSubnet {
         let domain = address.routingDomain
         guard let vrf = vrf(of: domain) else {
@@ -100,7 +101,7 @@ package struct PHPIPAMNetworks: Sendable {
                 reason: "phpIPAM has no VRF named \(domain); create it, or change "
                     + "proxmox.routing_domains")
         }
-        for length in (0...address.address.bitWidth).reversed() {
+        for length in (0...(longest ?? address.address.bitWidth)).reversed() {
             guard let network = CIDR(address.address, prefixLength: length) else { continue }
             let found = (byNetwork[Place(vrf: vrf, network: network)] ?? []).filter { subnet in
                 names.map { $0.contains(sections[subnet.section] ?? "") } ?? true
@@ -121,6 +122,15 @@ package struct PHPIPAMNetworks: Sendable {
             place += " in the section \(names.sorted().joined(separator: " or "))"
         }
         throw Obstacle(reason: "phpIPAM has no subnet that contains it\(place); create one there")
+    }
+
+    /// The subnets that lie inside another one, sorted by prefix.
+    func subnets(inside outer: PHPIPAMSubnet) -> [PHPIPAMSubnet] {
+        subnets.values.filter { subnet in
+            subnet.network != outer.network && outer.network.contains(subnet.network)
+                && (subnet.parent == outer.id
+                    || subnet.section == outer.section && subnet.vrf == outer.vrf)
+        }.sorted { $0.network < $1.network }
     }
 
     private static func ambiguous(
