@@ -7,6 +7,8 @@ extension Configuration {
         package var url = "http://127.0.0.1:8888"
         /// The records that the provider gets; at least one zone.
         package var view: ZoneView
+        /// Whether its own key `zones` is set.
+        package var listsZones = false
         /// Whether pipam writes to the provider's zones without an operator's approval.
         package var isAutomaticallyApproved = false
         /// The time limit for the changes of one portion of a plan.

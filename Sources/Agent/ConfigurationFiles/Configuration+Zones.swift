@@ -6,6 +6,8 @@ extension Configuration {
     package struct Zones: Equatable, Sendable {
         /// Forward zones, sorted. Those of `dns.zones`, else the topmost domains of the mappings.
         package var apexes: [DomainName] = []
+        /// Whether `dns.zones` is set.
+        package var areListed = false
         /// Networks whose reverse zones are served; `nil`: those of the mappings.
         package var reverseNetworks: [CIDR]?
         /// Networks longer than /24 get zones of their own (RFC 2317).

@@ -6,7 +6,8 @@ extension ConfigurationKey {
 
     static let dns = [
         ConfigurationKey(
-            "dns.zones", .texts, default: "(the mappings' domains)", "The zones to manage."),
+            "dns.zones", .texts, default: "(the domains of mappings and added networks)",
+            "The zones to manage."),
         ConfigurationKey(
             "dns.reverse_zones", .texts, default: "(the mappings' networks)",
             "Networks that get reverse zones; []: none."),

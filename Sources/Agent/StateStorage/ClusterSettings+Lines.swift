@@ -62,8 +62,16 @@ extension ClusterSettings {
     package func differences(
         from others: ClusterSettings
     ) -> [(key: String, ours: String?, theirs: String?)] {
-        let ours = lines
-        let theirs = others.lines
+        var (ours, theirs) = (lines, others.lines)
+        // A list that equals the default differs from it only in leaving added zones out.
+        for (name, provider) in providers where naming.zones == others.naming.zones {
+            let key = "dns.\(name).zones"
+            guard ours[key] == theirs[key], let isOpen = provider.getsAddedZones,
+                others.providers[name]?.getsAddedZones == !isOpen
+            else { continue }
+            let list = Self.list(naming.zones)
+            (ours[key], theirs[key]) = isOpen ? (nil, list) : (list, nil)
+        }
         return Set(ours.keys).union(theirs.keys).sorted().compactMap { key in
             ours[key] == theirs[key] ? nil : (key, ours[key], theirs[key])
         }

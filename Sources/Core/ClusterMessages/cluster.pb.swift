@@ -5350,11 +5350,22 @@ package nonisolated struct MessageSettings: @unchecked Sendable {
     /// Clears the value of `view`. Subsequent reads from it will return its default value.
     package mutating func clearView() {self._view = nil}
 
+    /// No list limits its zones, so it also gets those of added networks. From level 5 on.
+    package var getsAddedZones: Bool {
+      get {_getsAddedZones ?? false}
+      set {_getsAddedZones = newValue}
+    }
+    /// Returns true if `getsAddedZones` has been explicitly set.
+    package var hasGetsAddedZones: Bool {self._getsAddedZones != nil}
+    /// Clears the value of `getsAddedZones`. Subsequent reads from it will return its default value.
+    package mutating func clearGetsAddedZones() {self._getsAddedZones = nil}
+
     package var unknownFields = SwiftProtobuf.UnknownStorage()
 
     package init() {}
 
     fileprivate var _view: MessageProviderView? = nil
+    fileprivate var _getsAddedZones: Bool? = nil
   }
 
   package nonisolated struct Brake: Sendable {
@@ -6641,6 +6652,9 @@ package nonisolated struct MessageProviderLedger: Sendable {
   /// The provider's address that the ledger is for.
   package var address: String = String()
 
+  /// Our former zones whose records are still to be removed there. From level 5 on.
+  package var leavingZones: [String] = []
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package nonisolated struct Owed: Sendable {
@@ -6688,8 +6702,11 @@ package nonisolated struct MessageProviderLedger: Sendable {
 
     package var recent: [MessageBrakeEvent] = []
 
-    /// Nobody has approved the names that the rise to level 3 adds.
+    /// Nobody has approved the names that an upgrade adds.
     package var awaitsAddedNames: Bool = false
+
+    /// Our records were removed with the last added network there. From level 5 on.
+    package var isEmptied: Bool = false
 
     package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -15490,7 +15507,7 @@ nonisolated extension MessageSettings.Times: SwiftProtobuf.Message, SwiftProtobu
 
 nonisolated extension MessageSettings.Provider: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = MessageSettings.protoMessageName + ".Provider"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{3}is_automatically_approved\0\u{1}address\0\u{2}A\u{4}view\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{3}is_automatically_approved\0\u{1}address\0\u{2}A\u{4}view\0\u{3}gets_added_zones\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -15502,6 +15519,7 @@ nonisolated extension MessageSettings.Provider: SwiftProtobuf.Message, SwiftProt
       case 2: try { try decoder.decodeSingularBoolField(value: &self.isAutomaticallyApproved) }()
       case 3: try { try decoder.decodeSingularStringField(value: &self.address) }()
       case 260: try { try decoder.decodeSingularMessageField(value: &self._view) }()
+      case 261: try { try decoder.decodeSingularBoolField(value: &self._getsAddedZones) }()
       default: break
       }
     }
@@ -15524,6 +15542,9 @@ nonisolated extension MessageSettings.Provider: SwiftProtobuf.Message, SwiftProt
     try { if let v = self._view {
       try visitor.visitSingularMessageField(value: v, fieldNumber: 260)
     } }()
+    try { if let v = self._getsAddedZones {
+      try visitor.visitSingularBoolField(value: v, fieldNumber: 261)
+    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -15532,6 +15553,7 @@ nonisolated extension MessageSettings.Provider: SwiftProtobuf.Message, SwiftProt
     if lhs.isAutomaticallyApproved != rhs.isAutomaticallyApproved {return false}
     if lhs.address != rhs.address {return false}
     if lhs._view != rhs._view {return false}
+    if lhs._getsAddedZones != rhs._getsAddedZones {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -17730,7 +17752,7 @@ nonisolated extension MessageHeldSet: SwiftProtobuf.Message, SwiftProtobuf._Mess
 
 nonisolated extension MessageProviderLedger: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".ProviderLedger"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{2}\u{2}zones\0\u{1}address\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{2}\u{2}zones\0\u{1}address\0\u{4}A\u{4}leaving_zones\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -17741,6 +17763,7 @@ nonisolated extension MessageProviderLedger: SwiftProtobuf.Message, SwiftProtobu
       case 1: try { try decoder.decodeSingularStringField(value: &self.name) }()
       case 3: try { try decoder.decodeRepeatedMessageField(value: &self.zones) }()
       case 4: try { try decoder.decodeSingularStringField(value: &self.address) }()
+      case 261: try { try decoder.decodeRepeatedStringField(value: &self.leavingZones) }()
       default: break
       }
     }
@@ -17756,6 +17779,9 @@ nonisolated extension MessageProviderLedger: SwiftProtobuf.Message, SwiftProtobu
     if !self.address.isEmpty {
       try visitor.visitSingularStringField(value: self.address, fieldNumber: 4)
     }
+    if !self.leavingZones.isEmpty {
+      try visitor.visitRepeatedStringField(value: self.leavingZones, fieldNumber: 261)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -17763,6 +17789,7 @@ nonisolated extension MessageProviderLedger: SwiftProtobuf.Message, SwiftProtobu
     if lhs.name != rhs.name {return false}
     if lhs.zones != rhs.zones {return false}
     if lhs.address != rhs.address {return false}
+    if lhs.leavingZones != rhs.leavingZones {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -17814,7 +17841,7 @@ nonisolated extension MessageProviderLedger.Owed: SwiftProtobuf.Message, SwiftPr
 
 nonisolated extension MessageProviderLedger.Zone: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = MessageProviderLedger.protoMessageName + ".Zone"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{3}approved_at_seconds\0\u{1}recent\0\u{3}awaits_added_names\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{3}approved_at_seconds\0\u{1}recent\0\u{3}awaits_added_names\0\u{3}is_emptied\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -17826,6 +17853,7 @@ nonisolated extension MessageProviderLedger.Zone: SwiftProtobuf.Message, SwiftPr
       case 2: try { try decoder.decodeSingularUInt64Field(value: &self._approvedAtSeconds) }()
       case 3: try { try decoder.decodeRepeatedMessageField(value: &self.recent) }()
       case 4: try { try decoder.decodeSingularBoolField(value: &self.awaitsAddedNames) }()
+      case 5: try { try decoder.decodeSingularBoolField(value: &self.isEmptied) }()
       default: break
       }
     }
@@ -17848,6 +17876,9 @@ nonisolated extension MessageProviderLedger.Zone: SwiftProtobuf.Message, SwiftPr
     if self.awaitsAddedNames != false {
       try visitor.visitSingularBoolField(value: self.awaitsAddedNames, fieldNumber: 4)
     }
+    if self.isEmptied != false {
+      try visitor.visitSingularBoolField(value: self.isEmptied, fieldNumber: 5)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -17856,6 +17887,7 @@ nonisolated extension MessageProviderLedger.Zone: SwiftProtobuf.Message, SwiftPr
     if lhs._approvedAtSeconds != rhs._approvedAtSeconds {return false}
     if lhs.recent != rhs.recent {return false}
     if lhs.awaitsAddedNames != rhs.awaitsAddedNames {return false}
+    if lhs.isEmptied != rhs.isEmptied {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

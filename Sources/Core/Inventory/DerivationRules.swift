@@ -188,6 +188,10 @@ package struct DerivationRules: Hashable, Sendable {
     /// leaves the name, and IPv6 follows IPv4 on each interface inside the guest.
     package var endsAddresses: Bool { level >= 5 }
 
+    /// DNS providers without a list of zones get the domains of added networks, and every provider
+    /// loses the records of a zone that goes with such a network.
+    package var publishesAddedZones: Bool { level >= 5 }
+
     /// A change of settings is charged only with the names that it removes itself, and the brake
     /// does not hold what was approved.
     package var chargesOwnRemovals: Bool { level >= 5 }

@@ -14,7 +14,7 @@ extension DynamicUpdateProvider {
     package func survey(
         _ keys: some Sequence<RecordSetKey> & Sendable
     ) async throws(ProviderError) -> Survey<RecordSetKey> {
-        let listed = Set(settings.zones)
+        let listed = addedZones.union(settings.zones)
         let keys = Array(keys)
         let probes = keys.map { ZoneFinder.probe(for: $0.owner, listed: listed) }
         // Old answers are renewed, since a zone that was created meanwhile hides names of others.

@@ -1,6 +1,6 @@
 import DNSWire
 import ForeignZones
-import Inventory
+package import Inventory
 package import Planning
 package import Records
 
@@ -30,6 +30,8 @@ package actor DynamicUpdateProvider: Provider {
         steps: 1_000, octets: 8 * UpdateQueue.maximumOctets)
 
     let settings: DynamicUpdateSettings
+    /// The zones that names go into beside those of the settings.
+    package var addedZones: Set<DomainName> = []
     let client: DNSClient
     let turn = Turn()
     /// The local copies of the zones, keyed by the zone names of the survey.

@@ -15,7 +15,7 @@ extension PowerDNSProvider {
         let document = try await client.get("/zones?dnssec=false", deadline: settings.readDeadline)
         let list = try ServerZone.list(document)
         let present = Dictionary(list.map { ($0.name, $0) }, uniquingKeysWith: { $1 })
-        let listed = Set(settings.zones)
+        let listed = addedZones.union(settings.zones)
         var placement = Placement(
             server: "PowerDNS", present: Set(present.keys), listed: listed,
             creation: settings.createsZones ? .allowed : .forbidden)

@@ -1,6 +1,6 @@
 import ForeignZones
 import HTTPClient
-import Inventory
+package import Inventory
 package import Planning
 package import Records
 
@@ -24,6 +24,8 @@ package actor PowerDNSProvider: Provider {
         steps: PatchQueue.maximumSets, octets: PatchQueue.maximumOctets)
 
     let settings: PowerDNSSettings
+    /// The zones that names go into beside those of the settings.
+    package var addedZones: Set<DomainName> = []
     let client: PowerDNSClient
     /// PowerDNS over SQLite answers two writers at once with "database is locked".
     let turn = Turn()

@@ -18,7 +18,7 @@ extension WebhookProvider {
             try await client.document(.get, "/", deadline: settings.readDeadline))
         var survey = Survey<RecordSetKey>()
         survey.server = "external-dns webhook at \(settings.baseURL)"
-        for zone in settings.zones {
+        for zone in client.zones {
             let obstacle =
                 filter.acceptsAny(of: zone)
                 ? nil
@@ -29,7 +29,7 @@ extension WebhookProvider {
             survey.zones["\(zone)"] = .init(obstacle: obstacle)
         }
         for key in keys {
-            let around = settings.zones.filter(key.owner.isAtOrBelow)
+            let around = client.zones.filter(key.owner.isAtOrBelow)
             guard let zone = around.max(by: { $0.labelCount < $1.labelCount }) else {
                 survey.withoutZone[key] =
                     "no zone of dns.\(name).zones contains the name; list its zone there"

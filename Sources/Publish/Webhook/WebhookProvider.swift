@@ -1,6 +1,6 @@
 import ForeignZones
 import HTTPClient
-import Inventory
+package import Inventory
 package import Planning
 package import Records
 
@@ -26,7 +26,11 @@ package actor WebhookProvider: Provider {
     package nonisolated let chunkLimit = ChunkLimit(steps: 50, octets: 256 << 10)
 
     let settings: WebhookSettings
-    let client: WebhookClient
+    /// The zones that names go into beside those of the settings.
+    package var addedZones: Set<DomainName> = [] {
+        didSet { client.zones = addedZones.union(settings.zones).sorted() }
+    }
+    private(set) var client: WebhookClient
     let store: any MarkStore
     let turn = Turn()
     /// The sets that should be in a zone, from the last call of `adjusted`.

@@ -7,7 +7,7 @@ extension EditAnswer {
         let report =
             edit ?? EditReport(.init(rawValue: outcome.rawValue) ?? .done, changes: changes)
         let start = undoes.map { "\($0.sentence(isUndone: outcome == .unchanged))\n" } ?? ""
-        return start + report.text + section("Warnings", warnings)
+        return start + report.text + section("Warnings", warnings + (report.warnings ?? []))
     }
 }
 

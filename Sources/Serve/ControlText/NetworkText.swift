@@ -64,7 +64,9 @@ extension NetworkAnswer: TabularAnswer {
 }
 
 extension NetworkChangeAnswer {
-    package var text: String {
+    package var text: String { changeText + section("Warnings", edit?.warnings ?? []) }
+
+    private var changeText: String {
         guard edit?.outcome == .shown, let held else { return text(after: summary) }
         let lost = held.first.map { "  \($0.name.printable)\n" }.joined()
         return text(after: "")

@@ -54,7 +54,8 @@ import Testing
         #expect(ClusterSettings(try configuration("")).providers.isEmpty)
         for (line, isApproved) in [("", false), ("dns.powerdns.auto_approve = true", true)] {
             let expected = ProviderSettings(
-                isAutomaticallyApproved: isApproved, address: "http://127.0.0.1:8081")
+                isAutomaticallyApproved: isApproved, address: "http://127.0.0.1:8081",
+                getsAddedZones: false)
             #expect(
                 ClusterSettings(try configuration(server + line)).providers
                     == ["powerdns": expected])
@@ -151,7 +152,7 @@ import Testing
         #expect(settings.key?.algorithm == .sha512)
         #expect(settings.writeDeadline == .seconds(7))
         let address = ProviderSettings(
-            isAutomaticallyApproved: false, address: "192.0.2.53:53")
+            isAutomaticallyApproved: false, address: "192.0.2.53:53", getsAddedZones: false)
         #expect(ClusterSettings(configuration).providers == ["rfc2136": address])
     }
 

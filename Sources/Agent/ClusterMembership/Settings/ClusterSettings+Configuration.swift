@@ -33,21 +33,28 @@ extension ClusterSettings {
         isClassless = configuration.zones.usesRFC2317
         brake.count = configuration.brake.count
         brake.percent = configuration.brake.percent
+        addProviders(of: configuration)
+    }
+
+    private mutating func addProviders(of configuration: Configuration) {
+        let isOpen = !configuration.zones.areListed
         if let powerDNS = configuration.powerDNS {
             providers[Configuration.powerDNSName] = ProviderSettings(
                 isAutomaticallyApproved: powerDNS.isAutomaticallyApproved, address: powerDNS.url,
-                view: powerDNS.view.map { ProviderView($0, hasNameServers: true) })
+                view: powerDNS.view.map { ProviderView($0, hasNameServers: true) },
+                getsAddedZones: isOpen && powerDNS.view?.zones.isEmpty ?? true)
         }
         if let server = configuration.dynamicUpdate {
             providers[DynamicUpdateProvider.name] = ProviderSettings(
                 isAutomaticallyApproved: server.isAutomaticallyApproved,
                 address: DynamicUpdateSettings.place(host: server.host, port: server.port),
-                view: server.view.map { ProviderView($0, hasNameServers: true) })
+                view: server.view.map { ProviderView($0, hasNameServers: true) },
+                getsAddedZones: isOpen && server.view?.zones.isEmpty ?? true)
         }
         for webhook in configuration.webhooks {
             providers[webhook.providerName] = ProviderSettings(
                 isAutomaticallyApproved: webhook.isAutomaticallyApproved, address: webhook.url,
-                view: ProviderView(webhook.view))
+                view: ProviderView(webhook.view), getsAddedZones: isOpen && !webhook.listsZones)
         }
 
         if let server = configuration.netBox {

@@ -177,17 +177,21 @@ package final class SettingsProposer: Sendable {
         }
         guard isKnown, isLeader || awaited != nil else { return }
         let whole = ClusterSettings(loaded.configuration)
-        let (settings, counts, isNew) = await stateStore.read { state in
+        let (settings, counts, isDue) = await stateStore.read { state in
             let settings = whole.readable(by: state.rules)
             let isOwn = isLeader && (loaded.isShared || state.members.count <= 1)
             let isAwaited = awaited == state.fileSettings && settings == whole
             // Proposing what is in force drops settings that wait for approval.
             let isNew = state.latestFileSettings != settings
-            return (settings, state.cluster != nil && (isOwn || isAwaited), isNew)
+            // The cluster has this very file, as a version before level 5 read it.
+            let isUpgraded =
+                isLeader && isNew && state.latestFileSettings == settings.withoutZoneChoices
+            let counts = state.cluster != nil && (isOwn || isAwaited || isUpgraded)
+            return (settings, counts, isUpgraded || isNew && settings != proposed)
         }
         guard counts else { return }
         logWaiting(whole.differences(from: settings).map(\.key))
-        guard isNew, settings != proposed else { return }
+        guard isDue else { return }
         let receipt = try await stateStore.submit(
             [.configure(settings)], atSeconds: WallClock.nowSeconds())
         state.withLock { ($0.proposed, $0.awaited) = (settings, nil) }

@@ -40,9 +40,10 @@ extension ConfigurationDecoder {
     private mutating func webhook(
         _ name: String, _ section: ConfigurationSection
     ) -> Configuration.Webhook {
-        let view = zoneView(
-            section, zones: configuration.zones.apexes, hasPrivateAddresses: false)
+        let view = zoneView(section, hasPrivateAddresses: false)
         var webhook = Configuration.Webhook(name: name, view: view)
+        webhook.listsZones = !view.zones.isEmpty
+        if !webhook.listsZones { webhook.view.zones = configuration.zones.apexes }
         webhook.url = webhookURL(section) ?? webhook.url
         webhook.isAutomaticallyApproved = section.boolean("auto_approve") ?? false
         webhook.timeout = section.seconds("timeout") ?? webhook.timeout

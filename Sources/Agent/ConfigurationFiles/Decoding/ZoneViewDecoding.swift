@@ -6,18 +6,18 @@ import Zones
 extension ConfigurationDecoder {
     /// The part of our zones that a server of the operator's own gets; `nil` if no key limits it.
     mutating func zoneView(_ section: ConfigurationSection) -> Configuration.ZoneView? {
-        let view = zoneView(section, zones: [], hasPrivateAddresses: true)
+        let view = zoneView(section, hasPrivateAddresses: true)
         return view == .init(zones: [], hasPrivateAddresses: true) ? nil : view
     }
 
     /// Zones and mappings must have been decoded before.
     ///
-    /// - `zones`, `hasPrivateAddresses`: the defaults.
+    /// - `hasPrivateAddresses`: the default.
     mutating func zoneView(
-        _ section: ConfigurationSection, zones: [DomainName], hasPrivateAddresses: Bool
+        _ section: ConfigurationSection, hasPrivateAddresses: Bool
     ) -> Configuration.ZoneView {
         var view = Configuration.ZoneView(
-            zones: viewedZones(section) ?? zones,
+            zones: viewedZones(section) ?? [],
             hasPrivateAddresses: section.boolean("private_addresses") ?? hasPrivateAddresses)
         view.mappings = viewedMappings(section)
         view.guestFilter = guestFilter(section)
@@ -61,8 +61,8 @@ extension ConfigurationDecoder {
             if !isReverse, !ours.contains(where: { $0.isAtOrBelow(zone) || zone.isAtOrBelow($0) }) {
                 warn(
                     section, "zones", line: element.line,
-                    "none of pipam's zones has names in \(zone), so nothing is written to it; add "
-                        + "it to dns.zones with a mapping")
+                    "no mapping has names in \(zone); unless an added network has that domain, "
+                        + "add it to dns.zones with a mapping")
             }
         }
         if zones.isEmpty, elements.isEmpty {

@@ -7,7 +7,9 @@ extension ConfigurationDecoder {
     /// `[dns]`. Mappings must have been decoded before: they give the zones without `zones`.
     mutating func decodeZones(_ section: ConfigurationSection) -> Configuration.Zones {
         var zones = Configuration.Zones()
-        zones.apexes = apexes(section)
+        let listed = listedApexes(section)
+        zones.areListed = !listed.isEmpty
+        zones.apexes = apexes(listed: listed)
         warnOfTopLevel(zones.apexes, section)
         zones.reverseNetworks = reverseNetworks(section)
         zones.usesRFC2317 = section.boolean("rfc2317") ?? false
@@ -31,7 +33,7 @@ extension ConfigurationDecoder {
         return zones
     }
 
-    private mutating func apexes(_ section: ConfigurationSection) -> [DomainName] {
+    private mutating func listedApexes(_ section: ConfigurationSection) -> Set<DomainName> {
         var apexes: Set<DomainName> = []
         for element in section.elements("zones") ?? [] {
             guard let text = element.text else { continue }
@@ -41,6 +43,10 @@ extension ConfigurationDecoder {
                 report(section, "zones", line: element.line, Self.wantedZone(text))
             }
         }
+        return apexes
+    }
+
+    private mutating func apexes(listed apexes: Set<DomainName>) -> [DomainName] {
         let domains = configuration.mappings.map(\.domain)
         guard apexes.isEmpty else {
             let mappings = document.section("mapping")

@@ -27,8 +27,8 @@ struct Editor: Sendable {
         }
         var refused: (command: Command.Body, refusal: Refusal, times: Int)?
         while true {
-            let (planned, index) = try await store.read { state throws(ControlError) in
-                (try plan(request, state), state.index)
+            let (planned, index, settings) = try await store.read { state throws(ControlError) in
+                (try plan(request, state), state.index, state.latestSettings)
             }
             let limit = planned.preparations.count > 1 ? Self.importAttempts : Self.attempts
             // If planning again gives the same command, no race caused the refusal.
@@ -47,7 +47,9 @@ struct Editor: Sendable {
                 let result = EditResult(
                     index: receipt.index, outcome: receipt.isWaiting ? .waiting : .done,
                     items: step?.items ?? [])
-                return await store.read { planned.answer(result, step: step, in: $0) }
+                return await store.read {
+                    planned.answer(result, step: step, in: $0, since: settings)
+                }
             }
             refused = (command, refusal, (refused?.times ?? 0) + 1)
         }
@@ -67,7 +69,7 @@ struct Editor: Sendable {
             if let refusal = step?.outcome.refusal { throw ControlError(refusal) }
         }
         let result = EditResult(index: present.index, outcome: .shown, items: step?.items ?? [])
-        return planned.answer(result, step: step, in: state)
+        return planned.answer(result, step: step, in: state, since: present.latestSettings)
     }
 
     /// Submits commands one by one, and returns the index of the last; `nil` if there are none.
@@ -84,9 +86,12 @@ struct Editor: Sendable {
 
 extension PlannedEdit {
     /// Builds the operation's answer, and adds the `EditReport` that all edits share.
-    fileprivate func answer(_ result: EditResult, step: AppliedStep?, in state: ReplicatedState)
-        -> Answer
-    {
+    ///
+    /// - `former`: the latest settings before the edit; `nil` if there was no command.
+    fileprivate func answer(
+        _ result: EditResult, step: AppliedStep?, in state: ReplicatedState,
+        since former: ClusterSettings? = nil
+    ) -> Answer {
         var report = EditReport(result.outcome, changes: result.items.map(EditAnswer.Change.init))
         // The last item stands for all sets that the history has no room for.
         report.furtherChanges += max(0, (step?.furtherSets ?? 0) - 1)
@@ -101,6 +106,8 @@ extension PlannedEdit {
         case (_, true?), (.keyed?, nil), (.edit(.forget)?, nil): report.isFinal = true
         case (_, nil): break
         }
+        let gaps = former.map(state.latestSettings.providerGaps) ?? []
+        report.warnings = gaps.isEmpty ? nil : gaps
         var answer = answer(result, state)
         answer.edit = report
         return answer

@@ -45,14 +45,7 @@ struct StateView: Sendable {
         pendingWrites = statuses.keys.reduce(into: [:]) {
             $0[$1] = (providers[$1]?.pending.count ?? 0) + (ledgers[$1]?.pending.count ?? 0)
         }
-        var former: [String: Set<String>] = [:]
-        for name in statuses.keys {
-            for zone in (providers[name]?.zones ?? [:]).keys
-            where !state.concernsOurZones(zone, at: name) {
-                former[name, default: []].insert(zone)
-            }
-        }
-        self.former = former
+        former = statuses.mapValues { state.zonesLeftBehind(at: $0.name) }
         abandoned = state.abandonedProviders.mapValues { $0.zones.keys.sorted() }
         unblockedWrites = statuses.mapValues { provider in
             if let ledger = ledgers[provider.name] {

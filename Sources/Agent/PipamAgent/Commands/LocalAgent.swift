@@ -82,7 +82,7 @@ struct LocalAgent: Sendable {
                 [.configure(settings)], atSeconds: WallClock.nowSeconds())
         }
         // Before the first version there was nothing to differ from.
-        guard version > 0 else { return nil }
+        guard version > 0, settings.withoutZoneChoices != former else { return nil }
         let keys = settings.differences(from: former).map(\.key).joined(separator: ", ")
         let isInForce = await runtime.stateStore.read { $0.fileSettings == settings }
         let path = loaded.sharedPath ?? loaded.path

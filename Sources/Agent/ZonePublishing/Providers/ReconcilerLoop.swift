@@ -1,5 +1,6 @@
 package import AgentStatus
 import ClusterState
+import Inventory
 import Planning
 import Problems
 package import StateStorage
@@ -56,6 +57,7 @@ package struct ReconcilerLoop: Sendable {
         // A first comparison at once, so that a provider that cannot be reached is noticed early.
         var nextCheck = clock.now
         var last = clock.now..<clock.now
+        var checkedZones: Set<DomainName> = []
         while !Task.isCancelled {
             await signal.wait(until: min(nextPoll, nextCheck, nextRecheck(after: last) ?? nextPoll))
             if Task.isCancelled { return }
@@ -72,6 +74,9 @@ package struct ReconcilerLoop: Sendable {
                 continue
             }
             let now = clock.now
+            // Only a comparison of everything renews the list of zones in the status.
+            let zones = await stateStore.read { $0.addedZones(at: reconciler.name) }
+            if zones != checkedZones { (checkedZones, nextCheck) = (zones, now) }
             let isCheck = now >= nextCheck
             var request = isCheck ? check : await task(checksAgain: now >= nextPoll)
             if request == nil, let due = nextRecheck(after: last), now >= due {

@@ -94,6 +94,7 @@ extension RecordReconciler {
             }
         }
         let work = await work(for: request, under: try await term())
+        await (provider as? any ZoneListing)?.list(added: work.addedZones)
         let survey = try await provider.survey(work.keys)
         report.server = survey.server
         if request.comparesWithState { try await markChangedZonesPending(work) }
@@ -232,6 +233,8 @@ extension RecordReconciler {
         var knownZones: Set<String> = []
         /// Those of `knownZones` that belong to our zones, if everything is compared.
         var concernedZones: Set<String> = []
+        /// See `ReplicatedState.addedZones(at:)`.
+        var addedZones: Set<DomainName> = []
         /// The zones that Proxmox's SDN writes to.
         var sdnPublishing = SDNPublishing()
     }
@@ -252,6 +255,7 @@ extension RecordReconciler {
             var work = Work()
             work.term = term
             work.index = state.index
+            work.addedZones = state.addedZones(at: name)
             work.sdnPublishing = state.sdnPublishing
             // Our records can still be removed from a provider that left the settings.
             let ledger = state.providers[name] ?? state.abandonedProviders[name]

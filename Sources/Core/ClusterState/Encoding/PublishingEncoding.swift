@@ -48,11 +48,14 @@ extension ReleaseScope {
 }
 
 extension ProviderLedger {
-    init(_ message: MessageProviderLedger) {
+    init(_ message: MessageProviderLedger) throws(ClusterStateError) {
         self.init()
         address = message.address
         for zone in message.zones {
             zones[zone.name] = ProviderZone(zone)
+        }
+        for zone in message.leavingZones {
+            leavingZones.insert(try FieldReading.name(zone, "provider_ledger.leaving_zones"))
         }
     }
 
@@ -70,6 +73,7 @@ extension ProviderLedger {
         message.name = name
         message.address = address
         message.zones = zones.sorted { $0.key < $1.key }.map { $1.message(for: $0) }
+        message.leavingZones = leavingZones.sorted().map(\.description)
         return message
     }
 }
@@ -79,6 +83,7 @@ extension ProviderZone {
         self.init()
         approvedAtSeconds = message.hasApprovedAtSeconds ? message.approvedAtSeconds : nil
         awaitsAddedNames = message.awaitsAddedNames
+        isEmptied = message.isEmptied
         recent = Brake.Window(message.recent)
     }
 
@@ -87,6 +92,7 @@ extension ProviderZone {
         message.name = name
         if let approvedAtSeconds { message.approvedAtSeconds = approvedAtSeconds }
         message.awaitsAddedNames = awaitsAddedNames
+        message.isEmptied = isEmptied
         message.recent = recent.messages
         return message
     }

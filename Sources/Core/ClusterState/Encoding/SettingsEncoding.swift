@@ -79,7 +79,8 @@ extension ProviderSettings {
     fileprivate init(_ message: MessageSettings.Provider) throws(ClusterStateError) {
         self.init(
             isAutomaticallyApproved: message.isAutomaticallyApproved, address: message.address,
-            view: message.hasView ? try ProviderView(message.view) : nil)
+            view: message.hasView ? try ProviderView(message.view) : nil,
+            getsAddedZones: message.hasGetsAddedZones ? message.getsAddedZones : nil)
     }
 
     fileprivate func message(for name: String) -> MessageSettings.Provider {
@@ -88,6 +89,7 @@ extension ProviderSettings {
         message.isAutomaticallyApproved = isAutomaticallyApproved
         message.address = address
         if let view { message.view = view.message }
+        if let getsAddedZones { message.getsAddedZones = getsAddedZones }
         return message
     }
 }

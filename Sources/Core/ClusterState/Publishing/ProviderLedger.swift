@@ -1,3 +1,4 @@
+package import Inventory
 package import Planning
 package import Records
 
@@ -14,12 +15,18 @@ package struct ProviderSettings: Hashable, Sendable {
     /// The part of our zones that it gets; `nil` for everything.
     package var view: ProviderView?
 
+    /// No list limits its zones, so it also gets those of added networks; `nil` in settings from
+    /// before level 5.
+    package var getsAddedZones: Bool?
+
     package init(
-        isAutomaticallyApproved: Bool = false, address: String = "", view: ProviderView? = nil
+        isAutomaticallyApproved: Bool = false, address: String = "", view: ProviderView? = nil,
+        getsAddedZones: Bool? = nil
     ) {
         self.isAutomaticallyApproved = isAutomaticallyApproved
         self.address = address
         self.view = view
+        self.getsAddedZones = getsAddedZones
     }
 }
 
@@ -38,6 +45,8 @@ package struct ProviderLedger: Hashable, Sendable {
     package internal(set) var zones: [String: ProviderZone] = [:]
     /// The ownership marks that the provider cannot store, in the form they would have there.
     package internal(set) var marks: [RecordSetKey: String] = [:]
+    /// Our zones that went with an added network, as long as a removal in them is pending.
+    package internal(set) var leavingZones: Set<DomainName> = []
 
     package init() {}
 
@@ -61,6 +70,13 @@ package struct ProviderLedger: Hashable, Sendable {
     mutating func clearAll() {
         pending = [:]
         sightings = []
+        leavingZones = []
+    }
+
+    /// Whether a zone of the provider may hold records of one of `leavingZones`.
+    func isLeaving(_ zone: String) -> Bool {
+        guard let name = DomainName(zone) else { return false }
+        return leavingZones.contains { $0.isAtOrBelow(name) || name.isAtOrBelow($0) }
     }
 }
 
@@ -68,8 +84,10 @@ package struct ProviderLedger: Hashable, Sendable {
 package struct ProviderZone: Hashable, Sendable {
     /// When a person approved the first plan, in seconds since 1970; `nil` until then.
     package internal(set) var approvedAtSeconds: UInt64?
-    /// Nobody has approved the names that the rise to level 3 adds.
+    /// Nobody has approved the names that an upgrade adds: some in an approved zone, else all.
     package internal(set) var awaitsAddedNames = false
+    /// Our records there were removed with an added network. The approval stays, for an undo.
+    var isEmptied = false
     /// The removals and changes that were carried out there, except forced ones.
     package internal(set) var recent = Brake.Window()
 

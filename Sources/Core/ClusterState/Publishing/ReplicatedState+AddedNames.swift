@@ -1,4 +1,5 @@
 package import Inventory
+import Records
 import Zones
 
 // Level 3 gives names to guests that had none. A provider's zone belongs to somebody else, who has
@@ -38,5 +39,79 @@ extension ReplicatedState {
         var entry = entry
         entry.guest = entry.guest.judgedByNames
         return Set(entry.publication(under: settings.naming, .levelTwo).claims.map(\.name))
+    }
+}
+
+// MARK: - Zones of added networks
+
+extension ReplicatedState {
+    /// The forward zones that exist only for added networks.
+    private var addedZones: [DomainName] {
+        settings.naming.zones.filter { !givenSettings.naming.zones.contains($0) }
+    }
+
+    /// The zones that a provider is written to beside those of its configuration: those of added
+    /// networks, and those whose records still have to be removed.
+    package func addedZones(at provider: String) -> Set<DomainName> {
+        guard settings.providers[provider]?.getsAddedZones == true else { return [] }
+        let leaving = (providers[provider]?.leavingZones ?? []).filter {
+            !$0.isAtOrBelow(.inAddrArpa) && !$0.isAtOrBelow(.ip6Arpa)
+                && isApproved(provider: provider, zone: "\($0)")
+        }
+        return leaving.union(addedZones)
+    }
+
+    /// The zones of a provider that have left the settings, and where our records stay.
+    package func zonesLeftBehind(at provider: String) -> Set<String> {
+        guard let ledger = providers[provider] else { return [] }
+        let left = ledger.zones.filter { name, zone in
+            !zone.isEmptied && !ledger.isLeaving(name) && !concernsOurZones(name, at: provider)
+        }
+        return Set(left.keys)
+    }
+
+    /// Has the zones that only the upgrade to level 5 brings to a provider wait for a person.
+    /// Called before `new` is put in force.
+    mutating func awaitAddedZones(under new: ClusterSettings) {
+        for (name, provider) in settings.providers
+        where provider.getsAddedZones == nil && new.providers[name]?.getsAddedZones == true {
+            for zone in addedZones.map(\.description)
+            where providers[name]?.zones[zone]?.approvedAtSeconds == nil {
+                providers[name]?.zones[zone, default: ProviderZone()].awaitsAddedNames = true
+            }
+        }
+    }
+
+    /// Notes the zones that go with added networks, so that their records are removed at providers.
+    /// Those of the file's zones stay there. Called before `new` is put in force.
+    mutating func beginLeaving(under new: ClusterSettings, _ resolved: ZoneSettings) {
+        guard rules.publishesAddedZones, case .zones(let all) = Self.resolve(settings, by: rules),
+            case .zones(let file) = Self.resolve(fileSettings, by: rules)
+        else { return }
+        let apexes = { (zones: ZoneSettings) in Set(zones.forward + zones.reverse.map(\.apex)) }
+        let staying = apexes(resolved)
+        let isByCommand = new.addedNetworks != givenSettings.addedNetworks
+        let added = isByCommand ? apexes(all).subtracting(apexes(file)) : []
+        for (name, provider) in settings.providers {
+            let written = added.filter { apex in
+                guard let view = provider.view else { return true }
+                return view.holds(apex) || view.zones.contains { $0.isAtOrBelow(apex) }
+            }
+            let leaving = written.union(providers[name]?.leavingZones ?? [])
+            providers[name]?.leavingZones = leaving.filter {
+                staying.isDisjoint(with: $0.selfAndAncestors)
+            }
+        }
+    }
+
+    /// Forgets the leaving zones in which nothing is pending.
+    mutating func finishLeaving(at provider: String) {
+        guard let ledger = providers[provider], !ledger.leavingZones.isEmpty else { return }
+        providers[provider]?.leavingZones = ledger.leavingZones.filter { apex in
+            ledger.pending.keys.contains { $0.owner.isAtOrBelow(apex) }
+        }
+        for zone in zonesLeftBehind(at: provider) where ledger.isLeaving(zone) {
+            providers[provider]?.zones[zone]?.isEmptied = true
+        }
     }
 }

@@ -56,7 +56,8 @@ extension ReplicatedState {
     /// - `zone`: the provider's name for it.
     package func isApproved(provider: String, zone: String) -> Bool {
         guard let ledger = providers[provider] else { return false }
-        return settings.providers[provider]?.isAutomaticallyApproved ?? false
+        let isAutomatic = settings.providers[provider]?.isAutomaticallyApproved ?? false
+        return isAutomatic && ledger.zones[zone]?.awaitsAddedNames != true
             || ledger.zones[zone]?.approvedAtSeconds != nil
     }
 }
@@ -157,7 +158,11 @@ extension ReplicatedState {
 
     private func isOwable(_ key: RecordSetKey, to provider: String) -> Bool {
         let view = settings.providers[provider]?.view
-        return key.type.isForProviders && view?.holds(key.owner) ?? true
+        guard key.type.isForProviders else { return false }
+        if providers[provider]?.leavingZones.contains(where: key.owner.isAtOrBelow) == true {
+            return true
+        }
+        return view?.holds(key.owner) ?? true
             && (zones.holds(key.owner)
                 || key.type == .ptr && view?.isOfTranslation(key.owner) ?? false)
     }
@@ -178,15 +183,16 @@ extension ReplicatedState {
             else { continue }
             providers[report.provider]?.clear(key)
         }
-        guard !report.zone.isEmpty, report.counted > 0 || !report.done.isEmpty else { return }
-        remember(report)
+        if !report.zone.isEmpty, report.counted > 0 || !report.done.isEmpty { remember(report) }
+        finishLeaving(at: report.provider)
     }
 
     /// Records that a zone was written to. If nobody had to approve that, the zone counts as
     /// approved, and stays so if automatic approval is turned off later.
     private mutating func remember(_ report: WriteReport) {
         var zone = providers[report.provider]?.zones[report.zone] ?? ProviderZone()
-        if settings.providers[report.provider]?.isAutomaticallyApproved ?? false {
+        zone.isEmptied = false
+        if isApproved(provider: report.provider, zone: report.zone) {
             zone.approvedAtSeconds = zone.approvedAtSeconds ?? clockSeconds
         }
         zone.recent.add(report.counted, atSeconds: clockSeconds)

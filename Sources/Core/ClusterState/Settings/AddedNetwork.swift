@@ -98,6 +98,7 @@ extension ClusterSettings {
             }
         }
         joined.networks.sort { $0.pool < $1.pool }
+        joined.extendViews(by: joined.naming.zones.filter { !naming.zones.contains($0) })
         return joined
     }
 }

@@ -68,7 +68,7 @@ extension ClusterSettings {
     /// The settings without what members of this level cannot read: a member stops at a field that
     /// it does not know. The rest is proposed when the level has risen.
     package func readable(by rules: DerivationRules) -> ClusterSettings {
-        var readable = self
+        var readable = rules.publishesAddedZones ? self : withoutZoneChoices
         if !rules.selectsGuests {
             readable.naming.filter = GuestFilter()
             for index in naming.mappings.indices {

@@ -9,7 +9,8 @@ extension ReplicatedState {
     /// The settings of the file that wait for approval, else those in force.
     package var latestFileSettings: ClusterSettings { latestSettings.withoutAddedNetworks }
 
-    private var latestSettings: ClusterSettings { pendingSettings?.settings ?? givenSettings }
+    /// As `givenSettings`, but those that wait for approval, if any do.
+    package var latestSettings: ClusterSettings { pendingSettings?.settings ?? givenSettings }
 
     /// Replaces the settings of the file, or keeps them pending if published names would go.
     mutating func configure(
@@ -109,7 +110,9 @@ extension ReplicatedState {
         _ new: ClusterSettings, _ resolved: ZoneSettings, version: UInt64, as change: SettingsChange
     ) -> (outcome: Outcome, changes: [ZoneChange]) {
         let former = settings.providers
-        let pointers = pointersLeft(by: new.providers)
+        let pointers = pointersLeft(by: new.joined.providers)
+        awaitAddedZones(under: new)
+        beginLeaving(under: new, resolved)
         let formerNetworks = settings.networks + sdn.networks
         givenSettings = new
         moveClaims(since: formerNetworks)
@@ -120,6 +123,7 @@ extension ReplicatedState {
         let changes = rederive(resolved, after: change)
         markViewsPending(since: former)
         markFormerPointersPending(pointers)
+        for name in settings.providers.keys.sorted() { finishLeaving(at: name) }
         return (.settings(version: version, heldNames: 0), changes)
     }
 

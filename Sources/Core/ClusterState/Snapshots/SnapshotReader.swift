@@ -117,10 +117,10 @@ extension SnapshotReader {
             journals[apex] = try ZoneJournal(message, after: journals.removeValue(forKey: apex))
         case .provider(let ledger):
             provider = ledger.name
-            state.providers[ledger.name] = ProviderLedger(ledger)
+            state.providers[ledger.name] = try ProviderLedger(ledger)
         case .owed(let message): try load(message)
         case .formerProvider(let ledger):
-            state.formerProviders[ledger.name] = ProviderLedger(ledger)
+            state.formerProviders[ledger.name] = try ProviderLedger(ledger)
         case .staticZone(let message):
             let apex = try FieldReading.name(message.apex, "static_zone.apex")
             staticZones[apex] = try StaticZone(message)

@@ -14,8 +14,8 @@ struct WebhookClient: Sendable {
     private let client: HTTPClient
     private let base: String
     private let name: String
-    /// The zones of the settings. A name belongs to the longest that holds it.
-    let zones: [DomainName]
+    /// The zones that are written. A name belongs to the longest that holds it.
+    var zones: [DomainName]
 
     /// Throws if the URL cannot be used. Sends nothing.
     init(_ settings: WebhookSettings) throws(ProviderError) {

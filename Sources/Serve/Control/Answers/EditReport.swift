@@ -33,6 +33,8 @@ package struct EditReport: Codable, Hashable, Sendable {
     package var undo: UInt64?
     /// `true` if the edit cannot be undone; otherwise `nil`.
     package var isFinal: Bool?
+    /// Which DNS providers do not get the names that the edit gives; `nil` if all do.
+    package var warnings: [String]?
 
     package init(_ outcome: Outcome, changes: [EditAnswer.Change] = []) {
         self.outcome = outcome

@@ -81,7 +81,7 @@
  * @typedef {{index: number, outcome: string, changes: EditChange[], further_changes: number,
  *   warnings: string[], address?: string, edit?: EditReport}} EditAnswer
  * @typedef {{subject: string, from: string[], to: string[]}} EditChange
- * @typedef {{undo?: number}} EditReport
+ * @typedef {{undo?: number, warnings?: string[]}} EditReport
  * @typedef {{items: HistoryItem[], gaps: HistoryGap[], is_cut: boolean,
  *   undoable?: number[]}} HistoryAnswer
  * @typedef {{index: number, time: number, host: string, user?: string, login?: string,

@@ -38,6 +38,7 @@ import Testing
         ]
         var expected = Configuration.Webhook(name: "outside", view: view)
         expected.url = "http://127.0.0.1:8899"
+        expected.listsZones = true
         expected.isAutomaticallyApproved = true
         expected.timeout = .seconds(20)
         expected.delay = .zero

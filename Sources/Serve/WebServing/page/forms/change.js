@@ -18,7 +18,8 @@ import { withoutCommands } from '../words.js';
  */
 export function consequences(answer) {
   if ('changes' in answer) {
-    const { warnings, changes, further_changes: further } = answer;
+    const { changes, further_changes: further } = answer;
+    const warnings = [...answer.warnings, ...(answer.edit?.warnings ?? [])];
     return [...warningNotes(warnings), changes.length > 0 && changeTable(changes, further)];
   }
   return [

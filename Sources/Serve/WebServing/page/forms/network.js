@@ -3,7 +3,7 @@
 import { get, post } from '../api.js';
 import { ask, field, listOf, pair } from '../dialog.js';
 import { element, link } from '../dom.js';
-import { report } from '../outcome.js';
+import { report, warningNotes } from '../outcome.js';
 import { networkLink } from '../place.js';
 import { amount, undotted } from '../words.js';
 import { undoOf } from './change.js';
@@ -14,15 +14,19 @@ import { heldNames } from './plan.js';
 
 /** @param {import('../types.js').NetworkChangeAnswer} answer */
 function reportChange({ outcome, name, prefix, network, held, edit, named_guests: named }) {
+  const warnings = warningNotes(edit?.warnings ?? []);
   if (held) {
     const heading = `The change of ${name} waits for approval, since it would remove names.`;
     const review = link('#/plans', 'Review', 'button small');
-    return report(heading, heldNames(held), [review, undoOf({ edit })]);
+    return report(heading, [warnings, heldNames(held)].flat(), [review, undoOf({ edit })]);
   }
   const names = network && network.domain ? ` in ${undotted(network.domain)}` : '';
   return report(
     `Network ${name} (${prefix}) is ${outcome}.`,
-    network && element('p', {}, `${amount(named, 'guest has', 'guests have')} a name${names}.`),
+    [
+      ...warnings,
+      network && element('p', {}, `${amount(named, 'guest has', 'guests have')} a name${names}.`),
+    ],
     [network && link(networkLink(network), 'Show', 'button small'), undoOf({ edit })],
   );
 }

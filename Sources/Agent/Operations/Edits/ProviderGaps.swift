@@ -1,0 +1,38 @@
+import ClusterState
+import Inventory
+
+extension ClusterSettings {
+    /// A warning for each DNS provider whose settings leave out the domain that an added network
+    /// has got since `former`. Both settings are as they were given, not joined.
+    func providerGaps(since former: ClusterSettings) -> [String] {
+        guard addedNetworks != former.addedNetworks else { return [] }
+        return addedNetworks.flatMap { network -> [String] in
+            let before = former.addedNetwork(named: network.name)?.names
+            guard case .inDomain(let domain) = network.names, before != network.names else {
+                return []
+            }
+            return providers.keys.sorted().compactMap { provider in
+                guard let key = key(leavingOut: domain, at: provider) else { return nil }
+                var effect = "gets no"
+                if case .inDomain(let old) = before, self.key(leavingOut: old, at: provider) == nil
+                {
+                    effect = "loses the"
+                }
+                return
+                    "\(provider) \(effect) names of network \(network.name), since \(key) leaves "
+                    + "out \(domain.description.dropLast()); add it there"
+            }
+        }
+    }
+
+    /// The configuration key whose list keeps a domain from a provider; `nil` if none does.
+    private func key(leavingOut domain: DomainName, at name: String) -> String? {
+        let view = providers[name]?.view
+        if let view, !view.mappings.isEmpty, !view.mappings.contains(domain) {
+            return "dns.\(name).mappings"
+        }
+        guard providers[name]?.getsAddedZones != true else { return nil }
+        if let view, !view.zones.isEmpty { return view.holds(domain) ? nil : "dns.\(name).zones" }
+        return naming.zones.contains(where: domain.isAtOrBelow) ? nil : "dns.zones"
+    }
+}
