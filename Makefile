@@ -136,6 +136,8 @@ netbox-test: servers engine $(PROGRAMS) ## Show guests at a real NetBox (ARGS="-
 	Tests/NetBox/server swift test --skip-build --no-parallel --filter '^NetBoxTests\.'
 	Tests/NetBox/server .build/servers/bin/python Tests/Scenarios/ipam/netbox_guests.py \
 	    --program $(PIPAM_PROGRAMS)/pipam $(ARGS)
+	Tests/NetBox/server .build/servers/bin/python Tests/Scenarios/ipam/provider_edits.py
+	Tests/NetBox/server .build/servers/bin/python Tests/Scenarios/ipam/claim_networks.py
 	.build/servers/bin/python Tests/Scenarios/ipam/ipam_servers.py --program $(PIPAM_PROGRAMS)/pipam
 
 .PHONY: bench

@@ -135,8 +135,10 @@ SCENARIOS = [
     script("host_replay", seconds=200, computes=True),
     script("host_replay-pauses", "--pauses", tiers=LONG, seconds=600),
     # ipam
+    script("claim_networks"),
     cluster("claims_cluster", expect=counts("callers", 220), seconds=40),
     script("netbox_exchanges", needs=("servers",)),
+    script("provider_edits", seconds=60),
     # page
     script("page_access"),
     script("page_browser", seconds=60, computes=True),

@@ -1,0 +1,115 @@
+#!/usr/bin/env python3
+"""In claim_networks, an address typed into Foreman reaches the IPAM server and goes with its host.
+
+Claims also pass over subnets that a colleague nests in phpIPAM. PIPAM_PROGRAMS names the folder of
+the programs, and PIPAM_NETBOX_TEST a real NetBox.
+"""
+
+import itertools
+
+from children import free_port
+from edit_site import Site
+from ipam_people import SharedNetBox, SharedPHPIPAM
+from page_lab import Lab, check, container, is_listening, wait_for
+from proxy_client import Client
+
+SETTINGS = """\
+claim_networks = ["10.0.5.0/24"]
+[mapping."lab.example"]
+networks = ["10.0.5.0/24"]
+[network.lan]
+prefix = "10.0.5.0/24"
+[smart_proxy]
+enabled = true
+probe = false
+http_listen = ["127.0.0.1:{port}"]
+"""
+
+
+class Host:
+    """Foreman's requests for one host. Each returns its status."""
+
+    def __init__(self, port, number):
+        self.client = Client("127.0.0.1", port, None, is_secure=False)
+        self.name, self.address = f"metal{number}.lab.example", f"10.0.5.{number}"
+        self.mac = f"52:54:00:00:00:{number:02x}"
+        self.ipam = f"/ipam/subnet/10.0.5.0/24/{self.address}"
+
+    def make(self, part):
+        path, form = {
+            "dns": ("/dns/", {"fqdn": self.name, "value": self.address, "type": "A"}),
+            "dhcp": ("/dhcp/10.0.5.0", {"name": self.name, "ip": self.address, "mac": self.mac}),
+            "ipam": (self.ipam, {}),
+        }[part]
+        if part == "ipam":
+            assert self.client.ask("GET", path)[1] == "false"
+        return self.client.ask("POST", path, form)[0]
+
+    def remove(self, part):
+        paths = {"dns": f"/dns/{self.name}/A", "dhcp": f"/dhcp/10.0.5.0/mac/{self.mac}"}
+        return self.client.ask("DELETE", paths.get(part, self.ipam))[0]
+
+
+def check_orders(server, port):
+    orders = [one for n in (2, 3) for one in itertools.permutations(("dns", "dhcp", "ipam"), n)]
+    hosts = {order: Host(port, number) for number, order in enumerate(orders, 200)}
+    for order, host in hosts.items():
+        check(f"saved by {order}", {host.make(part) // 100 for part in order}, {2})
+        check("the server has the address", host.address in server.addresses(), True)
+    for order, host in hosts.items():
+        check(f"deleted by {order}", {host.remove(part) // 100 for part in order}, {2})
+    wait_for(lambda: list(server.addresses()) == ["10.0.5.250"], "the addresses go", 0.5)
+
+
+def check_refused_write(phpipam, port):
+    host = Host(port, 230)
+    host.make("dns")
+    phpipam.server.do("app", permissions=1)
+    check("what phpIPAM refuses is not confirmed", host.make("ipam"), 500)
+    phpipam.server.do("app")
+    check("Foreman can try again", host.make("ipam"), 201)
+    check("phpIPAM has the address then", host.address in phpipam.addresses(), True)
+
+
+def check_nesting(site, phpipam, port):
+    def claim(words):
+        done = site.run(f"address claim lan --key {words}")
+        return done.stdout + done.stderr
+
+    (parent,) = phpipam.subnets
+    first = site.ask("address claim lan --key old")["claim"]["address"]
+    phpipam.add_subnet("10.0.5.0/26", parent)
+    second = site.ask("address claim lan --key new")["claim"]["address"]
+    check("a claim passes over the nested subnet", (first, second), ("10.0.5.2", "10.0.5.64"))
+    check("its row is in the parent", phpipam.addresses()[second]["subnetId"], parent)
+    again = site.ask("address claim lan --key old")["claim"]["address"]
+    check("the older claim stays", again, first)
+    refusal = claim("named --address 10.0.5.9")
+    assert "nested subnet 10.0.5.0/26" in refusal, refusal
+    check("Foreman is refused there", Host(port, 9).make("dhcp"), 409)
+    for prefix in ("10.0.5.64/26", "10.0.5.128/25"):
+        phpipam.add_subnet(prefix, parent)
+    refusal = claim("last")
+    assert "outside its nested subnets" in refusal, refusal
+
+
+def run(server):
+    port = free_port()
+    server.add_subnet("10.0.5.0/24")
+    guests = [container(101, "wiki", "10.0.5.250/24")]
+    lab = Lab(guests, server.settings + SETTINGS.format(port=port))
+    if isinstance(server, SharedNetBox):
+        lab.nodes[0].run("setup", "netbox", "--yes")
+    with lab:
+        wait_for(lambda: is_listening(port) and server.addresses(), "the guest's address", 0.5)
+        check_orders(server, port)
+        if isinstance(server, SharedPHPIPAM):
+            check_refused_write(server, port)
+            check_nesting(Site(lab), server, port)
+    if server.server:
+        server.server.end()
+
+
+if __name__ == "__main__":
+    run(SharedPHPIPAM())
+    run(SharedNetBox())

@@ -1,0 +1,67 @@
+"""NetBox and phpIPAM as a colleague uses them, and the settings that lead an agent there."""
+
+import json
+import os
+import urllib.error
+import urllib.request
+
+from netbox_lab import NetBox
+from page_lab import DEADLINE, HERE, Server
+
+
+def call(method: str, url: str, headers: dict[str, str], body: object = None) -> dict:
+    """The JSON of an answer; empty for "not found"."""
+    data = None if body is None else json.dumps(body).encode()
+    headers = {**headers, "Content-Type": "application/json"}
+    try:
+        request = urllib.request.Request(url, data, headers, method=method)
+        with urllib.request.urlopen(request, timeout=DEADLINE) as answer:
+            return json.loads(answer.read() or b"{}")
+    except urllib.error.HTTPError as error:
+        if error.code != 404:
+            raise
+        return {}
+
+
+class SharedNetBox(NetBox):
+    """The NetBox of PIPAM_NETBOX_TEST ("URL TOKEN"), or else the stand-in."""
+
+    def __init__(self) -> None:
+        place = os.environ.get("PIPAM_NETBOX_TEST", "").split()
+        self.server = None if place else Server(HERE / "netbox.py")
+        super().__init__(*place or (self.server.facts["url"], "0" * 40))
+        self.settings = (
+            f'[ipam.netbox]\nurl = "{self.url}"\ntoken = "{self.token}"\ncluster = "pve1"\n'
+            "insecure = true\nauto_approve = true\ndelay = 0\n"
+        )
+
+    def add_subnet(self, prefix: str) -> int:
+        return self.ask("POST", "ipam/prefixes/", {"prefix": prefix})["id"]
+
+    def addresses(self) -> dict[str, dict]:
+        return {row["address"].split("/")[0]: row for row in self.rows("ipam/ip-addresses/")}
+
+
+class SharedPHPIPAM:
+    """The stand-in of phpIPAM."""
+
+    def __init__(self) -> None:
+        self.server = Server(HERE / "phpipam.py", "--code", "code")
+        self.url, self.subnets = self.server.facts["url"], []
+        self.settings = (
+            f'[ipam.phpipam]\nurl = "{self.url}"\ntoken = "code"\n'
+            "insecure = true\nauto_approve = true\ndelay = 0\n"
+        )
+
+    def ask(self, method: str, path: str, body: object = None) -> dict:
+        return call(method, f"{self.url}/api/pipam/{path}", {"token": "code"}, body)
+
+    def add_subnet(self, prefix: str, parent: int = 0) -> int:
+        subnet, mask = prefix.split("/")
+        body = {"subnet": subnet, "mask": mask, "sectionId": 1, "masterSubnetId": parent}
+        self.subnets.append(int(self.ask("POST", "subnets/", body)["id"]))
+        return self.subnets[-1]
+
+    def addresses(self) -> dict[str, dict]:
+        answers = (self.ask("GET", f"subnets/{one}/addresses/") for one in self.subnets)
+        return {row["ip"]: row for answer in answers for row in answer.get("data", [])}
