@@ -1079,6 +1079,9 @@ package nonisolated struct MessageOwnEntry: Sendable {
 
   package var order: UInt64 = 0
 
+  /// The owners of its CNAME records. From level 5 on.
+  package var aliases: [String] = []
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -1360,45 +1363,43 @@ package nonisolated struct MessageRevision: Sendable {
     fileprivate var _new: MessageRecordChange? = nil
   }
 
-  package nonisolated struct Entry: Sendable {
+  package nonisolated struct Entry: @unchecked Sendable {
     // SwiftProtobuf.Message conformance is added in an extension below. See the
     // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
     // methods supported on all messages.
 
     package var address: MessageScopedAddress {
-      get {_address ?? MessageScopedAddress()}
-      set {_address = newValue}
+      get {_storage._address ?? MessageScopedAddress()}
+      set {_uniqueStorage()._address = newValue}
     }
     /// Returns true if `address` has been explicitly set.
-    package var hasAddress: Bool {self._address != nil}
+    package var hasAddress: Bool {_storage._address != nil}
     /// Clears the value of `address`. Subsequent reads from it will return its default value.
-    package mutating func clearAddress() {self._address = nil}
+    package mutating func clearAddress() {_uniqueStorage()._address = nil}
 
     package var former: MessageOwnEntry {
-      get {_former ?? MessageOwnEntry()}
-      set {_former = newValue}
+      get {_storage._former ?? MessageOwnEntry()}
+      set {_uniqueStorage()._former = newValue}
     }
     /// Returns true if `former` has been explicitly set.
-    package var hasFormer: Bool {self._former != nil}
+    package var hasFormer: Bool {_storage._former != nil}
     /// Clears the value of `former`. Subsequent reads from it will return its default value.
-    package mutating func clearFormer() {self._former = nil}
+    package mutating func clearFormer() {_uniqueStorage()._former = nil}
 
     package var new: MessageOwnEntry {
-      get {_new ?? MessageOwnEntry()}
-      set {_new = newValue}
+      get {_storage._new ?? MessageOwnEntry()}
+      set {_uniqueStorage()._new = newValue}
     }
     /// Returns true if `new` has been explicitly set.
-    package var hasNew: Bool {self._new != nil}
+    package var hasNew: Bool {_storage._new != nil}
     /// Clears the value of `new`. Subsequent reads from it will return its default value.
-    package mutating func clearNew() {self._new = nil}
+    package mutating func clearNew() {_uniqueStorage()._new = nil}
 
     package var unknownFields = SwiftProtobuf.UnknownStorage()
 
     package init() {}
 
-    fileprivate var _address: MessageScopedAddress? = nil
-    fileprivate var _former: MessageOwnEntry? = nil
-    fileprivate var _new: MessageOwnEntry? = nil
+    fileprivate var _storage = _StorageClass.defaultInstance
   }
 
   /// The texts are comments; absent for a guest that is shown.
@@ -8505,7 +8506,7 @@ nonisolated extension MessageScopedAddress: SwiftProtobuf.Message, SwiftProtobuf
 
 nonisolated extension MessageOwnEntry: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".OwnEntry"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}address\0\u{1}name\0\u{1}mac\0\u{1}note\0\u{3}since_seconds\0\u{1}order\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}address\0\u{1}name\0\u{1}mac\0\u{1}note\0\u{3}since_seconds\0\u{1}order\0\u{1}aliases\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -8519,6 +8520,7 @@ nonisolated extension MessageOwnEntry: SwiftProtobuf.Message, SwiftProtobuf._Mes
       case 4: try { try decoder.decodeSingularStringField(value: &self.note) }()
       case 5: try { try decoder.decodeSingularUInt64Field(value: &self.sinceSeconds) }()
       case 6: try { try decoder.decodeSingularUInt64Field(value: &self.order) }()
+      case 7: try { try decoder.decodeRepeatedStringField(value: &self.aliases) }()
       default: break
       }
     }
@@ -8547,6 +8549,9 @@ nonisolated extension MessageOwnEntry: SwiftProtobuf.Message, SwiftProtobuf._Mes
     if self.order != 0 {
       try visitor.visitSingularUInt64Field(value: self.order, fieldNumber: 6)
     }
+    if !self.aliases.isEmpty {
+      try visitor.visitRepeatedStringField(value: self.aliases, fieldNumber: 7)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -8557,6 +8562,7 @@ nonisolated extension MessageOwnEntry: SwiftProtobuf.Message, SwiftProtobuf._Mes
     if lhs.note != rhs.note {return false}
     if lhs.sinceSeconds != rhs.sinceSeconds {return false}
     if lhs.order != rhs.order {return false}
+    if lhs.aliases != rhs.aliases {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -8942,41 +8948,81 @@ nonisolated extension MessageRevision.Entry: SwiftProtobuf.Message, SwiftProtobu
   package static let protoMessageName: String = MessageRevision.protoMessageName + ".Entry"
   package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}address\0\u{1}former\0\u{1}new\0")
 
+  fileprivate class _StorageClass {
+    var _address: MessageScopedAddress? = nil
+    var _former: MessageOwnEntry? = nil
+    var _new: MessageOwnEntry? = nil
+
+      // This property is used as the initial default value for new instances of the type.
+      // The type itself is protecting the reference to its storage via CoW semantics.
+      // This will force a copy to be made of this reference when the first mutation occurs;
+      // hence, it is safe to mark this as `nonisolated(unsafe)`.
+      static nonisolated(unsafe) let defaultInstance = _StorageClass()
+
+    private init() {}
+
+    init(copying source: _StorageClass) {
+      _address = source._address
+      _former = source._former
+      _new = source._new
+    }
+  }
+
+  fileprivate mutating func _uniqueStorage() -> _StorageClass {
+    if !isKnownUniquelyReferenced(&_storage) {
+      _storage = _StorageClass(copying: _storage)
+    }
+    return _storage
+  }
+
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
-    while let fieldNumber = try decoder.nextFieldNumber() {
-      // The use of inline closures is to circumvent an issue where the compiler
-      // allocates stack space for every case branch when no optimizations are
-      // enabled. https://github.com/apple/swift-protobuf/issues/1034
-      switch fieldNumber {
-      case 1: try { try decoder.decodeSingularMessageField(value: &self._address) }()
-      case 2: try { try decoder.decodeSingularMessageField(value: &self._former) }()
-      case 3: try { try decoder.decodeSingularMessageField(value: &self._new) }()
-      default: break
+    _ = _uniqueStorage()
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      while let fieldNumber = try decoder.nextFieldNumber() {
+        // The use of inline closures is to circumvent an issue where the compiler
+        // allocates stack space for every case branch when no optimizations are
+        // enabled. https://github.com/apple/swift-protobuf/issues/1034
+        switch fieldNumber {
+        case 1: try { try decoder.decodeSingularMessageField(value: &_storage._address) }()
+        case 2: try { try decoder.decodeSingularMessageField(value: &_storage._former) }()
+        case 3: try { try decoder.decodeSingularMessageField(value: &_storage._new) }()
+        default: break
+        }
       }
     }
   }
 
   package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
-    // The use of inline closures is to circumvent an issue where the compiler
-    // allocates stack space for every if/case branch local when no optimizations
-    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
-    // https://github.com/apple/swift-protobuf/issues/1182
-    try { if let v = self._address {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
-    } }()
-    try { if let v = self._former {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
-    } }()
-    try { if let v = self._new {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 3)
-    } }()
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every if/case branch local when no optimizations
+      // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+      // https://github.com/apple/swift-protobuf/issues/1182
+      try { if let v = _storage._address {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
+      } }()
+      try { if let v = _storage._former {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
+      } }()
+      try { if let v = _storage._new {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 3)
+      } }()
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: MessageRevision.Entry, rhs: MessageRevision.Entry) -> Bool {
-    if lhs._address != rhs._address {return false}
-    if lhs._former != rhs._former {return false}
-    if lhs._new != rhs._new {return false}
+    if lhs._storage !== rhs._storage {
+      let storagesAreEqual: Bool = withExtendedLifetime((lhs._storage, rhs._storage)) { (_args: (_StorageClass, _StorageClass)) in
+        let _storage = _args.0
+        let rhs_storage = _args.1
+        if _storage._address != rhs_storage._address {return false}
+        if _storage._former != rhs_storage._former {return false}
+        if _storage._new != rhs_storage._new {return false}
+        return true
+      }
+      if !storagesAreEqual {return false}
+    }
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -178,6 +178,10 @@ package struct DerivationRules: Hashable, Sendable {
     /// changes can be undone, and so can several changes of one thing in a row.
     package var unifiesEdits: Bool { level >= 5 }
 
+    /// Entries have aliases, follow edits of their records and their network's domain, and share
+    /// their name with the guest that they were made for.
+    package var keepsEntriesWhole: Bool { level >= 5 }
+
     /// Snapshots keep the reason of a refusal and the values that callers decide by, and no text.
     package var storesRefusalValues: Bool { level >= 5 }
 

@@ -9,6 +9,9 @@ extension Address {
         @Option(help: "The entry's DNS name, with or without the domain.")
         var name: String?
 
+        @Option(help: "Add this alias, such as www or '*.apps'. Can be repeated.")
+        var alias: [String] = []
+
         @Option(help: "The MAC address of the device.")
         var mac: String?
 
@@ -25,11 +28,18 @@ extension Address {
 
         @OptionGroup var trial: DryRunOption
 
+        func validate() throws {
+            guard alias.count < 2 || !alias.contains("none") else {
+                throw ValidationError("--alias none removes all aliases; give it alone.")
+            }
+        }
+
         func request(for address: String) -> EntryRequest {
             var request = EntryRequest(address: address)
             // As for networks, "none" takes something away.
             let given = [name, mac, note].map { $0 == "none" ? "" : $0 }
             (request.name, request.mac, request.note) = (given[0], given[1], given[2])
+            request.aliases = alias.isEmpty ? nil : alias.filter { $0 != "none" }
             (request.routingDomain, request.replace) = (routingDomain, replace)
             request.dryRun = trial.dryRun
             return request
@@ -71,18 +81,22 @@ extension Address {
         @Option(help: "Move the entry to this address, with its records.")
         var address: String?
 
+        @Option(help: "Remove this alias. Can be repeated.")
+        var removeAlias: [String] = []
+
         @OptionGroup var fields: EntryFields
 
         func validate() throws {
-            guard [address, fields.name, fields.mac, fields.note].contains(where: { $0 != nil })
-            else {
-                throw ValidationError("Give --address, --name, --mac or --note.")
+            let given = [address, fields.name, fields.mac, fields.note].compactMap(\.self)
+            guard !(given + fields.alias + removeAlias).isEmpty else {
+                throw ValidationError("Give --address, --name, --alias, --mac or --note.")
             }
         }
 
         func run() async throws {
             var request = fields.request(for: entry)
             request.newAddress = address
+            request.removedAliases = removeAlias.isEmpty ? nil : removeAlias
             try await common.show(EntryAPI.set(request), text: \.text)
         }
     }

@@ -9,7 +9,8 @@ package enum EntryAPI {
     package static let set = ControlOperation<EntryRequest, EditAnswer>(
         .post("/v1/addresses/set", remote: .changing), defaults: .init(address: ""),
         fields: subject + properties + [
-            Field("new_address", \.newAddress, .text(FieldRule.maximumNetworkOctets))
+            Field("new_address", \.newAddress, .text(FieldRule.maximumNetworkOctets)),
+            Field("remove_aliases", \.removedAliases, .names(64, length: 255)),
         ])
 
     /// Remove an entry.
@@ -37,6 +38,7 @@ package enum EntryAPI {
     ]
     private static let properties: [Field<EntryRequest>] = [
         Field("name", \.name, .typedName),
+        Field("aliases", \.aliases, .names(64, length: 255)),
         Field("mac", \.mac, .phrase(FieldRule.maximumAddressOctets)),
         Field("note", \.note, .phrase(EntryRequest.maximumNoteOctets)),
         Field("replace", \.replace, .flag),
@@ -53,6 +55,9 @@ package struct EntryRequest: EditRequest, Hashable {
     package var newAddress: String?
     /// The entry's DNS name, with or without domain.
     package var name: String?
+    /// Aliases to add, with or without domain; each may begin with "*.".
+    package var aliases: [String]?
+    package var removedAliases: [String]?
     package var mac: String?
     package var note: String?
     /// Reassign the name even if a guest or another address has it.

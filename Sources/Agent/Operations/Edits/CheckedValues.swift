@@ -9,6 +9,11 @@ extension GivenName {
         }
         return (text.hasSuffix(".") ? String(text.dropLast()) : text).lowercased()
     }
+
+    /// Validates an alias, which is a host name that may begin with "*.".
+    static func checked(alias text: String) throws(ControlError) -> String {
+        text.hasPrefix("*.") ? "*." + (try checked(String(text.dropFirst(2)))) : try checked(text)
+    }
 }
 
 extension IPAddress {

@@ -46,6 +46,7 @@ extension Refusal {
         case .unknownKey: "pipamctl key list shows the keys"
         case .recordsFull: "remove some with pipamctl record remove"
         case .tooMany(.entries): "remove some with pipamctl address remove"
+        case .tooMany(.aliases): "use a wildcard, or add CNAME records with pipamctl record add"
         case .tooMany(.overrides): "give fewer, or remove some with pipamctl guest unset"
         case .tooMany(.networks): "remove one with pipamctl network remove"
         case .tooMany(.keys): "remove one with pipamctl key remove"
@@ -62,7 +63,7 @@ extension Refusal.Flaw {
         case .outsideZones: "pipamctl zone list shows the zones, and pipamctl zone add adds one"
         case .outsideGuestZones: "choose a name in a network's domain; see pipamctl network list"
         case .delegated(_, let cut): "choose another name, or add it at the name servers of \(cut)"
-        case .zoneWildcard: "put the wildcard below the guest's own name"
+        case .zoneWildcard: "put the wildcard below the guest's or device's own name"
         case .duplicateOrLongEntry:
             "give each address once, with a note of at most \(OwnEntry.noteLimitOctets) bytes"
         case .duplicateName, .duplicateSet: "give it only once"

@@ -272,7 +272,7 @@ extension ReplicatedState {
         return entry
     }
 
-    /// Applies a request's name, MAC address and note to an entry.
+    /// Applies a request's name, aliases, MAC address and note to an entry.
     fileprivate func entry(_ former: OwnEntry, changedBy request: EntryRequest) throws(ControlError)
         -> OwnEntry
     {
@@ -289,6 +289,7 @@ extension ReplicatedState {
             }
         }
         entry.note = request.note ?? entry.note
+        try entry.changeAliases(by: request, in: self)
         return entry
     }
 

@@ -33,10 +33,7 @@ struct GuestEditOperations: Sendable {
         var new = entry.guest.overrides
         if let name = request.name { new.name = try GivenName.checked(name) }
         for alias in request.aliases {
-            let isWildcard = alias.hasPrefix("*.")
-            let text =
-                (isWildcard ? "*." : "")
-                + (try GivenName.checked(isWildcard ? String(alias.dropFirst(2)) : alias))
+            let text = try GivenName.checked(alias: alias)
             if !new.aliases.contains(text) { new.aliases.append(text) }
         }
         var addresses: [GuestOverrides.Address] = []

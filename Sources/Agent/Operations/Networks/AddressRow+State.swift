@@ -65,6 +65,7 @@ extension AddressHolder {
         case .entry(let entry):
             self.init(.entry, name: entry.name?.description ?? "", evidence: "your own entry")
             (mac, note) = (entry.mac?.description, entry.note.isEmpty ? nil : entry.note)
+            aliases = entry.aliases.isEmpty ? nil : entry.aliases.map(\.description)
         case .gateway(let evidence): self.init(.gateway, name: "", evidence: evidence.phrase)
         case .sdnEntry(let entry):
             self.init(

@@ -17,7 +17,9 @@ extension EditPlan {
             if let address = change.former, former == nil { throw .noEntry(address) }
             if let new = change.new { try check(new, after: former, edit) }
             if let former { remove(former) }
-            if let new = change.new { add(new) }
+            guard let new = change.new else { continue }
+            try checkAliases(of: new, after: former, replaces: edit.replaces)
+            add(new)
         }
         if let refusal = state.objection(to: records, ZoneAudit.Scope(), takesNames: edit.replaces)
         {
@@ -52,12 +54,36 @@ extension EditPlan {
             throw .addressTaken(.address(new.address, use: use))
         }
         guard let key = new.recordKey, key != former?.recordKey else { return }
-        if let refusal = state.objection(toName: key.owner, of: new.address) {
+        if former?.aliases.contains(key.owner) != true,
+            let refusal = state.objection(toName: key.owner, of: new.address)
+        {
             guard refusal.reason == .heldByOther, edit.replaces else { throw refusal }
             clear(key)
         }
         if let taken = records[key] ?? nil, !taken.data.contains(new.address.address.octets) {
             throw .unusableEdit(.duplicateName(key.owner))
+        }
+    }
+
+    /// Makes room for the new aliases of an entry whose former records are removed already.
+    private mutating func checkAliases(of new: OwnEntry, after former: OwnEntry?, replaces: Bool)
+        throws(Refusal)
+    {
+        guard let name = new.name, !new.aliases.isEmpty else { return }
+        guard state.rules.keepsEntriesWhole else { throw .levelUnsupported(.someMember) }
+        guard new.aliases.count <= OwnEntry.aliasLimit else { throw .tooMany(.aliases) }
+        if new.aliases.contains(name) { throw .unusableEdit(.duplicateName(name)) }
+        for alias in new.aliases where former?.aliases.contains(alias) != true {
+            if let refusal = state.objection(toAlias: alias) { throw refusal }
+            let key = RecordSetKey(owner: alias, type: .cname)
+            guard set(key)?.data != [name.wire] else { continue }
+            if case .some(.some) = records[key] { throw .unusableEdit(.duplicateName(alias)) }
+            for other in state.zones.staticSets(at: alias).map(\.key) where set(other) != nil {
+                // A CNAME record that led to the entry already becomes its alias.
+                let isOwn = other == key && set(key)?.data.first == former?.name?.wire
+                guard replaces || isOwn else { throw .heldByOther(.staticRecord(other)) }
+                clear(other)
+            }
         }
     }
 }
@@ -77,6 +103,17 @@ extension ReplicatedState {
         return former == nil && new.isNote ? uses.first { $0.entry != nil } : uses.first
     }
 
+    /// Why no entry can have an alias; `nil` if only own records or a guest may be in the way.
+    package func objection(toAlias alias: DomainName) -> Refusal? {
+        guard zones.holds(alias) else { return .unusableEdit(.outsideZones(alias)) }
+        if alias.isWildcard, let base = alias.parent,
+            zones.zones[base] != nil || settings.naming.mapping(holding: base)?.domain == base
+        {
+            return .unusableEdit(.zoneWildcard(alias))
+        }
+        return obstacle(at: alias, to: .cname)
+    }
+
     /// Why an entry cannot have a name; `nil` if it can, or if only a guest has it.
     package func objection(toName name: DomainName, of address: ScopedAddress) -> Refusal? {
         guard zones.apex(of: name) != nil else {
@@ -91,7 +128,11 @@ extension ReplicatedState {
             }
             return .nameTaken(.otherData(set))
         }
-        switch zones.obstacle(at: name, to: address.address.recordType) {
+        return obstacle(at: name, to: address.address.recordType)
+    }
+
+    private func obstacle(at name: DomainName, to type: RecordType) -> Refusal? {
+        switch zones.obstacle(at: name, to: type) {
         case .reserved?: return .nameTaken(.hostOrZone(name))
         case .delegated(_, let cut)?:
             return .unusableEdit(.delegated(name, cut: cut))

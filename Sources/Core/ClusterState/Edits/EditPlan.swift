@@ -45,9 +45,10 @@ struct EditPlan {
         records[key] = new == state.zones.statics.sets[key] ? nil : .some(new)
     }
 
-    /// Removes an entry with its A or AAAA record, and the PTR record that leads to its name.
+    /// Removes an entry with its A or AAAA record, its aliases, and the PTR record of its name.
     mutating func remove(_ entry: OwnEntry) {
         entries[entry.address] = .some(nil)
+        removeAliases(of: entry)
         guard let key = entry.recordKey else { return }
         setData((set(key)?.data ?? []).filter { $0 != entry.address.address.octets }, at: key)
         if let pointer = pointerKey(of: entry), set(pointer)?.data == [key.owner.wire] {
@@ -55,15 +56,31 @@ struct EditPlan {
         }
     }
 
+    /// An alias stays if the device's entry for another address has it too.
+    private mutating func removeAliases(of entry: OwnEntry) {
+        guard !entry.aliases.isEmpty, let name = state.entries.all[entry.address]?.name else {
+            return
+        }
+        let others = state.entries.named(name).compactMap { entries[$0.address] ?? $0 }
+        for alias in entry.aliases where !others.contains(where: { $0.aliases.contains(alias) }) {
+            let key = RecordSetKey(owner: alias, type: .cname)
+            if set(key)?.data == [name.wire] { setData([], at: key) }
+        }
+    }
+
     /// Adds an entry with its records. A PTR record of a guest or of the operator's stays.
     mutating func add(_ entry: OwnEntry) {
         var entry = entry
+        entry.aliases = entry.name == nil ? [] : Set(entry.aliases).sorted()
         let present = state.entries.all[entry.address]
         entry.sinceSeconds = present?.sinceSeconds ?? state.clockSeconds
         entry.order = present?.order ?? state.order
         entries[entry.address] = entry
         guard let key = entry.recordKey else { return }
         setData((set(key)?.data ?? []) + [entry.address.address.octets], at: key)
+        for alias in entry.aliases {
+            setData([key.owner.wire], at: RecordSetKey(owner: alias, type: .cname))
+        }
         if let pointer = pointerKey(of: entry), set(pointer) == nil,
             state.zones.occupants(of: pointer.owner).isEmpty
         {

@@ -9,6 +9,9 @@ package struct OwnEntry: Hashable, Sendable {
     /// The owner of the record set that was made for it. That set is an own record like any other;
     /// when it no longer has the address, the entry has no name.
     package var name: DomainName?
+    /// Its further names, each an own CNAME record that leads to `name`; stored sorted. One whose
+    /// record is gone or leads elsewhere does not count. From level 5 on.
+    package var aliases: [DomainName] = []
     package var mac: MACAddress?
     package var note: String
     /// Since when it has had the address, in seconds since 1970.
@@ -18,6 +21,8 @@ package struct OwnEntry: Hashable, Sendable {
 
     /// The longest note, in bytes.
     package static let noteLimitOctets = 1_000
+    /// The most aliases of one entry.
+    package static let aliasLimit = 64
     /// The most entries.
     static let limit = 250_000
 
@@ -38,9 +43,10 @@ package struct OwnEntry: Hashable, Sendable {
         return names ?? macs == true && macs != false
     }
 
-    /// Its name, its MAC address and its note in quotes, as far as it has them.
+    /// Its name, its aliases, its MAC address and its note in quotes, as far as it has them.
     package var phrases: [String] {
-        [name?.description, mac?.description, note.isEmpty ? nil : "\"\(note)\""].compactMap(\.self)
+        let rest = [mac?.description, note.isEmpty ? nil : "\"\(note)\""].compactMap(\.self)
+        return (name.map { ["\($0)"] } ?? []) + aliases.map { "alias \($0)" } + rest
     }
 
     /// Whether the entry fits the guest, by MAC address or else by name. A note fits any guest.
@@ -59,11 +65,22 @@ package struct OwnEntry: Hashable, Sendable {
 struct EntryTable: Sendable {
     private(set) var all: [ScopedAddress: OwnEntry] = [:]
     private var numbers: [AddressSpace: NumberRuns] = [:]
+    private var addressesByName: [DomainName: [ScopedAddress]] = [:]
+
+    /// The entries that were given a name, whether or not they still have its record; sorted.
+    func named(_ name: DomainName) -> [OwnEntry] {
+        (addressesByName[name] ?? []).sorted().compactMap { all[$0] }
+    }
 
     func numbers(in space: AddressSpace) -> NumberRuns { numbers[space] ?? NumberRuns() }
 
     /// `nil` removes the entry.
     mutating func put(_ entry: OwnEntry?, at address: ScopedAddress) {
+        if let name = all[address]?.name {
+            let rest = (addressesByName[name] ?? []).filter { $0 != address }
+            addressesByName[name] = rest.isEmpty ? nil : rest
+        }
+        if let name = entry?.name { addressesByName[name, default: []].append(address) }
         all[address] = entry
         if entry == nil {
             numbers[AddressSpace(address)]?.remove(address.address.number)
@@ -87,6 +104,10 @@ extension ReplicatedState {
     /// The operator's entry for an address.
     package func ownEntry(at address: ScopedAddress) -> OwnEntry? {
         guard var entry = entries.all[address] else { return nil }
+        let target = entry.name.map { [$0.wire] }
+        entry.aliases.removeAll {
+            zones.statics.sets[RecordSetKey(owner: $0, type: .cname)]?.data ?? [] != target
+        }
         let set = entry.recordKey.flatMap { zones.statics.sets[$0] }
         if set?.data.contains(address.address.octets) != true { entry.name = nil }
         return entry

@@ -50,12 +50,16 @@ extension OwnEntry {
             mac: message.hasMac ? try FieldReading.mac(message.mac, "own_entry.mac") : nil,
             note: message.note)
         (sinceSeconds, order) = (message.sinceSeconds, message.order)
+        for alias in message.aliases {
+            aliases.append(try FieldReading.name(alias, "own_entry.aliases"))
+        }
     }
 
     var message: MessageOwnEntry {
         var message = MessageOwnEntry()
         message.address = address.message
         if let name { message.name = name.description }
+        message.aliases = aliases.map(\.description)
         if let mac { message.mac = mac.bits }
         (message.note, message.sinceSeconds, message.order) = (note, sinceSeconds, order)
         return message

@@ -131,6 +131,7 @@ extension Refusal.Limit: CustomStringConvertible {
         case .secrets: "secrets that something is sealed with"
         case .networks: "networks"
         case .keys: "keys: there can be \(UpdateKey.limit)"
+        case .aliases: "aliases: an entry can have \(OwnEntry.aliasLimit)"
         case .entries: "entries: there can be \(OwnEntry.limit)"
         case .overrides: "aliases or addresses: a guest can have \(GuestOverrides.limit)"
         }

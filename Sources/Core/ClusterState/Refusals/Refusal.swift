@@ -101,7 +101,7 @@ extension Refusal {
 
     /// The limit that a refused command would exceed.
     package enum Limit: Hashable, Sendable {
-        case pendingJoins, backupBytes, secrets, networks, keys, entries, overrides
+        case pendingJoins, backupBytes, secrets, networks, keys, entries, aliases, overrides
     }
 
     /// An address or a name that an edit needs, and who or what has it.

@@ -37,6 +37,8 @@ package struct AddressHolder: Codable, Hashable, Sendable {
     package var dnsName: String?
     /// The note of an entry; missing if it has none.
     package var note: String?
+    /// The aliases of an entry; missing if it has none.
+    package var aliases: [String]?
 
     package init(_ kind: Kind, name: String, evidence: String) {
         self.kind = kind
