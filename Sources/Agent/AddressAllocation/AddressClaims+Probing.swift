@@ -120,12 +120,12 @@ extension AddressClaims {
             [Device(claim.address, mac: mac, isReply: true)], in: claim.pool, wasAsked: true)
         let (isGone, isNews) = await stateStore.read { [now = WallClock.nowSeconds()] state in
             (
-                state.isDestroyedGuests(mac),
+                state.destroyedSeconds(of: mac) != nil,
                 !state.isGuests(mac, at: claim.scopedAddress)
                     && state.isChange(report, atSeconds: now)
             )
         }
-        guard !isGone, mac != claim.key.mac else { return .silent }
+        guard !isGone || result == .answered(mac), mac != claim.key.mac else { return .silent }
         if isNews, case .answered = result { _ = try await submit(.reportDevices(report)) }
         return result
     }
@@ -148,15 +148,5 @@ extension AddressClaims {
         if let seen { return .seen(seen) }
         guard isChosen, case .impossible(let reason) = result else { return nil }
         return .notProbed(reason: reason)
-    }
-}
-
-extension ProbeResult {
-    fileprivate var mac: MACAddress? {
-        switch self {
-        case .answered(let mac): mac
-        case .remembered(let mac): mac
-        case .silent, .impossible: nil
-        }
     }
 }

@@ -47,7 +47,7 @@ extension Agent {
         subjects.counters.dnstap = { statistics.dnstap }
         subjects.network.ownNetworks = loaded.configuration.smartProxy?.networks ?? []
         subjects.network.probe = loaded.configuration.smartProxy?.probe
-        subjects.network.askNeighbour = { await NeighbourProbe.ask(for: $0, in: $1) }
+        subjects.network.askNeighbour = { await devices.probe($0, in: $1) }
         subjects.network.scan = { await devices.scan($0, of: $1) }
         subjects.network.zoneOfVNet = { host.zone(of: $0) }
         return subjects

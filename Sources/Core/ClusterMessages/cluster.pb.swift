@@ -752,8 +752,11 @@ package nonisolated struct MessageDevice: Sendable {
 
     package var seconds: UInt64 = 0
 
-    /// A scan has found it to be over.
+    /// A scan or a round of questions has found it to be over. In reports from level 5 on.
     package var isOver: Bool = false
+
+    /// A round of questions has found it. From level 5 on.
+    package var isConfirmed: Bool = false
 
     package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -8037,7 +8040,7 @@ nonisolated extension MessageDevice: SwiftProtobuf.Message, SwiftProtobuf._Messa
 
 nonisolated extension MessageDevice.Conflict: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = MessageDevice.protoMessageName + ".Conflict"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}holder_mac\0\u{1}seconds\0\u{3}is_over\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}holder_mac\0\u{1}seconds\0\u{3}is_over\0\u{3}is_confirmed\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -8048,6 +8051,7 @@ nonisolated extension MessageDevice.Conflict: SwiftProtobuf.Message, SwiftProtob
       case 1: try { try decoder.decodeSingularFixed64Field(value: &self.holderMac) }()
       case 2: try { try decoder.decodeSingularUInt64Field(value: &self.seconds) }()
       case 3: try { try decoder.decodeSingularBoolField(value: &self.isOver) }()
+      case 4: try { try decoder.decodeSingularBoolField(value: &self.isConfirmed) }()
       default: break
       }
     }
@@ -8063,6 +8067,9 @@ nonisolated extension MessageDevice.Conflict: SwiftProtobuf.Message, SwiftProtob
     if self.isOver != false {
       try visitor.visitSingularBoolField(value: self.isOver, fieldNumber: 3)
     }
+    if self.isConfirmed != false {
+      try visitor.visitSingularBoolField(value: self.isConfirmed, fieldNumber: 4)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -8070,6 +8077,7 @@ nonisolated extension MessageDevice.Conflict: SwiftProtobuf.Message, SwiftProtob
     if lhs.holderMac != rhs.holderMac {return false}
     if lhs.seconds != rhs.seconds {return false}
     if lhs.isOver != rhs.isOver {return false}
+    if lhs.isConfirmed != rhs.isConfirmed {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -192,6 +192,10 @@ package struct DerivationRules: Hashable, Sendable {
     /// leaves the name, and IPv6 follows IPv4 on each interface inside the guest.
     package var endsAddresses: Bool { level >= 5 }
 
+    /// Hosts ask devices before a duplicate is told or ended. A destroyed guest's MAC address can
+    /// be a device's, and only replies make a MAC address a proxy's.
+    package var asksDevices: Bool { level >= 5 }
+
     /// DNS providers without a list of zones get the domains of added networks, and every provider
     /// loses the records of a zone that goes with such a network.
     package var publishesAddedZones: Bool { level >= 5 }

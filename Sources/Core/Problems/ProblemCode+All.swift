@@ -369,7 +369,7 @@ extension ProblemCode {
             + "forget")
     package static let addressUsedByDevice = Self(
         "address_used_by_device", .notice, .network,
-        "Another device uses the address of a running guest, a host or a claim.",
+        "A device uses the address of a running guest, a host, a claim or another device.",
         remedy: "give one of the two another address")
     package static let tooManyDevices = Self(
         "too_many_devices", .notice, .network,

@@ -32,6 +32,12 @@ import Testing
         try apply(.reportDevices(DeviceReport(devices, in: pool)), after: seconds)
     }
 
+    private func restored() throws -> ReplicatedState {
+        var (writer, octets) = (SnapshotWriter(state), [UInt8]())
+        while let chunk = writer.next() { octets += chunk }
+        return try ReplicatedState(snapshot: octets)
+    }
+
     private var addresses: [String] { state.devices.addresses.sorted().map { "\($0.address)" } }
 
     @Test mutating func aKnownDeviceIsNewsOnceADay() throws {
@@ -77,6 +83,82 @@ import Testing
         #expect(state.devices.overflows(atSeconds: Self.noon + Self.day).isEmpty)
     }
 
+    @Test(arguments: [false, true])
+    mutating func aRepeaterKeepsTheAddressesOfItsClients(isReply: Bool) throws {
+        for last in 10..<40 {
+            let seconds = UInt64(last - 10) * Self.day / 4
+            try hear([try device(last, mac: 1, isReply: isReply)], after: seconds)
+        }
+        #expect(addresses.count == 30)
+        #expect(state.devices.overflows(atSeconds: state.clockSeconds).isEmpty)
+    }
+
+    @Test(arguments: [4, 5] as [UInt32])
+    mutating func aProxyKeepsEverySenderFromLevelFive(level: UInt32) throws {
+        state = ReplicatedState(knownLevels: 1...level)
+        try apply(.found(ClusterID(high: 1, low: 2)))
+        try hear([try device(1, mac: 1), try device(2, mac: 1)])
+        try hear(try (10...40).map { try device($0, mac: 1, isReply: true) })
+        try hear([try device(3, mac: 1)])
+        #expect(addresses == (level == 4 ? ["10.0.0.1"] : ["10.0.0.1", "10.0.0.2", "10.0.0.3"]))
+    }
+
+    @Test(arguments: [4, 5] as [UInt32])
+    mutating func aDestroyedGuestIsADeviceUntilItIsBack(level: UInt32) throws {
+        state = ReplicatedState(knownLevels: 1...level)
+        try apply(.found(ClusterID(high: 1, low: 2)))
+        let moved = try device(5, mac: 5)
+        let report = try StateUnderTest().report(100) { $0.interfaces[0].mac = moved.mac }
+        try apply(.reportGuests([report]))
+        try hear([moved])
+        #expect(addresses.isEmpty)
+        try apply(.reportGone([report.guest.id]))
+        try hear([moved])
+        state = try restored()
+        #expect(addresses == (level == 4 ? [] : ["10.0.0.5"]))
+        try apply(.reportGuests([report]))
+        #expect(addresses.isEmpty)
+    }
+
+    /// Reports a round of questions about 10.0.0.5, which these devices answer.
+    private mutating func ask(_ answering: [Device], after seconds: UInt64 = 0) throws {
+        let address = ScopedAddress(try device(5, mac: 1).address)
+        let suspect = try #require(SuspectedDuplicate(at: address, in: state))
+        let answers = Set(answering.map(\.key))
+        let found = suspect.outcome(of: answers, atSeconds: Self.noon + seconds).map(\.device)
+        try apply(.reportDevices(DeviceReport(found, in: pool, wasAsked: true)), after: seconds)
+    }
+
+    private func conflicts(after seconds: UInt64) -> Int {
+        state.deviceConflicts(isListening: true, atSeconds: Self.noon + seconds).count
+    }
+
+    @Test mutating func aConfirmedConflictLastsWhileAHostCanAsk() throws {
+        let both = [try device(5, mac: 1), try device(5, mac: 2)]
+        try hear(both)
+        #expect(conflicts(after: 0) == 0)
+        try ask(both)
+        #expect([599, 600].map(conflicts) == [1, 0])
+        var link = HostLink(name: "vmbr0", kind: .bridge(hasVLANs: false))
+        link.addresses = [try #require(InterfaceAddress("10.0.0.2/24"))]
+        try apply(.reportLinks(HostLinks(node: "pve1", links: [link], hasPendingChanges: false)))
+        state = try restored()
+        #expect([600, Self.day].map(conflicts) == [1, 0])
+        try ask([], after: Self.day - 1)
+        #expect(conflicts(after: Self.day - 1) == 0)
+        let seen = state.devices.at(ScopedAddress(both[0].address)).map(\.lastSeconds)
+        #expect(seen == [Self.noon, Self.noon])
+    }
+
+    @Test mutating func twoNICsAlsoAnswerForAnotherAddress() throws {
+        let heard = [try device(5, mac: 1), try device(5, mac: 2), try device(6, mac: 2)]
+        try hear(heard)
+        try ask(heard)
+        #expect(conflicts(after: 0) == 1)
+        try ask(heard + [try device(6, mac: 1)])
+        #expect(conflicts(after: 0) == 0)
+    }
+
     @Test mutating func aClaimGetsTheAddressOfADeviceLast() throws {
         try hear([try device(5, mac: 5)])
         let range = AddressRange(text: "10.0.0.5-10.0.0.6")
@@ -93,11 +175,9 @@ import Testing
         var twin = try device(5, mac: 5)
         twin.conflict = .init(holderMAC: twin.mac, seconds: Self.noon)
         try hear([twin] + (try (1...6).map { try device(9, mac: $0) }))
-        try hear(try (10...40).map { try device($0, mac: 99) })
+        try hear(try (10...40).map { try device($0, mac: 99, isReply: true) })
         try hear(try (1...200).map { try device($0, mac: 1_000 + $0) })
-        var (writer, octets) = (SnapshotWriter(state), [UInt8]())
-        while let chunk = writer.next() { octets += chunk }
-        let restored = try ReplicatedState(snapshot: octets)
+        let restored = try restored()
         #expect(restored.digest == state.digest && state.digest != before)
         let crowded = ScopedAddress(try #require(IPAddress("10.0.0.9")))
         #expect(restored.devices.at(crowded) == state.devices.at(crowded))

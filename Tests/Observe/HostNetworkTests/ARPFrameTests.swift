@@ -41,15 +41,15 @@ import Testing
     }
 
     @Test(arguments: [
-        ("10.0.0.2", "10.0.0.1-10.0.0.254", true), ("0.0.0.0", "10.0.0.1-10.0.0.254", false),
-        ("10.0.0.2", "10.0.0.0/23", false),
+        ("10.0.0.2", 4, true), ("0.0.0.0", 4, false), ("10.0.0.2", 257, false),
     ])
-    func aScanHasASenderAndFewTargets(sender: String, targets: String, isTaken: Bool) throws {
+    func aScanHasASenderAndFewTargets(sender: String, targets: Int, isTaken: Bool) throws {
+        let (target, mac) = (try #require(IPAddress("10.0.0.5")), MACAddress(bits: 2 << 40))
         var orders = BridgeOrders()
         orders.bridges = ["vmbr0"]
         orders.scan = BridgeOrders.Scan(
             number: 7, link: "vmbr0", sender: try #require(IPAddress(sender)),
-            targets: try #require(AddressRange(text: targets)))
+            targets: (0..<targets).map { .init(target, mac: $0 == 1 ? mac : nil) })
         var writer = FrameWriter(kind: 0, number: 0)
         writer.put(orders)
         let octets = writer.finished.dropFirst(HostFrame.headerOctets)

@@ -28,11 +28,13 @@ struct AddressUses: Sendable {
 
     /// With more pairs of address and MAC address, as in a flood, all are forgotten.
     private static let limit = 32_768
+    /// What is heard up to this long after a guest was destroyed may have been sent before.
+    private static let hearingDelaySeconds: UInt64 = 3
 
     private var uses: [ScopedAddress: [MACAddress: Use]] = [:]
     private var count = 0
     /// What `record` was given since `settle`.
-    private var fresh: [ScopedAddress: Set<MACAddress>] = [:]
+    private(set) var fresh: [ScopedAddress: Set<MACAddress>] = [:]
 
     mutating func record(_ sighting: BridgeSighting, in pool: ClaimPool, atSeconds now: UInt64) {
         guard pool.subnet.hostNumbers.contains(sighting.address.number) else { return }
@@ -61,7 +63,7 @@ struct AddressUses: Sendable {
     }
 
     /// The devices that were just heard and are news to the state, and known ones that have come
-    /// into conflict.
+    /// into conflict at an address for which no host can ask.
     ///
     /// - `everywhere`: also check addresses where nothing was heard, since holders have changed.
     func findings(
@@ -72,8 +74,12 @@ struct AddressUses: Sendable {
             return (uses[address] ?? [:]).keys.compactMap { mac -> Finding? in
                 let isFresh = fresh[address]?.contains(mac) ?? false
                 guard isFresh || holder != nil, !Self.isLeftToOthers(holder, than: node, state),
-                    let found = finding(of: mac, at: address, holder, state, now)
+                    now > (state.destroyedSeconds(of: mac) ?? 0) + Self.hearingDelaySeconds,
+                    var found = finding(of: mac, at: address, holder, state, now)
                 else { return nil }
+                if found.device.conflict != nil, !DeviceAsker.all(for: address, in: state).isEmpty {
+                    found.device.conflict = nil
+                }
                 let isChange = state.devices.isChange(found.device, in: found.pool, atSeconds: now)
                 guard let isChange else { return isFresh ? found : nil }
                 return isChange && (isFresh || found.device.conflict != nil) ? found : nil

@@ -36,12 +36,20 @@ final class BridgeChannel: Sendable {
         change { $0.orders.hearsRouters = isWanted }
     }
 
-    /// Has the observer carry out a scan; `nil` if it does not. One task may call it at a time.
+    /// Whether the observer could begin a scan at once.
+    var isIdle: Bool { values.withLock { $0.connection != nil && $0.orders.scan == nil } }
+
+    /// Has the observer carry out a scan, after the one under way; `nil` if it does not.
     func scan(_ scan: BridgeOrders.Scan) async -> ScanAnswers? {
         guard values.withLock({ $0.connection != nil }) else { return nil }
-        change { $0.orders.scan = scan }
-        defer { change { $0.orders.scan = nil } }
         let end = ContinuousClock.now + Self.scanTimeout
+        while true {
+            change { $0.orders.scan = $0.orders.scan ?? scan }
+            if values.withLock({ $0.orders.scan?.number }) == scan.number { break }
+            guard ContinuousClock.now < end, !Task.isCancelled else { return nil }
+            await Task.pause(for: .milliseconds(50))
+        }
+        defer { change { $0.orders.scan = nil } }
         while ContinuousClock.now < end, !Task.isCancelled {
             await scanEnded.wait(until: end)
             if let found = values.withLock({ $0.scanned }), found.number == scan.number {

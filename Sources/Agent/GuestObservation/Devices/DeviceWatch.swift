@@ -21,6 +21,7 @@ package actor DeviceWatch {
     private let view: HostView
     private let stateStore: StateStore
     private let logger: Logger
+    private let duplicates: DuplicateWatch
     private var networks = BridgeNetworks()
     private var uses = AddressUses()
     /// Findings that wait to be proposed.
@@ -38,17 +39,22 @@ package actor DeviceWatch {
         self.view = view
         self.stateStore = stateStore
         self.logger = logger
+        duplicates = DuplicateWatch(view: view, stateStore: stateStore, logger: logger)
     }
 
     /// Reports devices until the task is cancelled. Without `listens`, only turns listening off.
     package func run(listens: Bool) async {
         guard listens else { return view.bridges.listen(on: []) }
         index = nil
+        async let asking: Void = duplicates.run()
         while !Task.isCancelled {
             await turn()
             await propose()
+            await duplicates.turn(heard: uses.fresh)
+            uses.settle()
             await view.bridges.signal.wait(untilBeat: Self.idleInterval)
         }
+        await asking
     }
 
     private func turn() async {
@@ -78,7 +84,6 @@ package actor DeviceWatch {
         let findings = await stateStore.read { [uses] state in
             uses.findings(on: node, everywhere: everywhere, in: state, atSeconds: now)
         }
-        uses.settle()
         for found in resolved(findings)
         where pending[found.pool]?.count ?? 0 < DeviceReport.deviceLimit {
             pending[found.pool, default: [:]][found.device.key] = found.device
@@ -120,7 +125,7 @@ package actor DeviceWatch {
     private func propose() async {
         for (pool, devices) in pending where ContinuousClock.now >= nextReport {
             do throws(StateStoreError) {
-                if try await propose(DeviceReport(devices.values, in: pool)) {
+                if try await stateStore.propose(ifNews: DeviceReport(devices.values, in: pool)) {
                     let earliest = ContinuousClock.now - Self.reports.pause * Self.reports.burst
                     nextReport = max(nextReport, earliest) + Self.reports.pause
                 }
@@ -132,12 +137,17 @@ package actor DeviceWatch {
         }
     }
 
-    /// Returns `false` if the report says nothing new, as when another host was first.
-    private func propose(_ report: DeviceReport) async throws(StateStoreError) -> Bool {
-        let now = WallClock.nowSeconds()
-        guard await stateStore.read({ $0.isChange(report, atSeconds: now) }) else { return false }
-        try await stateStore.propose([.reportDevices(report)], atSeconds: now)
-        return true
+    /// Probes an address before a claim gets it. A destroyed guest has to answer anew, since the
+    /// kernel remembers it for a while.
+    package nonisolated func probe(_ target: IPAddress, in network: CIDR) async -> ProbeResult {
+        let start = ContinuousClock.now
+        let result = await NeighbourProbe.ask(for: target, in: network)
+        guard let mac = result.mac,
+            await stateStore.read({ $0.destroyedSeconds(of: mac) }) != nil
+        else { return result }
+        let channel = view.withValues { $0.silence == nil } ? view.bridges : nil
+        return await NeighbourProbe.askAgain(
+            Device.Key(address: target, mac: mac), in: network, since: start, through: channel)
     }
 
     /// Probes each address of a range once, and records the devices that answer.
@@ -150,7 +160,7 @@ package actor DeviceWatch {
         defer { isScanning = false }
         let order = BridgeOrders.Scan(
             number: .random(in: .min ... .max), link: own.link, sender: own.address.address,
-            targets: range)
+            targets: (range.first.number...range.last.number).map { .init(pool.space.address($0)) })
         let isUp = view.withValues { $0.silence == nil }
         guard isUp, let scan = await view.bridges.scan(order) else {
             return .failed(reason: "pipam-observer does not answer")
@@ -164,9 +174,23 @@ package actor DeviceWatch {
         }
         let report = DeviceReport(
             resolved(findings, limit: .max).map(\.device), in: pool, wasAsked: true, scanned: range)
-        do throws(StateStoreError) { _ = try await propose(report) } catch {
+        await duplicates.note(scanned: scan.answers, in: pool)
+        do throws(StateStoreError) { _ = try await stateStore.propose(ifNews: report) } catch {
             return .failed(reason: "\(error)")
         }
+        if range.last.number >= pool.subnet.hostNumbers.upperBound {
+            await duplicates.finishScan(of: pool)
+        }
         return .answers(report.devices, sender: order.sender)
+    }
+}
+
+extension StateStore {
+    /// Returns `false` if the report says nothing new, as when another host was first.
+    nonisolated func propose(ifNews report: DeviceReport) async throws(StateStoreError) -> Bool {
+        let now = WallClock.nowSeconds()
+        guard await read({ $0.isChange(report, atSeconds: now) }) else { return false }
+        try await propose([.reportDevices(report)], atSeconds: now)
+        return true
     }
 }

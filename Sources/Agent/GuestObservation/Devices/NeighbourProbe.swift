@@ -1,23 +1,29 @@
-package import ClusterState
+import ClusterState
 import Glibc
 import HostNetwork
-package import Inventory
+import Inventory
 import Threads
 
 /// Finds out whether a device has an address on one of this host's own links. One datagram makes
 /// the kernel ask by ARP or neighbour discovery, which no firewall hides from, and takes no
 /// privilege.
-package enum NeighbourProbe {
+enum NeighbourProbe {
     /// When the neighbour table is read, each after the one before. A wire answers within the
     /// first, and a phone that saves power within all of them.
     private static let pauses: [Duration] = [5, 15, 40, 90, 150, 300].map { .milliseconds($0) }
+    /// The kernel trusts a neighbour's answer for this time at most.
+    private static let reachableAge = Duration.seconds(45)
+    /// After a datagram, the kernel asks a neighbour that it does not trust within this time.
+    private static let kernelDelay = Duration.seconds(6)
+    /// The kernel counts a neighbour's age in such steps.
+    private static let tick = Duration.milliseconds(10)
     /// The discard service (RFC 863).
     private static let port: [UInt8] = [0, 9]
 
     /// Probes `target` by ARP or neighbour discovery. Sends nothing unless the host has an address
     /// in `network`, on a link that the target is on too.
-    package static func ask(for target: IPAddress, in network: CIDR) async -> ProbeResult {
-        let own = HostKernel.ownAddresses(in: network).first { $0.address.network.contains(target) }
+    static func ask(for target: IPAddress, in network: CIDR) async -> ProbeResult {
+        let own = own(beside: target, in: network)
         guard let own else { return .impossible(reason: "this host has no address in \(network)") }
         // While the kernel waits for an earlier answer, it asks again only once a second.
         if HostKernel.isAsking(for: target) { await Task.pause(for: .seconds(1)) }
@@ -28,9 +34,37 @@ package enum NeighbourProbe {
         for pause in pauses {
             await Task.pause(for: pause)
             guard let found = HostKernel.neighbour(at: target) else { continue }
-            return found.isReachable ? .answered(found.mac) : .remembered(found.mac)
+            return found.age <= reachableAge ? .answered(found.mac) : .remembered(found.mac)
         }
         return .silent
+    }
+
+    /// Follows `ask`, and counts only an answer since `start`. The observer asks the neighbour if
+    /// it is free to; otherwise this waits for the kernel to do so.
+    static func askAgain(
+        _ known: Device.Key, in network: CIDR, since start: ContinuousClock.Instant,
+        through channel: BridgeChannel?
+    ) async -> ProbeResult {
+        while ContinuousClock.now < start + kernelDelay, !Task.isCancelled {
+            if let found = HostKernel.neighbour(at: known.address),
+                found.age <= start.duration(to: .now) + tick
+            {
+                return .answered(found.mac)
+            }
+            if let channel, channel.isIdle, known.address.bitWidth == 32,
+                let own = own(beside: known.address, in: network)
+            {
+                let asker = DeviceAsker(link: own.link, own: own.address)
+                let answers = await DeviceRound(channel: channel, asker: asker).ask { _ in [known] }
+                if let answers { return answers.first.map { .answered($0.mac) } ?? .silent }
+            }
+            await Task.pause(for: .milliseconds(250))
+        }
+        return .remembered(known.mac)
+    }
+
+    private static func own(beside target: IPAddress, in network: CIDR) -> HostKernel.OwnAddress? {
+        HostKernel.ownAddresses(in: network).first { $0.address.network.contains(target) }
     }
 
     /// Returns the `errno` of a failure.

@@ -8,11 +8,13 @@ struct DeviceProblems {
     private static let shown = 10
 
     let state: ReplicatedState
+    /// Whether `listening.devices` is on.
+    let isListening: Bool
     let nowSeconds: UInt64
 
     var notices: [Problem] {
         var pairs: Set<[String]> = []
-        let conflicts = state.deviceConflicts(atSeconds: nowSeconds)
+        let conflicts = state.deviceConflicts(isListening: isListening, atSeconds: nowSeconds)
             .filter { pairs.insert(["\($0.address)", "\($0.deviceMAC)"]).inserted }
         return Self.bounded(conflicts, notice)
             + Self.bounded(state.devices.overflows(atSeconds: nowSeconds), notice)
@@ -36,11 +38,14 @@ struct DeviceProblems {
         case .guest(let id, _, _, _):
             (subject, holder) = (.guest(id.vmid), "guest \(state.label(of: [id]))")
         case .claim: (subject, holder) = (.agent, "the holder of its claim")
+        case nil: (subject, holder) = (.agent, "a device")
         }
+        let purpose = conflict.holder == nil ? conflict.purpose.map { "; it \($0.phrase)" } : nil
         return Problem(
             .addressUsedByDevice, subject,
             "\(conflict.address) is used twice: by \(holder) with MAC address "
-                + "\(conflict.holderMAC), and by a device with \(conflict.deviceMAC)",
+                + "\(conflict.holderMAC), and by a device with \(conflict.deviceMAC)"
+                + (purpose ?? ""),
             remedy: "give one of the two another address; then wait ten minutes"
                 + scanAdvice(conflict.pool))
     }

@@ -1,6 +1,7 @@
 import AgentStatus
 import ClusterMembership
 import ClusterState
+import ConfigurationFiles
 import Consensus
 import Control
 import ControlServing
@@ -80,8 +81,11 @@ package struct ProblemSurvey: Sendable {
                 + view.problems(parts.current)
                 + zoneProblems(signing, nowSeconds: now) + hostProblems(nowSeconds: now),
             of: .state)
+        let isListening = files?.loaded.configuration.hearsDevices ?? false
         parts.set(
-            await store.read { DeviceProblems(state: $0, nowSeconds: now).notices },
+            await store.read {
+                DeviceProblems(state: $0, isListening: isListening, nowSeconds: now).notices
+            },
             of: .devices)
         await surveyGuests(at: view.index, thrift: thrift)
         let reported = await providers

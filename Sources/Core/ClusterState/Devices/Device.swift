@@ -3,16 +3,20 @@ package import Inventory
 /// A device other than a guest, seen at one address. Anybody on the wire can forge one, so its only
 /// effect is that claims avoid the address.
 package struct Device: Hashable, Sendable {
-    /// The device has used the address while a host, a running guest or a claim's holder did.
+    /// The device has used the address while its holder or another device did.
     package struct Conflict: Hashable, Sendable {
         package let holderMAC: MACAddress
-        /// When the device last used it, or when a scan ended the conflict, in seconds since 1970.
+        /// When the device last used it, or when the conflict was ended, in seconds since 1970.
         package internal(set) var seconds: UInt64
-        /// The device did not answer a scan.
+        /// One of the two was asked, and did not answer. In a report, this is no sighting.
         var isOver = false
+        /// A round of questions has found it, so that it lasts until another one ends it.
+        package internal(set) var isConfirmed = false
 
         /// Two uses of an address conflict if they are no further apart than this.
         package static let windowSeconds: UInt64 = 600
+        /// How long a confirmed conflict lasts if the hosts that should ask again fail to.
+        static let confirmedSeconds: UInt64 = 86_400
 
         package init(holderMAC: MACAddress, seconds: UInt64) {
             self.holderMAC = holderMAC
@@ -22,8 +26,13 @@ package struct Device: Hashable, Sendable {
 
     /// Identifies a device within its network.
     package struct Key: Hashable, Comparable, Sendable {
-        let address: IPAddress
-        let mac: MACAddress
+        package let address: IPAddress
+        package let mac: MACAddress
+
+        package init(address: IPAddress, mac: MACAddress) {
+            self.address = address
+            self.mac = mac
+        }
 
         package static func < (left: Self, right: Self) -> Bool {
             (left.address, left.mac) < (right.address, right.mac)
@@ -95,6 +104,15 @@ package enum ProbeResult: Hashable, Sendable {
     case remembered(MACAddress)
     /// The reason is a clause: "pve1 has no address there".
     case impossible(reason: String)
+
+    /// The MAC address that has answered, or is remembered.
+    package var mac: MACAddress? {
+        switch self {
+        case .answered(let mac): mac
+        case .remembered(let mac): mac
+        case .silent, .impossible: nil
+        }
+    }
 }
 
 /// What a host finds when it scans a range of addresses.

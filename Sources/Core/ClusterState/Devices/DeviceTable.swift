@@ -17,6 +17,9 @@ package struct DeviceTable: Sendable {
         package let proxies: [MACAddress]
     }
 
+    /// A device, and the network that lists it.
+    package typealias Listing = (pool: ClaimPool, device: Device)
+
     /// Locates a device by network, since nested networks both list the same device.
     private struct Place: Comparable, Sendable {
         let pool: ClaimPool
@@ -46,12 +49,18 @@ package struct DeviceTable: Sendable {
 
     /// The devices at an address, the last seen first.
     package func at(_ address: ScopedAddress) -> [Device] {
-        let found = index[address].compactMap { place in
-            networks[place.pool]?.devices[Device.Key(address: address.address, mac: place.mac)]
-        }
+        let found = listings(at: address).map(\.device)
         var macs: Set<MACAddress> = []
         return found.sorted { ($0.lastSeconds, $0.mac) > ($1.lastSeconds, $1.mac) }
             .filter { macs.insert($0.mac).inserted }
+    }
+
+    /// The devices at an address, once for each network that lists them, the first seen first.
+    func listings(at address: ScopedAddress) -> [Listing] {
+        index[address].compactMap { place -> Listing? in
+            let key = Device.Key(address: address.address, mac: place.mac)
+            return networks[place.pool]?.devices[key].map { (place.pool, $0) }
+        }.sorted { $0.device.firstSeconds < $1.device.firstSeconds }
     }
 
     /// Every address with a device, in no particular order.
@@ -92,23 +101,25 @@ package struct DeviceTable: Sendable {
         }
     }
 
-    func isChange(_ report: DeviceReport, atSeconds now: UInt64) -> Bool {
-        recording(report, atSeconds: now) != networks[report.pool] ?? NetworkDevices()
+    func isChange(_ report: DeviceReport, _ rules: DerivationRules, atSeconds now: UInt64) -> Bool {
+        recording(report, rules, atSeconds: now) != networks[report.pool] ?? NetworkDevices()
     }
 
     // MARK: Changes
 
-    private func recording(_ report: DeviceReport, atSeconds now: UInt64) -> NetworkDevices {
+    private func recording(_ report: DeviceReport, _ rules: DerivationRules, atSeconds now: UInt64)
+        -> NetworkDevices
+    {
         var network = networks[report.pool] ?? NetworkDevices()
         guard networks[report.pool] != nil || networks.count < Self.networkLimit else {
             return network
         }
-        network.record(report, hasRoom: count < Self.limit, atSeconds: now)
+        network.record(report, rules, hasRoom: count < Self.limit, atSeconds: now)
         return network
     }
 
-    mutating func record(_ report: DeviceReport, atSeconds now: UInt64) {
-        changes = replace(report.pool, with: recording(report, atSeconds: now))
+    mutating func record(_ report: DeviceReport, _ rules: DerivationRules, atSeconds now: UInt64) {
+        changes = replace(report.pool, with: recording(report, rules, atSeconds: now))
     }
 
     /// - `pools`: the DHCP ranges in a routing domain.

@@ -7,7 +7,7 @@ struct NetworkDevices: Equatable, Sendable {
     static let limit = 4_096
     /// The most at one address; a new one replaces the one that was seen longest ago.
     static let addressLimit = 4
-    /// A MAC address at more addresses than this answers for others.
+    /// A MAC address that replies for more addresses than this in a day answers for others.
     static let macLimit = 16
     /// More new devices than this within `floodWindowSeconds` are a flood; fewer in small networks.
     static let arrivalLimit = 1_024
@@ -40,17 +40,19 @@ struct NetworkDevices: Equatable, Sendable {
     }
 
     /// - `hasRoom`: the cluster's table is not full.
-    mutating func record(_ report: DeviceReport, hasRoom: Bool, atSeconds now: UInt64) {
+    mutating func record(
+        _ report: DeviceReport, _ rules: DerivationRules, hasRoom: Bool, atSeconds now: UInt64
+    ) {
         if let range = report.scanned { review(range, answering: report, atSeconds: now) }
         var new: [Device.Key: Device] = [:]
         for seen in report.devices where report.pool.subnet.contains(seen.address) {
             if let known = devices[seen.key] {
                 devices[seen.key] = Self.updated(known, by: seen, report.wasAsked, atSeconds: now)
-            } else {
+            } else if seen.conflict?.isOver != true {
                 new[seen.key] = seen
             }
         }
-        let arrived = withoutProxies(new.values.sorted { $0.key < $1.key }, atSeconds: now)
+        let arrived = withoutProxies(new.values.sorted { $0.key < $1.key }, rules, atSeconds: now)
         guard !arrived.isEmpty else { return }
         let isBulk = !report.wasAsked && arrived.count >= Self.bulkCount
         guard hasRoom, devices.count + arrived.count <= Self.limit,
@@ -69,6 +71,10 @@ struct NetworkDevices: Equatable, Sendable {
         -> Device
     {
         var device = known
+        if let end = seen.conflict, end.isOver {
+            if known.conflict?.isOver == false { device.conflict = end }
+            return device
+        }
         if Device.day(of: now) > Device.day(of: known.lastSeconds) { device.lastSeconds = now }
         device.isReply = known.isReply && seen.isReply
         device.isBulk = known.isBulk && !wasAsked && device.lastSeconds == known.lastSeconds
@@ -99,14 +105,21 @@ struct NetworkDevices: Equatable, Sendable {
     }
 
     /// Removes the devices of MAC addresses that are at too many addresses, from the table and from
-    /// the new ones. Such a router keeps the address from which it has sent a request itself.
-    private mutating func withoutProxies(_ new: [Device], atSeconds now: UInt64) -> [Device] {
+    /// the new ones. Addresses from which it has sent requests stay and do not count, since a Wi-Fi
+    /// repeater lends its MAC address to all its clients. Before level 5, only one of them stays.
+    private mutating func withoutProxies(
+        _ new: [Device], _ rules: DerivationRules, atSeconds now: UInt64
+    ) -> [Device] {
         guard !new.isEmpty else { return [] }
-        let known = Dictionary(grouping: devices.values, by: \.mac)
-        var kept: [Device] = []
-        for (mac, arrived) in Dictionary(grouping: new, by: \.mac).sorted(by: { $0.key < $1.key }) {
+        let isDoubtful = { (device: Device) in device.isReply || !rules.asksDevices }
+        let known = Dictionary(grouping: devices.values.filter(isDoubtful), by: \.mac)
+        let doubtful = Dictionary(grouping: new.filter(isDoubtful), by: \.mac)
+        let firstDay = rules.asksDevices ? Device.day(of: now) : 0
+        var kept = new.filter { !isDoubtful($0) }
+        for (mac, arrived) in doubtful.sorted(by: { $0.key < $1.key }) {
             let former = known[mac] ?? []
-            guard proxies[mac] != nil || former.count + arrived.count > Self.macLimit else {
+            let recent = former.count { Device.day(of: $0.lastSeconds) >= firstDay }
+            guard proxies[mac] != nil || recent + arrived.count > Self.macLimit else {
                 kept += arrived
                 continue
             }

@@ -17,25 +17,28 @@ package enum SoleUser: Hashable, Sendable {
     }
 }
 
-/// An address that a device uses beside its holder.
+/// An address that a device uses beside its holder, or beside another device.
 package struct DeviceConflict: Hashable, Sendable {
     package let address: ScopedAddress
     package let pool: ClaimPool
-    package let holder: SoleUser
+    /// `nil` for another device.
+    package let holder: SoleUser?
     package let holderMAC: MACAddress
     package let deviceMAC: MACAddress
+    /// The operator's entry or the gateway that the address is meant for.
+    package let purpose: AddressUse?
 }
 
 extension ReplicatedState {
     /// Whether the report would change something, and the cluster's level keeps devices.
     package func isChange(_ report: DeviceReport, atSeconds now: UInt64) -> Bool {
-        rules.keepsDevices && devices.isChange(report, atSeconds: max(now, clockSeconds))
+        rules.keepsDevices && devices.isChange(report, rules, atSeconds: max(now, clockSeconds))
     }
 
     /// Whether the MAC address is that of a guest's interface, or of an inner one of a guest that
     /// has the address.
     package func isGuests(_ mac: MACAddress, at address: ScopedAddress) -> Bool {
-        guestsByMAC[mac] != nil
+        isOnGuest(mac)
             || guests(using: address).contains { id in
                 guests[id]?.guest.interfaces.contains { interface in
                     interface.addresses.contains { $0.deviceMAC == mac }
@@ -44,13 +47,18 @@ extension ReplicatedState {
             }
     }
 
+    /// A destroyed guest does not count: it may have moved to a host without pipam.
+    private func isOnGuest(_ mac: MACAddress) -> Bool {
+        guestsByMAC[mac] != nil && (!rules.asksDevices || destroyedSeconds(of: mac) == nil)
+    }
+
     /// Whether the MAC address is that of a running guest's NIC of which no IPv4 address is known
     /// or heard. Its answer to a scan is recorded as a device's, until the NIC changes.
     package func isQuietGuests(_ mac: MACAddress) -> Bool {
         let running = (guestsByMAC[mac] ?? []).compactMap { guests[$0]?.guest }.filter {
             $0.runState == .running
         }
-        return rules.endsAddresses
+        return rules.endsAddresses && isOnGuest(mac)
             && running.flatMap(\.interfaces).contains { nic in
                 nic.mac == mac
                     && (nic.addresses.map(\.address.address) + nic.heard.map(\.address)).allSatisfy
@@ -58,9 +66,19 @@ extension ReplicatedState {
             }
     }
 
-    /// Whether only destroyed guests have the MAC address.
-    package func isDestroyedGuests(_ mac: MACAddress) -> Bool {
-        guestsByMAC[mac]?.allSatisfy { guests[$0]?.goneAtSeconds != nil } ?? false
+    /// When the last guest with the MAC address was destroyed; `nil` if one lives or none is known.
+    package func destroyedSeconds(of mac: MACAddress) -> UInt64? {
+        let ends = (guestsByMAC[mac] ?? []).map { guests[$0]?.goneAtSeconds }
+        return ends.contains(nil) ? nil : ends.compactMap(\.self).max()
+    }
+
+    /// Whether a device has only replied for an address and is at others too, as with proxy ARP. A
+    /// router is no proxy for being the gateway of several networks.
+    func mayBeProxy(_ device: Device, at address: ScopedAddress) -> Bool {
+        device.isReply && devices.isElsewhere(device.mac, than: address)
+            && !devices.addresses(of: device.mac).allSatisfy {
+                addressTable.uses(of: $0).contains(where: \.isGateway)
+            }
     }
 
     /// The exclusive user of an address; `nil` if it has none, or is meant to be shared.
@@ -87,32 +105,56 @@ extension ReplicatedState {
         return nil
     }
 
-    /// The duplicate addresses of the last ten minutes whose holders still have them, sorted.
-    package func deviceConflicts(atSeconds now: UInt64) -> [DeviceConflict] {
+    /// The suspected duplicates that a host may ask about, in no particular order.
+    package func suspectedDuplicates(for node: String) -> [SuspectedDuplicate] {
+        let own = (links[node]?.links ?? []).flatMap(\.addresses).map(\.network)
+        let near = devices.networks.filter { pool, _ in
+            pool.routingDomain == .global
+                && own.contains { $0.contains(pool.subnet) || pool.subnet.contains($0) }
+        }
+        return Set(near.values.flatMap { $0.devices.keys.map(\.address) })
+            .compactMap { SuspectedDuplicate(at: ScopedAddress($0), in: self) }
+            .filter { $0.askers[node] != nil }
+    }
+
+    /// The duplicate addresses whose holders still have them, sorted. One that no host will ask
+    /// about again lasts ten minutes.
+    ///
+    /// - `isListening`: hosts hear devices, and so ask them without a scan.
+    package func deviceConflicts(isListening: Bool, atSeconds now: UInt64) -> [DeviceConflict] {
         let all = devices.networks.flatMap { pool, network in
-            network.devices.values.compactMap { conflict(of: $0, in: pool, atSeconds: now) }
+            network.devices.values.compactMap { conflict(of: $0, in: pool, isListening, now) }
         }
         return all.sorted {
             ($0.address, $0.deviceMAC, $0.pool) < ($1.address, $1.deviceMAC, $1.pool)
         }
     }
 
-    private func conflict(of device: Device, in pool: ClaimPool, atSeconds now: UInt64)
+    private func conflict(of device: Device, in pool: ClaimPool, _ isListening: Bool, _ now: UInt64)
         -> DeviceConflict?
     {
-        guard let conflict = device.conflict, !conflict.isOver,
-            now < conflict.seconds.adding(Device.Conflict.windowSeconds),
-            !device.mac.isVirtualRouter, !conflict.holderMAC.isVirtualRouter
-        else { return nil }
         let address = ScopedAddress(device.address, in: pool.routingDomain)
-        guard let holder = soleUser(of: address),
-            holder.mac ?? conflict.holderMAC == conflict.holderMAC,
-            !isGuests(device.mac, at: address),
-            !device.isReply || !devices.isElsewhere(device.mac, than: address)
+        guard let conflict = device.conflict, !conflict.isOver,
+            now < conflict.seconds.adding(Device.Conflict.confirmedSeconds),
+            !device.mac.isVirtualRouter, !conflict.holderMAC.isVirtualRouter,
+            !isGuests(device.mac, at: address), !mayBeProxy(device, at: address)
         else { return nil }
+        let isRecent = now < conflict.seconds.adding(Device.Conflict.windowSeconds)
+        var holder = soleUser(of: address)
+        if conflict.isConfirmed {
+            guard let suspect = SuspectedDuplicate(at: address, in: self),
+                isRecent || isListening && !suspect.askers.isEmpty,
+                let party = suspect.parties.first(where: { $0.mac == conflict.holderMAC })
+            else { return nil }
+            holder = party.user
+        } else {
+            guard isRecent, let holder, holder.mac ?? conflict.holderMAC == conflict.holderMAC
+            else { return nil }
+        }
         return DeviceConflict(
             address: address, pool: pool, holder: holder, holderMAC: conflict.holderMAC,
-            deviceMAC: device.mac)
+            deviceMAC: device.mac,
+            purpose: addressTable.uses(of: address).first { $0.entry != nil || $0.isGateway })
     }
 
     // MARK: Commands
@@ -120,13 +162,13 @@ extension ReplicatedState {
     mutating func record(_ report: DeviceReport) {
         guard rules.keepsDevices else { return }
         let foreignDevices = report.devices.filter {
-            guestsByMAC[$0.mac] == nil || report.scanned != nil && isQuietGuests($0.mac)
+            !isOnGuest($0.mac) || report.scanned != nil && isQuietGuests($0.mac)
         }
         devices.record(
             DeviceReport(
                 foreignDevices, in: report.pool, wasAsked: report.wasAsked,
                 scanned: report.scanned),
-            atSeconds: clockSeconds)
+            rules, atSeconds: clockSeconds)
     }
 
     mutating func expireDevices() {

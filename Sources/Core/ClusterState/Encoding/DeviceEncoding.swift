@@ -13,6 +13,7 @@ extension Device {
             holderMAC: try FieldReading.mac(message.conflict.holderMac, "device.holder_mac"),
             seconds: message.conflict.seconds)
         conflict?.isOver = message.conflict.isOver
+        conflict?.isConfirmed = message.conflict.isConfirmed
     }
 
     fileprivate var message: MessageDevice {
@@ -24,6 +25,7 @@ extension Device {
             message.conflict.holderMac = conflict.holderMAC.bits
             message.conflict.seconds = conflict.seconds
             message.conflict.isOver = conflict.isOver
+            message.conflict.isConfirmed = conflict.isConfirmed
         }
         return message
     }

@@ -179,7 +179,9 @@ extension ReplicatedState {
             markPendingForIPAM([id])
         }
         guestAddresses.replace(former, with: entry, as: id)
-        guard former?.guest.interfaces != entry?.guest.interfaces else { return }
+        let isBack =
+            rules.asksDevices && former?.goneAtSeconds != nil && entry?.goneAtSeconds == nil
+        guard isBack || former?.guest.interfaces != entry?.guest.interfaces else { return }
         for mac in former?.guest.interfaces.compactMap(\.mac) ?? [] {
             guestsByMAC[mac]?.remove(id)
             if guestsByMAC[mac]?.isEmpty ?? false { guestsByMAC[mac] = nil }

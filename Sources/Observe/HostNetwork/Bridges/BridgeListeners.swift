@@ -91,13 +91,13 @@ final class ARPSocket {
         }
     }
 
-    /// Sends a request to everybody, from the link's own MAC address.
-    func broadcast(_ request: ARPRequest) throws(HostNetworkError) {
+    /// Sends a request to one MAC address or else to everybody, from the link's own MAC address.
+    func ask(_ request: ARPRequest, of mac: MACAddress?) throws(HostNetworkError) {
         var octets = [UInt8](repeating: 0, count: 6)
         guard pipam_port_address(descriptor, &octets) == 0,
             let own = MACAddress(octets: octets[...]), let all = MACAddress(bits: (1 << 48) - 1)
         else { throw .failed(call: "ARP request", reason: "the link has no MAC address") }
-        let frame = request.frame(from: own, to: all)
+        let frame = request.frame(from: own, to: mac ?? all)
         // A full queue loses one request, as the wire may.
         guard send(descriptor, frame, frame.count, 0) >= 0 || errno == ENOBUFS || errno == EAGAIN
         else { throw .failed("ARP request", errno) }

@@ -6,8 +6,8 @@ final class BridgeScanner {
     private struct Running {
         let order: BridgeOrders.Scan
         let socket: ARPSocket
-        /// The number of the next target.
-        var next: UInt128
+        /// The targets that are yet to be asked.
+        var rest: ArraySlice<BridgeOrders.Scan.Target>
         var answers: Set<BridgeSighting> = []
     }
 
@@ -60,13 +60,13 @@ final class BridgeScanner {
         throws(HostNetworkError) -> Running
     {
         let isOwn = host.ownAddresses[order.link]?.contains { own in
-            own.address == order.sender && own.network.contains(order.targets.first)
-                && own.network.contains(order.targets.last)
+            own.address == order.sender
+                && order.targets.allSatisfy { own.network.contains($0.address) }
         }
         guard isOwn ?? false, let link = host.table[order.link],
             let socket = try ARPSocket(link.index)
         else { throw .failed(call: order.link, reason: "it has no address in the network to scan") }
-        return Running(order: order, socket: socket, next: order.targets.first.number)
+        return Running(order: order, socket: socket, rest: order.targets[...])
     }
 
     /// Reads answers, and sends the next request. Returns `false` if there is none left.
@@ -75,18 +75,18 @@ final class BridgeScanner {
         defer { running = scan }
         let (order, socket) = (scan.order, scan.socket)
         socket.read(upTo: Self.answerLimit) { frame, wasTagged in
-            guard !wasTagged, frame.asker == order.sender, order.targets.contains(frame.sender),
+            guard !wasTagged, frame.asker == order.sender,
+                order.targets.contains(where: { $0.address == frame.sender }),
                 scan.answers.count < Self.answerLimit
             else { return }
             scan.answers.insert(BridgeSighting(frame.sender, mac: frame.mac, isReply: true))
         }
-        guard scan.next <= order.targets.last.number else { return false }
-        let target = AddressSpace(.global, bitWidth: 32).address(scan.next)
-        if target != order.sender {
-            try socket.broadcast(ARPRequest(sender: order.sender, target: target, tag: nil))
+        guard let target = scan.rest.popFirst() else { return false }
+        if target.address != order.sender {
+            let request = ARPRequest(sender: order.sender, target: target.address, tag: nil)
+            try socket.ask(request, of: target.mac)
         }
-        scan.next += 1
-        nextTurn = now + (target == order.targets.last ? Self.timeout : Self.pause)
+        nextTurn = now + (scan.rest.isEmpty ? Self.timeout : Self.pause)
         return true
     }
 }

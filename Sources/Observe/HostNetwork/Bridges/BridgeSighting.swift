@@ -19,19 +19,31 @@ package struct BridgeSighting: Hashable, Sendable {
 
 /// The agent's instructions to the observer: which bridges to listen on for ARP, and what to scan.
 package struct BridgeOrders: Hashable, Sendable {
-    /// An ARP scan: one request for each address of a range.
+    /// An ARP scan: one request for each target, in their order.
     package struct Scan: Hashable, Sendable {
+        /// An address to ask for.
+        package struct Target: Hashable, Sendable {
+            let address: IPAddress
+            /// Who gets the request; `nil` for everybody.
+            let mac: MACAddress?
+
+            package init(_ address: IPAddress, mac: MACAddress? = nil) {
+                self.address = address
+                self.mac = mac
+            }
+        }
+
         /// The scan's ID, so that the observer runs each scan once.
         package let number: UInt64
         package let link: String
         /// The source of the ARP requests: the host's own address on `link`.
         package let sender: IPAddress
-        package let targets: AddressRange
+        package let targets: [Target]
 
-        /// The most addresses in one scan.
+        /// The most targets in one scan.
         package static let targetLimit = 256
 
-        package init(number: UInt64, link: String, sender: IPAddress, targets: AddressRange) {
+        package init(number: UInt64, link: String, sender: IPAddress, targets: [Target]) {
             self.number = number
             self.link = link
             self.sender = sender

@@ -11,9 +11,6 @@ package enum HostKernel {
         package let link: String
     }
 
-    /// The kernel asks a neighbour again after this time at most, in hundredths of a second.
-    private static let reachableAge: UInt32 = 4_500
-
     /// The host's addresses that lie in a network, without those of loopback and the like.
     package static func ownAddresses(in network: CIDR) -> [OwnAddress] {
         addresses().filter {
@@ -27,12 +24,18 @@ package enum HostKernel {
         }
     }
 
-    /// The MAC address that the neighbour table has for an address, and whether it has answered
-    /// just now.
-    package static func neighbour(at address: IPAddress) -> (mac: MACAddress, isReachable: Bool)? {
+    /// The MAC address that the neighbour table has for an address, and how long ago it answered.
+    package static func neighbour(at address: IPAddress) -> (mac: MACAddress, age: Duration)? {
         let all = (try? NetlinkSocket().list(neighbours(like: address)) { Neighbour($0) }) ?? []
         return all.filter { $0.address == address }.min { $0.age < $1.age }
-            .map { ($0.mac, $0.age <= reachableAge) }
+            .map { ($0.mac, .milliseconds(10 * Int($0.age))) }
+    }
+
+    /// The IPv4 neighbours that the kernel has on a link, keyed by address.
+    package static func neighbours(on link: String) -> [IPAddress: MACAddress] {
+        let index = Int32(bitPattern: if_nametoindex(link))
+        let all = (try? NetlinkSocket().list(.neighbours) { Neighbour($0) }) ?? []
+        return Dictionary(all.filter { $0.link == index }.map { ($0.address, $0.mac) }) { $1 }
     }
 
     /// Whether the kernel's ARP or neighbour discovery for an address still waits for an answer.

@@ -20,8 +20,10 @@ extension FrameWriter {
         put([orders.scan].compactMap(\.self)) { writer, scan in
             writer.put(scan.number)
             writer.put(scan.link)
-            for address in [scan.sender, scan.targets.first, scan.targets.last] {
-                writer.put(UInt32(truncatingIfNeeded: address.number))
+            writer.put(UInt32(truncatingIfNeeded: scan.sender.number))
+            writer.put(scan.targets) { writer, target in
+                writer.put(UInt32(truncatingIfNeeded: target.address.number))
+                writer.put(target.mac?.bits ?? 0)
             }
         }
     }
@@ -57,9 +59,12 @@ extension FrameReader {
 
     private mutating func scan() throws(FrameError) -> BridgeOrders.Scan {
         let (number, link, sender) = (try u64(), try text(), try ipv4())
-        guard let targets = AddressRange(first: try ipv4(), last: try ipv4()),
-            targets.last.number - targets.first.number < BridgeOrders.Scan.targetLimit
-        else { throw .malformed }
+        let targets = try list { reader throws(FrameError) in
+            let (address, bits) = (try reader.ipv4(), try reader.u64())
+            guard let mac = MACAddress(bits: bits) else { throw FrameError.malformed }
+            return BridgeOrders.Scan.Target(address, mac: bits == 0 ? nil : mac)
+        }
+        guard targets.count <= BridgeOrders.Scan.targetLimit else { throw .malformed }
         return BridgeOrders.Scan(number: number, link: link, sender: sender, targets: targets)
     }
 

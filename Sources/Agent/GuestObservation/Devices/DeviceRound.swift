@@ -1,0 +1,55 @@
+import ClusterState
+import HostNetwork
+import Inventory
+import Threads
+
+/// A round of ARP requests on one link, each sent to one MAC address alone.
+struct DeviceRound: Sendable {
+    /// How often a question is sent, about a second apart, before its silence counts.
+    private static let attempts = 3
+    /// Added to the observer's second of waiting, it outlasts the kernel's lock on a neighbour.
+    private static let pause = Duration.milliseconds(100)
+
+    let channel: BridgeChannel
+    let asker: DeviceAsker
+
+    /// Returns who has answered; `nil` if the observer could not ask.
+    ///
+    /// - `questions`: what to ask, given the answers so far.
+    func ask(_ questions: @Sendable (Set<Device.Key>) -> [Device.Key]) async -> Set<Device.Key>? {
+        // The kernel believes these answers too, and would send the router's traffic to its rival.
+        // So the neighbour that it had is asked first, and again if it was displaced.
+        let neighbours = neighbours()
+        var (answers, sent) = (Set<Device.Key>(), [Device.Key: Int]())
+        while true {
+            let asked = Set(sent.keys.map(\.address))
+            let displaced = neighbours.subtracting(self.neighbours())
+                .filter { asked.contains($0.address) && sent[$0] ?? 0 <= Self.attempts }
+            let open = displaced.union(
+                questions(answers).filter { !answers.contains($0) && sent[$0] ?? 0 < Self.attempts }
+            )
+            let ordered =
+                open.intersection(neighbours).sorted() + open.subtracting(neighbours).sorted()
+            let next = Array(ordered.prefix(BridgeOrders.Scan.targetLimit))
+            guard !next.isEmpty else { return answers }
+            guard let found = await send(next) else { return nil }
+            answers.formUnion(found)
+            for question in next { sent[question, default: 0] += 1 }
+            await Task.pause(for: Self.pause)
+        }
+    }
+
+    private func neighbours() -> Set<Device.Key> {
+        Set(
+            HostKernel.neighbours(on: asker.link).map { Device.Key(address: $0.key, mac: $0.value) }
+        )
+    }
+
+    private func send(_ questions: [Device.Key]) async -> [Device.Key]? {
+        let order = BridgeOrders.Scan(
+            number: .random(in: .min ... .max), link: asker.link, sender: asker.own.address,
+            targets: questions.map { .init($0.address, mac: $0.mac) })
+        guard let scan = await channel.scan(order), scan.problem.isEmpty else { return nil }
+        return scan.answers.map { Device.Key(address: $0.address, mac: $0.mac) }
+    }
+}

@@ -1,0 +1,77 @@
+import ClusterState
+import Inventory
+
+/// When this host asks about each suspected duplicate. It has no clock and does no I/O.
+struct DuplicateSchedule: Sendable {
+    private struct Round {
+        let parties: [SuspectedDuplicate.Party]
+        let present: [MACAddress]
+        let seconds: UInt64
+        var pauseSeconds: UInt64
+    }
+
+    /// The most addresses in one round of questions.
+    static let roundLimit = 32
+    /// The pause after a round without a duplicate grows fourfold, since a guest may be booting.
+    private static let pauseSeconds: ClosedRange<UInt64> = 10...21_600
+    /// When a duplicate is asked about again: by a host that found it, and else by any other.
+    private static let renewalSeconds: (finder: UInt64, others: UInt64) = (300, 540)
+
+    private var suspects: [SuspectedDuplicate] = []
+    private var rounds: [ScopedAddress: Round] = [:]
+
+    /// Replaces the suspects, and forgets the rounds of those that are none any more.
+    mutating func update(_ suspects: [SuspectedDuplicate]) {
+        let addresses = Set(suspects.map(\.address))
+        self.suspects = suspects
+        rounds = rounds.filter { addresses.contains($0.key) }
+    }
+
+    /// Brings the next round forward if a party that was silent in the last one has sent a frame.
+    mutating func note(_ mac: MACAddress, heardAt address: ScopedAddress) {
+        guard let last = rounds[address], !last.present.contains(mac),
+            last.parties.contains(where: { $0.mac == mac })
+        else { return }
+        rounds[address]?.pauseSeconds = Self.pauseSeconds.lowerBound
+    }
+
+    /// The suspects for the next round, those that have waited longest first.
+    func due(atSeconds now: UInt64) -> [SuspectedDuplicate] {
+        let rank = { (suspect: SuspectedDuplicate) in
+            (rounds[suspect.address]?.seconds ?? 0, suspect.address)
+        }
+        let all = suspects.filter { isDue($0, now) }.sorted { rank($0) < rank($1) }
+        return Array(all.prefix(Self.roundLimit))
+    }
+
+    private func isDue(_ suspect: SuspectedDuplicate, _ now: UInt64) -> Bool {
+        let (last, conflicts) = (rounds[suspect.address], suspect.conflicts)
+        let (isChanged, asked) = (last?.parties != suspect.parties, last?.seconds ?? 0)
+        // After the clock was turned back, this wraps around to a long time.
+        let waited = now &- asked
+        guard let confirmed = conflicts.filter(\.isConfirmed).map(\.seconds).min() else {
+            let isScanned = conflicts.contains { $0.seconds >= asked }
+            let pause = isScanned ? Self.pauseSeconds.lowerBound : last?.pauseSeconds ?? 0
+            return isChanged || waited >= pause
+        }
+        // A host that has not found it may be on another wire, and would end a true notice.
+        let age = min(waited, now - min(now, confirmed))
+        return suspect.askers.count == 1 || last?.present.count ?? 0 > 1
+            ? isChanged || age >= Self.renewalSeconds.finder : age >= Self.renewalSeconds.others
+    }
+
+    /// Records a round.
+    mutating func note(
+        _ answers: Set<Device.Key>, about suspect: SuspectedDuplicate, atSeconds now: UInt64
+    ) {
+        let present = suspect.present(answers).map(\.mac)
+        var pause = Self.pauseSeconds.lowerBound
+        if let last = rounds[suspect.address], last.parties == suspect.parties,
+            last.present == present, !suspect.conflicts.contains(where: \.isConfirmed)
+        {
+            pause = min(4 * last.pauseSeconds, Self.pauseSeconds.upperBound)
+        }
+        rounds[suspect.address] = Round(
+            parties: suspect.parties, present: present, seconds: now, pauseSeconds: pause)
+    }
+}

@@ -1,0 +1,123 @@
+import ClusterState
+import HostNetwork
+import Inventory
+import Logging
+import StateStorage
+import Threads
+
+/// Asks the parties of suspected duplicates, and reports which conflicts hold and which are over.
+///
+///     StateStore ──> DuplicateSchedule ──> DeviceRound ──> who answered ──> StateStore
+actor DuplicateWatch {
+    /// The least time between two rounds, which bounds what forged devices cost the wire and log.
+    private static let pause = Duration.seconds(2)
+    /// How long the next step of a scan is awaited. It may show a machine's other address.
+    private static let stepTimeout = Duration.seconds(6)
+
+    private let view: HostView
+    private let stateStore: StateStore
+    private let logger: Logger
+    private let signal = Signal()
+    private var schedule = DuplicateSchedule()
+    /// The log index at which the suspects were last read.
+    private var index: UInt64?
+    private var isAsking = false
+    /// The scan that is under way: where several have answered, and how long rounds wait for it.
+    private var scan = (shared: Set<IPAddress>(), end: ContinuousClock.now)
+
+    init(view: HostView, stateStore: StateStore, logger: Logger) {
+        self.view = view
+        self.stateStore = stateStore
+        self.logger = logger
+    }
+
+    private var node: String { view.withValues { $0.picture.node } }
+
+    /// Asks what is due, until the task is cancelled.
+    func run() async {
+        while !Task.isCancelled {
+            let due = schedule.due(atSeconds: WallClock.nowSeconds())
+            if due.isEmpty || ContinuousClock.now < scan.end {
+                await signal.wait(until: .now + .seconds(3_600))
+            } else {
+                await ask(about: due.map(\.address))
+                await Task.pause(for: Self.pause)
+            }
+        }
+    }
+
+    /// Follows the state and what was just heard, and wakes `run` if a round is due.
+    func turn(heard: [ScopedAddress: Set<MACAddress>]) async {
+        let changed = await stateStore.read { [index, node] state in
+            state.index == index ? nil : (state.index, state.suspectedDuplicates(for: node))
+        }
+        if let changed {
+            index = changed.0
+            schedule.update(changed.1)
+        }
+        for (address, macs) in heard {
+            for mac in macs { schedule.note(mac, heardAt: address) }
+        }
+        if !schedule.due(atSeconds: WallClock.nowSeconds()).isEmpty { signal.send() }
+    }
+
+    /// Notes the answers to a step of a scan, before they are reported.
+    func note(scanned answers: [BridgeSighting], in pool: ClaimPool) {
+        let shared = Dictionary(grouping: answers, by: \.address).filter { $0.value.count > 1 }
+        let earlier = scan.shared.filter { pool.subnet.contains($0) }
+        scan = (earlier.union(shared.keys), .now + Self.stepTimeout)
+    }
+
+    /// Ends a scan with a round about the addresses that had several answers, or have a notice.
+    func finishScan(of pool: ClaimPool) async {
+        let suspects = await stateStore.read { [node] in $0.suspectedDuplicates(for: node) }
+        let wanted = suspects.filter {
+            pool.subnet.contains($0.address.address)
+                && (scan.shared.contains($0.address.address) || !$0.conflicts.isEmpty)
+        }
+        await ask(about: Array(wanted.map(\.address).sorted().prefix(DuplicateSchedule.roundLimit)))
+        scan = ([], .now)
+    }
+
+    private func ask(about addresses: [ScopedAddress]) async {
+        guard !addresses.isEmpty else { return }
+        while isAsking, !Task.isCancelled { await Task.pause(for: .milliseconds(100)) }
+        isAsking = true
+        defer { isAsking = false }
+        let suspects = await stateStore.read { state in
+            addresses.compactMap { SuspectedDuplicate(at: $0, in: state) }
+        }
+        for case (let asker?, let group) in Dictionary(grouping: suspects, by: { $0.askers[node] })
+        {
+            let answers = await DeviceRound(channel: view.bridges, asker: asker).ask { answers in
+                group.flatMap { $0.questions(after: answers) }
+            }
+            if let answers { await report(answers, about: group) }
+            let now = WallClock.nowSeconds()
+            for suspect in group { schedule.note(answers ?? [], about: suspect, atSeconds: now) }
+        }
+        await turn(heard: [:])
+    }
+
+    private func report(_ answers: Set<Device.Key>, about suspects: [SuspectedDuplicate]) async {
+        let now = WallClock.nowSeconds()
+        let foreign = answers.subtracting(suspects.flatMap { inner(of: $0, answers) })
+        let listings = suspects.flatMap { $0.outcome(of: foreign, atSeconds: now) }
+        do throws(StateStoreError) {
+            for (pool, listed) in Dictionary(grouping: listings, by: \.pool) {
+                let report = DeviceReport(listed.map(\.device), in: pool, wasAsked: true)
+                _ = try await stateStore.propose(ifNews: report)
+            }
+        } catch {
+            logger.debug("cannot report duplicates to the cluster: \(error), trying again")
+        }
+    }
+
+    /// The answers of interfaces inside the guest that has the address.
+    private func inner(of suspect: SuspectedDuplicate, _ answers: Set<Device.Key>) -> [Device.Key] {
+        guard case .guest(let id, node, _, _)? = suspect.parties.first?.user else { return [] }
+        return suspect.present(answers)
+            .filter { $0.user == nil && HostKernel.isBehindPort(ofGuest: id.vmid, $0.mac) }
+            .map { Device.Key(address: suspect.address.address, mac: $0.mac) }
+    }
+}

@@ -1,0 +1,36 @@
+package import Inventory
+
+/// A host's link and its own address there, from which it can ask devices by ARP.
+package struct DeviceAsker: Hashable, Sendable {
+    package let link: String
+    package let own: InterfaceAddress
+
+    package init(link: String, own: InterfaceAddress) {
+        self.link = link
+        self.own = own
+    }
+
+    /// Whether an address is a neighbour's on the link.
+    package func reaches(_ address: ScopedAddress) -> Bool {
+        address.routingDomain == .global && address.address.bitWidth == 32
+            && address.address != own.address && own.network.contains(address.address)
+    }
+
+    /// Who may ask for a duplicate of an address, keyed by host. A guest's address is left to its
+    /// host. Nobody asks for a host's: a device's answer would divert the cluster's traffic.
+    package static func all(for address: ScopedAddress, in state: ReplicatedState)
+        -> [String: DeviceAsker]
+    {
+        guard state.rules.asksDevices else { return [:] }
+        var hosts = state.links
+        switch state.soleUser(of: address) {
+        case .host: return [:]
+        case .guest(_, let node, _, _): if let own = hosts[node] { hosts = [node: own] }
+        case .claim, nil: break
+        }
+        return hosts.compactMapValues { host in
+            host.links.flatMap { link in link.addresses.map { Self(link: link.name, own: $0) } }
+                .first { $0.reaches(address) }
+        }
+    }
+}

@@ -1,0 +1,138 @@
+package import Inventory
+
+/// An IPv4 address at which a device and another MAC address are known. One of them may have left
+/// long ago, so a host asks each by ARP. This type chooses the questions, and judges the answers.
+package struct SuspectedDuplicate: Sendable {
+    /// A MAC address that may have the address.
+    package struct Party: Hashable, Sendable {
+        package let mac: MACAddress
+        /// The guest or claim that it belongs to; `nil` for a device or an entry.
+        package var user: SoleUser?
+        /// Its other addresses. Linux answers for all of a machine's addresses on each NIC.
+        var elsewhere: [IPAddress] = []
+
+        /// Whether a guest agent or the kernel sees the address, so that nobody has to ask.
+        var isObserved: Bool {
+            if case .guest(_, _, _, let isObserved) = user { isObserved } else { false }
+        }
+    }
+
+    /// At so many of its other addresses, a device is checked for being another's second NIC.
+    private static let elsewhereLimit = 4
+
+    package let address: ScopedAddress
+    /// Two or more, the one with the best right first.
+    package let parties: [Party]
+    /// The hosts that may ask, each with its link and its own address there.
+    package let askers: [String: DeviceAsker]
+    /// What the table has of the parties that are devices.
+    private let listings: [DeviceTable.Listing]
+
+    /// `nil` without two parties, for a floating address, and for the address of a host.
+    package init?(at address: ScopedAddress, in state: ReplicatedState) {
+        let holder = state.soleUser(of: address)
+        let isRunning = { (id: GuestID) in state.guests[id]?.guest.runState == .running }
+        guard state.rules.asksDevices, state.hostAddresses[address] == nil,
+            holder != nil || !state.guests(using: address).contains(where: isRunning)
+        else { return nil }
+        let listings = state.devices.listings(at: address).filter {
+            !state.isGuests($0.device.mac, at: address) && !state.mayBeProxy($0.device, at: address)
+        }
+        let users = [holder].compactMap(\.self) + Self.unnamedGuests(at: address, in: state)
+        let others =
+            [state.ownEntry(at: address)?.mac].compactMap(\.self) + listings.map(\.device.mac)
+        let all =
+            users.compactMap { user in user.mac.map { Party(mac: $0, user: user) } }
+            + others.map { Party(mac: $0) }
+        var macs: Set<MACAddress> = []
+        let distinct = all.filter { !$0.mac.isVirtualRouter && macs.insert($0.mac).inserted }
+        guard distinct.count > 1, !listings.isEmpty else { return nil }
+        let askers = DeviceAsker.all(for: address, in: state)
+        parties = distinct.map { party in
+            let elsewhere = state.devices.addresses(of: party.mac).filter { other in
+                other != address && askers.values.allSatisfy { $0.reaches(other) }
+            }
+            return Party(
+                mac: party.mac, user: party.user,
+                elsewhere: elsewhere.sorted().prefix(Self.elsewhereLimit).map(\.address))
+        }
+        (self.address, self.askers) = (address, askers)
+        self.listings = listings.filter { macs.contains($0.device.mac) }
+    }
+
+    /// The running guests that were heard or scanned at the address, on a NIC that has no other.
+    private static func unnamedGuests(at address: ScopedAddress, in state: ReplicatedState)
+        -> [SoleUser]
+    {
+        let scanned = state.devices.listings(at: address).map(\.device.mac)
+        let ids =
+            state.guestAddresses.heardOrAnswered[address]
+            + scanned.flatMap { state.guestsByMAC[$0]?.sorted() ?? [] }
+        let running = ids.compactMap { state.guests[$0] }
+            .filter { $0.goneAtSeconds == nil && $0.guest.runState == .running }
+        return running.map(\.guest).flatMap { guest in
+            guest.interfaces.compactMap { nic -> SoleUser? in
+                guard let mac = nic.mac,
+                    nic.addresses.allSatisfy({ $0.address.address.bitWidth == 128 }),
+                    scanned.contains(mac) || nic.heard.map(\.address).contains(address.address)
+                else { return nil }
+                return .guest(guest.id, node: guest.node, mac: mac, isObserved: false)
+            }
+        }
+    }
+
+    /// The conflicts between the parties that were recorded, and that nobody has ended.
+    package var conflicts: [Device.Conflict] {
+        listings.compactMap(\.device.conflict).filter { conflict in
+            !conflict.isOver && parties.contains { $0.mac == conflict.holderMAC }
+        }
+    }
+
+    /// What to ask, given the answers so far. Devices come first: a guest that is still checking
+    /// its address may drop it at any question.
+    package func questions(after answers: Set<Device.Key>) -> [Device.Key] {
+        let devices = listings.map(\.device.key)
+        guard devices.contains(where: answers.contains) else { return devices }
+        let present = present(answers)
+        return parties.filter { !$0.isObserved }.map { key(of: $0) }
+            + present.dropFirst().flatMap { controls(present[0], $0).joined() }
+    }
+
+    /// The parties that have the address, by these answers.
+    package func present(_ answers: Set<Device.Key>) -> [Party] {
+        parties.filter { $0.isObserved || answers.contains(key(of: $0)) }
+    }
+
+    /// What to report after a round: the devices that answered, and conflicts that hold or end.
+    package func outcome(of answers: Set<Device.Key>, atSeconds now: UInt64)
+        -> [DeviceTable.Listing]
+    {
+        let present = present(answers)
+        let rivals = present.dropFirst().filter { party in
+            !controls(present[0], party).contains { $0.allSatisfy(answers.contains) }
+        }
+        return listings.compactMap { pool, known in
+            var device = Device(known.address, mac: known.mac, isReply: true)
+            if rivals.contains(where: { $0.mac == known.mac }) {
+                device.conflict = .init(holderMAC: present[0].mac, seconds: now)
+                device.conflict?.isConfirmed = true
+            } else if let conflict = known.conflict, !conflict.isOver {
+                device.conflict = .init(holderMAC: conflict.holderMAC, seconds: now)
+                device.conflict?.isOver = true
+            }
+            return device.conflict != nil || answers.contains(known.key) ? (pool, device) : nil
+        }
+    }
+
+    /// Pairs of questions. If both of a pair are answered, the parties are NICs of one machine.
+    private func controls(_ first: Party, _ second: Party) -> [[Device.Key]] {
+        if case .guest = first.user { return [] }
+        return (first.elsewhere + second.elsewhere).map { other in
+            [first, second].map { Device.Key(address: other, mac: $0.mac) }
+        }
+    }
+
+    private func key(of party: Party) -> Device.Key {
+        Device.Key(address: address.address, mac: party.mac)
+    }
+}
