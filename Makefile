@@ -3,7 +3,8 @@ SHELL := /bin/bash
 .DEFAULT_GOAL := help
 
 # Debian's packages: what the programs link, what the Swift toolchain needs, and all that a build needs.
-LIBRARIES := libldns-dev libidn2-dev libssl-dev libcurl4-openssl-dev libjansson-dev libyaml-dev
+LIBRARIES := libldns-dev libidn2-dev libssl-dev libcurl4-openssl-dev libjansson-dev libyaml-dev \
+    libminizip-dev zlib1g-dev libexpat1-dev
 TOOLCHAIN := binutils ca-certificates g++ libncurses6 libsqlite3-0 libxml2 tzdata
 BUILD_PACKAGES := $(LIBRARIES) $(TOOLCHAIN) pkg-config golang-go golang-etcd-server-dev
 # SwiftPM compiles all manifests again if any variable has changed, so it does not get those of make.

@@ -150,6 +150,7 @@ let platform: [Target] = [
         swiftSettings: strict),
     part("Platform/GuardedFiles", "CSystemCalls"),
     part("Platform/InternationalNames", "CIDN2"),
+    part("Platform/Workbooks", "CMinizip", "CExpat"),
     .target(
         name: "DNSWire", dependencies: ["OpenSSL"], path: "Sources/Platform/DNSWire",
         swiftSettings: strict),
@@ -180,6 +181,11 @@ let system: [Target] = [
     .systemLibrary(
         name: "CJansson", path: "Sources/System/CJansson", pkgConfig: "jansson",
         providers: [.apt(["libjansson-dev"])]),
+    // Without pkg-config, whose folder for minizip has a crypt.h that hides the C library's.
+    .systemLibrary(name: "CMinizip", path: "Sources/System/CMinizip"),
+    .systemLibrary(
+        name: "CExpat", path: "Sources/System/CExpat", pkgConfig: "expat",
+        providers: [.apt(["libexpat1-dev"])]),
     // Built by `make engine`, which also writes its pkg-config file.
     .systemLibrary(name: "CEtcdRaft", path: "Sources/System/CEtcdRaft", pkgConfig: "pipamraft"),
     .target(name: "CCurl", path: "Sources/System/CCurl", linkerSettings: [.linkedLibrary("curl")]),
@@ -230,7 +236,7 @@ let agent: [Target] = [
         "SmartProxy", "HTTPServer", "OpenSSL", "Threads", log, lifecycle),
     part(
         "Agent/Imports", "Inventory", "Records", "Zones", "ClusterState", "Nameserver", "Control",
-        "InternationalNames", "TerminalText", "Documents"),
+        "InternationalNames", "TerminalText", "Documents", "Workbooks"),
     part(
         "Agent/Operations", "Problems", "ConfigurationFiles", "NodeEnrolment", "StateStorage",
         "AddressAllocation", "AgentStatus", "ClusterMembership", "ZonePublishing", "GuardedFiles",

@@ -113,6 +113,7 @@ enum ImportRules {
         Target(.platform, "TerminalText"),
         Target(.platform, "GuardedFiles", ["CSystemCalls"]),
         Target(.platform, "InternationalNames", ["CIDN2"]),
+        Target(.platform, "Workbooks", ["CMinizip", "CExpat"]),
         Target(.platform, "DnstapMessages", ["SwiftProtobuf"]),
         Target(.platform, "HTTPClient", ["OpenSSL", "Threads", "CCurl", "CJansson"]),
         Target(
@@ -127,6 +128,8 @@ enum ImportRules {
         Target(.system, "CCurl"),
         Target(.system, "CJansson"),
         Target(.system, "CYAML"),
+        Target(.system, "CMinizip"),
+        Target(.system, "CExpat"),
         Target(.system, "CSystemCalls"),
         Target(.system, "CNetlink"),
         Target(.system, "COpenAPI"),
@@ -202,7 +205,7 @@ enum ImportRules {
             .agent, "Imports",
             [
                 "Inventory", "Records", "Zones", "ClusterState", "Nameserver", "Control",
-                "InternationalNames", "TerminalText", "Documents",
+                "InternationalNames", "TerminalText", "Documents", "Workbooks",
             ]),
         Target(
             .agent, "Operations",

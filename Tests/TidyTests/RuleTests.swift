@@ -72,6 +72,8 @@ import Testing
             source("import CCurl", at: "Sources/Platform/HTTPClient/A.swift"),
             source("import CJansson", at: "Sources/Platform/HTTPClient/A.swift"),
             source("import CYAML", at: "Sources/Agent/PipamAgent/A.swift"),
+            source("import CMinizip", at: "Sources/Platform/Workbooks/A.swift"),
+            source("import CExpat", at: "Sources/Platform/Workbooks/A.swift"),
             source("import CEtcdRaft", at: "Sources/Agree/Consensus/A.swift"),
             source("import COpenAPI", at: "Sources/Serve/ControlServing/A.swift"),
             source("import CNetlink", at: "Sources/Observe/HostNetwork/A.swift"),

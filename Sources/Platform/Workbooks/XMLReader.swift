@@ -1,0 +1,75 @@
+import CExpat
+
+/// Reads an XML document with expat. Names lose the prefixes of their namespaces.
+final class XMLReader {
+    enum Event {
+        case start(String, attributes: [String: String])
+        /// The end of an element, with the text since the tag before.
+        case end(String, text: String)
+    }
+
+    private let parser: XML_Parser
+    private let handle: (Event) -> Void
+    private var text: [UInt8] = []
+    private var depth = 0
+
+    private static let depthLimit = 64
+
+    /// Passes each tag to `handle`. Returns false if the document is malformed, nested too deeply,
+    /// or has a DTD, whose entities could make it larger than it is.
+    static func read(_ octets: [UInt8], handle: @escaping (Event) -> Void) -> Bool {
+        guard let count = Int32(exactly: octets.count), let parser = XML_ParserCreate(nil) else {
+            return false
+        }
+        let reader = XMLReader(parser, handle: handle)
+        defer { withExtendedLifetime(reader) { XML_ParserFree(parser) } }
+        XML_SetUserData(parser, Unmanaged.passUnretained(reader).toOpaque())
+        XML_SetElementHandler(
+            parser, { XMLReader.at($0)?.start($1, $2) }, { XMLReader.at($0)?.end($1) })
+        XML_SetCharacterDataHandler(parser) {
+            XMLReader.at($0)?.text += UnsafeRawBufferPointer(start: $1, count: Int($2))
+        }
+        XML_SetStartDoctypeDeclHandler(parser) { data, _, _, _, _ in XMLReader.at(data)?.stop() }
+        return octets.withUnsafeBytes {
+            XML_Parse(parser, $0.baseAddress?.assumingMemoryBound(to: CChar.self), count, 1)
+        } == XML_STATUS_OK
+    }
+
+    private init(_ parser: XML_Parser, handle: @escaping (Event) -> Void) {
+        (self.parser, self.handle) = (parser, handle)
+    }
+
+    private static func at(_ data: UnsafeMutableRawPointer?) -> XMLReader? {
+        data.map { Unmanaged<XMLReader>.fromOpaque($0).takeUnretainedValue() }
+    }
+
+    private func stop() { XML_StopParser(parser, 0) }
+
+    /// - `pairs`: names and values of attributes in turn, up to a null pointer.
+    private func start(
+        _ name: UnsafePointer<CChar>?, _ pairs: UnsafeMutablePointer<UnsafePointer<CChar>?>?
+    ) {
+        depth += 1
+        guard depth <= Self.depthLimit, let name, var pairs else { return stop() }
+        var attributes: [String: String] = [:]
+        while let key = pairs[0], let value = pairs[1] {
+            attributes[Self.localName(key)] = String(cString: value)
+            pairs += 2
+        }
+        text.removeAll(keepingCapacity: true)
+        handle(.start(Self.localName(name), attributes: attributes))
+    }
+
+    private func end(_ name: UnsafePointer<CChar>?) {
+        depth -= 1
+        guard let name else { return }
+        handle(.end(Self.localName(name), text: String(decoding: text, as: UTF8.self)))
+        text.removeAll(keepingCapacity: true)
+    }
+
+    private static func localName(_ name: UnsafePointer<CChar>) -> String {
+        let name = String(cString: name)
+        return name.utf8.lastIndex(of: UInt8(ascii: ":")).map { String(name[$0...].dropFirst()) }
+            ?? name
+    }
+}
