@@ -99,6 +99,7 @@ struct GracePeriods {
             }
             guest.interfaces[index].attachment = former.attachment
             guest.interfaces[index].vlan = former.vlan
+            guest.interfaces[index].inheritsVLAN = former.inheritsVLAN
             guest.interfaces[index].routingDomain = former.routingDomain
         }
     }

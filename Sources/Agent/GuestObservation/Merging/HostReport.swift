@@ -103,7 +103,9 @@ struct HostReport {
             interface.attachment = attachment
         }
         let live = interface.attachment.flatMap { $0.doubt == nil ? $0 : nil }
-        interface.vlan = live.map(\.vlan) ?? interface.vlan ?? former?.vlan
+        // A tag that was removed from the configuration leaves no VLAN behind.
+        let inherited = former?.attachment?.tag == nil ? former?.vlan : nil
+        interface.place(in: live.map(\.vlan) ?? interface.vlan ?? inherited)
         return interface
     }
 

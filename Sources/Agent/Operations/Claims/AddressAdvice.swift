@@ -15,6 +15,7 @@ package struct AddressAdvice: Sendable {
 
     private let known: KnownNetwork
     private let gateway: IPAddress?
+    private let place: (bridge: String?, tag: VLANID?)
 
     /// How many host bits a network needs to have room for a router.
     private static let leastHostBits = 3
@@ -27,6 +28,7 @@ package struct AddressAdvice: Sendable {
         in state: borrowing ReplicatedState
     ) {
         known = state.knownNetwork(pool, besides: own)
+        place = state.guestPlace(in: known)
         let near = routers.filter { pool.routingDomain == .global && pool.subnet.contains($0) }
         gateway = known.network.gateways.first ?? near.first
         let local = own.first {
@@ -102,12 +104,12 @@ package struct AddressAdvice: Sendable {
         guest.gateway = gateway?.description
         guest.nameServers = network.nameServers.map(\.description)
         guest.domain = network.domain
-        guest.bridge = network.bridges.first
-        guest.vlan = network.vlan.map { Int($0.number) }
+        guest.bridge = place.bridge
+        guest.vlan = place.tag.map { Int($0.number) }
         let six = claim.address.bitWidth == 128 ? "6" : ""
         guest.ipconfig = "ip\(six)=\(guest.address)" + (gateway.map { ",gw\(six)=\($0)" } ?? "")
-        let place = [guest.bridge.map { "bridge=\($0)" }, guest.vlan.map { "tag=\($0)" }]
-        guest.net = (["name=eth0"] + place.compactMap(\.self) + [guest.ipconfig]).joined(
+        let port = [guest.bridge.map { "bridge=\($0)" }, guest.vlan.map { "tag=\($0)" }]
+        guest.net = (["name=eth0"] + port.compactMap(\.self) + [guest.ipconfig]).joined(
             separator: ",")
         return guest
     }

@@ -29,11 +29,16 @@ extension ClaimOperations {
                 "no bridge is declared for \(pool), so no token may claim there",
                 remedy: "set prefix and bridge in [network.NAME]")
         }
-        let tag = network.vlan.map { "/\($0.number)" } ?? ""
+        let tags = await store.read { state in
+            network.bridges.map { state.tag(for: network.vlan, on: $0) }
+        }
+        // Only a declared VLAN counts: a tenant could show the network in one of its own.
+        let declared = network.vlan.map { "/\($0.number)" } ?? ""
         try RemoteCaller.current?.requireUse(
-            ofOne: network.bridges.map { bridge in
-                "/sdn/zones/\(network.zone ?? self.network.zoneOfVNet(bridge) ?? "localnetwork")"
-                    + "/\(bridge)\(tag)"
+            ofOne: zip(network.bridges, tags).flatMap { bridge, tag in
+                let zone = network.zone ?? self.network.zoneOfVNet(bridge) ?? "localnetwork"
+                let path = "/sdn/zones/\(zone)/\(bridge)"
+                return (tag == network.vlan ? [] : [path]) + [path + declared]
             })
     }
 

@@ -3,14 +3,6 @@ import Inventory
 /// The guests' part of the address table: their addresses, and the networks and gateways that
 /// their interfaces show.
 struct GuestAddresses: Sendable {
-    /// A network as one interface has it.
-    struct Sighting: Hashable, Sendable {
-        let pool: ClaimPool
-        let bridge: String?
-        let vlan: VLANID?
-        let gateway: IPAddress?
-    }
-
     private(set) var living = AddressIndex<GuestID>()
     /// Destroyed guests, until their grace time is over.
     private(set) var destroyed = AddressIndex<GuestID>()
@@ -21,7 +13,7 @@ struct GuestAddresses: Sendable {
     /// The same, with the addresses that they only replied for.
     private(set) var heardOrAnswered = AddressIndex<GuestID>()
     /// How many interfaces of living guests show each.
-    private(set) var sightings: [Sighting: Int] = [:]
+    private(set) var sightings: [NetworkSighting: Int] = [:]
     /// How many of them have each gateway.
     private(set) var gateways: [ScopedAddress: Int] = [:]
     /// The addresses of the guests that changed since the address table was last settled.
@@ -64,13 +56,7 @@ struct GuestAddresses: Sendable {
             for gateway in interface.gateways {
                 gateways.add(change, to: ScopedAddress(gateway, in: interface.routingDomain))
             }
-            for prefix in Set(interface.addresses.compactMap(\.shownNetwork)) {
-                let gateway = interface.gateways.first { $0.bitWidth == prefix.network.bitWidth }
-                let sighting = Sighting(
-                    pool: ClaimPool(prefix, in: interface.routingDomain), bridge: interface.bridge,
-                    vlan: interface.vlan, gateway: gateway)
-                sightings.add(change, to: sighting)
-            }
+            for sighting in interface.networkSightings { sightings.add(change, to: sighting) }
         }
     }
 }
@@ -84,21 +70,5 @@ extension GuestEntry {
                 addresses.insert(ScopedAddress(heard.address, in: interface.routingDomain))
             }
         }
-    }
-}
-
-extension GuestAddress {
-    /// The network that it is in, if it tells. DHCPv6 gives single addresses, out of a /64.
-    fileprivate var shownNetwork: CIDR? {
-        let isLeased = origin.isObserved && address.prefixLength == 128
-        let shown = isLeased ? InterfaceAddress(address.address, prefixLength: 64) : address
-        return origin != .heard && shown?.showsNetwork == true ? shown?.network : nil
-    }
-}
-
-extension InterfaceAddress {
-    /// Its prefix is that of a network with other members.
-    var showsNetwork: Bool {
-        (8..<address.bitWidth).contains(prefixLength) && AddressClass.rejection(of: address) == nil
     }
 }

@@ -33,7 +33,7 @@ package enum HearingObjection: Hashable, Sendable, CustomStringConvertible {
 /// frames, so a heard address never displaces another holder.
 package struct HearingJudge {
     let state: ReplicatedState
-    private lazy var networks = KnownNetworkIndex(state.knownNetworks())
+    private lazy var networks = KnownNetworkIndex(state.knownNetworks(withHeard: false))
     /// What guests were given by reports that the state does not have yet.
     private var given: [ScopedAddress: AddressUse] = [:]
 

@@ -11,8 +11,12 @@ package struct KnownNetwork: Hashable, Sendable {
     package var added: AddedNetwork?
     /// Whether a mapping covers all or part of the network.
     package var isMapped = false
-    /// The bridges and tags that it was declared or seen on.
+    /// The bridges and VLANs that it was declared or seen on.
     package var ports: Set<Port> = []
+    /// Whether `ports` can be taken for complete: it rests on more than heard VMs and trunks.
+    package var isPlaced = false
+    /// The best model for a new guest.
+    var neighbour: NetworkSighting?
 
     /// Where a guest is attached.
     package struct Port: Hashable, Sendable {
@@ -30,7 +34,10 @@ extension ReplicatedState {
     /// The declared networks, and those that mappings, hosts, guests and claims show; sorted.
     ///
     /// - `own`: networks that only this host's file declares.
-    package func knownNetworks(besides own: [Network] = []) -> [KnownNetwork] {
+    /// - `withHeard`: count the addresses that were only heard on VMs' ports.
+    package func knownNetworks(besides own: [Network] = [], withHeard: Bool = true)
+        -> [KnownNetwork]
+    {
         let sightings = Dictionary(grouping: sightings, by: \.key.pool)
         var declared: [ClaimPool: Network] = [:]
         for network in own + settings.networks { declared[network.pool] = network }
@@ -43,10 +50,18 @@ extension ReplicatedState {
         // A wide mapping is a range that holds networks, and none itself.
         let mapped = mappedPools.filter { $0.subnet.isOneNetwork || !seenIndex.hasPool(inside: $0) }
         let added = Dictionary(grouping: settings.addedNetworks, by: \.network.prefix)
-        return seen.union(mapped).sorted().map {
-            describe(
-                $0, declared[$0], subnets[$0] ?? [], sightings[$0] ?? [],
-                added: added[$0.subnet] ?? [], mapped: mappedIndex)
+        let heard = withHeard ? hearings : []
+        let heardIndex = PrefixIndex(heard, prefix: { ($0.key.pool.subnet, $0.key.pool.routingDomain) })
+        let listed = PrefixIndex(pools: mapped)
+        let onlyHeard = heard.map(\.key.pool).filter {
+            $0.subnet.prefixLength < 32 && seenIndex.overlapping($0).isEmpty
+                && listed.overlapping($0).isEmpty
+        }
+        return seen.union(mapped).union(onlyHeard).sorted().map { pool in
+            let inside = heardIndex.overlapping(pool).filter { $0.key.lies(in: pool) }
+            return describe(
+                pool, declared[pool], subnets[pool] ?? [], (sightings[pool] ?? []) + inside,
+                added: added[pool.subnet] ?? [], mapped: mappedIndex)
         }
     }
 
@@ -54,7 +69,8 @@ extension ReplicatedState {
     package func knownNetwork(_ pool: ClaimPool, besides own: [Network] = []) -> KnownNetwork {
         describe(
             pool, (settings.networks + own).first { $0.pool == pool },
-            sdn.networks.filter { $0.pool == pool }, sightings.filter { $0.key.pool == pool },
+            sdn.networks.filter { $0.pool == pool }, 
+            sightings.filter { $0.key.pool == pool } + hearings.filter { $0.key.lies(in: pool) },
             added: settings.addedNetworks,
             mapped: PrefixIndex(pools: mappedPools.filter(pool.overlaps)))
     }
@@ -63,6 +79,28 @@ extension ReplicatedState {
     package func declaredNetwork(_ pool: ClaimPool) -> Network? {
         let subnets = sdn.networks.filter { $0.pool == pool }
         return (settings.networks.first { $0.pool == pool } ?? subnets.first)?.joined(with: subnets)
+    }
+
+    /// The bridge and tag for a new guest, as the configurations of its neighbours have them.
+    package func guestPlace(in known: KnownNetwork) -> (bridge: String?, tag: VLANID?) {
+        let vlan = known.neighbour.map(\.tag) ?? known.network.vlan
+        guard let name = known.neighbour?.port?.bridge ?? known.network.bridges.first else {
+            return (nil, vlan)
+        }
+        // A host's address on eno0.20 names a NIC, whose bridge takes the guests.
+        let found = links.sorted { $0.key < $1.key }.compactMap { $0.value[name] }
+        if let nic = found.first, nic.kind == .nic || nic.kind == .bond { return (nic.master, vlan) }
+        return (name, tag(for: vlan, on: name))
+    }
+
+    /// The tag that puts a guest on a bridge into a VLAN: none if the bridge adds it itself.
+    package func tag(for vlan: VLANID?, on bridge: String) -> VLANID? {
+        guard let vlan, sdn.layout.vnets[bridge]?.vlan != vlan else { return nil }
+        let liesOnVLAN = links.values.contains { host in
+            host.links.contains { $0.master == bridge && $0.kind == .vlan(vlan) }
+        }
+        let there = guestAddresses.sightings.keys.filter { $0.port == .init(bridge: bridge, vlan: vlan) }
+        return liesOnVLAN || !there.isEmpty && there.allSatisfy { $0.tag == nil } ? nil : vlan
     }
 
     /// The networks of all mappings.
@@ -90,23 +128,31 @@ extension ReplicatedState {
         return prefix.hostNumbers.contains(address.address.number) ? nil : prefix
     }
 
-    private typealias Sightings = [(key: GuestAddresses.Sighting, value: Int)]
+    private typealias Sightings = [(key: NetworkSighting, value: Int)]
 
     /// What guests' interfaces and hosts' links show, and how many of them.
     private var sightings: Sightings {
-        var all = Array(guestAddresses.sightings)
-        for host in links.values {
-            for link in host.links {
-                let port = link.port
-                for prefix in link.addresses.filter(\.showsNetwork).map(\.network) {
-                    let sighting = GuestAddresses.Sighting(
-                        pool: ClaimPool(prefix), bridge: port?.bridge, vlan: port?.vlan,
-                        gateway: host.routers.first(where: prefix.contains))
-                    all.append((sighting, 1))
-                }
-            }
+        Array(guestAddresses.sightings).filter { !$0.key.isHeard }
+            + links.values.flatMap(\.networkSightings).map { (key: $0, value: 1) }
+    }
+
+    /// The same for addresses that were only heard.
+    private var hearings: Sightings { Array(guestAddresses.sightings).filter(\.key.isHeard) }
+
+    /// One sighting for each port and tag: by source, and then the most usual one first.
+    private static func ranked(_ sightings: Sightings, of pool: ClaimPool) -> [NetworkSighting] {
+        var counts: [NetworkSighting: Int] = [:]
+        for (one, count) in sightings where one.port != nil {
+            counts.add(
+                count, to: .init(pool: pool, source: one.source, port: one.port, tag: one.tag))
         }
-        return all
+        let order = { (one: NetworkSighting) in
+            (
+                one.source, -counts[one, default: 0], one.port?.bridge ?? "",
+                one.port?.vlan?.number ?? 0, one.tag?.number ?? 0
+            )
+        }
+        return counts.keys.sorted { order($0) < order($1) }
     }
 
     private func describe(
@@ -115,30 +161,26 @@ extension ReplicatedState {
     ) -> KnownNetwork {
         var network = (declared ?? Network(pool.subnet, in: pool.routingDomain)).joined(
             with: subnets)
-        var ports: [KnownNetwork.Port: Int] = [:]
-        var gateways: [IPAddress: Int] = [:]
-        for (sighting, count) in sightings {
-            if let bridge = sighting.bridge {
-                ports.add(count, to: .init(bridge: bridge, vlan: sighting.vlan))
-            }
-            if let gateway = sighting.gateway { gateways.add(count, to: gateway) }
+        let seen = Self.ranked(sightings, of: pool)
+        var ports = Set(seen.compactMap(\.port))
+        for bridge in network.bridges {
+            ports.insert(.init(bridge: bridge, vlan: network.vlan ?? sdn.layout.vnets[bridge]?.vlan))
         }
+        let isPlaced =
+            network.vlan != nil && !network.bridges.isEmpty
+            || sightings.contains { $0.key.port != nil && !$0.key.isHeard && $0.key.source != .trunk }
+        let neighbours = seen.filter(network.admits)
         if network.bridges.isEmpty {
-            // The most usual one first.
-            let order = { (port: KnownNetwork.Port) in
-                (-ports[port, default: 0], port.bridge, port.vlan?.number ?? 0)
-            }
-            let usual = ports.keys.sorted { order($0) < order($1) }
             var listed: Set<String> = []
-            network.bridges = usual.map(\.bridge).filter { listed.insert($0).inserted }
-            network.vlan = network.vlan ?? usual.first?.vlan
-        } else {
-            for bridge in network.bridges {
-                ports[.init(bridge: bridge, vlan: network.vlan ?? sdn.layout.vnets[bridge]?.vlan)] =
-                    1
+            network.bridges = (neighbours + seen).compactMap(\.port?.bridge).filter {
+                listed.insert($0).inserted
             }
+            network.vlan = network.vlan ?? seen.first?.port?.vlan
         }
         if network.gateways.isEmpty {
+            let gateways = Dictionary(
+                sightings.compactMap { one in one.key.gateway.map { ($0, one.value) } },
+                uniquingKeysWith: +)
             let usual = gateways.min { (-$0.value, $0.key) < (-$1.value, $1.key) }
             network.gateways = usual.map { [$0.key] } ?? []
         }
@@ -153,11 +195,17 @@ extension ReplicatedState {
                 return placed == declared
             },
             isMapped: mapping != nil || mapped.hasPool(inside: pool),
-            ports: Set(ports.keys))
+            ports: ports, isPlaced: isPlaced, neighbour: neighbours.first)
     }
 }
 
 extension Network {
+    /// Whether a sighting agrees with the bridges and the VLAN that the network names.
+    fileprivate func admits(_ sighting: NetworkSighting) -> Bool {
+        guard let port = sighting.port else { return false }
+        return (bridges.isEmpty || bridges.contains(port.bridge)) && (vlan == nil || vlan == port.vlan)
+    }
+
     /// The network with what it leaves open and its subnets in SDN say. Subnets on other vnets than
     /// its own are not its.
     fileprivate func joined(with subnets: [Network]) -> Network {
@@ -175,15 +223,4 @@ extension Network {
 extension CIDR {
     /// Whether the prefix is small enough for a single link: at most a /16, or a /64 in IPv6.
     package var isOneNetwork: Bool { prefixLength >= (network.bitWidth == 32 ? 16 : 64) }
-}
-
-extension HostLink {
-    /// Where guests are in the same network as the link; `nil` if that cannot be said.
-    fileprivate var port: KnownNetwork.Port? {
-        switch kind {
-        case .bridge: KnownNetwork.Port(bridge: name, vlan: nil)
-        case .vlan(let id): below.map { KnownNetwork.Port(bridge: $0, vlan: id) }
-        case .nic, .bond, .vxlan, .other: nil
-        }
-    }
 }

@@ -115,6 +115,7 @@ extension GuestInterface {
         guestName = message.hasGuestName ? message.guestName : nil
         bridge = message.hasBridge ? message.bridge : nil
         vlan = VLANID(Int(message.vlan))
+        inheritsVLAN = message.inheritsVlan
         routingDomain = try FieldReading.routingDomain(
             message.routingDomain, "interface.routing_domain")
         isLinkDown = message.isLinkDown
@@ -139,6 +140,7 @@ extension GuestInterface {
         if let guestName { message.guestName = guestName }
         if let bridge { message.bridge = bridge }
         message.vlan = UInt32(vlan?.number ?? 0)
+        message.inheritsVlan = inheritsVLAN
         message.routingDomain = routingDomain.fieldText
         message.isLinkDown = isLinkDown
         if let attachment { message.attachment = attachment.message }

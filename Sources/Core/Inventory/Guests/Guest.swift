@@ -121,6 +121,9 @@ package struct GuestInterface: Hashable, Sendable {
     /// The NIC's VLAN; `nil` when untagged. What the host does counts, not what the configuration
     /// says.
     package var vlan: VLANID?
+    /// The bridge or vnet puts the NIC in `vlan`, and its configuration has no tag. `false` before
+    /// level 5.
+    package var inheritsVLAN = false
     /// The routing domain in which the NIC's addresses are unique.
     package var routingDomain: RoutingDomain
     /// The NIC's virtual cable is unplugged (`link_down` in Proxmox).
@@ -154,6 +157,16 @@ package struct GuestInterface: Hashable, Sendable {
         routingDomain = .global
         isLinkDown = false
         addresses = []
+    }
+
+    /// Puts the NIC, as it was configured, in the VLAN that its frames are in.
+    package mutating func place(in found: VLANID?) {
+        (inheritsVLAN, vlan) = (vlan == nil && found != nil, found)
+    }
+
+    /// Whether its frames can leave the host without being routed; `nil` if that is not known.
+    package var hasUplink: Bool? {
+        attachment.flatMap { $0.doubt == nil && $0.bridge != nil ? !$0.uplinks.isEmpty : nil }
     }
 
     /// Whether the guest's configuration gives the interface this address.

@@ -53,7 +53,7 @@ extension Guest {
 
 extension GuestInterface {
     fileprivate mutating func dropLevelFive() {
-        (leases, ended, silent, lacksDHCPAnswer) = ([], [], [], false)
+        (leases, ended, silent, lacksDHCPAnswer, inheritsVLAN) = ([], [], [], false, false)
         for index in addresses.indices { addresses[index].isListedLast = false }
     }
 

@@ -17,8 +17,8 @@ struct Topology {
     func placed(_ interface: GuestInterface, on node: String) -> GuestInterface {
         guard let bridge = interface.bridge else { return interface }
         var interface = interface
-        interface.vlan =
-            interface.vlan ?? sdn.vlan(ofVNet: bridge) ?? networks[node]?.uplinkVLANs[bridge]
+        interface.place(
+            in: interface.vlan ?? sdn.vlan(ofVNet: bridge) ?? networks[node]?.uplinkVLANs[bridge])
         let zone = sdn.vnets[bridge]?.zone
         interface.routingDomain =
             routingDomains.of(bridge, vlan: interface.vlan, zone: zone)
