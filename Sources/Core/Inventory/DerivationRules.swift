@@ -196,6 +196,10 @@ package struct DerivationRules: Hashable, Sendable {
     /// be a device's, and only replies make a MAC address a proxy's.
     package var asksDevices: Bool { level >= 5 }
 
+    /// A copy of a guest on a bridge without an uplink takes neither its name nor its address.
+    /// Hosts report where they hear devices.
+    package var knowsUplinks: Bool { level >= 5 }
+
     /// DNS providers without a list of zones get the domains of added networks, and every provider
     /// loses the records of a zone that goes with such a network.
     package var publishesAddedZones: Bool { level >= 5 }

@@ -360,7 +360,7 @@ extension ProblemCode {
         remedy: "run the pvesh commands that pipamctl status prints")
     package static let addressContested = Self(
         "address_contested", .notice, .guests,
-        "A running guest's address is reserved, or is also a stopped guest's.",
+        "A running guest's address is reserved, or is also a stopped or isolated guest's.",
         remedy: "give one of them another address before both use it")
     package static let guestsNotBack = Self(
         "guests_not_back", .notice, .guests,

@@ -7,7 +7,7 @@ extension ReplicatedState {
     private static let reportedConflicts = 20
 
     /// A problem for each conflict of the address table in which a running guest takes part. It is
-    /// an error only if two guests or hosts answer at the address.
+    /// an error only if two guests or hosts answer at the address on one link.
     var conflictProblems: [Problem] {
         let conflicts = addressTable.conflicts.filter { !running(in: $0).isEmpty }
         return problems(of: conflicts.filter(\.isInUseTwice), .addressInUseTwice, as: error)
@@ -40,12 +40,42 @@ extension ReplicatedState {
                 remedy: "give the guest another address")
         }
         let rest = ids.count > 2 ? " (and \(ids.count - 2) more)" : ""
+        let message = "guests \(ids[0].vmid) and \(ids[1].vmid)\(rest) both have \(conflict.address)"
+        guard Set(conflict.answering.map(link)).count > 1 else {
+            return Problem(.addressInUseTwice, .guests, message)
+        }
         return Problem(
-            .addressInUseTwice, .guests,
-            "guests \(ids[0].vmid) and \(ids[1].vmid)\(rest) both have \(conflict.address)")
+            .addressInUseTwice, .guests, message,
+            remedy: "give one of them another address; pipamctl topology shows both. If their "
+                + "bridges or VLANs are separate networks, say so in proxmox.routing_domains")
+    }
+
+    /// The guest's bridge and tag, as a key of `proxmox.routing_domains`.
+    private func link(of use: AddressUse) -> String {
+        guard case .guest(let id, let key, _, _) = use.usedBy,
+            let nic = guests[id]?.guest.interfaces.first(where: { $0.key == key })
+        else { return "" }
+        return (nic.attachment?.bridge ?? nic.bridge ?? "") + (nic.vlan.map { ".\($0)" } ?? "")
+    }
+
+    /// The notice about a guest that has another's address where no frame passes between them.
+    private func copyNotice(about conflict: UseConflict) -> Problem? {
+        let holder = addressTable.entry(of: conflict.address).holder
+        guard let copy = conflict.isolated.last(where: { $0 != holder }) ?? conflict.isolated.last,
+            let id = copy.guest
+        else { return nil }
+        let rest = conflict.guests.compactMap(\.guest).filter { $0 != id }
+        let other = rest.isEmpty ? conflict.other?.description : "guest \(label(of: rest))"
+        return Problem(
+            .addressContested, .guest(id.vmid),
+            "guest \(label(of: [id])) has \(conflict.address) on \(link(of: copy)), which has no "
+                + "uplink, and so has \(other ?? "a host") elsewhere",
+            remedy: "to keep the two apart, add \"\(link(of: copy))\" = \"isolated\" to "
+                + "[proxmox.routing_domains] on every host")
     }
 
     private func notice(about conflict: UseConflict) -> Problem {
+        if let notice = copyNotice(about: conflict) { return notice }
         let running = running(in: conflict)
         let first = conflict.answering.first?.guest ?? running[0]
         let start = "guest \(label(of: [first])) has \(conflict.address)"

@@ -183,7 +183,8 @@ extension Naming {
             isSeen: guest.hasInUse(verdict.found) || rules.weighsEvidence && isRunning && isHeard,
             isWeak: interface?.isOtherNIC ?? false || isHeard,
             isLeased: interface?.isLeased(address) ?? false,
-            nameOrigin: origin, isAssigned: verdict.found.origin == .assigned)
+            nameOrigin: origin, isAssigned: verdict.found.origin == .assigned,
+            hasUplink: rules.knowsUplinks ? interface?.hasUplink : nil)
     }
 
     /// The full name of one address.

@@ -42,11 +42,13 @@ package struct Publication: Hashable, Sendable {
         package let nameOrigin: NameOrigin
         /// The operator has set the address for the guest, which overrides all other evidence.
         package let isAssigned: Bool
+        /// As `GuestInterface.hasUplink`. Always `nil` before level 5.
+        package let hasUplink: Bool?
 
         package init(
             mac: MACAddress?, isRunning: Bool, isConfigured: Bool, isPluggedIn: Bool = true,
             isSeen: Bool = false, isWeak: Bool = false, isLeased: Bool = false,
-            nameOrigin: NameOrigin = .given, isAssigned: Bool = false
+            nameOrigin: NameOrigin = .given, isAssigned: Bool = false, hasUplink: Bool? = nil
         ) {
             self.mac = mac
             self.isRunning = isRunning
@@ -57,6 +59,7 @@ package struct Publication: Hashable, Sendable {
             self.isLeased = isLeased
             self.nameOrigin = nameOrigin
             self.isAssigned = isAssigned
+            self.hasUplink = hasUplink
         }
     }
 

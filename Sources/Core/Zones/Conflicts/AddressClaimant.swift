@@ -30,7 +30,8 @@ package struct AddressClaimant {
 
     /// The guest that gets the address; `nil` if none may have it.
     ///
-    /// An address that the operator has set is that guest's.
+    /// An address that the operator has set is that guest's. A guest without an uplink is a copy,
+    /// and does not count, if one with an uplink has had the address for as long.
     ///
     /// A lease ends the right of guests that do not run. Running guests come before stopped ones,
     /// which must have lost the address, and then plugged-in interfaces before unplugged ones.
@@ -41,8 +42,13 @@ package struct AddressClaimant {
     package static func owner(among rivals: [AddressClaimant]) -> GuestID? {
         let assigned = rivals.filter { $0.evidence.isAssigned && $0.presence != .gone }
         if let first = first(of: assigned) { return first }
-        let lessees = rivals.filter { $0.evidence.isLeased && $0.presence != .gone }
-        let rivals = rivals.filter { rival in !lessees.contains(where: rival.yields) }
+        let connected = rivals.filter { $0.evidence.hasUplink == true && $0.presence != .gone }
+        let since = connected.map(\.order).min()
+        let originals = rivals.filter { rival in
+            rival.evidence.hasUplink != false || since.map { rival.order < $0 } ?? true
+        }
+        let lessees = originals.filter { $0.evidence.isLeased && $0.presence != .gone }
+        let rivals = originals.filter { rival in !lessees.contains(where: rival.yields) }
         guard let best = rivals.map(\.strength).min(by: { $0 < $1 }) else { return nil }
         let strongest = rivals.filter { $0.strength == best }
         let first = strongest.map(\.order).min()

@@ -22,6 +22,10 @@ struct NameClaimant: Hashable, Sendable {
     private(set) var origin = Publication.NameOrigin.given
     /// The name is derived, or has only addresses with weak evidence.
     private var isModest = true
+    /// The lowest address under the name, by which a copy of the guest is recognised.
+    private var address: IPAddress?
+    /// Whether the NIC with that address has an uplink; `nil` if that is not known.
+    private var hasUplink: Bool?
     /// The addresses for its service, if the service has the guest's own name.
     private(set) var sharedAddresses: Set<ScopedAddress> = []
 
@@ -59,7 +63,10 @@ struct NameClaimant: Hashable, Sendable {
     private mutating func add(_ claim: StampedClaim) {
         order = min(order, claim.nameOrder)
         switch claim.claim {
-        case .host(_, _, _, let evidence):
+        case .host(_, let own, _, let evidence):
+            if address.map({ own.address < $0 }) ?? true {
+                (address, hasUplink) = (own.address, evidence.hasUplink)
+            }
             isHost = true
             isPluggedIn = isPluggedIn || evidence.isPluggedIn
             origin = evidence.nameOrigin
@@ -90,7 +97,7 @@ extension NameClaimant {
     /// name is: a guest's own, a service's or an alias. Of the guests that claim it as that, a
     /// running one gets it first, then one whose interface is plugged in, then the earliest.
     /// Destroyed guests, and aliases without a target, count only if nobody else claims the name. A
-    /// modest claim does not count against an earlier one.
+    /// modest claim does not count against an earlier one, nor does that of an isolated copy.
     ///
     /// - `holdingTargets`: selects the guests that have the names that their aliases point at.
     static func holder(
@@ -99,6 +106,7 @@ extension NameClaimant {
         let living = rivals.filter { $0.presence != .gone }
         var counted = living.isEmpty ? rivals : living
         if living.contains(where: \.isAssigned) { counted = living.filter(\.isAssigned) }
+        counted = withoutCopies(counted)
         if let earliest = counted.filter({ !$0.isModest }).map(\.order).min() {
             counted.removeAll { $0.isModest && $0.order >= earliest }
         }
@@ -111,6 +119,18 @@ extension NameClaimant {
             return first(among: counted)
         }
         return counted.filter { $0.rank == first.rank }.min { $0.strength < $1.strength }
+    }
+
+    /// Leaves out guests without an uplink, if one with an uplink and the same address has claimed
+    /// the name for as long.
+    private static func withoutCopies(_ rivals: [NameClaimant]) -> [NameClaimant] {
+        guard rivals.contains(where: { $0.hasUplink == false }) else { return rivals }
+        let since = Dictionary(
+            rivals.filter { $0.hasUplink == true }.map { ($0.address, $0.order) },
+            uniquingKeysWith: min)
+        return rivals.filter { rival in
+            rival.hasUplink != false || since[rival.address].map { rival.order < $0 } ?? true
+        }
     }
 
     private var strength: (Presence, Int, UInt64, Int, GuestID) {

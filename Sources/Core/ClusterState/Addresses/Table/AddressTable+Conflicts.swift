@@ -6,12 +6,14 @@ package struct UseConflict: Hashable, Sendable {
     package let address: ScopedAddress
     /// The guests in the conflict, sorted by VMID.
     package let guests: [AddressUse]
-    /// The guests in the conflict that currently answer at the address.
+    /// The guests in the conflict that currently answer at the address, on one link.
     package let answering: [AddressUse]
     /// What else has the address: a host, or another's claim, reservation or entry.
     package let other: AddressUse?
     /// Whether two machines answer at the address now.
     package let isInUseTwice: Bool
+    /// The guests that answer on a link without an uplink, where no other user of the address is.
+    package let isolated: [AddressUse]
 }
 
 extension AddressTable {
@@ -71,10 +73,41 @@ extension AddressTable {
             }
         }
         guard rivals.count > 1 || other != nil else { return nil }
-        let answering = rivals.filter(\.isOnWire)
+        let onWire = rivals.filter(\.isOnWire).map { ($0.use, island(of: $0, at: address)) }
+        var counts = Dictionary(onWire.map { ($0.1, 1) }, uniquingKeysWith: +)
+        if other?.useKind == .host { counts[nil, default: 0] += 1 }
+        let clash = onWire.first { counts[$0.1, default: 0] > 1 }
+        let link = (clash ?? onWire.first { $0.1 == nil } ?? onWire.first)?.1
+        let places = Dictionary(rivals.map { (island(of: $0, at: address), 1) }, uniquingKeysWith: +)
+        let isApart = rivals.count > 1 || other?.useKind == .host
         return UseConflict(
-            address: address, guests: rivals.map(\.use), answering: answering.map(\.use),
-            other: other, isInUseTwice: answering.count + (other?.useKind == .host ? 1 : 0) > 1)
+            address: address, guests: rivals.map(\.use),
+            answering: onWire.filter { $0.1 == link }.map(\.0), other: other,
+            isInUseTwice: clash != nil,
+            isolated: onWire.filter { isApart && $0.1 != nil && places[$0.1] == 1 }.map(\.0))
+    }
+
+    /// A link that no frame leaves.
+    private struct Island: Hashable {
+        let node: String
+        /// `nil` for bridges with other links, which may join them to each other.
+        let bridge: String?
+        let vlan: VLANID?
+    }
+
+    /// The guest's link, unless it may have an uplink or the host routes the address there.
+    private func island(of user: GuestUse, at address: ScopedAddress) -> Island? {
+        let (nic, node) = (user.interface, user.entry.guest.node)
+        guard nic.hasUplink == false, let bridge = nic.attachment?.bridge else { return nil }
+        let near = (state.links[node]?.links ?? []).filter {
+            $0.name == bridge || $0.master == bridge || $0.below == bridge
+        }
+        // On a VLAN-aware bridge, the host's own address is not in the guest's VLAN.
+        let isRouted = near.contains { link in
+            (nic.attachment?.tag.map { link.kind == .vlan($0) } ?? true)
+                && link.addresses.contains { $0.network.contains(address.address) }
+        }
+        return isRouted ? nil : Island(node: node, bridge: near.count > 1 ? nil : bridge, vlan: nic.vlan)
     }
 
     /// A guest that does not run, and only had the address from a DHCP server, will ask for one

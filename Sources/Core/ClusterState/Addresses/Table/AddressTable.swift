@@ -73,7 +73,8 @@ package struct AddressTable {
             mac: user.interface.mac, isRunning: entry.guest.runState == .running,
             isConfigured: origins.contains(where: \.isConfigured),
             isPluggedIn: !user.interface.isLinkDown, isWeak: origins == [.heard] || !user.isRival,
-            isLeased: user.isLeased, isAssigned: origins.contains(.assigned))
+            isLeased: user.isLeased, isAssigned: origins.contains(.assigned),
+            hasUplink: state.rules.knowsUplinks ? user.interface.hasUplink : nil)
         return AddressClaimant(
             entry.guest.id, evidence: evidence,
             order: entry.addressStamps[state.published(address)]?.order ?? .max,
