@@ -337,15 +337,15 @@ def neighbours(program):
     return int(not is_right)
 
 
-def listening(program):
+def listening(program, scenario):
     """What is heard behind a VLAN-aware bridge, with the agent that lies beside the observer."""
     socket.sethostname("pve1")
-    script = os.path.join(os.path.dirname(__file__), "../Scenarios/hosts/host_listening.py")
+    script = os.path.join(os.path.dirname(__file__), f"../Scenarios/hosts/{scenario}.py")
     done = subprocess.run(
         [sys.executable, script, "vlans"], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
         env=dict(os.environ, TMPDIR="/run", PIPAM_PROGRAMS=os.path.dirname(program),
                  PYTHONPATH=os.path.join(os.path.dirname(__file__), "../Servers")))
-    print(f"{'WRONG' if done.returncode else 'ok'} listening: {done.stdout.splitlines()}")
+    print(f"{'WRONG' if done.returncode else 'ok'} {scenario}: {done.stdout.splitlines()}")
     return int(done.returncode != 0)
 
 
@@ -363,7 +363,8 @@ def main():
             layout(host)
             wrong += host.check(f"{layout.__name__} {seed}", sys.argv[1])
         wrong += neighbours(sys.argv[1])
-        wrong += listening(sys.argv[1])
+        wrong += listening(sys.argv[1], "host_listening")
+        wrong += listening(sys.argv[1], "host_ports")
         print(f"layouts: {len(layouts)}, {wrong} wrong")
     except Exception as error:
         print(f"WRONG {error!r}")

@@ -128,6 +128,7 @@ SCENARIOS = [
     script("host_listening", seconds=70),
     script("host_machines", requires="kernel/vmlinuz", seconds=60, computes=True),
     script("host_mending"),
+    script("host_ports", seconds=60),
     cluster("host_months", seconds=50),
     *(
         script(f"host_moves-{n}", f"--rounds 8 --agents {n}", expect=says("wrong_answers=0\n"))
@@ -170,6 +171,7 @@ SCENARIOS = [
             "stop_to_commit_max_ms=",
             "frame_listened_ratio=",
             "devices=20\n",
+            "uplink_bulk_ratio=",
         ),
         seconds=60,
     ),

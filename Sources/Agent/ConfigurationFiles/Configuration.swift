@@ -59,6 +59,8 @@ package struct Configuration: Equatable, Sendable {
     package var asksGuests: Bool?
     /// Whether hosts listen on their bridges for devices that are neither guests nor hosts.
     package var hearsDevices = false
+    /// Whether devices are heard on the uplinks of VLAN-aware bridges too.
+    package var hearsAllVLANs = false
     /// The declared networks, sorted.
     package var networks: [Network] = []
     /// The declared networks in which claimed addresses are not probed.

@@ -10,6 +10,10 @@ extension ConfigurationKey {
             "listening.devices", .boolean, default: "(off; setup proposes it)",
             "Find devices and duplicate addresses by ARP on the bridges. Off if listening.enabled "
                 + "is false."),
+        ConfigurationKey(
+            "listening.all_vlans", .boolean, default: "false",
+            "With listening.devices, also hear the VLANs of a VLAN-aware bridge that the host is "
+                + "not in. It costs processor time for every frame on the uplink."),
     ]
 
     static let network = [

@@ -75,7 +75,9 @@ package struct Subjects: Sendable {
         .init(store: store, files: files, addressServers: addressServers, network: network)
     }
     var addresses: AddressListOperations { .init(store: store) }
-    var networks: NetworkOperations { .init(store: store, ownNetworks: network.ownNetworks) }
+    var networks: NetworkOperations {
+        .init(store: store, ownNetworks: network.ownNetworks, memberList: memberList)
+    }
     var networkEdits: NetworkEditOperations { .init(editor: editor, files: files) }
     var scans: ScanOperations { .init(store: store, peers: peers, network: network) }
     var search: SearchOperations {

@@ -582,6 +582,9 @@ package nonisolated struct MessageHostLinks: Sendable {
   /// Sorted by link and prefix. From level 5 on.
   package var prefixes: [MessageLinkPrefix] = []
 
+  /// Of devices. 1: off, 2: no observer, 3: failed, 4: own VLANs, 5: all VLANs. From level 5 on.
+  package var hearing: UInt32 = 0
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package nonisolated struct Link: Sendable {
@@ -618,6 +621,9 @@ package nonisolated struct MessageHostLinks: Sendable {
 
     /// The host's own addresses on it, with prefix lengths. From level 3 on.
     package var addresses: [String] = []
+
+    /// From level 5 on.
+    package var vlans: [MessageAttachment.Range] = []
 
     package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -4710,6 +4716,11 @@ package nonisolated struct MessageInterface: @unchecked Sendable {
     set {_uniqueStorage()._lacksDhcpAnswer = newValue}
   }
 
+  package var inheritsVlan: Bool {
+    get {_storage._inheritsVlan}
+    set {_uniqueStorage()._inheritsVlan = newValue}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -7813,7 +7824,7 @@ nonisolated extension MessageCommand: SwiftProtobuf.Message, SwiftProtobuf._Mess
 
 nonisolated extension MessageHostLinks: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".HostLinks"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}node\0\u{1}links\0\u{3}has_pending_changes\0\u{1}routers\0\u{1}prefixes\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}node\0\u{1}links\0\u{3}has_pending_changes\0\u{1}routers\0\u{1}prefixes\0\u{1}hearing\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -7826,6 +7837,7 @@ nonisolated extension MessageHostLinks: SwiftProtobuf.Message, SwiftProtobuf._Me
       case 3: try { try decoder.decodeSingularBoolField(value: &self.hasPendingChanges_p) }()
       case 4: try { try decoder.decodeRepeatedStringField(value: &self.routers) }()
       case 5: try { try decoder.decodeRepeatedMessageField(value: &self.prefixes) }()
+      case 6: try { try decoder.decodeSingularUInt32Field(value: &self.hearing) }()
       default: break
       }
     }
@@ -7847,6 +7859,9 @@ nonisolated extension MessageHostLinks: SwiftProtobuf.Message, SwiftProtobuf._Me
     if !self.prefixes.isEmpty {
       try visitor.visitRepeatedMessageField(value: self.prefixes, fieldNumber: 5)
     }
+    if self.hearing != 0 {
+      try visitor.visitSingularUInt32Field(value: self.hearing, fieldNumber: 6)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -7856,6 +7871,7 @@ nonisolated extension MessageHostLinks: SwiftProtobuf.Message, SwiftProtobuf._Me
     if lhs.hasPendingChanges_p != rhs.hasPendingChanges_p {return false}
     if lhs.routers != rhs.routers {return false}
     if lhs.prefixes != rhs.prefixes {return false}
+    if lhs.hearing != rhs.hearing {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -7863,7 +7879,7 @@ nonisolated extension MessageHostLinks: SwiftProtobuf.Message, SwiftProtobuf._Me
 
 nonisolated extension MessageHostLinks.Link: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = MessageHostLinks.protoMessageName + ".Link"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{1}kind\0\u{1}number\0\u{1}master\0\u{1}below\0\u{1}addresses\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{1}kind\0\u{1}number\0\u{1}master\0\u{1}below\0\u{1}addresses\0\u{1}vlans\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -7877,6 +7893,7 @@ nonisolated extension MessageHostLinks.Link: SwiftProtobuf.Message, SwiftProtobu
       case 4: try { try decoder.decodeSingularStringField(value: &self._master) }()
       case 5: try { try decoder.decodeSingularStringField(value: &self._below) }()
       case 6: try { try decoder.decodeRepeatedStringField(value: &self.addresses) }()
+      case 7: try { try decoder.decodeRepeatedMessageField(value: &self.vlans) }()
       default: break
       }
     }
@@ -7905,6 +7922,9 @@ nonisolated extension MessageHostLinks.Link: SwiftProtobuf.Message, SwiftProtobu
     if !self.addresses.isEmpty {
       try visitor.visitRepeatedStringField(value: self.addresses, fieldNumber: 6)
     }
+    if !self.vlans.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.vlans, fieldNumber: 7)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -7915,6 +7935,7 @@ nonisolated extension MessageHostLinks.Link: SwiftProtobuf.Message, SwiftProtobu
     if lhs._master != rhs._master {return false}
     if lhs._below != rhs._below {return false}
     if lhs.addresses != rhs.addresses {return false}
+    if lhs.vlans != rhs.vlans {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -14411,7 +14432,7 @@ nonisolated extension MessageGuest.RunState: SwiftProtobuf._ProtoNameProviding {
 
 nonisolated extension MessageInterface: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Interface"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}key\0\u{1}mac\0\u{3}guest_name\0\u{1}bridge\0\u{1}vlan\0\u{3}routing_domain\0\u{3}is_link_down\0\u{1}addresses\0\u{1}gateways\0\u{1}heard\0\u{1}question\0\u{1}doubt\0\u{1}leases\0\u{1}ended\0\u{1}silent\0\u{3}lacks_dhcp_answer\0\u{2}H\u{4}attachment\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}key\0\u{1}mac\0\u{3}guest_name\0\u{1}bridge\0\u{1}vlan\0\u{3}routing_domain\0\u{3}is_link_down\0\u{1}addresses\0\u{1}gateways\0\u{1}heard\0\u{1}question\0\u{1}doubt\0\u{1}leases\0\u{1}ended\0\u{1}silent\0\u{3}lacks_dhcp_answer\0\u{3}inherits_vlan\0\u{2}G\u{4}attachment\0")
 
   fileprivate class _StorageClass {
     var _key: String = String()
@@ -14431,6 +14452,7 @@ nonisolated extension MessageInterface: SwiftProtobuf.Message, SwiftProtobuf._Me
     var _ended: [MessageEndedAddress] = []
     var _silent: [String] = []
     var _lacksDhcpAnswer: Bool = false
+    var _inheritsVlan: Bool = false
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -14458,6 +14480,7 @@ nonisolated extension MessageInterface: SwiftProtobuf.Message, SwiftProtobuf._Me
       _ended = source._ended
       _silent = source._silent
       _lacksDhcpAnswer = source._lacksDhcpAnswer
+      _inheritsVlan = source._inheritsVlan
     }
   }
 
@@ -14492,6 +14515,7 @@ nonisolated extension MessageInterface: SwiftProtobuf.Message, SwiftProtobuf._Me
         case 14: try { try decoder.decodeRepeatedMessageField(value: &_storage._ended) }()
         case 15: try { try decoder.decodeRepeatedStringField(value: &_storage._silent) }()
         case 16: try { try decoder.decodeSingularBoolField(value: &_storage._lacksDhcpAnswer) }()
+        case 17: try { try decoder.decodeSingularBoolField(value: &_storage._inheritsVlan) }()
         case 280: try { try decoder.decodeSingularMessageField(value: &_storage._attachment) }()
         default: break
         }
@@ -14553,6 +14577,9 @@ nonisolated extension MessageInterface: SwiftProtobuf.Message, SwiftProtobuf._Me
       if _storage._lacksDhcpAnswer != false {
         try visitor.visitSingularBoolField(value: _storage._lacksDhcpAnswer, fieldNumber: 16)
       }
+      if _storage._inheritsVlan != false {
+        try visitor.visitSingularBoolField(value: _storage._inheritsVlan, fieldNumber: 17)
+      }
       try { if let v = _storage._attachment {
         try visitor.visitSingularMessageField(value: v, fieldNumber: 280)
       } }()
@@ -14582,6 +14609,7 @@ nonisolated extension MessageInterface: SwiftProtobuf.Message, SwiftProtobuf._Me
         if _storage._ended != rhs_storage._ended {return false}
         if _storage._silent != rhs_storage._silent {return false}
         if _storage._lacksDhcpAnswer != rhs_storage._lacksDhcpAnswer {return false}
+        if _storage._inheritsVlan != rhs_storage._inheritsVlan {return false}
         return true
       }
       if !storagesAreEqual {return false}

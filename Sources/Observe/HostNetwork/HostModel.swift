@@ -42,11 +42,15 @@ struct HostModel {
         return guest
     }
 
-    /// The host's links with its addresses on them.
+    /// The host's links with their addresses and VLANs.
     var addressedLinks: [HostLink] {
         links.map { link in
             var link = link
             link.addresses = ownAddresses[link.name] ?? []
+            if let own = table[link.name], own.hasVLANs || table[own.master]?.hasVLANs == true {
+                let runs = table.vlans(of: own)?.runs.map(\.ids) ?? []
+                link.vlans = runs.count > HostLinks.maximumVLANRanges ? [1...4_094] : runs
+            }
             return link
         }
     }

@@ -84,7 +84,10 @@ package final class HostObserver {
                 until: nextTurn,
                 orFor: [events.descriptor, fileEvents.descriptor, ports.descriptor])
             if heard.contains(ports.descriptor) {
-                for vmid in ports.read(at: .now) { server.enqueue(.guest(vmid)) }
+                let changed = ports.read(at: .now) { frame, port in
+                    bridges.add(frame, from: model.attachments[port.vmid]?[port.tap.key])
+                }
+                for vmid in changed { server.enqueue(.guest(vmid)) }
             }
             if heard.contains(events.descriptor) { changes.add(try events.drain()) }
             if heard.contains(fileEvents.descriptor) {
@@ -169,7 +172,7 @@ package final class HostObserver {
         let (orders, problem) = (server.bridgeOrders, listeningProblem)
         if scanner.turn(orders.scan, on: model, at: now) { server.enqueue(.scanned) }
         let sender = scanner.sender(at: now)
-        if bridges.turn(on: orders.bridges, in: model.table, scanner: sender, at: now) {
+        if bridges.turn(orders, in: model.table, scanner: sender, at: now) {
             server.enqueue(.heard)
         }
         if routers.turn(isWanted: orders.hearsRouters, on: model, vms: listened, at: now) {
@@ -217,11 +220,11 @@ package final class HostObserver {
     }
 
     private func apply(_ table: LinkTable, _ now: ContinuousClock.Instant) {
-        let links = model.links
+        let links = model.addressedLinks
         let found = model.apply(table)
         listen(to: model.replugged, now)
         if !model.replugged.isEmpty { routers.isOutdated = true }
-        if model.links != links { server.enqueue(.links) }
+        if model.replugged.contains(0), model.addressedLinks != links { server.enqueue(.links) }
         changes.namespaces.formUnion(found.namespaces)
         // A guest that migrates away loses its configuration before its interfaces. The files are
         // read again, so that the report is not older than that.

@@ -57,7 +57,8 @@ extension NetworkAnswer: TabularAnswer {
     package static let headings = ["ADDRESS", "KIND", "HOLDER", "SINCE", "KNOWN FROM"]
 
     package var text: String {
-        network.head + section("Conflicts", conflicts.map(\.sentence)) + "\n"
+        let gaps = (unheard ?? []).map { "pipam cannot hear devices \($0.printable)\n" }
+        return network.head + gaps.joined() + section("Conflicts", conflicts.map(\.sentence)) + "\n"
             + AddressRow.table(rows, now: time)
             + (next.map { "There are more rows; --from \($0) shows them.\n" } ?? "")
     }

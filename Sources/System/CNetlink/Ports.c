@@ -97,23 +97,35 @@ int pipam_port_address(int socket, uint8_t address[6])
     return 0;
 }
 
-int pipam_arp_open(int32_t link)
+static int open_arp(int32_t link, uint16_t protocol, const pipam_filter_step *filter, uint16_t count)
 {
     /* Room for about 4,000 frames, since the socket is read only now and then. */
-    const int room = 2 << 20;
+    const int room = 2 << 20, on = 1;
     int s = socket(AF_PACKET, SOCK_RAW | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
     if (s < 0)
         return -errno;
     struct sockaddr_ll place = {
-        .sll_family = AF_PACKET, .sll_protocol = htons(ETH_P_ARP), .sll_ifindex = link
+        .sll_family = AF_PACKET, .sll_protocol = htons(protocol), .sll_ifindex = link
     };
     if ((setsockopt(s, SOL_SOCKET, SO_RCVBUFFORCE, &room, sizeof room) == 0
          || setsockopt(s, SOL_SOCKET, SO_RCVBUF, &room, sizeof room) == 0)
+        && (!filter || (pipam_port_filter(s, filter, count) == 0 && pipam_port_hear_outgoing(s, false) == 0
+                        && setsockopt(s, SOL_PACKET, PACKET_AUXDATA, &on, sizeof on) == 0))
         && bind(s, (struct sockaddr *)&place, sizeof place) == 0)
         return s;
     int code = errno;
     close(s);
     return -code;
+}
+
+int pipam_arp_open(int32_t link)
+{
+    return open_arp(link, ETH_P_ARP, NULL, 0);
+}
+
+int pipam_uplink_open(int32_t link, const pipam_filter_step *filter, uint16_t count)
+{
+    return open_arp(link, ETH_P_ALL, filter, count);
 }
 
 long pipam_host_receive(int socket, int32_t link, void *buffer, size_t capacity, bool *was_tagged)

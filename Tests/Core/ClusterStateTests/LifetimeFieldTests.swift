@@ -15,6 +15,7 @@ import Testing
                 router: try #require(IPAddress("fe80::1")), status: status)
         }
         var links = plainLinks
+        (links.hearing, links.links[0].vlans) = (.allVLANs, [1...1, 30...50])
         for vlan in 0..<8 { links.prefixes[.init(bridge: "vmbr0", vlan: VLANID(vlan))] = prefixes }
         return links
     }
@@ -31,7 +32,7 @@ import Testing
             return EndedAddress(GuestAddress(address, origin: .agent, device: "eth0"), cause)
         }
         (nic.leases[1].isReleased, nic.addresses[0].isListedLast) = (true, true)
-        (nic.silent, nic.lacksDHCPAnswer) = ([own], true)
+        (nic.silent, nic.lacksDHCPAnswer, nic.inheritsVLAN) = ([own], true, true)
         (report.guest.isBooting, report.guest.stoppedAtSeconds) = (true, 1_700_000_000)
         report.guest.interfaces = [nic]
         return report

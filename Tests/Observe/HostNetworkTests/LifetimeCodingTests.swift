@@ -83,6 +83,7 @@ import Testing
     @Test(arguments: [false, true])
     func bridgeOrders(hearsRouters: Bool) {
         var orders = BridgeOrders()
+        orders.hearsAllVLANs = !hearsRouters
         (orders.bridges, orders.hearsRouters) = (["vmbr0"], hearsRouters)
         expect(orders, from: content { $0.put(orders) }) { try $0.bridgeOrders() }
     }

@@ -96,6 +96,7 @@ struct ConfigurationDecoder {
         configuration.hearsDevices =
             root.section("listening").boolean("devices") ?? false
             && configuration.listensToGuests != false
+        configuration.hearsAllVLANs = root.section("listening").boolean("all_vlans") ?? false
         configuration.fullReconcileInterval =
             root.seconds("full_reconcile_interval").flatMap { $0 > .zero ? $0 : nil }
         configuration.driftCheckInterval =

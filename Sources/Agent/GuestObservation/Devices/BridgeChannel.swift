@@ -31,6 +31,11 @@ final class BridgeChannel: Sendable {
         change { $0.orders.bridges = bridges }
     }
 
+    /// Has the observer listen on the uplinks of VLAN-aware bridges too, or stop that.
+    func hearAllVLANs(_ isWanted: Bool) {
+        change { $0.orders.hearsAllVLANs = isWanted }
+    }
+
     /// Has the observer listen for router advertisements, or stop that.
     func hearRouters(_ isWanted: Bool) {
         change { $0.orders.hearsRouters = isWanted }

@@ -5,11 +5,31 @@ import Inventory
 /// Which bridges to listen on, and which network a sender on one of them is in.
 struct BridgeNetworks: Sendable {
     private struct Entry {
-        let pool: ClaimPool
+        let known: KnownNetwork
         /// The bridges that carry it, with or without a tag.
         let bridges: Set<String>
         /// The bridges that carry the network without a VLAN tag.
         let untagged: Set<String>
+
+        var pool: ClaimPool { known.network.pool }
+
+        /// Whether the network is known to be where a frame was heard.
+        func isAt(_ sighting: BridgeSighting, on bridge: String) -> Bool {
+            guard let vlan = sighting.vlan else {
+                return !sighting.wasTagged && untagged.contains(bridge)
+            }
+            // Ports without a tag are in VLAN 1.
+            return known.ports.contains(.init(bridge: bridge, vlan: vlan))
+                || vlan.number == 1 && untagged.contains(bridge)
+        }
+
+        /// Whether nothing speaks against that.
+        func mayBeAt(_ sighting: BridgeSighting, on bridge: String) -> Bool {
+            guard known.isPlaced else {
+                return !known.isDeclared || bridges.isEmpty || bridges.contains(bridge)
+            }
+            return sighting.vlan == nil ? bridges.contains(bridge) : isAt(sighting, on: bridge)
+        }
     }
 
     private var entries: [CIDR: [Entry]] = [:]
@@ -20,12 +40,10 @@ struct BridgeNetworks: Sendable {
 
     init(_ networks: [KnownNetwork] = []) {
         for known in networks where known.network.prefix.network.bitWidth == 32 {
-            // For a tag on a bridge that is not VLAN aware, Proxmox makes one such as vmbr0v30.
-            let untagged = Set(
-                known.ports.map { port in port.bridge + (port.vlan.map { "v\($0.number)" } ?? "") })
+            let untagged = Set(known.ports.map(known.untaggedBridge))
             entries[known.network.prefix, default: []].append(
                 Entry(
-                    pool: known.network.pool, bridges: untagged.union(known.ports.map(\.bridge)),
+                    known: known, bridges: untagged.union(known.ports.map(\.bridge)),
                     untagged: untagged))
         }
         lengths = Set(entries.keys.map(\.prefixLength)).sorted(by: >)
@@ -39,9 +57,9 @@ struct BridgeNetworks: Sendable {
             CIDR(sighting.address, prefixLength: length).flatMap { entries[$0] } ?? []
         }
         guard Set(all.map(\.pool.routingDomain)).count > 1 else {
-            return all.first { $0.bridges.isEmpty || $0.bridges.contains(bridge) }?.pool
+            return all.first { $0.mayBeAt(sighting, on: bridge) }?.pool
         }
-        let here = all.filter { $0.untagged.contains(bridge) }.map(\.pool)
-        return sighting.wasTagged || Set(here.map(\.routingDomain)).count > 1 ? nil : here.first
+        let here = all.filter { $0.isAt(sighting, on: bridge) }.map(\.pool)
+        return Set(here.map(\.routingDomain)).count > 1 ? nil : here.first
     }
 }

@@ -72,6 +72,7 @@ package struct HostWatch: Sendable {
             return
         }
         view.bridges.hearRouters(configuration.listensToGuests == true)
+        view.bridges.hearAllVLANs(configuration.hearsAllVLANs)
         view.bridges.use(connection)
         defer { view.bridges.use(nil) }
         var progress = Progress()
@@ -113,10 +114,11 @@ package struct HostWatch: Sendable {
                 besides: isFirst ? Set(values.picture.guests.keys) : others, at: now)
         }
         updateStatus(heardAny: heard != nil)
-        guard heard != nil || progress.hadAuthority else { return true }
+        guard heard != nil || progress.hadAuthority else { return await reportSilence() }
         progress.hadAuthority = heard != nil
         var findings = heard ?? Findings(time: now, hostNews: .silent)
         if await stateStore.lead.isOurs { findings.sdn = view.sdn(at: now) }
+        findings.links?.hearing = hearing
         findings.links?.addRouters(KernelRoutes.routers())
         if configuration.listensToGuests == true, let links = findings.links {
             findings.links = await progress.endings.addingPrefixes(to: links, of: self)
@@ -139,6 +141,27 @@ package struct HostWatch: Sendable {
             if !findings.gone.isEmpty { view.withValues { $0.changesPlaces = true } }
             return false
         }
+    }
+
+    private var hearing: HostLinks.Hearing {
+        guard configuration.hearsDevices else { return .off }
+        return view.withValues { values in
+            if values.silence != nil { return .observerDown }
+            if values.picture.listeningProblem != nil { return .failed }
+            return configuration.hearsAllVLANs ? .allVLANs : .ownVLANs
+        }
+    }
+
+    /// Reports that this host hears no devices without its observer; `false` if that failed.
+    private func reportSilence() async -> Bool {
+        let (isSilent, named) = view.withValues { ($0.silence != nil, $0.picture.node) }
+        let node = named.isEmpty ? configuration.cluster.node ?? LocalHost.name() : named
+        guard isSilent, var links = await stateStore.read({ $0.links[node] }),
+            links.hearing != hearing
+        else { return true }
+        links.hearing = hearing
+        let findings = Findings(time: .now, links: links)
+        return (try? await proposer.propose(findings, assignment: Self.assignment)) != nil
     }
 
     /// This host's VMs that are not left out; `nil` if they cannot have changed.

@@ -10,6 +10,7 @@ struct NetworkOperations: Sendable {
 
     let store: ControlStore
     let ownNetworks: [Network]
+    let memberList: MemberListOperations
 
     var routes: [Route] { [Route(NetworkAPI.list, list), Route(NetworkAPI.show, show)] }
 
@@ -28,6 +29,7 @@ struct NetworkOperations: Sendable {
                 "the start address (from) is not in \(pool.subnet)",
                 remedy: "give an address in that network")
         }
+        let down = await hostsThatAreDown()
         let answer = { @Sendable (state: ReplicatedState) -> NetworkAnswer in
             let known = state.knownNetwork(pool, besides: ownNetworks)
             let usage = NetworkUsage(of: known.network, in: state)
@@ -41,9 +43,19 @@ struct NetworkOperations: Sendable {
                     AddressRow(table.entry(of: $0.address), in: state)
                 },
                 rows: rows.map { AddressRow($0, of: known.network, in: state) },
-                next: next?.description)
+                next: next?.description,
+                unheard: HearingGaps(of: known, in: state, down: down).phrases)
         }
         return await query.limit > Self.quickRows ? answer(store.state) : store.read(answer)
+    }
+
+    /// Only the leader knows them, and it is asked only if several hosts should hear devices.
+    private func hostsThatAreDown() async -> Set<String> {
+        let listeners = await store.read { state in
+            state.links.values.count { $0.hearing != .off && $0.hearing != .unknown }
+        }
+        guard listeners > 1 else { return [] }
+        return Set(await memberList.knownToLeader().filter { $0.state == .down }.map(\.name))
     }
 }
 

@@ -40,7 +40,8 @@ extension ReplicatedState {
                 remedy: "give the guest another address")
         }
         let rest = ids.count > 2 ? " (and \(ids.count - 2) more)" : ""
-        let message = "guests \(ids[0].vmid) and \(ids[1].vmid)\(rest) both have \(conflict.address)"
+        let message =
+            "guests \(ids[0].vmid) and \(ids[1].vmid)\(rest) both have \(conflict.address)"
         guard Set(conflict.answering.map(link)).count > 1 else {
             return Problem(.addressInUseTwice, .guests, message)
         }
@@ -52,7 +53,7 @@ extension ReplicatedState {
 
     /// The guest's bridge and tag, as a key of `proxmox.routing_domains`.
     private func link(of use: AddressUse) -> String {
-        guard case .guest(let id, let key, _, _) = use.usedBy,
+        guard let id = use.guest, let key = use.interface?.key,
             let nic = guests[id]?.guest.interfaces.first(where: { $0.key == key })
         else { return "" }
         return (nic.attachment?.bridge ?? nic.bridge ?? "") + (nic.vlan.map { ".\($0)" } ?? "")

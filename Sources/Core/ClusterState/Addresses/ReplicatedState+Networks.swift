@@ -17,6 +17,15 @@ package struct KnownNetwork: Hashable, Sendable {
     package var isPlaced = false
     /// The best model for a new guest.
     var neighbour: NetworkSighting?
+    /// The ports whose bridge or vnet adds the VLAN itself.
+    var untaggedPorts: Set<Port> = []
+
+    /// The bridge on which a port's frames have no tag. For a tag on a bridge that is not VLAN
+    /// aware, Proxmox makes one such as vmbr0v30.
+    package func untaggedBridge(of port: Port) -> String {
+        guard let vlan = port.vlan, !untaggedPorts.contains(port) else { return port.bridge }
+        return "\(port.bridge)v\(vlan.number)"
+    }
 
     /// Where a guest is attached.
     package struct Port: Hashable, Sendable {
@@ -51,7 +60,8 @@ extension ReplicatedState {
         let mapped = mappedPools.filter { $0.subnet.isOneNetwork || !seenIndex.hasPool(inside: $0) }
         let added = Dictionary(grouping: settings.addedNetworks, by: \.network.prefix)
         let heard = withHeard ? hearings : []
-        let heardIndex = PrefixIndex(heard, prefix: { ($0.key.pool.subnet, $0.key.pool.routingDomain) })
+        let heardIndex = PrefixIndex(
+            heard, prefix: { ($0.key.pool.subnet, $0.key.pool.routingDomain) })
         let listed = PrefixIndex(pools: mapped)
         let onlyHeard = heard.map(\.key.pool).filter {
             $0.subnet.prefixLength < 32 && seenIndex.overlapping($0).isEmpty
@@ -69,7 +79,7 @@ extension ReplicatedState {
     package func knownNetwork(_ pool: ClaimPool, besides own: [Network] = []) -> KnownNetwork {
         describe(
             pool, (settings.networks + own).first { $0.pool == pool },
-            sdn.networks.filter { $0.pool == pool }, 
+            sdn.networks.filter { $0.pool == pool },
             sightings.filter { $0.key.pool == pool } + hearings.filter { $0.key.lies(in: pool) },
             added: settings.addedNetworks,
             mapped: PrefixIndex(pools: mappedPools.filter(pool.overlaps)))
@@ -89,7 +99,9 @@ extension ReplicatedState {
         }
         // A host's address on eno0.20 names a NIC, whose bridge takes the guests.
         let found = links.sorted { $0.key < $1.key }.compactMap { $0.value[name] }
-        if let nic = found.first, nic.kind == .nic || nic.kind == .bond { return (nic.master, vlan) }
+        if let nic = found.first, nic.kind == .nic || nic.kind == .bond {
+            return (nic.master, vlan)
+        }
         return (name, tag(for: vlan, on: name))
     }
 
@@ -99,7 +111,9 @@ extension ReplicatedState {
         let liesOnVLAN = links.values.contains { host in
             host.links.contains { $0.master == bridge && $0.kind == .vlan(vlan) }
         }
-        let there = guestAddresses.sightings.keys.filter { $0.port == .init(bridge: bridge, vlan: vlan) }
+        let there = guestAddresses.sightings.keys.filter {
+            $0.port == .init(bridge: bridge, vlan: vlan)
+        }
         return liesOnVLAN || !there.isEmpty && there.allSatisfy { $0.tag == nil } ? nil : vlan
     }
 
@@ -164,11 +178,14 @@ extension ReplicatedState {
         let seen = Self.ranked(sightings, of: pool)
         var ports = Set(seen.compactMap(\.port))
         for bridge in network.bridges {
-            ports.insert(.init(bridge: bridge, vlan: network.vlan ?? sdn.layout.vnets[bridge]?.vlan))
+            ports.insert(
+                .init(bridge: bridge, vlan: network.vlan ?? sdn.layout.vnets[bridge]?.vlan))
         }
         let isPlaced =
             network.vlan != nil && !network.bridges.isEmpty
-            || sightings.contains { $0.key.port != nil && !$0.key.isHeard && $0.key.source != .trunk }
+            || sightings.contains {
+                $0.key.port != nil && !$0.key.isHeard && $0.key.source != .trunk
+            }
         let neighbours = seen.filter(network.admits)
         if network.bridges.isEmpty {
             var listed: Set<String> = []
@@ -195,7 +212,9 @@ extension ReplicatedState {
                 return placed == declared
             },
             isMapped: mapping != nil || mapped.hasPool(inside: pool),
-            ports: ports, isPlaced: isPlaced, neighbour: neighbours.first)
+            ports: ports, isPlaced: isPlaced, neighbour: neighbours.first,
+            untaggedPorts: ports.filter { sdn.layout.vnets[$0.bridge]?.vlan == $0.vlan }
+                .union(seen.filter { $0.tag == nil }.compactMap(\.port)))
     }
 }
 
@@ -203,7 +222,8 @@ extension Network {
     /// Whether a sighting agrees with the bridges and the VLAN that the network names.
     fileprivate func admits(_ sighting: NetworkSighting) -> Bool {
         guard let port = sighting.port else { return false }
-        return (bridges.isEmpty || bridges.contains(port.bridge)) && (vlan == nil || vlan == port.vlan)
+        return (bridges.isEmpty || bridges.contains(port.bridge))
+            && (vlan == nil || vlan == port.vlan)
     }
 
     /// The network with what it leaves open and its subnets in SDN say. Subnets on other vnets than

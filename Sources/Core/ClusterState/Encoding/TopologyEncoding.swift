@@ -3,13 +3,7 @@ import Inventory
 
 extension Attachment {
     init(_ message: MessageAttachment) throws(ClusterStateError) {
-        var trunks: [ClosedRange<UInt16>] = []
-        for range in message.trunks {
-            guard let first = UInt16(exactly: range.first), let last = UInt16(exactly: range.last),
-                first <= last
-            else { throw .meaningless(field: "attachment.trunks") }
-            trunks.append(first...last)
-        }
+        let trunks = try [ClosedRange<UInt16>](message.trunks, field: "attachment.trunks")
         self.init(
             bridge: message.hasBridge ? message.bridge : nil, vlan: VLANID(Int(message.vlan)),
             trunks: trunks, uplinks: message.uplinks, path: message.path,
@@ -20,17 +14,34 @@ extension Attachment {
         var message = MessageAttachment()
         if let bridge { message.bridge = bridge }
         message.vlan = UInt32(vlan?.number ?? 0)
-        message.trunks = trunks.map { range in
-            var message = MessageAttachment.Range()
-            message.first = UInt32(range.lowerBound)
-            message.last = UInt32(range.upperBound)
-            return message
-        }
+        message.trunks = trunks.messages
         message.uplinks = uplinks
         message.path = path
         if let doubt { message.doubt = doubt }
         message.tag = UInt32(tag?.number ?? 0)
         return message
+    }
+}
+
+extension [ClosedRange<UInt16>] {
+    fileprivate init(_ messages: [MessageAttachment.Range], field: String) throws(ClusterStateError)
+    {
+        self = []
+        for range in messages {
+            guard let first = UInt16(exactly: range.first), let last = UInt16(exactly: range.last),
+                first <= last
+            else { throw .meaningless(field: field) }
+            append(first...last)
+        }
+    }
+
+    fileprivate var messages: [MessageAttachment.Range] {
+        map { range in
+            var message = MessageAttachment.Range()
+            message.first = UInt32(range.lowerBound)
+            message.last = UInt32(range.upperBound)
+            return message
+        }
     }
 }
 
@@ -43,6 +54,10 @@ extension HostLinks {
         self.init(
             node: message.node, links: links, hasPendingChanges: message.hasPendingChanges_p)
         routers = try FieldReading.addresses(message.routers, "host_links.routers")
+        guard let hearing = Hearing(rawValue: message.hearing) else {
+            throw .meaningless(field: "host_links.hearing")
+        }
+        self.hearing = hearing
         for prefix in message.prefixes {
             let link = LinkPrefix.Link(bridge: prefix.bridge, vlan: VLANID(Int(prefix.vlan)))
             prefixes[link, default: []].append(try LinkPrefix(prefix))
@@ -52,6 +67,7 @@ extension HostLinks {
     var message: MessageHostLinks {
         var message = MessageHostLinks()
         message.node = node
+        message.hearing = hearing.rawValue
         message.links = links.map(\.message)
         message.hasPendingChanges_p = hasPendingChanges
         message.routers = routers.map(\.description)
@@ -101,6 +117,7 @@ extension HostLink {
         self.init(
             name: message.name, kind: kind, master: message.hasMaster ? message.master : nil,
             below: message.hasBelow ? message.below : nil)
+        vlans = try .init(message.vlans, field: "host_links.vlans")
         for text in message.addresses {
             addresses.append(try FieldReading.interfaceAddress(text, "host_links.addresses"))
         }
@@ -124,6 +141,7 @@ extension HostLink {
         if let master { message.master = master }
         if let below { message.below = below }
         message.addresses = addresses.map(\.description)
+        message.vlans = vlans.messages
         return message
     }
 }

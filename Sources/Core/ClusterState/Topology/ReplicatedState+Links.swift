@@ -10,6 +10,10 @@ extension ReplicatedState {
     package func readable(_ links: HostLinks) -> HostLinks {
         var links = links
         if !rules.endsAddresses { links.prefixes = [:] }
+        if !rules.knowsUplinks {
+            links.hearing = .unknown
+            for index in links.links.indices { links.links[index].vlans = [] }
+        }
         guard !rules.sharesAddressTable else { return links }
         let plain = links.links.map {
             HostLink(name: $0.name, kind: $0.kind, master: $0.master, below: $0.below)

@@ -1,10 +1,18 @@
 /// The links of one host that guests' frames can pass through, as its kernel has them: bridges,
 /// their ports, bonds, VLANs and NICs, but not what belongs to single guests.
 package struct HostLinks: Hashable, Sendable {
+    /// Where a host hears devices, or why it does not. The numbers are stored.
+    package enum Hearing: UInt32, Hashable, Sendable {
+        case unknown, off, observerDown, failed
+        /// On the bridges, in the VLANs that the host is in.
+        case ownVLANs
+        case allVLANs
+    }
+
     /// The host's name in Proxmox.
     package let node: String
     /// The host's links, sorted by name, no name twice.
-    package let links: [HostLink]
+    package var links: [HostLink]
     /// Proxmox holds changes of the host's network that nobody has applied
     /// (`/etc/network/interfaces.new`).
     package let hasPendingChanges: Bool
@@ -12,9 +20,13 @@ package struct HostLinks: Hashable, Sendable {
     package var routers: [IPAddress] = []
     /// The IPv6 prefixes that the host has heard on each link, sorted. Empty before level 5.
     package var prefixes: [LinkPrefix.Link: [LinkPrefix]] = [:]
+    /// `unknown` before level 5.
+    package var hearing = Hearing.unknown
 
     /// The maximum number of links kept, the first by name: a host may have one for each SDN vnet.
     package static let maximumLinks = 2048
+    /// A link with more ranges of VLANs counts as being in all.
+    package static let maximumVLANRanges = 128
 
     /// Sorts the links, and keeps no more than `maximumLinks`.
     package init(node: String, links: some Sequence<HostLink>, hasPendingChanges: Bool) {
@@ -57,6 +69,9 @@ package struct HostLink: Hashable, Sendable {
     package let below: String?
     /// The host's own addresses on this link, sorted. Empty before level 3.
     package var addresses: [InterfaceAddress] = []
+    /// The VLANs of a VLAN-aware bridge that the host is in, or those that one of its ports
+    /// carries. Empty before level 5.
+    package var vlans: [ClosedRange<UInt16>] = []
 
     /// The maximum number of addresses kept for one link.
     package static let maximumAddresses = 16

@@ -2,10 +2,10 @@ import CNetlink
 import Glibc
 import Inventory
 
-/// Listens for ARP on the host's bridges, with one socket each. The sockets cause no wake-ups: they
-/// are polled when the observer's loop runs anyway. Only one thread may use it.
+/// Listens for ARP on the host's bridges, and on request on uplinks. The sockets cause no
+/// wake-ups: they are polled when the observer's loop runs anyway. Only one thread may use it.
 final class BridgeListeners {
-    /// The most bridges that are listened on.
+    /// The most bridges that are listened on, and the most uplinks.
     static let bridgeLimit = 256
     /// The most frames that are read from one socket in a turn, and about the most from all. The
     /// kernel drops what is too much.
@@ -14,6 +14,8 @@ final class BridgeListeners {
     private static let interval = Duration.milliseconds(1_500)
 
     private var sockets: [String: ARPSocket] = [:]
+    private var uplinks: [Uplink: UplinkSocket] = [:]
+    private var fromGuests: [String: Set<BridgeSighting>] = [:]
     private var nextRead = ContinuousClock.now
     private var names: [String] = []
     /// What the last turn has heard, by bridge.
@@ -21,31 +23,62 @@ final class BridgeListeners {
     /// Why a bridge is not listened on; `nil` if all are.
     private(set) var problem: String?
 
-    /// Listens on these bridges, and on no others. Returns whether something was heard.
+    /// Listens on the ordered bridges, and on no others. Returns whether something was heard.
     ///
     /// - `scanner`: the sender of a scan, whose answers are reported with the scan alone.
     func turn(
-        on names: [String], in table: LinkTable, scanner: IPAddress?,
+        _ orders: BridgeOrders, in table: LinkTable, scanner: IPAddress?,
         at now: ContinuousClock.Instant
     ) -> Bool {
-        guard now >= nextRead || names != self.names else { return false }
-        (nextRead, self.names) = (now + Self.interval, names)
-        open(names.compactMap { table[$0] }.filter { $0.owner == nil })
-        let limit = min(Self.framesInTurn.each, Self.framesInTurn.all / max(1, sockets.count))
-        let found = sockets.mapValues { socket in
-            var sightings: Set<BridgeSighting> = []
-            socket.read(upTo: limit) { frame, wasTagged in
-                guard frame.asker == nil || frame.asker != scanner else { return }
-                sightings.insert(
-                    BridgeSighting(
-                        frame.sender, mac: frame.mac, isReply: frame.asker != nil,
-                        wasTagged: wasTagged))
-            }
-            return Array(sightings)
-        }.filter { !$0.value.isEmpty }
+        guard now >= nextRead || orders.bridges != names else { return false }
+        (nextRead, names) = (now + Self.interval, orders.bridges)
+        let bridges = names.compactMap { table[$0] }.filter { $0.owner == nil }
+        open(bridges)
+        open(orders.hearsAllVLANs ? bridges.flatMap(table.uplinks) : [])
+        let count = max(1, sockets.count + uplinks.count)
+        let limit = min(Self.framesInTurn.each, Self.framesInTurn.all / count)
+        var found = fromGuests
+        fromGuests = [:]
+        func add(_ frame: ARPFrame, on bridge: String, wasTagged: Bool, vlan: VLANID?) {
+            guard frame.asker == nil || frame.asker != scanner else { return }
+            found[bridge, default: []].insert(
+                BridgeSighting(
+                    frame.sender, mac: frame.mac, isReply: frame.asker != nil,
+                    wasTagged: wasTagged, vlan: vlan))
+        }
+        for (bridge, socket) in sockets {
+            socket.read(upTo: limit) { add($0, on: bridge, wasTagged: $1, vlan: nil) }
+        }
+        for (uplink, socket) in uplinks {
+            socket.read(upTo: limit) { add($0, on: uplink.bridge, wasTagged: false, vlan: $1) }
+        }
         guard !found.isEmpty else { return false }
-        heard = found
+        heard = found.mapValues { Array($0) }
         return true
+    }
+
+    /// Adds a frame from a VM of this host, which the sockets on uplinks do not get.
+    func add(_ frame: ARPFrame, from port: Attachment?) {
+        guard !uplinks.isEmpty, let bridge = port?.bridge, let vlan = port?.vlan,
+            fromGuests[bridge]?.count ?? 0 < Self.framesInTurn.each
+        else { return }
+        fromGuests[bridge, default: []].insert(
+            BridgeSighting(frame.sender, mac: frame.mac, isReply: frame.asker != nil, vlan: vlan))
+    }
+
+    private func open(_ wanted: [Uplink]) {
+        if wanted.count > Self.bridgeLimit {
+            problem = "cannot listen on more than \(Self.bridgeLimit) uplinks"
+        }
+        var kept: [Uplink: UplinkSocket] = [:]
+        for uplink in wanted.prefix(Self.bridgeLimit) {
+            do throws(HostNetworkError) {
+                kept[uplink] = uplinks[uplink] == nil ? try UplinkSocket(uplink) : uplinks[uplink]
+            } catch {
+                problem = problem ?? "cannot listen on \(uplink.link.name): \(error)"
+            }
+        }
+        uplinks = kept
     }
 
     private func open(_ links: [Link]) {

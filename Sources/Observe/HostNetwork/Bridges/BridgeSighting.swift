@@ -8,12 +8,18 @@ package struct BridgeSighting: Hashable, Sendable {
     package let isReply: Bool
     /// The frame had a VLAN tag; the kernel does not tell which.
     package let wasTagged: Bool
+    /// The VLAN, if the frame was heard on an uplink or a port.
+    package let vlan: VLANID?
 
-    package init(_ address: IPAddress, mac: MACAddress, isReply: Bool, wasTagged: Bool = false) {
+    package init(
+        _ address: IPAddress, mac: MACAddress, isReply: Bool, wasTagged: Bool = false,
+        vlan: VLANID? = nil
+    ) {
         self.address = address
         self.mac = mac
         self.isReply = isReply
         self.wasTagged = wasTagged
+        self.vlan = vlan
     }
 }
 
@@ -56,6 +62,8 @@ package struct BridgeOrders: Hashable, Sendable {
     package var scan: Scan?
     /// Whether to listen for router advertisements, on all links of guests.
     package var hearsRouters = false
+    /// Whether to listen on the uplinks of those `bridges` that are VLAN aware.
+    package var hearsAllVLANs = false
 
     /// The most names in `bridges`.
     package static let nameLimit = 8_192

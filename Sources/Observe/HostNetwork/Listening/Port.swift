@@ -51,7 +51,9 @@ final class Port {
     /// A new lease waits for a check, so that `nextTurn` is urgent.
     var holdsLease: Bool { memory.holdsLease }
 
-    func read(into buffer: inout [UInt8], at now: ContinuousClock.Instant) {
+    /// Reads the frames that wait, and passes on the untagged ARP frames of the VM's own NIC.
+    func read(into buffer: inout [UInt8], at now: ContinuousClock.Instant, arp: (ARPFrame) -> Void)
+    {
         if now >= second.end { second = (now + .seconds(1), 0) }
         while second.frames < Self.framesPerSecond {
             var (isOutgoing, tag) = (false, UInt16(0))
@@ -65,6 +67,7 @@ final class Port {
                 if count == PortFilter.sampleOctets { memory.skipSample(at: now) }
                 continue
             }
+            if tag == 0, let own = ARPFrame(buffer[..<count]), own.mac == tap.mac { arp(own) }
             memory.record(
                 frame, tag: VLANID(Int(tag)), at: Moment(now, seconds: WallClock.nowSeconds()))
             adjust(at: now)

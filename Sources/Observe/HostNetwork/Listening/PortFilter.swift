@@ -35,6 +35,12 @@ struct PortFilter {
         .pass(octets: frameOctets), .label(.drop), .pass(octets: 0),
     ])
 
+    /// The program that passes ARP, and nothing else. The kernel has taken the VLAN tag out.
+    static let arp = assembled([
+        .load16(12), .equals(0x0806, else: .drop), .pass(octets: ARPFrame.octets),
+        .label(.drop), .pass(octets: 0),
+    ])
+
     /// Builds the filter. With `samples` it also passes the headers of IPv4 packets that the guest
     /// originated, judged by their TTL.
     init(for mac: MACAddress, samples: Bool) {

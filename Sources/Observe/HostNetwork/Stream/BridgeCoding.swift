@@ -17,6 +17,7 @@ extension FrameWriter {
     mutating func put(_ orders: BridgeOrders) {
         put(orders.bridges.prefix(BridgeOrders.nameLimit)) { $0.put($1) }
         put(UInt8(orders.hearsRouters ? 1 : 0))
+        put(UInt8(orders.hearsAllVLANs ? 1 : 0))
         put([orders.scan].compactMap(\.self)) { writer, scan in
             writer.put(scan.number)
             writer.put(scan.link)
@@ -33,6 +34,7 @@ extension FrameWriter {
         put(sighting.mac.bits)
         put(UInt8(sighting.isReply ? 1 : 0))
         put(UInt8(sighting.wasTagged ? 1 : 0))
+        put(sighting.vlan?.number ?? 0)
     }
 }
 
@@ -52,6 +54,7 @@ extension FrameReader {
         var orders = BridgeOrders()
         orders.bridges = try list { reader throws(FrameError) in try reader.text() }
         orders.hearsRouters = try u8() == 1
+        orders.hearsAllVLANs = try u8() == 1
         orders.scan = try list { reader throws(FrameError) in try reader.scan() }.first
         guard orders.bridges.count <= BridgeOrders.nameLimit else { throw .malformed }
         return orders
@@ -73,7 +76,8 @@ extension FrameReader {
             let address = try reader.ipv4()
             guard let mac = MACAddress(bits: try reader.u64()) else { throw FrameError.malformed }
             return BridgeSighting(
-                address, mac: mac, isReply: try reader.u8() == 1, wasTagged: try reader.u8() == 1)
+                address, mac: mac, isReply: try reader.u8() == 1, wasTagged: try reader.u8() == 1,
+                vlan: VLANID(Int(try reader.u16())))
         }
     }
 

@@ -95,10 +95,7 @@ struct FrameWriter {
     private mutating func put(_ attachment: Attachment) {
         put(attachment.bridge ?? "")
         put(attachment.vlan?.number ?? 0)
-        put(attachment.trunks) { writer, range in
-            writer.put(range.lowerBound)
-            writer.put(range.upperBound)
-        }
+        put(vlans: attachment.trunks)
         put(attachment.uplinks) { $0.put($1) }
         put(attachment.path) { $0.put($1) }
         put(attachment.doubt ?? "")
@@ -124,7 +121,7 @@ struct FrameReader {
         return octet
     }
 
-    private mutating func u16() throws(FrameError) -> UInt16 {
+    mutating func u16() throws(FrameError) -> UInt16 {
         guard let value = try readOctets(2).u16() else { throw .malformed }
         return value
     }
@@ -231,11 +228,7 @@ struct FrameReader {
     private mutating func attachment() throws(FrameError) -> Attachment {
         let bridge = try optionalText()
         let vlan = VLANID(Int(try u16()))
-        let trunks = try list { reader throws(FrameError) in
-            let (first, last) = (try reader.u16(), try reader.u16())
-            guard first <= last else { throw FrameError.malformed }
-            return first...last
-        }
+        let trunks = try vlans()
         return Attachment(
             bridge: bridge, vlan: vlan, trunks: trunks,
             uplinks: try list { reader throws(FrameError) in try reader.text() },

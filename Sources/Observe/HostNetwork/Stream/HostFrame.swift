@@ -36,7 +36,7 @@ package enum HostFrame: Hashable, Sendable {
     case advertised([LinkPrefix.Link: [RouterAdvertisement]])
 
     /// The version of this format; it has to be the same at both ends.
-    static let version: UInt8 = 8
+    static let version: UInt8 = 9
     /// A longer frame ends the stream. The largest possible guest takes 2 MiB.
     static let maximumOctets = 4 << 20
     /// Length, number and kind stand before the content.

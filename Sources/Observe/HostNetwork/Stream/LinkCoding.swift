@@ -12,6 +12,14 @@ extension FrameWriter {
             writer.put(link.master ?? "")
             writer.put(link.below ?? "")
             writer.put(link.addresses) { $0.put($1) }
+            writer.put(vlans: link.vlans)
+        }
+    }
+
+    mutating func put(vlans: [ClosedRange<UInt16>]) {
+        put(vlans) { writer, range in
+            writer.put(range.lowerBound)
+            writer.put(range.upperBound)
         }
     }
 }
@@ -29,9 +37,18 @@ extension FrameReader {
                 name: name, kind: kind, master: try reader.optionalText(),
                 below: try reader.optionalText())
             link.addresses = try reader.list { reader throws(FrameError) in try reader.address() }
+            link.vlans = try reader.vlans()
             return link
         }
         return HostLinks(node: node, links: links, hasPendingChanges: hasPendingChanges)
+    }
+
+    mutating func vlans() throws(FrameError) -> [ClosedRange<UInt16>] {
+        try list { reader throws(FrameError) in
+            let (first, last) = (try reader.u16(), try reader.u16())
+            guard first <= last else { throw FrameError.malformed }
+            return first...last
+        }
     }
 }
 

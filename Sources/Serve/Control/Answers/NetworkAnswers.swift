@@ -141,10 +141,12 @@ package struct NetworkAnswer: Codable, Hashable, Sendable {
     package let rows: [AddressRow]
     /// Where further rows begin; missing if there are none.
     package let next: String?
+    /// Where pipam cannot hear its devices, and why; missing if it can everywhere.
+    package let unheard: [String]?
 
     package init(
         index: UInt64, time: UInt64, network: NetworkSummary, conflicts: [AddressRow] = [],
-        rows: [AddressRow], next: String? = nil
+        rows: [AddressRow], next: String? = nil, unheard: [String] = []
     ) {
         self.index = index
         self.time = time
@@ -152,6 +154,7 @@ package struct NetworkAnswer: Codable, Hashable, Sendable {
         self.conflicts = conflicts
         self.rows = rows
         self.next = next
+        self.unheard = unheard.isEmpty ? nil : unheard
     }
 }
 

@@ -48,7 +48,7 @@
  *   available: number, conflicts: number}} NetworkSummary
  * @typedef {{first: string, last: string}} AddressRange
  * @typedef {{network: NetworkSummary, conflicts: AddressRow[], rows: AddressRow[],
- *   next?: string}} NetworkAnswer
+ *   next?: string, unheard?: string[]}} NetworkAnswer
  * @typedef {{address: string, routing_domain: string, last?: string, count: number,
  *   holder?: AddressHolder, others: AddressHolder[], is_conflict: boolean}} AddressRow
  * @typedef {{kind: string, name: string, evidence: string, since?: number, vmid?: number,

@@ -63,6 +63,10 @@ int pipam_arp_open(int32_t link);
 /* The same for the IPv6 frames that pass the filter. */
 int pipam_ipv6_open(int32_t link, const pipam_filter_step *filter, uint16_t count);
 
+/* Makes a socket as pipam_port_open does, but with a large buffer and for incoming frames alone:
+   the kernel would have to copy each outgoing one. */
+int pipam_uplink_open(int32_t link, const pipam_filter_step *filter, uint16_t count);
+
 /* Receives one frame, and returns its length up to `capacity`. The kernel has taken a VLAN tag out
    of the frame, and tells such a socket only that there was one. */
 long pipam_host_receive(int socket, int32_t link, void *buffer, size_t capacity, bool *was_tagged);

@@ -78,7 +78,8 @@ extension AddressTable {
         if other?.useKind == .host { counts[nil, default: 0] += 1 }
         let clash = onWire.first { counts[$0.1, default: 0] > 1 }
         let link = (clash ?? onWire.first { $0.1 == nil } ?? onWire.first)?.1
-        let places = Dictionary(rivals.map { (island(of: $0, at: address), 1) }, uniquingKeysWith: +)
+        let places = Dictionary(
+            rivals.map { (island(of: $0, at: address), 1) }, uniquingKeysWith: +)
         let isApart = rivals.count > 1 || other?.useKind == .host
         return UseConflict(
             address: address, guests: rivals.map(\.use),
@@ -107,7 +108,8 @@ extension AddressTable {
             (nic.attachment?.tag.map { link.kind == .vlan($0) } ?? true)
                 && link.addresses.contains { $0.network.contains(address.address) }
         }
-        return isRouted ? nil : Island(node: node, bridge: near.count > 1 ? nil : bridge, vlan: nic.vlan)
+        return isRouted
+            ? nil : Island(node: node, bridge: near.count > 1 ? nil : bridge, vlan: nic.vlan)
     }
 
     /// A guest that does not run, and only had the address from a DHCP server, will ask for one

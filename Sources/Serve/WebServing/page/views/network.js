@@ -65,7 +65,7 @@ export async function networkView({ name, query, session }) {
   const from = query.get('from');
   const hasMap = !from && fitsMap(name);
   /** @type {[import('../types.js').NetworkAnswer, import('../types.js').NetworkListAnswer]} */
-  const [{ network, conflicts, rows, next }, { networks }] = await Promise.all([
+  const [{ network, conflicts, rows, next, unheard = [] }, { networks }] = await Promise.all([
     get('/v1/networks/addresses', {
       network: name,
       routing_domain: query.get('routing_domain'),
@@ -96,6 +96,7 @@ export async function networkView({ name, query, session }) {
       mayChange && networkButtons(network),
     ),
     networkFacts(network, outer),
+    ...unheard.map((gap) => element('p', { class: 'more' }, `pipam cannot hear devices ${gap}`)),
     conflicts.length > 0 && section('Conflicts', addressTable(conflicts, mayChange)),
     hasMap && section('Map', addressGrid(rows, choose)),
     inner.length > 0 && section('Networks in it', networkTable(inner)),

@@ -1,0 +1,78 @@
+import ClusterState
+import Inventory
+
+/// Where pipam cannot hear the devices of one network, and why.
+struct HearingGaps {
+    private let known: KnownNetwork
+    private let state: ReplicatedState
+    private let down: Set<String>
+    /// Another routing domain has the addresses too, so that only a frame's VLAN tells its network.
+    private let isShared: Bool
+
+    /// - `down`: the hosts whose agents are down.
+    init(of known: KnownNetwork, in state: ReplicatedState, down: Set<String>) {
+        (self.known, self.state, self.down) = (known, state, down)
+        isShared =
+            known.ports.contains { $0.vlan != nil }
+            && state.knownNetworks().map(\.network).contains {
+                $0.routingDomain != known.network.routingDomain
+                    && $0.prefix.contains(known.network.prefix)
+            }
+    }
+
+    /// A phrase for each cause, with the hosts and the remedy. Hosts that lack the network's
+    /// bridges are left out.
+    var phrases: [String] {
+        guard known.network.prefix.network.bitWidth == 32 else {
+            return ["on any host: it listens for ARP, which IPv6 does not use"]
+        }
+        let nodes = Set(state.hosts.map(\.name)).union(state.links.keys).sorted().filter { node in
+            state.links[node].map { host in known.ports.contains { host[$0.bridge] != nil } }
+                ?? true
+        }
+        guard !known.ports.isEmpty else {
+            return ["reliably: the network's bridge is not known; declare it with bridge and VLAN"]
+        }
+        guard !nodes.isEmpty else {
+            return ["on any host: none has \(known.network.bridges.joined(separator: " or "))"]
+        }
+        return Dictionary(grouping: nodes, by: cause).compactMap { cause, nodes in
+            cause.map { "on \(nodes.joined(separator: ", ")): \($0)" }
+        }.sorted()
+    }
+
+    private func cause(on node: String) -> String? {
+        guard !down.contains(node) else { return "its agent is down; see pipamctl cluster members" }
+        guard let host = state.links[node] else {
+            return "no pipam-observer has reported from there"
+        }
+        switch host.hearing {
+        case .unknown: return nil
+        case .off: return "listening is off; set listening.devices = true"
+        case .observerDown: return "pipam-observer is down; run systemctl restart pipam-observer"
+        case .failed: return "a socket could not be opened; see pipamctl status there"
+        case .ownVLANs, .allVLANs:
+            // The bridge of an isolated copy does not make up for the network's own.
+            let present = known.ports.filter { host[$0.bridge] != nil }
+            let wired = present.filter { port in host.links.contains { $0.master == port.bridge } }
+            let causes = wired.map { cause(at: $0, of: host) }
+            let isHeard = zip(wired, causes).contains { $1 == nil && $0.vlan == known.network.vlan }
+            return isHeard ? nil : causes.compactMap(\.self).min()
+        }
+    }
+
+    private func cause(at port: KnownNetwork.Port, of host: HostLinks) -> String? {
+        guard let vlan = port.vlan, let bridge = host[port.bridge],
+            host[known.untaggedBridge(of: port)] == nil
+        else { return nil }
+        let shared = "another routing domain has its addresses, and \(bridge.name) hides the tags"
+        guard bridge.kind == .bridge(hasVLANs: true) else { return isShared ? shared : nil }
+        let carries = { (link: HostLink) in link.vlans.contains { $0.contains(vlan.number) } }
+        guard host.links.contains(where: { $0.master == bridge.name && carries($0) }) else {
+            return "no uplink of \(bridge.name) carries VLAN \(vlan)"
+        }
+        guard host.hearing == .ownVLANs, !carries(bridge) || isShared else { return nil }
+        return (carries(bridge) ? shared : "the host is not in VLAN \(vlan) of \(bridge.name)")
+            + "; set listening.all_vlans = true"
+    }
+}

@@ -1,0 +1,55 @@
+import CNetlink
+import Glibc
+import Inventory
+
+/// A link by which frames come into a VLAN-aware bridge from outside the host.
+struct Uplink: Hashable {
+    let bridge: String
+    let link: Link
+    let vlans: PortVLANs
+}
+
+extension LinkTable {
+    /// The uplinks of a VLAN-aware bridge; none for any other link. Its members stand for a bond,
+    /// since the kernel does not have the bonds of Open vSwitch.
+    func uplinks(of bridge: Link) -> [Uplink] {
+        guard bridge.hasVLANs else { return [] }
+        return exits(of: bridge).filter { $0.owner == nil && $0.kind != .port }.flatMap { port in
+            (port.kind == .bond ? exits(of: port) : [port]).compactMap { link in
+                vlans(of: port).map { Uplink(bridge: bridge.name, link: link, vlans: $0) }
+            }
+        }
+    }
+}
+
+/// A packet socket for the ARP frames of all VLANs on an uplink. The kernel runs its filter on
+/// every frame that comes in.
+final class UplinkSocket {
+    private let vlans: PortVLANs
+    private let descriptor: Int32
+
+    /// Opens the socket; `nil` if the kernel has no such link.
+    init?(_ uplink: Uplink) throws(HostNetworkError) {
+        let steps = PortFilter.arp
+        let descriptor = pipam_uplink_open(uplink.link.index, steps, UInt16(steps.count))
+        guard descriptor != -ENODEV else { return nil }
+        guard descriptor >= 0 else { throw .failed("packet socket", descriptor) }
+        (vlans, self.descriptor) = (uplink.vlans, descriptor)
+    }
+
+    deinit { close(descriptor) }
+
+    /// Passes on the frames that wait and that the bridge lets in, each with its VLAN there.
+    func read(upTo limit: Int, _ apply: (ARPFrame, VLANID?) -> Void) {
+        var buffer = [UInt8](repeating: 0, count: ARPFrame.octets)
+        for _ in 0..<limit {
+            var (isOutgoing, tag) = (false, UInt16(0))
+            let count = pipam_port_receive(descriptor, &buffer, buffer.count, &isOutgoing, &tag)
+            guard count != -EAGAIN else { return }
+            guard count > 0, let frame = ARPFrame(buffer[..<count]),
+                let id = tag == 0 ? vlans.native : tag, vlans.run(of: id) != nil
+            else { continue }
+            apply(frame, VLANID(Int(id)))
+        }
+    }
+}
