@@ -8,6 +8,8 @@ extension Configuration {
         package var apexes: [DomainName] = []
         /// Whether `dns.zones` is set.
         package var areListed = false
+        /// The zone that the file names first; `nil` if `apexes` begins with it.
+        package var firstApex: DomainName?
         /// Networks whose reverse zones are served; `nil`: those of the mappings.
         package var reverseNetworks: [CIDR]?
         /// Networks longer than /24 get zones of their own (RFC 2317).

@@ -1287,6 +1287,16 @@ package nonisolated struct MessageRevision: Sendable {
   /// Clears the value of `zoneChange`. Subsequent reads from it will return its default value.
   package mutating func clearZoneChange() {self._zoneChange = nil}
 
+  /// For a change of a network, the hosts' domain before its approval. From level 5 on.
+  package var hostDomain: String {
+    get {_hostDomain ?? String()}
+    set {_hostDomain = newValue}
+  }
+  /// Returns true if `hostDomain` has been explicitly set.
+  package var hasHostDomain: Bool {self._hostDomain != nil}
+  /// Clears the value of `hostDomain`. Subsequent reads from it will return its default value.
+  package mutating func clearHostDomain() {self._hostDomain = nil}
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   /// The keys have no secrets.
@@ -1550,6 +1560,7 @@ package nonisolated struct MessageRevision: Sendable {
   fileprivate var _index: UInt64? = nil
   fileprivate var _undoneOrder: UInt64? = nil
   fileprivate var _zoneChange: MessageZoneChangeRecord? = nil
+  fileprivate var _hostDomain: String? = nil
 }
 
 /// The parts of a backup that no other command carries. From level 2 on.
@@ -5232,6 +5243,16 @@ package nonisolated struct MessageSettings: @unchecked Sendable {
     set {_uniqueStorage()._addedNetworks = newValue}
   }
 
+  /// The zone that the file names first, unless `zones` begins with it. From level 5 on.
+  package var firstZone: String {
+    get {_storage._firstZone ?? String()}
+    set {_uniqueStorage()._firstZone = newValue}
+  }
+  /// Returns true if `firstZone` has been explicitly set.
+  package var hasFirstZone: Bool {_storage._firstZone != nil}
+  /// Clears the value of `firstZone`. Subsequent reads from it will return its default value.
+  package mutating func clearFirstZone() {_uniqueStorage()._firstZone = nil}
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package nonisolated struct Translation: Sendable {
@@ -6247,6 +6268,16 @@ package nonisolated struct MessageSnapshotHeader: @unchecked Sendable {
     get {_storage._beforeLeapSeconds}
     set {_uniqueStorage()._beforeLeapSeconds = newValue}
   }
+
+  /// The domain of the hosts whose network has none. From level 5 on.
+  package var hostDomain: String {
+    get {_storage._hostDomain ?? String()}
+    set {_uniqueStorage()._hostDomain = newValue}
+  }
+  /// Returns true if `hostDomain` has been explicitly set.
+  package var hasHostDomain: Bool {_storage._hostDomain != nil}
+  /// Clears the value of `hostDomain`. Subsequent reads from it will return its default value.
+  package mutating func clearHostDomain() {_uniqueStorage()._hostDomain = nil}
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -8813,7 +8844,7 @@ nonisolated extension MessageEdit.Entries.Change: SwiftProtobuf.Message, SwiftPr
 
 nonisolated extension MessageRevision: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Revision"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}order\0\u{1}index\0\u{1}seconds\0\u{1}person\0\u{1}request\0\u{1}steps\0\u{3}is_undone\0\u{3}undone_order\0\u{3}zone_change\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}order\0\u{1}index\0\u{1}seconds\0\u{1}person\0\u{1}request\0\u{1}steps\0\u{3}is_undone\0\u{3}undone_order\0\u{3}zone_change\0\u{4}\u{b}host_domain\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -8830,6 +8861,7 @@ nonisolated extension MessageRevision: SwiftProtobuf.Message, SwiftProtobuf._Mes
       case 7: try { try decoder.decodeSingularBoolField(value: &self.isUndone) }()
       case 8: try { try decoder.decodeSingularUInt64Field(value: &self._undoneOrder) }()
       case 9: try { try decoder.decodeSingularMessageField(value: &self._zoneChange) }()
+      case 20: try { try decoder.decodeSingularStringField(value: &self._hostDomain) }()
       default: break
       }
     }
@@ -8867,6 +8899,9 @@ nonisolated extension MessageRevision: SwiftProtobuf.Message, SwiftProtobuf._Mes
     try { if let v = self._zoneChange {
       try visitor.visitSingularMessageField(value: v, fieldNumber: 9)
     } }()
+    try { if let v = self._hostDomain {
+      try visitor.visitSingularStringField(value: v, fieldNumber: 20)
+    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -8880,6 +8915,7 @@ nonisolated extension MessageRevision: SwiftProtobuf.Message, SwiftProtobuf._Mes
     if lhs.isUndone != rhs.isUndone {return false}
     if lhs._undoneOrder != rhs._undoneOrder {return false}
     if lhs._zoneChange != rhs._zoneChange {return false}
+    if lhs._hostDomain != rhs._hostDomain {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -15123,7 +15159,7 @@ nonisolated extension MessageMappingOverride: SwiftProtobuf.Message, SwiftProtob
 
 nonisolated extension MessageSettings: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Settings"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}zones\0\u{1}mappings\0\u{3}reserved_names\0\u{3}withdraws_stopped\0\u{1}skipped\0\u{1}translations\0\u{3}reverse_networks\0\u{3}is_classless\0\u{3}name_servers\0\u{1}contact\0\u{1}times\0\u{3}grace_seconds\0\u{1}providers\0\u{1}brake\0\u{1}subnets\0\u{3}restricts_claims\0\u{3}added_networks\0\u{2}\u{d}catalog\0\u{2}\u{14}guests\0\u{4}V\u{2}ipam_servers\0\u{4}H\u{3}inherits_ipv4_names\0\u{3}uses_host_names\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}zones\0\u{1}mappings\0\u{3}reserved_names\0\u{3}withdraws_stopped\0\u{1}skipped\0\u{1}translations\0\u{3}reverse_networks\0\u{3}is_classless\0\u{3}name_servers\0\u{1}contact\0\u{1}times\0\u{3}grace_seconds\0\u{1}providers\0\u{1}brake\0\u{1}subnets\0\u{3}restricts_claims\0\u{3}added_networks\0\u{2}\u{d}catalog\0\u{2}\u{14}guests\0\u{4}V\u{2}ipam_servers\0\u{4}H\u{3}inherits_ipv4_names\0\u{3}uses_host_names\0\u{4}w\u{1}first_zone\0")
 
   fileprivate class _StorageClass {
     var _zones: [String] = []
@@ -15148,6 +15184,7 @@ nonisolated extension MessageSettings: SwiftProtobuf.Message, SwiftProtobuf._Mes
     var _usesHostNames: Bool = false
     var _ipamServers: [MessageSettings.Provider] = []
     var _addedNetworks: [MessageAddedNetwork] = []
+    var _firstZone: String? = nil
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -15180,6 +15217,7 @@ nonisolated extension MessageSettings: SwiftProtobuf.Message, SwiftProtobuf._Mes
       _usesHostNames = source._usesHostNames
       _ipamServers = source._ipamServers
       _addedNetworks = source._addedNetworks
+      _firstZone = source._firstZone
     }
   }
 
@@ -15220,6 +15258,7 @@ nonisolated extension MessageSettings: SwiftProtobuf.Message, SwiftProtobuf._Mes
         case 200: try { try decoder.decodeRepeatedMessageField(value: &_storage._ipamServers) }()
         case 400: try { try decoder.decodeSingularBoolField(value: &_storage._inheritsIpv4Names) }()
         case 401: try { try decoder.decodeSingularBoolField(value: &_storage._usesHostNames) }()
+        case 520: try { try decoder.decodeSingularStringField(value: &_storage._firstZone) }()
         default: break
         }
       }
@@ -15298,6 +15337,9 @@ nonisolated extension MessageSettings: SwiftProtobuf.Message, SwiftProtobuf._Mes
       if _storage._usesHostNames != false {
         try visitor.visitSingularBoolField(value: _storage._usesHostNames, fieldNumber: 401)
       }
+      try { if let v = _storage._firstZone {
+        try visitor.visitSingularStringField(value: v, fieldNumber: 520)
+      } }()
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -15329,6 +15371,7 @@ nonisolated extension MessageSettings: SwiftProtobuf.Message, SwiftProtobuf._Mes
         if _storage._usesHostNames != rhs_storage._usesHostNames {return false}
         if _storage._ipamServers != rhs_storage._ipamServers {return false}
         if _storage._addedNetworks != rhs_storage._addedNetworks {return false}
+        if _storage._firstZone != rhs_storage._firstZone {return false}
         return true
       }
       if !storagesAreEqual {return false}
@@ -16876,7 +16919,7 @@ nonisolated extension MessageRecordStage: SwiftProtobuf.Message, SwiftProtobuf._
 
 nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".SnapshotHeader"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}index\0\u{3}clock_seconds\0\u{3}advanced_seconds\0\u{1}level\0\u{3}leader_term\0\u{1}cluster\0\u{1}settings\0\u{3}settings_version\0\u{3}last_settings_version\0\u{3}pending_settings\0\u{1}hosts\0\u{1}sdn\0\u{3}is_publishing_paused\0\u{1}voters\0\u{1}learners\0\u{1}replaceable\0\u{3}former_members\0\u{3}before_leap_seconds\0\u{4}\u{c}static_version\0\u{2}R\u{3}marks\0\u{3}order_offset\0\u{4}_\u{2}sdn_networks\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}index\0\u{3}clock_seconds\0\u{3}advanced_seconds\0\u{1}level\0\u{3}leader_term\0\u{1}cluster\0\u{1}settings\0\u{3}settings_version\0\u{3}last_settings_version\0\u{3}pending_settings\0\u{1}hosts\0\u{1}sdn\0\u{3}is_publishing_paused\0\u{1}voters\0\u{1}learners\0\u{1}replaceable\0\u{3}former_members\0\u{3}before_leap_seconds\0\u{4}\u{c}static_version\0\u{2}R\u{3}marks\0\u{3}order_offset\0\u{4}_\u{2}sdn_networks\0\u{4}x\u{1}host_domain\0")
 
   fileprivate class _StorageClass {
     var _index: UInt64 = 0
@@ -16901,6 +16944,7 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
     var _marks: MessageFound? = nil
     var _orderOffset: UInt64 = 0
     var _beforeLeapSeconds: UInt64 = 0
+    var _hostDomain: String? = nil
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -16933,6 +16977,7 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
       _marks = source._marks
       _orderOffset = source._orderOffset
       _beforeLeapSeconds = source._beforeLeapSeconds
+      _hostDomain = source._hostDomain
     }
   }
 
@@ -16973,6 +17018,7 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
         case 240: try { try decoder.decodeSingularMessageField(value: &_storage._marks) }()
         case 241: try { try decoder.decodeSingularUInt64Field(value: &_storage._orderOffset) }()
         case 400: try { try decoder.decodeSingularMessageField(value: &_storage._sdnNetworks) }()
+        case 520: try { try decoder.decodeSingularStringField(value: &_storage._hostDomain) }()
         default: break
         }
       }
@@ -17051,6 +17097,9 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
       try { if let v = _storage._sdnNetworks {
         try visitor.visitSingularMessageField(value: v, fieldNumber: 400)
       } }()
+      try { if let v = _storage._hostDomain {
+        try visitor.visitSingularStringField(value: v, fieldNumber: 520)
+      } }()
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -17082,6 +17131,7 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
         if _storage._marks != rhs_storage._marks {return false}
         if _storage._orderOffset != rhs_storage._orderOffset {return false}
         if _storage._beforeLeapSeconds != rhs_storage._beforeLeapSeconds {return false}
+        if _storage._hostDomain != rhs_storage._hostDomain {return false}
         return true
       }
       if !storagesAreEqual {return false}

@@ -24,8 +24,10 @@ extension ReplicatedState {
             settleAddresses()
             markPendingForChoosers(after: command.body)
         }
-        let steps = steps(of: command.body)
+        lastSteps = []
+        var steps = steps(of: command.body)
         let result = perform(command, by: node)
+        if case .record? = steps.first { steps += lastSteps }
         if rules.acceptsEdits, result.outcome.refusal == nil { keepRevision(of: steps, command) }
         return result
     }
@@ -137,6 +139,7 @@ extension ReplicatedState {
     mutating func raiseLevel(to level: UInt32) -> [ZoneChange] {
         let former = rules
         self.level = level
+        settleHostDomain(under: settings)
         keepAllPointers()
         let changes = rederive(believing: former.believesSightings ? nil : heldMoves)
         if rules.derivesNames, !former.derivesNames { awaitAddedNames() }

@@ -62,6 +62,8 @@ package struct ReplicatedState: Sendable {
 
     /// The hosts, sorted by name.
     package internal(set) var hosts: [Host] = []
+    /// The domain of the hosts whose network has none. From level 5 on.
+    var hostDomain: DomainName?
     /// The links that hosts reported, by the host's name.
     package internal(set) var links: [String: HostLinks] = [:]
     package internal(set) var zones: ZoneSet
@@ -114,7 +116,7 @@ package struct ReplicatedState: Sendable {
     /// The claims that the last `advance` let expire.
     package internal(set) var expiredClaims: [Claim] = []
 
-    /// What the last `edit` did.
+    /// What the last command did if it was an `edit`, and how entries followed it.
     package internal(set) var lastSteps: [EditStep] = []
 
     /// The networks of `settings`, indexed by prefix.

@@ -182,6 +182,9 @@ package struct DerivationRules: Hashable, Sendable {
     /// their name with the guest that they were made for.
     package var keepsEntriesWhole: Bool { level >= 5 }
 
+    /// Hosts whose network has no domain keep theirs when another one is added.
+    package var keepsHostDomain: Bool { level >= 5 }
+
     /// Snapshots keep the reason of a refusal and the values that callers decide by, and no text.
     package var storesRefusalValues: Bool { level >= 5 }
 

@@ -173,7 +173,8 @@ import Zones
                     GuestEdit(guest.id, from: guest.overrides, to: new, replaces: random.oneIn(2))))
         case 3...6:
             let former = cluster.state.editableEntry(at: scoped[0])?.address
-            let new = OwnEntry(random.pick(scoped), name: random.oneIn(3) ? nil : name, note: label)
+            var new = OwnEntry(random.pick(scoped), name: random.oneIn(3) ? nil : name, note: label)
+            new.aliases = random.oneIn(3) ? [try StateUnderTest.name("nas.example.com")] : []
             let change = EntryEdit.Change(
                 from: former, to: former != nil && random.oneIn(3) ? nil : new)
             return .edit(.entries(EntryEdit([change], replaces: random.oneIn(2))))

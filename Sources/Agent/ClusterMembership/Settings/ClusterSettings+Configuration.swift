@@ -12,6 +12,7 @@ extension ClusterSettings {
     package init(_ configuration: Configuration) {
         self.init()
         naming.zones = configuration.zones.apexes
+        firstZone = configuration.zones.firstApex
         naming.mappings = configuration.mappings.map(NamingPolicy.Mapping.init)
         naming.reservedNames = Set(
             configuration.zones.reservedNames.flatMap { name in

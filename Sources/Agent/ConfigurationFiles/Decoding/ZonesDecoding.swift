@@ -10,6 +10,7 @@ extension ConfigurationDecoder {
         let listed = listedApexes(section)
         zones.areListed = !listed.isEmpty
         zones.apexes = apexes(listed: listed)
+        zones.firstApex = firstWritten(of: zones.apexes, section)
         warnOfTopLevel(zones.apexes, section)
         zones.reverseNetworks = reverseNetworks(section)
         zones.usesRFC2317 = section.boolean("rfc2317") ?? false
@@ -62,6 +63,15 @@ extension ConfigurationDecoder {
         return domains.filter { domain in
             !domains.contains { $0 != domain && domain.isAtOrBelow($0) }
         }
+    }
+
+    private func firstWritten(of apexes: [DomainName], _ section: ConfigurationSection)
+        -> DomainName?
+    {
+        let mappings = document.section("mapping").entries.sorted { $0.line < $1.line }
+        let texts = (section.elements("zones") ?? []).compactMap(\.text) + mappings.map(\.key)
+        let first = texts.compactMap { zoneName($0) }.first(where: apexes.contains)
+        return first == apexes.first ? nil : first
     }
 
     private mutating func reverseNetworks(_ section: ConfigurationSection) -> [CIDR]? {

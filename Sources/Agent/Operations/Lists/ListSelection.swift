@@ -122,7 +122,7 @@ extension ListSelection {
             if let entry = record.guest.flatMap(state.guest(numbered:)) {
                 ids.insert(entry.guest.id)
             }
-            var guests = ids.filter(state.zones.hasName).compactMap { state.guests[$0] }
+            var guests = ids.filter(state.hasName).compactMap { state.guests[$0] }
             guard let address else {
                 let own = guests.flatMap(\.usedAddresses).filter { !$0.address.isLinkLocal }
                 return admits(own, of: guests)

@@ -51,7 +51,7 @@ extension AddressHolder {
                 evidence: origin.sentence)
             (vmid, interface, self.mac) = (id.vmid, key, mac?.description)
             status = entry?.statusWord
-            dnsName = state.zones.name(of: state.published(address), for: id)?.description
+            dnsName = state.name(of: state.published(address), for: id)?.description
         case .reservation(let reservation):
             self.init(
                 .reservation, name: reservation.option("hostname") ?? "\(reservation.key)",

@@ -195,7 +195,7 @@ extension NetworkChangeAnswer {
         namedGuests = state.guests.count { id, entry in
             entry.usedAddresses.contains { address in
                 new.contains(state.published(address))
-                    && state.zones.name(of: state.published(address), for: id) != nil
+                    && state.name(of: state.published(address), for: id) != nil
             }
         }
     }

@@ -28,7 +28,7 @@ struct HearingProblems {
 
     /// The notice about one guest; `nil` if its traffic does not contradict what is published.
     func notice(about guest: Guest, _ judge: inout HearingJudge) -> Problem? {
-        guard state.zones.hasName(guest.id) else {
+        guard state.hasName(guest.id) else {
             let nameless = state.namelessness(of: guest.id, &judge)
             if nameless?.cause == .noDHCPAnswer {
                 return guest.interfaces.first(where: \.lacksDHCPAnswer).map {
@@ -188,7 +188,7 @@ extension ReplicatedState {
 
     /// Whether a guest has a name for an address of one of its NICs.
     func isPublished(_ address: IPAddress, on nic: GuestInterface, of guest: Guest) -> Bool {
-        zones.name(of: published(ScopedAddress(address, in: nic.routingDomain)), for: guest.id)
+        name(of: published(ScopedAddress(address, in: nic.routingDomain)), for: guest.id)
             != nil
     }
 

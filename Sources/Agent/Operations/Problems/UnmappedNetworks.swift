@@ -72,8 +72,7 @@ extension ReplicatedState {
     }
 
     private var proposedDomain: String? {
-        (settings.naming.mappings.first?.domain ?? settings.naming.zones.first)
-            .map { String("\($0)".dropLast()) }
+        mainDomain.map { String("\($0)".dropLast()) }
     }
 
     private func declaration(of network: Network) -> (declared: Network?, added: AddedNetwork?) {

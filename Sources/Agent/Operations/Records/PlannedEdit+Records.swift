@@ -51,6 +51,7 @@ extension PlannedEdit<RecordChangeAnswer> {
             self.init(nil, review, remarks: remarks)
             return
         }
+        for move in edit.moves(in: state) where !edit.takesNames { try move.check(in: state) }
         let takesNames = try review.takesNames(replace: edit.takesNames, isDryRun: isDryRun)
         self.init(
             .editRecords(RecordEdit(edit.changes, takesNames: takesNames, in: edit.zone)), review)
@@ -72,6 +73,19 @@ extension PlannedEdit<RecordChangeAnswer> {
                 throw ControlError(Refusal.recordsChanged(version: version ?? 0))
             }
         }
+    }
+}
+
+extension EntryMove {
+    /// Throws if the entry cannot go with its record.
+    fileprivate func check(in state: ReplicatedState) throws(ControlError) {
+        let edge = state.shownNetwork(withEdge: target).map {
+            "is the network or broadcast address of \($0)"
+        }
+        guard let reason = objections(in: state).first?.phrase ?? edge else { return }
+        throw .conflict(
+            "the entry for \(entry.address) cannot move with its record: \(target) \(reason)",
+            remedy: "choose another address, or use --replace to change the record anyway")
     }
 }
 

@@ -14,8 +14,10 @@ struct RecordName {
 
     /// Resolves the record name of a request. Throws if it is invalid or in none of the zones.
     /// - `text`: absolute or relative to `zone`; "@" is the zone, an address its PTR name.
+    /// - `isRemoval`: own records whose zone is gone count too, as if they were in the root zone.
     init(
-        _ text: String, type: String?, in zone: String?, _ state: ReplicatedState
+        _ text: String, type: String?, in zone: String?, isRemoval: Bool = false,
+        _ state: ReplicatedState
     ) throws(ControlError) {
         let address = (type ?? "PTR").uppercased() == "PTR" ? IPAddress(text) : nil
         let text = address.map { DomainName(reverseOf: $0).description } ?? text
@@ -28,7 +30,8 @@ struct RecordName {
             throw .invalid(
                 "\"\(text)\" is not a domain name", remedy: "give one such as www.example.com")
         }
-        guard let apex = state.zones.apex(of: name) else {
+        let isLeft = isRemoval && state.zones.statics.holds(name)
+        guard let apex = state.zones.apex(of: name) ?? (isLeft ? base ?? .root : nil) else {
             throw .notFound(
                 "\(name) is in none of the zones", remedy: Self.remedy(for: name, state))
         }
@@ -53,8 +56,7 @@ struct RecordName {
         let zones = state.zones.zones.keys.filter { zone in
             !zone.isAtOrBelow(.inAddrArpa) && !zone.isAtOrBelow(.ip6Arpa)
         }
-        // Zones in the settings come first, since hosts' names are normally there.
-        let zone = zones.filter { !state.zones.isStaticZone($0) }.min() ?? zones.min()
+        let zone = state.mainDomain.flatMap(state.zones.apex) ?? zones.min()
         guard name.labelCount == 1, let zone else {
             return "pipamctl zone list shows them; pipamctl zone add makes one"
         }

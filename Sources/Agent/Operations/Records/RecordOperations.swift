@@ -86,7 +86,7 @@ struct RecordOperations: Sendable {
         _ request: RecordRemoveRequest, _ state: ReplicatedState
     ) throws(ControlError) -> PlannedEdit<RecordChangeAnswer> {
         let name = try RecordName(
-            request.name, type: request.type, in: request.zone, state)
+            request.name, type: request.type, in: request.zone, isRemoval: true, state)
         let type = try request.type.map(RecordType.checked)
         let sets = state.zones.staticSets(at: name.name, in: name.outer).filter { set in
             type == nil || set.key.type == type

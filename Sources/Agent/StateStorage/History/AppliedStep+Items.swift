@@ -96,13 +96,13 @@ extension AppliedStep {
         switch command.body {
         case .found(let id, let founder):
             [HistoryItem(origin, .cluster, "cluster \(id)", to: [founder?.name ?? "founded"])]
-        case .configure, .settleSettings, .changeNetwork: settingItems(origin)
         case .reportGuests(let reports):
             reports.compactMap { item(origin, $0) } + addressItems(origin)
         case .reportGone(let ids): ids.compactMap { item(origin, gone: $0) } + addressItems(origin)
         case .hideGuest(let hiding) where editSteps.isEmpty: [item(origin, hiding)]
         case .edit(.forget(let ids)): ids.compactMap { item(origin, gone: $0) }
-        case .edit, .editRecords, .hideGuest:
+        case .edit, .editRecords, .hideGuest, .configure, .settleSettings, .changeNetwork,
+            .importZone, .removeZone, .reverseZone:
             editSteps.compactMap { $0.item(origin) } + settingItems(origin)
         case .approve, .releaseBrake, .pausePublishing, .restoreState, .allowReplacement,
             .raiseLevel, .turnClockBack:
@@ -117,7 +117,7 @@ extension AppliedStep {
         case .reportHosts, .advance, .recordWrites, .markPending, .reportSDN, .reportMember,
             .requestJoin,
             .changeSDN,
-            .keyed, .stageRecords, .importZone, .removeZone, .reverseZone, .publishZone,
+            .keyed, .stageRecords, .publishZone,
             .keepSecret, .shareSecret, .markGuestsPending, .recordGuests, .keepMarks,
             .forgetProvider,
             .reportLinks, .reportDevices, .provisionRecord, .stageBackup:

@@ -1,6 +1,6 @@
 package import ClusterState
 import Inventory
-import Records
+package import Records
 import Zones
 
 /// An applied command with everything that the history says about it. It shares no storage with the
@@ -65,10 +65,15 @@ package struct AppliedStep: Sendable {
         case .advance, .reportDevices: devices = state.devices.changes
         default: break
         }
-        if let revision = state.revisions.last, revision.index == index {
-            editSteps = revision.steps
+        editSteps = state.lastSteps
+        switch command.body {
+        case .editRecords(let edit) where edit.isImport: break
+        case .editRecords, .hideGuest:
+            if let revision = state.revisions.last, revision.index == index {
+                editSteps = revision.steps
+            }
+        default: break
         }
-        if case .edit = command.body { editSteps = state.lastSteps }
         if context.unpublished != nil { unpublished = UnpublishedState(state) }
         if case .keyed(.update(let update)) = command.body {
             covered = update.coveredSets(in: state.zones).filter {
@@ -84,6 +89,9 @@ package struct AppliedStep: Sendable {
             record(change, in: state)
         }
     }
+
+    /// The record sets that left the zones, as far as the history lists them.
+    package var removedSets: [RecordSetKey] { sets.filter { $0.present == nil }.map(\.key) }
 
     /// Applies a command to a copy of the state, outside the log.
     package init(trying command: Command, on state: inout ReplicatedState) {

@@ -80,6 +80,11 @@ package struct DeviceTable: Sendable {
         addressesByMAC[mac]?.contains { $0 != address } ?? false
     }
 
+    /// Whether a network in which a device was seen at one address also has the other.
+    func isOneNetwork(_ seen: ScopedAddress, _ other: ScopedAddress) -> Bool {
+        index[seen].contains { $0.pool.subnet.contains(other.address) }
+    }
+
     /// Whether the MAC address answers for too many addresses of the network to be believed.
     package func isProxy(_ mac: MACAddress, in pool: ClaimPool) -> Bool {
         networks[pool]?.proxies[mac] != nil

@@ -160,6 +160,8 @@ package struct Revision: Hashable, Sendable {
     /// What a change of a zone replaced, so that it can be undone after later ones. From level 5
     /// on.
     var zoneChange: ZoneChangeRecord?
+    /// For a change of a network, the hosts' domain before its approval. From level 5 on.
+    var hostDomain: DomainName?
 
     /// The change cannot be undone. It is kept so that `undo` does not reach past it.
     package var isFinal: Bool { steps.isEmpty }

@@ -19,7 +19,7 @@ extension EditPlan {
             if let former { remove(former) }
             guard let new = change.new else { continue }
             try checkAliases(of: new, after: former, replaces: edit.replaces)
-            add(new)
+            add(new, formerName: change.former.flatMap { state.entries.all[$0]?.name })
         }
         if let refusal = state.objection(to: records, ZoneAudit.Scope(), takesNames: edit.replaces)
         {

@@ -69,7 +69,8 @@ extension EditPlan {
         let sets = state.zones.staticSets(at: name).filter { set in
             isAlias || [.a, .aaaa, .cname].contains(set.key.type)
         }
-        for key in sets.map(\.key) where set(key) != nil {
+        let shared = isAlias || replaces ? [] : entries(named: name, fitting: id).map(\.recordKey)
+        for key in sets.map(\.key) where set(key) != nil && !shared.contains(key) {
             guard replaces else {
                 throw .heldByOther(.staticRecord(key))
             }
@@ -87,6 +88,14 @@ extension EditPlan {
                 if overrides.name.map(texts.contains) ?? false { overrides.name = nil }
                 overrides.aliases.removeAll(where: texts.contains)
             }
+        }
+    }
+
+    /// The entries of a name that are at a guest's addresses, and have no other MAC address.
+    private func entries(named name: DomainName, fitting id: GuestID) -> [OwnEntry] {
+        guard state.rules.keepsEntriesWhole, let guest = state.guests[id] else { return [] }
+        return guest.usedAddresses.compactMap(state.ownEntry).filter {
+            $0.name == name && ($0.mac == nil || $0.isOf(guest.guest))
         }
     }
 

@@ -6,9 +6,11 @@ import Zones
 struct EditPlan {
     let state: ReplicatedState
     /// The own record sets that change; a value of `nil` removes one.
-    private(set) var records: ZoneAudit.Changes = [:]
+    var records: ZoneAudit.Changes = [:]
     /// The entries that change, keyed by address; a value of `nil` removes one.
-    private(set) var entries: [ScopedAddress: OwnEntry?] = [:]
+    var entries: [ScopedAddress: OwnEntry?] = [:]
+    /// The record sets whose comment another one takes over, keyed by that one.
+    var predecessors: [RecordSetKey: RecordSetKey] = [:]
     /// What is set for guests.
     var overrides: [GuestID: GuestOverrides] = [:]
 
@@ -26,9 +28,10 @@ struct EditPlan {
         }
         let recordSteps = records.sorted { $0.key < $1.key }.map { key, set in
             let former = state.record(at: StaticKey(key))
+            let comment = state.staticNote(of: predecessors[key] ?? key)?.comment ?? ""
             return EditStep.record(
                 StaticKey(key), from: former,
-                to: set.map { EditStep.Record(set: $0, comment: former?.comment ?? "") })
+                to: set.map { EditStep.Record(set: $0, comment: comment) })
         }
         return (entrySteps + guestSteps + recordSteps).filter { !$0.changesNothing }
     }
@@ -49,6 +52,9 @@ struct EditPlan {
     mutating func remove(_ entry: OwnEntry) {
         entries[entry.address] = .some(nil)
         removeAliases(of: entry)
+        if state.rules.keepsEntriesWhole, let stored = state.entries.all[entry.address] {
+            for pointer in pointers(of: stored) { setData([], at: pointer) }
+        }
         guard let key = entry.recordKey else { return }
         setData((set(key)?.data ?? []).filter { $0 != entry.address.address.octets }, at: key)
         if let pointer = pointerKey(of: entry), set(pointer)?.data == [key.owner.wire] {
@@ -69,22 +75,37 @@ struct EditPlan {
     }
 
     /// Adds an entry with its records. A PTR record of a guest or of the operator's stays.
-    mutating func add(_ entry: OwnEntry) {
-        var entry = entry
+    ///
+    /// - `formerName`: where its aliases lead if it has no name, since that record was removed.
+    mutating func add(_ new: OwnEntry, formerName: DomainName? = nil) {
+        var entry = new
+        if !new.aliases.isEmpty { entry.name = new.name ?? formerName }
         entry.aliases = entry.name == nil ? [] : Set(entry.aliases).sorted()
         let present = state.entries.all[entry.address]
         entry.sinceSeconds = present?.sinceSeconds ?? state.clockSeconds
         entry.order = present?.order ?? state.order
         entries[entry.address] = entry
         guard let key = entry.recordKey else { return }
-        setData((set(key)?.data ?? []) + [entry.address.address.octets], at: key)
         for alias in entry.aliases {
             setData([key.owner.wire], at: RecordSetKey(owner: alias, type: .cname))
         }
-        if let pointer = pointerKey(of: entry), set(pointer) == nil,
+        guard new.name != nil else { return }
+        setData((set(key)?.data ?? []) + [entry.address.address.octets], at: key)
+        addPointer(of: entry)
+    }
+
+    mutating func addPointer(of entry: OwnEntry) {
+        guard let name = entry.name, let pointer = pointerKey(of: entry), set(pointer) == nil,
             state.zones.occupants(of: pointer.owner).isEmpty
-        {
-            setData([key.owner.wire], at: pointer)
+        else { return }
+        setData([name.wire], at: pointer)
+    }
+
+    /// The PTR records that give an entry's address its name, also outside the zones.
+    func pointers(of entry: OwnEntry) -> [RecordSetKey] {
+        guard let name = entry.name else { return [] }
+        return state.zones.statics.addresses[entry.address].filter {
+            $0.type == .ptr && set($0)?.data == [name.wire]
         }
     }
 

@@ -123,8 +123,34 @@ extension ReplicatedState {
 
     /// The domain in which an address gets its name; `nil` if its network has none.
     package func domain(of address: ScopedAddress) -> DomainName? {
+        domain(of: address, under: settings)
+    }
+
+    func domain(of address: ScopedAddress, under settings: ClusterSettings) -> DomainName? {
+        if let mapping = settings.naming.mapping(for: published(address)) { return mapping.domain }
         let declared = settings.networks.filter { $0.contains(address) }.compactMap(\.domain)
-        return settings.naming.mapping(for: published(address))?.domain
-            ?? declared.compactMap { DomainName($0) }.last { zones.apex(of: $0) != nil }
+        return declared.compactMap { DomainName($0) }.last { domain in
+            settings.naming.zone(of: domain) != nil
+                || domain.selfAndAncestors.contains { zones.statics.zones[$0] != nil }
+        }
+    }
+
+    /// The entries whose record was removed or has lost their address, with their former names; in
+    /// no particular order.
+    package var entriesWithoutRecord: [OwnEntry] {
+        entries.all.values.filter { $0.name != nil && ownEntry(at: $0.address)?.name == nil }
+    }
+
+    /// Whether an entry fits a guest, also by a name that the guest does not have from Proxmox.
+    func fits(_ entry: OwnEntry, _ guest: Guest) -> Bool {
+        if entry.isOf(guest) { return true }
+        guard rules.keepsEntriesWhole, entry.mac == nil, let name = entry.name else { return false }
+        return zones.guests(claiming: name).contains(guest.id)
+    }
+
+    /// The entries at a guest's addresses that are notes or were made for it, sorted by address.
+    package func ownEntries(of id: GuestID) -> [OwnEntry] {
+        guard !entries.all.isEmpty, let entry = guests[id] else { return [] }
+        return entry.usedAddresses.sorted().compactMap(ownEntry).filter { fits($0, entry.guest) }
     }
 }

@@ -9,7 +9,6 @@ extension ReplicatedState {
         guard rules.acceptsEdits else {
             return (.refused(.levelUnsupported(.someMember)), [])
         }
-        lastSteps = []
         do throws(Refusal) {
             switch edit {
             case .guest(let edit): lastSteps = try EditPlan(edit, in: self).steps
@@ -35,11 +34,27 @@ extension ReplicatedState {
 
     /// Makes steps that are known to be possible. The brake lets them through.
     mutating func carryOut(_ steps: [EditStep], by node: NodeID?) -> [ZoneChange] {
+        make(steps, by: node)
+        let changes = commitZones()
+        passBrakeAtProviders(changes)
+        return changes
+    }
+
+    /// Makes the steps by which entries follow a command, before that updates the zones.
+    mutating func follow(_ steps: [EditStep], by node: NodeID?) {
+        make(steps, by: node)
+        lastSteps += steps
+    }
+
+    private mutating func make(_ steps: [EditStep], by node: NodeID?) {
         for step in steps {
             switch step {
             case .record(let place, _, let new):
                 put(new?.set, at: place, comment: new?.comment ?? "", by: node)
-            case .entry(let address, _, let new): entries.put(new, at: address)
+            case .entry(let address, _, let new):
+                entries.put(new, at: address)
+                // A guest there may share the entry's name.
+                if rules.keepsEntriesWhole { markPendingForIPAM(guests(using: address)) }
             case .overrides(let id, _, let new):
                 guard var entry = guests[id] else { continue }
                 entry.set(entry.reported, new)
@@ -55,9 +70,6 @@ extension ReplicatedState {
             case .network, .zone: preconditionFailure("\(step.subject) has a command of its own")
             }
         }
-        let changes = commitZones()
-        passBrakeAtProviders(changes)
-        return changes
     }
 
     /// The operator has seen these changes, so providers' brakes count them no more than sightings.

@@ -47,6 +47,7 @@ extension ReplicatedState {
                 order: order, index: index, seconds: clockSeconds,
                 person: command.author?.person ?? "", request: command.author?.request ?? "",
                 steps: steps))
+        if case .network? = steps.first { revisions[revisions.count - 1].hostDomain = hostDomain }
         if rules.unifiesEdits, case .zone(let apex)? = steps.first { keepZoneChange(of: apex) }
         var count = revisions.reduce(0) { $0 + $1.steps.count }
         while revisions.count > Revision.countLimit || count > Revision.stepLimit,
@@ -106,14 +107,26 @@ extension ReplicatedState {
         let result: (outcome: Outcome, changes: [ZoneChange]) =
             switch try UndoPlan(revision, in: self) {
             case .steps(let steps): (.done, carryOut(steps, by: node))
-            case .network(let change): apply(change, isApproved: true)
+            case .network(let change): undo(revision, by: change)
             case .withdrawal(let change): withdrawWaiting(by: change)
             case .zone(let plan): apply(plan, takesNames: false, by: node)
             }
         guard result.outcome.refusal == nil else { return result }
         markRevision(at: place, isUndone: true)
-        lastSteps = revision.steps.map(\.reversed)
+        lastSteps = revision.steps.map(\.reversed) + lastSteps
         return (.done, result.changes)
     }
 
+    /// Hosts that had to leave their domain with the change of a network return to it.
+    private mutating func undo(_ revision: Revision, by change: NetworkChange) -> (
+        outcome: Outcome, changes: [ZoneChange]
+    ) {
+        let present = hostDomain
+        if let former = revision.hostDomain, change.new?.names == .inDomain(former) {
+            hostDomain = former
+        }
+        let result = apply(change, undoing: revision)
+        if result.outcome.refusal != nil { hostDomain = present }
+        return result
+    }
 }

@@ -225,7 +225,9 @@ extension ReplicatedState {
                 steps: steps, isUndone: message.isUndone,
                 undoneOrder: message.hasUndoneOrder ? message.undoneOrder : nil,
                 zoneChange: message.hasZoneChange
-                    ? try ZoneChangeRecord(message.zoneChange, after: nil) : nil))
+                    ? try ZoneChangeRecord(message.zoneChange, after: nil) : nil,
+                hostDomain: message.hasHostDomain
+                    ? try FieldReading.name(message.hostDomain, "revision.host_domain") : nil))
     }
 }
 
@@ -236,6 +238,7 @@ extension Revision {
         if let index { message.index = index }
         (message.person, message.request) = (person, request)
         message.steps = steps.map(\.message)
+        if let hostDomain { message.hostDomain = hostDomain.description }
         if let undoneOrder { message.undoneOrder = undoneOrder }
         if let zoneChange, case .zone(let apex)? = steps.first {
             message.zoneChange = zoneChange.message(of: zoneChange.formers, for: apex)

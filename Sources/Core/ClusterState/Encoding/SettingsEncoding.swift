@@ -42,6 +42,9 @@ extension ClusterSettings {
         }
         restrictsClaims = message.restrictsClaims
         addedNetworks = try message.addedNetworks.map(AddedNetwork.init)
+        if message.hasFirstZone {
+            firstZone = try FieldReading.name(message.firstZone, "settings.first_zone")
+        }
         if message.hasCatalog {
             zones.catalog = try FieldReading.name(message.catalog, "settings.catalog")
         }
@@ -68,6 +71,7 @@ extension ClusterSettings {
         message.brake = brake.message
         message.subnets = networks.map(\.message)
         message.restrictsClaims = restrictsClaims
+        if let firstZone { message.firstZone = firstZone.description }
         message.addedNetworks = addedNetworks.map(\.message)
         if let catalog = zones.catalog { message.catalog = catalog.description }
         if !naming.filter.isEmpty { message.guests = naming.filter.message }

@@ -161,7 +161,9 @@ extension ReplicatedState {
     /// those that get their host name. Called before the zones follow the claims.
     mutating func settleFallBacks() {
         guard rules.derivesNames else { return }
-        for (id, isTaken) in zones.touchedHostNames.sorted(by: { $0.key < $1.key }) {
+        for (id, isBlocked) in zones.touchedHostNames.sorted(by: { $0.key < $1.key }) {
+            let isTaken =
+                isBlocked && !sharedEntries(of: id).contains { zones.isRequested($0.name, by: id) }
             guard var entry = guests[id], entry.isHostNameTaken != isTaken else { continue }
             entry.isHostNameTaken = isTaken
             derive(entry, atSeconds: clockSeconds)
@@ -196,21 +198,6 @@ extension ReplicatedState {
         guard let entry = guests[id] else { return }
         let removal = entry.removalSeconds(grace: settings.graceSeconds)
         dueSeconds[id] = [removal, entry.reviewAtSeconds].compactMap { $0 }.min()
-    }
-
-    /// The hosts with their names in our zones: in the domain that their first mapped address
-    /// belongs to, else in the first zone.
-    func hostNames(under policy: NamingPolicy) -> [ZoneSettings.NameServer] {
-        hosts.compactMap { host in
-            let mapped = host.addresses.lazy.compactMap { address in
-                policy.mapping(for: ScopedAddress(address))?.domain
-            }
-            guard let domain = mapped.first ?? policy.zones.first,
-                let name = HostLabel(host.name)?.name(in: domain)
-            else { return nil }
-            return ZoneSettings.NameServer(
-                name: name, addresses: host.addresses, isAnswering: host.isNameServer)
-        }
     }
 }
 

@@ -40,7 +40,7 @@ extension ReplicatedState {
 
     /// Why one of many guests has no name. They share a judge, which lists the networks only once.
     package func namelessness(of id: GuestID, _ judge: inout HearingJudge) -> Namelessness? {
-        guard !zones.hasName(id), let entry = guests[id], let status = publicationStatus(of: id)
+        guard !hasName(id), let entry = guests[id], let status = publicationStatus(of: id)
         else { return nil }
         let reasons = status.findings.map(\.reason)
         let first = { (kind: Withholding.Kind) in reasons.first { $0.kind == kind } }

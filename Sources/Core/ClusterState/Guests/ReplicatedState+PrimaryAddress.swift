@@ -16,7 +16,7 @@ extension ReplicatedState {
             settings.naming.filter.objection(to: guest) == nil
         else { return nil }
         let candidates = entry.verdicts(under: settings.naming, rules).compactMap { verdict in
-            let name = zones.name(of: verdict.address, for: id)
+            let name = name(of: verdict.address, for: id)
             return name != nil || isReachable(guest, by: verdict)
                 ? (rank: entry.rank(of: verdict, isNamed: name != nil), verdict.address, name) : nil
         }

@@ -22,7 +22,7 @@ extension ReplicatedState {
         }
         var published: [Publication.Claim] = []
         for claim in publication.claims {
-            guard let reason = zones.objection(to: claim, of: id) else {
+            guard let reason = objection(to: claim, of: id) else {
                 published.append(claim)
                 if let address = claim.address, let mac = zones.keeper(ofPointerFor: claim) {
                     findings.append(
@@ -37,5 +37,37 @@ extension ReplicatedState {
             }
         }
         return PublicationStatus(published: published, findings: findings)
+    }
+
+    /// Why a guest's claim is not published, not even by its entry; `nil` if it is.
+    func objection(to claim: Publication.Claim, of id: GuestID) -> Withholding? {
+        let reason = zones.objection(to: claim, of: id)
+        guard case .staticName? = reason, claim.isHost else { return reason }
+        let isShared = sharedEntries(of: id).contains {
+            $0.name == claim.name && $0.address == claim.address
+        }
+        return isShared ? nil : reason
+    }
+
+    /// Whether a guest has a name in DNS.
+    package func hasName(_ id: GuestID) -> Bool {
+        zones.hasName(id) || !sharedEntries(of: id).isEmpty
+    }
+
+    /// The name under which a guest has a published address in DNS; `nil` if it has none.
+    package func name(of address: ScopedAddress, for id: GuestID) -> DomainName? {
+        zones.name(of: address, for: id)
+            ?? sharedEntries(of: id).first { $0.address == address }?.name
+    }
+
+    /// The entries that publish for a guest what it claims: they agree with it in name and address,
+    /// and have no other MAC address.
+    func sharedEntries(of id: GuestID) -> [OwnEntry] {
+        guard rules.keepsEntriesWhole else { return [] }
+        return ownEntries(of: id).filter { entry in
+            zones.hostClaims(of: id).contains {
+                $0.name == entry.name && $0.address == entry.address.address
+            }
+        }
     }
 }

@@ -3,9 +3,11 @@ import Inventory
 // What DNS providers get of the zones that exist only for networks which commands added.
 
 extension ClusterSettings {
-    /// The settings as they were before level 5, which do not say who gets added zones.
+    /// The settings as they were before level 5, which do not say who gets added zones, nor which
+    /// zone is the first.
     package var withoutZoneChoices: ClusterSettings {
         var settings = self
+        settings.firstZone = nil
         for name in providers.keys { settings.providers[name]?.getsAddedZones = nil }
         return settings
     }

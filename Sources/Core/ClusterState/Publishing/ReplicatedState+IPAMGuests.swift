@@ -74,7 +74,7 @@ extension ReplicatedState {
     ) -> [ScopedAddress: DomainName] {
         publication.claims.reduce(into: [:]) { names, claim in
             guard case .host(let name, let address, _, _) = claim, names[address] == nil,
-                zones.objection(to: claim, of: id) == nil
+                objection(to: claim, of: id) == nil
             else { return }
             names[address] = name
         }

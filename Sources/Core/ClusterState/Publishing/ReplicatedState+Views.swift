@@ -91,17 +91,17 @@ extension ReplicatedState {
             provider.view.map { !$0.filter.isEmpty || !$0.mappings.isEmpty } ?? false
         }.keys.sorted()
         guard !choosers.isEmpty else { return }
+        let edited = lastSteps.compactMap { step -> RecordSetKey? in
+            if case .record(let place, _, _) = step { place.key } else { nil }
+        }
         let keys: [RecordSetKey]
         switch body {
         case .configure, .settleSettings, .reportHosts, .raiseLevel, .importZone, .removeZone,
             .reverseZone, .changeNetwork:
             keys = zones.contents.map(\.key).filter(zones.isForProviders)
         case .edit(.undo): keys = zones.contents.map(\.key).filter(zones.isForProviders)
-        case .edit:
-            keys = lastSteps.compactMap { step in
-                if case .record(let place, _, _) = step { place.key } else { nil }
-            }
-        case .editRecords(let edit): keys = edit.changes.map(\.key)
+        case .edit: keys = edited
+        case .editRecords(let edit): keys = edit.changes.map(\.key) + edited
         default: return
         }
         for name in choosers { markPending(keys, to: name) }

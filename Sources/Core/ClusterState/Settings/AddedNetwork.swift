@@ -80,6 +80,7 @@ extension ClusterSettings {
     package var joined: ClusterSettings {
         guard !addedNetworks.isEmpty else { return self }
         var joined = self
+        joined.firstZone = firstZone ?? naming.zones.first
         let listsReverseZones =
             Set(reverseNetworks) != Set(naming.mappings.filter(\.hasReverse).flatMap(\.networks))
         for added in addedNetworks {

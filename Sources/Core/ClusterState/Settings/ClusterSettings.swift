@@ -10,6 +10,8 @@ package struct ClusterSettings: Hashable, Sendable {
     /// The settings of the zones that do not follow from the others here; `resolvedZones` adds the
     /// rest.
     package var zones: ZoneSettings
+    /// The zone that the file names first; `nil` if `naming.zones` begins with it. From level 5 on.
+    package var firstZone: DomainName?
     /// The networks that reverse zones are made for.
     package var reverseNetworks: [CIDR]
     /// IPv4 networks smaller than a /24 have a reverse zone of their own (RFC 2317).

@@ -28,14 +28,14 @@ extension ReplicatedState {
 
     /// Changes the added networks in the same way. A change that removes no name does not wait for
     /// other settings that do.
-    mutating func apply(_ change: NetworkChange, isApproved: Bool = false) -> (
+    mutating func apply(_ change: NetworkChange, undoing revision: Revision? = nil) -> (
         outcome: Outcome, changes: [ZoneChange]
     ) {
         if let refusal = objection(to: change) { return (.refused(refusal), []) }
         let waiting = pendingSettings
         let result = replaceSettings(
-            by: givenSettings.applying(change), mayWait: !isApproved,
-            as: isApproved ? .approved : .unreviewed)
+            by: givenSettings.applying(change), mayWait: revision == nil,
+            as: revision == nil ? .unreviewed : .approved, undoing: revision)
         guard let waiting, result.outcome.refusal == nil else { return result }
         let isHeld = pendingSettings != nil
         let rest = replaceSettings(by: waiting.settings.applying(change))
@@ -68,7 +68,8 @@ extension ReplicatedState {
 
     /// - `new`: as `givenSettings`.
     mutating func replaceSettings(
-        by new: ClusterSettings, mayWait: Bool = true, as change: SettingsChange = .unreviewed
+        by new: ClusterSettings, mayWait: Bool = true, as change: SettingsChange = .unreviewed,
+        undoing revision: Revision? = nil
     ) -> (outcome: Outcome, changes: [ZoneChange]) {
         let resolved: ZoneSettings
         switch Self.resolve(new.joined, by: rules) {
@@ -87,7 +88,7 @@ extension ReplicatedState {
             )
         }
         pendingSettings = nil
-        return put(new, resolved, version: lastSettingsVersion, as: change)
+        return put(new, resolved, version: lastSettingsVersion, as: change, undoing: revision)
     }
 
     /// Puts the pending settings in force, or drops them.
@@ -107,13 +108,17 @@ extension ReplicatedState {
     }
 
     private mutating func put(
-        _ new: ClusterSettings, _ resolved: ZoneSettings, version: UInt64, as change: SettingsChange
+        _ new: ClusterSettings, _ resolved: ZoneSettings, version: UInt64,
+        as change: SettingsChange,
+        undoing revision: Revision? = nil
     ) -> (outcome: Outcome, changes: [ZoneChange]) {
         let former = settings.providers
         let pointers = pointersLeft(by: new.joined.providers)
         awaitAddedZones(under: new)
         beginLeaving(under: new, resolved)
         let formerNetworks = settings.networks + sdn.networks
+        follow(EditPlan(following: new.joined, undoing: revision, self).steps, by: nil)
+        settleHostDomain(under: new.joined)
         givenSettings = new
         moveClaims(since: formerNetworks)
         settingsVersion = version
@@ -150,10 +155,56 @@ extension ReplicatedState {
         regroupStatics(under: resolved)
         let before = zones.zones
         let changes = zones.configure(
-            resolved, hosts: hostNames(under: settings.naming), believing: sightings,
+            resolved, hosts: hostNames(under: settings), believing: sightings,
             after: change, atSeconds: clockSeconds)
         markPending(changes, since: before)
         return changes
+    }
+}
+
+// MARK: - The hosts' domain
+
+extension ReplicatedState {
+    /// The domain to propose where none is given: that of guests in the hosts' zone, else another
+    /// one of guests, else that zone.
+    package var mainDomain: DomainName? {
+        let (home, mapped) = (hostDomain(under: settings), settings.naming.mappings.map(\.domain))
+        return mapped.first { $0 == home } ?? mapped.first { $0.isAtOrBelow(home ?? .root) }
+            ?? mapped.first ?? home
+    }
+
+    /// The hosts with their names in our zones: in the domain that their first mapped address
+    /// belongs to, else in `hostDomain`.
+    func hostNames(under new: ClusterSettings) -> [ZoneSettings.NameServer] {
+        let home = hostDomain(under: new)
+        return hosts.compactMap { host in
+            let mapped = host.addresses.lazy.compactMap { address in
+                new.naming.mapping(for: ScopedAddress(address))?.domain
+            }
+            guard let domain = mapped.first ?? home,
+                let name = HostLabel(host.name)?.name(in: domain)
+            else { return nil }
+            return ZoneSettings.NameServer(
+                name: name, addresses: host.addresses, isAnswering: host.isNameServer)
+        }
+    }
+
+    /// Hosts keep their domain while a zone holds it. Then they go where its networks go, or to the
+    /// file's first zone.
+    private func hostDomain(under new: ClusterSettings) -> DomainName? {
+        guard rules.keepsHostDomain else { return new.naming.zones.first }
+        if let hostDomain, new.naming.zone(of: hostDomain) != nil { return hostDomain }
+        let networks = settings.naming.mappings.filter { $0.domain == hostDomain }.flatMap(
+            \.networks)
+        let successor = new.naming.mappings.first { $0.networks.contains(where: networks.contains) }
+        return successor?.domain ?? new.firstZone ?? new.naming.zones.first
+    }
+
+    /// Called before the settings come into force, and when the level has risen.
+    mutating func settleHostDomain(under new: ClusterSettings) {
+        guard rules.keepsHostDomain else { return }
+        hostDomain = hostDomain ?? settings.naming.zones.first
+        hostDomain = hostDomain(under: new)
     }
 }
 
@@ -168,6 +219,9 @@ extension ReplicatedState {
         let rules = rules
         var trial = ZoneSet()
         var regrouped = zones
+        for (key, set) in EditPlan(following: new, self).records {
+            regrouped.setStatic(set, at: key)
+        }
         for move in zones.staticMoves(under: resolved) { regrouped.carryOut(move) }
         trial.adopt(regrouped.statics)
         if rules.keepsProvisionedNames { trial.adopt(zones.provisioned) }
@@ -176,7 +230,7 @@ extension ReplicatedState {
                 under: new.naming, rules, nowSeconds: clockSeconds, order: order)
             trial.setClaims(claims, of: id)
         }
-        trial.restore(resolved, hosts: hostNames(under: new.naming))
+        trial.restore(resolved, hosts: hostNames(under: new))
         let kept = trial.zones.values.reduce(into: Set<DomainName>()) { names, zone in
             names.formUnion(zone.names)
         }.union(firstHostNames)
@@ -201,19 +255,23 @@ extension ReplicatedState {
         guard rules.letsFirstZoneGo, settings.naming.mappings.isEmpty,
             let privateUse = DomainName("internal")
         else { return [] }
-        let names = hostNames(under: settings.naming).map(\.name)
+        let names = hostNames(under: settings).map(\.name)
         return Set(names.filter { $0.isAtOrBelow(privateUse) })
     }
 }
 
 extension ReplicatedState {
-    /// The names that guests with these names would get by the settings that wait for approval. A
-    /// name is missing if no guest has it, or if its guest would have none.
+    /// The names that guests and entries with these names would get by the settings that wait for
+    /// approval. A name is missing if none of them has it, or if its holder would get no other.
     package func successors(of names: Set<DomainName>) -> [DomainName: DomainName] {
-        guard let naming = pendingSettings?.settings.joined.naming else { return [:] }
+        guard let new = pendingSettings?.settings.joined else { return [:] }
         var successors: [DomainName: DomainName] = [:]
+        for (next, key) in EditPlan(following: new, self).predecessors
+        where names.contains(key.owner) {
+            successors[key.owner] = next.owner
+        }
         for (id, entry) in guests where entry.nameStamps.keys.contains(where: names.contains) {
-            let next = entry.publication(under: naming, rules).claims.map(\.name)
+            let next = entry.publication(under: new.naming, rules).claims.map(\.name)
             // Another guest may claim the name too, and does not have it.
             for name in entry.nameStamps.keys
             where names.contains(name) && zones.occupants(of: name).contains(id) {

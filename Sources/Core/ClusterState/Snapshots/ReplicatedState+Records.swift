@@ -57,6 +57,7 @@ extension ReplicatedState {
         if let formerCluster { message.marks = formerCluster.message }
         message.orderOffset = orderOffset
         message.beforeLeapSeconds = beforeLeapSeconds
+        if let hostDomain { message.hostDomain = hostDomain.description }
         return message
     }
 
@@ -162,6 +163,9 @@ extension ReplicatedState {
         formerCluster = header.hasMarks ? ClusterID(header.marks) : nil
         orderOffset = header.orderOffset
         beforeLeapSeconds = header.beforeLeapSeconds
+        if header.hasHostDomain {
+            hostDomain = try FieldReading.name(header.hostDomain, "snapshot.host_domain")
+        }
     }
 }
 

@@ -57,7 +57,7 @@ package struct SnapshotReader {
         state.zones.adopt(provisioned)
         state.restoreAddressTable()
         state.zones.restore(
-            resolved, hosts: state.hostNames(under: state.settings.naming), brakes: brakes,
+            resolved, hosts: state.hostNames(under: state.settings), brakes: brakes,
             journals: journals)
         return state
     }

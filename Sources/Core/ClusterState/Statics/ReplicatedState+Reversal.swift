@@ -171,6 +171,7 @@ extension ReplicatedState {
             plan.formers.map { ($0.key, $0.comment) }, uniquingKeysWith: { first, _ in first })
         let isOther = plan.zone != zones.statics.zones[apex]
         remember(plan.changes, in: apex, leaving: plan.zone)
+        follow(EditPlan(following: plan.changes, in: apex, self).steps, by: node)
         if rules.marksUndoing, reversibleVersion(of: apex) == index {
             staticIndex.zoneChanges[apex]?.isUndo = !plan.isRedo
         }

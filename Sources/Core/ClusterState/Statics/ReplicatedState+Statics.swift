@@ -105,6 +105,9 @@ extension ReplicatedState {
         if edit.isImport, let apex = edit.zone {
             remember(changes, in: apex, leaving: zones.statics.zones[apex])
         }
+        follow(
+            EditPlan(following: changes, in: edit.zone, isImport: edit.isImport, self).steps,
+            by: node)
         for change in edit.changes {
             let place = zones.place(of: change.key, in: edit.zone)
             put(change.set, at: place, comment: change.comment, by: node)
@@ -231,6 +234,7 @@ extension ReplicatedState {
         // A zone file does not say when the zone ends.
         if zone?.endsAtSeconds == nil { zone?.endsAtSeconds = former?.endsAtSeconds }
         remember(changes, in: apex, leaving: zone)
+        follow(EditPlan(following: changes, in: apex, self).steps, by: node)
         if zone != former {
             staticIndex.version = index
             zones.setStaticZone(zone, at: apex, serial: zoneImport.serial)
@@ -261,6 +265,7 @@ extension ReplicatedState {
         }
         let gone = sets.reduce(into: ZoneAudit.Changes()) { $0[$1.key] = .some(nil) }
         remember(gone, in: removal.apex, leaving: nil)
+        follow(EditPlan(following: gone, in: removal.apex, self).steps, by: node)
         for key in gone.keys { put(nil, at: zones.place(of: key, in: removal.apex), by: node) }
         guard isOurs else { return (.done, commitZones()) }
         staticIndex.version = index
@@ -309,7 +314,7 @@ extension ReplicatedState {
         let resolved = resolvedSettings
         let before = zones.zones
         let changes = zones.configure(
-            resolved, hosts: hostNames(under: settings.naming), isOperators: true,
+            resolved, hosts: hostNames(under: settings), isOperators: true,
             atSeconds: clockSeconds)
         markPending(changes, since: before)
         return changes

@@ -170,6 +170,12 @@ extension ZoneSet {
         return areTaken
     }
 
+    /// Whether a guest has asked for a name from inside or in its notes.
+    package func isRequested(_ name: DomainName?, by guest: GuestID) -> Bool {
+        guard let name else { return false }
+        return index.claimants(of: name).contains { $0.guest == guest && $0.origin.hasFallBack }
+    }
+
     /// The guests that claim an address as their own, sorted.
     package func guests(having address: ScopedAddress) -> [GuestID] {
         Set(index.places(of: address).map(\.guest)).sorted()

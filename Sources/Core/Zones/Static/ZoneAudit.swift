@@ -11,7 +11,7 @@ package struct ZoneAudit: Sendable {
     package static let setOctetsLimit = 65_000
     private static let recordHeaderOctets = 12
     /// No resolver follows longer chains of aliases.
-    private static let aliasLimit = 16
+    static let aliasLimit = 16
 
     private let zones: ZoneSet
     private let changes: Changes
@@ -257,14 +257,14 @@ extension ZoneAudit {
         set(RecordSetKey(owner: answering(for: name), type: type)) != nil
     }
 
-    private func exists(_ name: DomainName) -> Bool {
+    func exists(_ name: DomainName) -> Bool {
         let name = answering(for: name)
         return !types(at: name).isEmpty
             || [.a, .aaaa, .cname, .ptr, .ns].contains { set(.init(owner: name, type: $0)) != nil }
     }
 
     /// The name itself, or the wildcard next above it if there is nothing at the name.
-    private func answering(for name: DomainName) -> DomainName {
+    func answering(for name: DomainName) -> DomainName {
         let isThere = { (name: DomainName) in
             !self.types(at: name).isEmpty
                 || [.a, .aaaa, .cname].contains { self.set(.init(owner: name, type: $0)) != nil }
@@ -344,7 +344,7 @@ extension ZoneAudit {
         }
     }
 
-    private func isDelegation(_ name: DomainName) -> Bool {
+    func isDelegation(_ name: DomainName) -> Bool {
         apex(of: name) != name && staticSet(.init(owner: name, type: .ns)) != nil
     }
 }

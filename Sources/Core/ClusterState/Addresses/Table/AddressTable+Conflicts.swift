@@ -68,7 +68,7 @@ extension AddressTable {
             case .claim(let claim):
                 isDisplaced(owner(of: address, among: living), at: address)
                     || foreignHolder(at: claim) != nil
-            case .entry(let entry): !rivals.contains { entry.isOf($0.entry.guest) }
+            case .entry(let entry): !rivals.contains { state.fits(entry, $0.entry.guest) }
             case .guest, .gateway, .record, .keyRecord, .nameServer, .device, .behind, .range: false
             }
         }

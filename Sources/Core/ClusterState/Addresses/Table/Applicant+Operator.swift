@@ -34,7 +34,7 @@ extension AddressTable {
         case .claim(let claim):
             claim.key.mac.map(macs.contains)
                 ?? (claim.guest ?? ClaimedGuest(name: claim.key.text)).matches(guest)
-        case .entry(let entry): entry.isOf(guest)
+        case .entry(let entry): state.fits(entry, guest)
         case .sdnEntry(let entry): guest.interfaces.contains { entry.fits(guest.id, mac: $0.mac) }
         case .record, .gateway, .nameServer: uses.contains { $0.guest == guest.id }
         case .range(_, let purpose): purpose == .dhcp || purpose == .reserved
@@ -64,5 +64,11 @@ extension AddressTable {
             default: false
             }
         }
+    }
+}
+
+extension AddressUse {
+    var isOwnRecord: Bool {
+        if case .record(_, isProvisioned: false) = usedBy { true } else { false }
     }
 }

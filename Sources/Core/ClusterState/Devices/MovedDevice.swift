@@ -1,0 +1,48 @@
+package import Inventory
+
+/// A named device that seems to have left the address of its entry. ARP can be forged, so only the
+/// operator moves the entry.
+package struct MovedDevice: Sendable {
+    package let entry: OwnEntry
+    /// The sighting at its new address.
+    package let seen: Device
+    /// Another device that was seen at the entry's address since.
+    package let successor: MACAddress?
+
+    /// A device is recorded once a day, so a shorter silence at one address says nothing.
+    private static let silenceSeconds: UInt64 = 2 * 86_400
+
+    /// All such devices, sorted by their entries' addresses.
+    package static func all(in state: ReplicatedState) -> [MovedDevice] {
+        state.entries.all.values.compactMap { MovedDevice($0, in: state) }
+            .sorted { $0.entry.address < $1.entry.address }
+    }
+
+    private init?(_ stored: OwnEntry, in state: ReplicatedState) {
+        guard let mac = stored.mac, state.devices.isElsewhere(mac, than: stored.address),
+            let entry = state.ownEntry(at: stored.address), entry.name != nil
+        else { return nil }
+        let here = state.devices.at(entry.address)
+        let own = here.first { $0.mac == mac }
+        let last = own?.lastSeconds ?? 0
+        let successor = here.first { $0.mac != mac && $0.lastSeconds >= last }
+        let others = state.devices.addresses(of: mac).filter { other in
+            AddressSpace(other) == AddressSpace(entry.address)
+                && state.entries.all[other]?.mac != mac
+                // A router has one MAC address in many networks.
+                && (successor != nil || state.devices.isOneNetwork(other, entry.address))
+        }
+        let latest = others.flatMap(state.devices.at).filter { $0.mac == mac }
+            .max { ($0.lastSeconds, $0.address) < ($1.lastSeconds, $1.address) }
+        guard let latest,
+            Self.isLater(latest, than: own) || successor != nil && latest.lastSeconds >= last
+        else { return nil }
+        (self.entry, seen, self.successor) = (entry, latest, successor?.mac)
+    }
+
+    /// Whether a sighting has replaced another, unlike those of two addresses in daily use.
+    private static func isLater(_ device: Device, than former: Device?) -> Bool {
+        guard let last = former?.lastSeconds else { return true }
+        return device.firstSeconds > last || device.lastSeconds > last.adding(silenceSeconds)
+    }
+}

@@ -1,0 +1,140 @@
+package import Inventory
+import Records
+import Zones
+
+// An edit of an entry's record is an edit of the entry. An entry whose record is removed keeps
+// pointing to it, so it has its name again when an import is undone.
+
+/// An entry whose A or AAAA record gets another address.
+package struct EntryMove: Sendable {
+    package let entry: OwnEntry
+    package let target: ScopedAddress
+
+    /// The moves that changes of own records stand for: those that replace exactly one address of a
+    /// set. Sorted by address.
+    static func all(in changes: ZoneAudit.Changes, _ state: ReplicatedState) -> [EntryMove] {
+        changes.flatMap { key, set -> [EntryMove] in
+            let entries = state.entries.named(key.owner).filter { $0.recordKey == key }
+            guard !entries.isEmpty else { return [] }
+            let before = Set(state.zones.statics.sets[key]?.data ?? [])
+            let after = Set(set?.data ?? [])
+            let (lost, gained) = (before.subtracting(after), after.subtracting(before))
+            guard gained.count == 1, let address = gained.first.flatMap({ IPAddress(octets: $0) }),
+                address.isUsable
+            else { return [] }
+            return entries.filter { lost == [$0.address.address.octets] }.map {
+                EntryMove(entry: $0, target: ScopedAddress(address, in: $0.address.routingDomain))
+            }
+        }.sorted { $0.entry.address < $1.entry.address }
+    }
+
+    /// The uses that keep the entry from its new address. Other names may lead there too.
+    package func objections(in state: ReplicatedState) -> [AddressUse] {
+        var moved = entry
+        moved.address = target
+        return state.addressTable.objections(to: target, for: .entry(moved, former: entry.address))
+            .filter { !$0.isOwnRecord }
+    }
+}
+
+extension RecordEdit {
+    /// The entries whose records this edit gives another address.
+    package func moves(in state: ReplicatedState) -> [EntryMove] {
+        guard state.rules.keepsEntriesWhole, zone == nil else { return [] }
+        return EntryMove.all(in: changes.reduce(into: [:]) { $0[$1.key] = .some($1.set) }, state)
+    }
+}
+
+extension EditPlan {
+    /// What goes with changes of own records, without these changes themselves.
+    ///
+    /// - `isImport`: they are undone by making them backwards, so entries keep their stamps.
+    init(
+        following given: ZoneAudit.Changes, in zone: DomainName?, isImport: Bool = true,
+        _ state: ReplicatedState
+    ) {
+        self.init(state)
+        guard state.rules.keepsEntriesWhole, !state.entries.all.isEmpty else { return }
+        let changes = given.filter { state.zones.place(of: $0.key, in: zone).outer == nil }
+        records = changes
+        let moves = EntryMove.all(in: changes, state)
+        let (moving, names) = (Set(moves.map(\.entry.address)), newNames(in: changes))
+        let touched = changes.keys.flatMap { key in
+            state.entries.named(key.owner).filter { $0.recordKey == key }
+        }
+        for entry in touched.sorted(by: { $0.address < $1.address }) {
+            let others = names[entry.address.address.octets] ?? []
+            let isRenamed = others.count == 1 && !moving.contains(entry.address)
+            followRecord(of: entry, newName: isRenamed ? others.first : nil)
+        }
+        carryOut(possible(moves), restamping: !isImport)
+        for key in changes.keys.sorted() where !isImport && key.type == .ptr { followPointer(key) }
+        for key in changes.keys { records[key] = nil }
+    }
+
+    /// The names that addresses get and that are no entry's, keyed by the address's octets.
+    private func newNames(in changes: ZoneAudit.Changes) -> [[UInt8]: [DomainName]] {
+        var names: [[UInt8]: [DomainName]] = [:]
+        for (key, set) in changes where [.a, .aaaa].contains(key.type) && !key.owner.isWildcard {
+            if state.entries.named(key.owner).contains(where: { $0.recordKey == key }) { continue }
+            for data in Set(set?.data ?? []).subtracting(state.zones.statics.sets[key]?.data ?? [])
+            {
+                names[data, default: []].append(key.owner)
+            }
+        }
+        return names
+    }
+
+    private mutating func followRecord(of entry: OwnEntry, newName: DomainName?) {
+        let hadName = state.ownEntry(at: entry.address)?.name != nil
+        let data = entry.recordKey.flatMap(set)?.data ?? []
+        guard hadName != data.contains(entry.address.address.octets) else { return }
+        if !hadName {
+            addPointer(of: entry)
+        } else if let newName {
+            redirect(entry, to: newName)
+        } else {
+            for pointer in pointers(of: entry) { setData([], at: pointer) }
+        }
+    }
+
+    /// A PTR record that gets an unused name in our zones renames its entry. Any other name is only
+    /// a reverse name that the operator chose.
+    private mutating func followPointer(_ key: RecordSetKey) {
+        guard let address = IPAddress(reverseName: key.owner).map({ ScopedAddress($0) }),
+            entries[address] == nil, let entry = state.ownEntry(at: address),
+            let former = entry.name, state.zones.statics.sets[key]?.data == [former.wire],
+            let data = set(key)?.data, data.count == 1, let name = DomainName(wire: data[0]),
+            case .success = GivenName.read("\(name)"), state.zones.leadsNowhere(name),
+            isFree(name, for: entry, as: address.address.recordType)
+        else { return }
+        rename(entry, to: name)
+    }
+
+    /// The moves whose target is free, or is left by an entry that moves too.
+    private func possible(_ moves: [EntryMove]) -> [EntryMove] {
+        let leaving = Set(moves.map(\.entry.address))
+        var byTarget = Dictionary(grouping: moves, by: \.target)
+        var blocked = moves.filter { move in
+            byTarget[move.target]?.count != 1
+                || state.entries.all[move.target] != nil && !leaving.contains(move.target)
+                || move.objections(in: state).contains { $0.entry == nil }
+        }
+        while let move = blocked.popLast() {
+            byTarget[move.target] = nil
+            blocked += byTarget.removeValue(forKey: move.entry.address) ?? []
+        }
+        return moves.filter { byTarget[$0.target] != nil }
+    }
+
+    private mutating func carryOut(_ moves: [EntryMove], restamping: Bool) {
+        for move in moves { entries[move.entry.address] = .some(nil) }
+        for move in moves {
+            var entry = move.entry
+            entry.address = move.target
+            if restamping { (entry.sinceSeconds, entry.order) = (state.clockSeconds, state.order) }
+            entries[move.target] = entry
+            addPointer(of: entry)
+        }
+    }
+}

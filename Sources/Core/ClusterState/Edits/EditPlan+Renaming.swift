@@ -1,0 +1,122 @@
+import Inventory
+import Records
+import Zones
+
+extension EditPlan {
+    /// Moves the names and aliases of entries to the domains that other settings give their
+    /// networks. One that is in use there stays as it is.
+    ///
+    /// - `joined`: the settings with the added networks.
+    /// - `revision`: the change that they undo. Older names did not come with it, so they stay.
+    init(
+        following joined: ClusterSettings, undoing revision: Revision? = nil,
+        _ state: ReplicatedState
+    ) {
+        self.init(state)
+        guard state.rules.keepsEntriesWhole, !state.entries.all.isEmpty else { return }
+        var settings = joined.placed(by: state.sdn.layout)
+        settings.naming.buildIndex()
+        let hosts = Set(state.hostNames(under: settings).map(\.name))
+        for var entry in state.ownEntries.sorted(by: { $0.address < $1.address }) {
+            guard let name = entry.name, let change = DomainChange(of: entry, to: settings, state)
+            else { continue }
+            let successor = { (name: DomainName, type: RecordType) -> DomainName? in
+                let version = state.staticNote(of: RecordSetKey(owner: name, type: type))?.version
+                if let revision, (version ?? 0) + state.orderOffset < revision.order { return nil }
+                return change.successor(of: name).flatMap { hosts.contains($0) ? nil : $0 }
+            }
+            for (place, alias) in entry.aliases.enumerated() {
+                guard let new = successor(alias, .cname) else { continue }
+                let (source, target) = (Self.key(ofAlias: alias), Self.key(ofAlias: new))
+                if isFree(new, for: entry, as: .cname), let data = set(source)?.data.first {
+                    move(data, from: source, to: target)
+                }
+                // The device's entry for another address may have moved it.
+                if predecessors[target] == source { entry.aliases[place] = new }
+            }
+            entry.aliases.sort()
+            entries[entry.address] = entry
+            let type = entry.address.address.recordType
+            if let new = successor(name, type), isFree(new, for: entry, as: type) {
+                rename(entry, to: new)
+            }
+        }
+    }
+
+    private static func key(ofAlias alias: DomainName) -> RecordSetKey {
+        RecordSetKey(owner: alias, type: .cname)
+    }
+
+    /// Whether an entry can have a record at a name without taking anything from anybody.
+    func isFree(_ name: DomainName, for entry: OwnEntry, as type: RecordType) -> Bool {
+        let key = RecordSetKey(owner: name, type: type)
+        let present = state.zones.statics.sets(at: name).map(\.key.type)
+        let rivals = type == .cname ? present + [.a, .aaaa, .cname] : [type, .cname, .ns]
+        let isOwn =
+            set(key)?.data == [entry.address.address.octets] || predecessors[key] == entry.recordKey
+        return state.zones.division(above: name) == nil && state.zones.zones[name] == nil
+            && state.zones.guests(claiming: name).isEmpty
+            && (state.zones.set(key) == nil || present.contains(type))
+            && (isOwn || rivals.allSatisfy { set(RecordSetKey(owner: name, type: $0)) == nil })
+    }
+
+    /// Gives an entry a name that is free. Its records keep their TTLs and comments.
+    mutating func rename(_ entry: OwnEntry, to name: DomainName) {
+        guard let key = entry.recordKey else { return }
+        move(entry.address.address.octets, from: key, to: RecordSetKey(owner: name, type: key.type))
+        redirect(entry, to: name)
+    }
+
+    /// Lets an entry, its aliases and its PTR record lead to another name.
+    mutating func redirect(_ entry: OwnEntry, to name: DomainName) {
+        for key in pointers(of: entry) + entry.aliases.map(Self.key(ofAlias:)) {
+            guard let former = set(key), former.data.first == entry.name?.wire else { continue }
+            records[key] = RecordSet(
+                owner: key.owner, type: key.type, ttlSeconds: former.ttlSeconds, data: [name.wire])
+        }
+        var renamed = entry
+        renamed.name = name
+        entries[entry.address] = renamed
+    }
+
+    private mutating func move(_ data: [UInt8], from source: RecordSetKey, to target: RecordSetKey)
+    {
+        guard let former = set(source) else { return }
+        setData(former.data.filter { $0 != data }, at: source)
+        if set(target) == nil { predecessors[target] = source }
+        records[target] = RecordSet(
+            owner: target.owner, type: target.type, ttlSeconds: (set(target) ?? former).ttlSeconds,
+            data: (set(target)?.data ?? []) + [data])
+    }
+}
+
+/// The domain of an entry's network before and after a change of the settings.
+private struct DomainChange {
+    private let former: DomainName
+    private let new: DomainName
+    private let naming: NamingPolicy
+
+    /// `nil` if the network keeps its domain, or gets none.
+    init?(of entry: OwnEntry, to settings: ClusterSettings, _ state: ReplicatedState) {
+        guard let name = entry.name else { return nil }
+        let hasZone = state.zones.holds(name) || settings.naming.zone(of: name) != nil
+        // An address without a domain, as IPv6 ones often are, goes with the device's other one.
+        let addresses = [entry.address] + state.entries.named(name).map(\.address)
+        guard
+            let address = addresses.first(where: { state.domain(of: $0, under: settings) != nil }),
+            let new = state.domain(of: address, under: settings),
+            let former = state.domain(of: address) ?? (hasZone ? nil : name.parent),
+            former != new
+        else { return nil }
+        (self.former, self.new, naming) = (former, new, settings.naming)
+    }
+
+    /// `nil` for a name in another domain, and for one that would be too long or a domain itself.
+    func successor(of name: DomainName) -> DomainName? {
+        let innermost = naming.mapping(holding: name)?.domain ?? former
+        guard name != former, name.isAtOrBelow(former), former.isAtOrBelow(innermost),
+            let moved = DomainName(wire: name.wire.dropLast(former.wire.count) + new.wire)
+        else { return nil }
+        return naming.zone(of: moved) == moved ? nil : moved
+    }
+}

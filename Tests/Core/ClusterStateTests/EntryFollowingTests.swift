@@ -1,0 +1,83 @@
+import ClusterState
+import Inventory
+import Records
+import TestSupport
+import Testing
+import Zones
+
+/// An entry stays whole through changes of its records, and is compared with its device.
+@Suite struct EntryFollowingTests {
+    private func address(_ last: Int) throws -> ScopedAddress {
+        ScopedAddress(try #require(IPAddress("10.0.0.\(last)")))
+    }
+
+    private func mac(_ number: Int) throws -> MACAddress {
+        try #require(MACAddress("00:00:5e:00:53:0\(number)"))
+    }
+
+    /// Device N has the address 10.0.0.N, the name dN and the note N.
+    private func cluster(devices: Int, level: UInt32 = 5) throws -> StateUnderTest {
+        var cluster = try StateUnderTest(level: level)
+        for number in 1...devices {
+            let entry = OwnEntry(
+                try address(number), name: try StateUnderTest.name("d\(number).example.com"),
+                mac: try mac(number), note: "\(number)")
+            try cluster.apply(.edit(.entries(EntryEdit([.init(from: nil, to: entry)]))))
+        }
+        return cluster
+    }
+
+    private func record(_ number: Int, at last: Int) throws -> RecordSet {
+        RecordSet(
+            owner: try StateUnderTest.name("d\(number).example.com"), type: .a, ttlSeconds: 300,
+            data: [try address(last).address.octets])
+    }
+
+    @Test(arguments: [(UInt32(4), 1), (5, 9)])
+    func anEntryFollowsItsRecordFromLevelFiveOn(level: UInt32, last: Int) throws {
+        var cluster = try cluster(devices: 1, level: level)
+        let set = try record(1, at: 9)
+        try cluster.apply(.editRecords(RecordEdit([.init(set.key, set)])))
+        #expect(cluster.state.ownEntries.map(\.address) == [try address(last)])
+        #expect(try cluster.lookUp("\(last).0.0.10.in-addr.arpa", .ptr) == ["d1.example.com."])
+    }
+
+    @Test(arguments: UInt64(1)...100) func anyImportKeepsEntriesWholeAndIsUndone(seed: UInt64)
+        throws
+    {
+        var (cluster, random) = (try cluster(devices: 4), SeededRandom(seed: seed))
+        let before = cluster.state
+        let sets = try (1...6).filter { _ in !random.oneIn(3) }.map {
+            try record($0, at: Int.random(in: 1...7, using: &random))
+        }
+        try cluster.apply(
+            .importZone(ZoneImport(try StateUnderTest.name("example.com"), sets: sets)))
+        #expect(cluster.state.ownEntries.map(\.note).sorted() == ["1", "2", "3", "4"])
+        for last in 1...7 {
+            let name = cluster.state.ownEntry(at: try address(last))?.name?.description
+            #expect(try cluster.lookUp("\(last).0.0.10.in-addr.arpa", .ptr).first == name)
+        }
+        try cluster.restart()
+        try cluster.apply(.edit(.undo(order: try #require(cluster.state.revisions.last).order)))
+        #expect(Set(cluster.state.ownEntries) == Set(before.ownEntries))
+        #expect(Set(cluster.state.zones.contents) == Set(before.zones.contents))
+    }
+
+    @Test func aDeviceWithTwoAddressesInDailyUseHasNotMoved() throws {
+        var cluster = try cluster(devices: 1)
+        let pool = ClaimPool(try #require(CIDR("10.0.0.0/24")), in: .global)
+        func see(at lasts: Int...) throws -> [String] {
+            let seen = try lasts.map {
+                Device(try address($0).address, mac: try mac(1), isReply: false)
+            }
+            try cluster.apply(.reportDevices(DeviceReport(seen, in: pool)), after: 86_400)
+            return MovedDevice.all(in: cluster.state).map { "\($0.seen.address)" }
+        }
+        #expect(try see(at: 1).isEmpty)
+        #expect(try see(at: 9) == ["10.0.0.9"])
+        #expect(try see(at: 1, 9).isEmpty)
+        #expect(try see(at: 9).isEmpty)
+        #expect(try see(at: 9).isEmpty)
+        #expect(try see(at: 9) == ["10.0.0.9"])
+    }
+}
